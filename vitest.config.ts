@@ -6,7 +6,9 @@ const sources = fileURLToPath(new URL('src/', import.meta.url))
 
 /** The files of which `npm test` runs a part of the cases, and `npm run test:exhaustive` all. */
 function runInPart(): string[] {
-  const files = readdirSync('test', { recursive: true, encoding: 'utf8' }).map((file) => `test/${file}`)
+  const files = readdirSync('test', { recursive: true, encoding: 'utf8' }).map(
+    (file) => `test/${file}`,
+  )
   return files.filter(
     (file) =>
       file.endsWith('.test.ts') &&
@@ -27,23 +29,27 @@ export default defineConfig(({ mode }) => ({
     ],
   },
   test: {
-    include: mode === 'exhaustive' ? ['test/exhaustive/*.test.ts', ...runInPart()] : ['test/**/*.test.ts'],
+    include:
+      mode === 'exhaustive' ? ['test/exhaustive/*.test.ts', ...runInPart()] : ['test/**/*.test.ts'],
     tags: [{ name: 'long', description: 'Takes seconds: left to npm run test:exhaustive.' }],
     setupFiles: ['test/fast-check.ts'],
-    // Files share their process: to load the engine anew for each takes as long as all the rest. test/tidy/ sees to it
-    // that no file leaves anything behind there.
+    // Files share their process: to load the engine anew for each takes as long as all the rest.
+    // test/tidy/ sees to it that no file leaves anything behind there.
     isolate: false,
     // What has been transformed once is read from the disk by the next run.
     experimental: { fsModuleCache: true },
     // One for each core: most tests wait for processes that they have started.
     maxWorkers: '100%',
-    // A machine may be slow, and no test is about time. Before the first tests of commands, the package is built.
+    // A machine may be slow, and no test is about time. Before the first tests of commands, the
+    // package is built.
     testTimeout: 120_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 60_000 } },
     exclude: [
       ...configDefaults.exclude,
-      ...['browser', 'installed', 'exhaustive'].filter((own) => own !== mode).map((own) => `test/${own}/**`),
+      ...['browser', 'installed', 'exhaustive']
+        .filter((own) => own !== mode)
+        .map((own) => `test/${own}/**`),
     ],
   },
 }))

@@ -4,7 +4,11 @@ export function ratioOfMedians(
   base: readonly number[],
 ): { ratio: number; low: number; high: number } {
   const ratios = measured.map((value, repeat) => value / base[repeat]!)
-  return { ratio: median(measured) / median(base), low: Math.min(...ratios), high: Math.max(...ratios) }
+  return {
+    ratio: median(measured) / median(base),
+    low: Math.min(...ratios),
+    high: Math.max(...ratios),
+  }
 }
 
 export function formatNumber(value: number): string {

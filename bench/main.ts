@@ -20,7 +20,9 @@ const repeats = Number(values.repeats)
 const chosen = rows.filter(({ title }) => positionals.every((word) => title.includes(word)))
 const measured = [
   ...new Set(
-    chosen.flatMap(({ figure, against }) => (typeof against === 'string' ? [figure, against] : [figure])),
+    chosen.flatMap(({ figure, against }) =>
+      typeof against === 'string' ? [figure, against] : [figure],
+    ),
   ),
 ]
 
@@ -35,9 +37,13 @@ try {
   for (let repeat = 0; repeat < repeats; repeat++)
     for (const [index, figure] of measured.entries()) {
       showProgress(`${repeat * measured.length + index + 1}/${repeats * measured.length} ${figure}`)
-      const printed = execFileSync(process.execPath, ['--expose-gc', program, ...figure.split(' ')], {
-        encoding: 'utf8',
-      })
+      const printed = execFileSync(
+        process.execPath,
+        ['--expose-gc', program, ...figure.split(' ')],
+        {
+          encoding: 'utf8',
+        },
+      )
       if (printed.startsWith('unavailable')) unavailable.set(figure, printed.trim())
       else samples.get(figure)!.push(Number(printed))
     }

@@ -35,7 +35,11 @@ console.log('| Work | Peer | lightcone / peer | Seconds |\n|---|---|---|---|')
 for (const { contest, build, name } of rows)
   console.log(`| ${name} | ${compareWithPeer(contest, build, name)} |`)
 
-function compareWithPeer({ getArgs, count, ours }: Comparison, theirs: Build, name: string): string {
+function compareWithPeer(
+  { getArgs, count, ours }: Comparison,
+  theirs: Build,
+  name: string,
+): string {
   try {
     showProgress(`building ${name}`)
     const args = getArgs().map(String)

@@ -64,13 +64,33 @@ export const rows: readonly Row[] = [
     against: 'raft plain event',
     atMost: 1.3,
   },
-  { title: 'Scheduler batch seed, µs', figure: 'batch scheduling', against: microsecond, atMost: 6_000 },
-  { title: 'MapReduce batch seed, µs', figure: 'batch mapreduce', against: microsecond, atMost: 24_000 },
+  {
+    title: 'Scheduler batch seed, µs',
+    figure: 'batch scheduling',
+    against: microsecond,
+    atMost: 6_000,
+  },
+  {
+    title: 'MapReduce batch seed, µs',
+    figure: 'batch mapreduce',
+    against: microsecond,
+    atMost: 24_000,
+  },
   { title: 'Spark batch seed, µs', figure: 'batch spark', against: microsecond, atMost: 24_000 },
   { title: 'Raft seed, µs', figure: 'raft plain seed', against: microsecond, atMost: 400 },
-  { title: 'Raft, µs for a virtual second', figure: 'raft plain second', against: microsecond, atMost: 40 },
+  {
+    title: 'Raft, µs for a virtual second',
+    figure: 'raft plain second',
+    against: microsecond,
+    atMost: 40,
+  },
   { title: 'HDFS seed, µs', figure: 'serving hdfs', against: microsecond, atMost: 24_000 },
-  { title: 'Checkpoint lease seed, µs', figure: 'serving lease', against: microsecond, atMost: 3_000 },
+  {
+    title: 'Checkpoint lease seed, µs',
+    figure: 'serving lease',
+    against: microsecond,
+    atMost: 3_000,
+  },
   ...Object.entries({
     raft: 256,
     paxos: 128,
@@ -99,7 +119,12 @@ export const rows: readonly Row[] = [
     against: `length ${system} ${length}`,
     atMost: 1.5,
   })),
-  { title: 'Distributed search seed, µs', figure: 'serving search', against: microsecond, atMost: 12_000 },
+  {
+    title: 'Distributed search seed, µs',
+    figure: 'serving search',
+    against: microsecond,
+    atMost: 12_000,
+  },
   {
     title: 'Authentication seed, µs',
     figure: 'serving authentication',
@@ -118,8 +143,18 @@ export const rows: readonly Row[] = [
     atMost: 2,
   })),
   { title: 'Cassandra seed, µs', figure: 'cassandra', against: microsecond, atMost: 3_000 },
-  { title: 'header hash / none', figure: 'deliver 100', against: 'deliver-unhashed 100', atMost: 1.08 },
-  { title: 'deep hash / header hash', figure: 'deliver-deep-hash 100', against: 'deliver 100', atMost: 1.5 },
+  {
+    title: 'header hash / none',
+    figure: 'deliver 100',
+    against: 'deliver-unhashed 100',
+    atMost: 1.08,
+  },
+  {
+    title: 'deep hash / header hash',
+    figure: 'deliver-deep-hash 100',
+    against: 'deliver 100',
+    atMost: 1.5,
+  },
   { title: 'Caching seed, µs', figure: 'serving caching', against: microsecond, atMost: 12_000 },
   {
     title: 'Load balancing seed, µs',
@@ -157,8 +192,18 @@ export const rows: readonly Row[] = [
     against: 'deliver 100',
     atMost: 1.35,
   },
-  { title: 'seek to the end of a recorded Raft run, ms', figure: 'seek', against: millisecond, atMost: 2 },
-  { title: 'immutable / plain', figure: 'deliver-immutable 100', against: 'deliver 100', atMost: 40 },
+  {
+    title: 'seek to the end of a recorded Raft run, ms',
+    figure: 'seek',
+    against: millisecond,
+    atMost: 2,
+  },
+  {
+    title: 'immutable / plain',
+    figure: 'deliver-immutable 100',
+    against: 'deliver 100',
+    atMost: 40,
+  },
   { title: 'a queued event, bytes', figure: 'queued-bytes', against: 1, atMost: 40 },
   { title: 'a recorded event, bytes', figure: 'recorded-bytes', against: 1, atMost: 24 },
   {
@@ -213,8 +258,18 @@ export const rows: readonly Row[] = [
     against: 'deliver 100 100000',
     atMost: 1.1,
   },
-  { title: 'gossip among 30 nodes / among 3', figure: 'gossip 30', against: 'gossip 3', atMost: 1.5 },
-  { title: 'gossip among 1,000 nodes / among 30', figure: 'gossip 1000', against: 'gossip 30', atMost: 2 },
+  {
+    title: 'gossip among 30 nodes / among 3',
+    figure: 'gossip 30',
+    against: 'gossip 3',
+    atMost: 1.5,
+  },
+  {
+    title: 'gossip among 1,000 nodes / among 30',
+    figure: 'gossip 1000',
+    against: 'gossip 30',
+    atMost: 2,
+  },
   {
     title: 'gossip among 10,000 nodes with properties / without',
     figure: 'gossip 10000 judged',
@@ -262,7 +317,12 @@ export const rows: readonly Row[] = [
   ].flatMap((name) => {
     const small = `service ${name} 100 3`
     return [
-      { title: `service ${name}, an event / deliver`, figure: small, against: 'deliver 100', atMost: 15 },
+      {
+        title: `service ${name}, an event / deliver`,
+        figure: small,
+        against: 'deliver 100',
+        atMost: 15,
+      },
       {
         title: `service ${name}, an event in a run 50 times as long`,
         figure: `service ${name} 5000 3`,

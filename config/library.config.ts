@@ -3,7 +3,10 @@ import { resolve } from 'node:path'
 import { defineConfig, normalizePath, type Rolldown } from 'vite'
 import { typeScriptCopy } from './typescript-copy.ts'
 
-/** What is loaded by its name: by users, by Node, as a thread, and into a page that goes on with a scenario. */
+/**
+ * What is loaded by its name: by users, by Node, as a thread, and into a page that goes on with a
+ * scenario.
+ */
 const entries = [
   'index',
   'lightcone',
@@ -15,7 +18,9 @@ const entries = [
   'testing/vitest-pool',
   'testing/vitest-worker',
   'cli/main',
-  ...readdirSync('src/runner/workers').map((file) => `runner/workers/${file.slice(0, -'.ts'.length)}`),
+  ...readdirSync('src/runner/workers').map(
+    (file) => `runner/workers/${file.slice(0, -'.ts'.length)}`,
+  ),
   'learn/grading/sandbox-process',
   'explore/recording/live-scenario',
 ]
@@ -27,15 +32,17 @@ function neededBy(name: string, graph: Rolldown.ChunkingContext): Set<string> {
   let paths = needs.get(name)
   if (paths === undefined) {
     paths = new Set([normalizePath(resolve(`src/${name}.ts`))])
-    for (const path of paths) for (const next of graph.getModuleInfo(path)?.importedIds ?? []) paths.add(next)
+    for (const path of paths)
+      for (const next of graph.getModuleInfo(path)?.importedIds ?? []) paths.add(next)
     needs.set(name, paths)
   }
   return paths
 }
 
 /**
- * The module that a source file goes into, by who needs it; `null` leaves it to the bundler. Modules that need each other
- * in a circle may find one another half done: each of these has all that its files import, or takes it from one above.
+ * The module that a source file goes into, by who needs it; `null` leaves it to the bundler.
+ * Modules that need each other in a circle may find one another half done: each of these has all
+ * that its files import, or takes it from one above.
  */
 function chunkOf(path: string, graph: Rolldown.ChunkingContext): string | null {
   const isFor = (name: string) => neededBy(name, graph).has(path)
@@ -57,8 +64,8 @@ function chunkOf(path: string, graph: Rolldown.ChunkingContext): string | null {
   return /^(explore\/|verify\/|faults\/parse|index\.ts)/.test(file) ? 'tools' : 'problems'
 }
 
-// A few modules instead of hundreds: a command and each of its threads spend most of a short run on finding, reading
-// and linking them.
+// A few modules instead of hundreds: a command and each of its threads spend most of a short run on
+// finding, reading and linking them.
 export default defineConfig({
   plugins: [typeScriptCopy],
   build: {
@@ -73,12 +80,15 @@ export default defineConfig({
       input: Object.fromEntries(entries.map((entry) => [entry, `src/${entry}.ts`])),
       output: {
         entryFileNames: '[name].js',
-        // One folder deep, like src/runner/package-paths.ts and src/corpus/version.ts, which resolve paths from their own URL.
+        // One folder deep, like src/runner/package-paths.ts and src/corpus/version.ts, which
+        // resolve paths from their own URL.
         chunkFileNames: 'shared/[name]-[hash].js',
         sourcemapExcludeSources: true,
-        // Node keeps a file two bytes a character, and takes twice as long to read it, for one letter beyond Latin-1.
+        // Node keeps a file two bytes a character, and takes twice as long to read it, for one
+        // letter beyond Latin-1.
         charset: 'ascii',
-        // Engines take a constant for what it is, and read a variable anew each time: a fifth of every delivery.
+        // Engines take a constant for what it is, and read a variable anew each time: a fifth of
+        // every delivery.
         topLevelVar: false,
         comments: { jsdoc: false },
         codeSplitting: {

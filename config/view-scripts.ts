@@ -6,7 +6,10 @@ import type { Plugin } from 'vite'
 
 const folder = fileURLToPath(new URL('../src/viewer/views/', import.meta.url))
 
-/** Builds the view of each protocol as a script of its own: a page carries those of its run's kinds of node. */
+/**
+ * Builds the view of each protocol as a script of its own: a page carries those of its run's kinds
+ * of node.
+ */
 export const views: Plugin = {
   name: 'lightcone-views',
   async generateBundle() {
@@ -30,7 +33,11 @@ function ofPage(name: string): object {
 
 /** The module of a view and all that it imports but Preact, which it requires. */
 export async function viewCode(file: string): Promise<string> {
-  const build = await rolldown({ input: `${folder}${file}`, external: /^@?preact/, platform: 'browser' })
+  const build = await rolldown({
+    input: `${folder}${file}`,
+    external: /^@?preact/,
+    platform: 'browser',
+  })
   const { output } = await build.generate({
     format: 'cjs',
     exports: 'default',

@@ -2,9 +2,12 @@ import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vite'
 import { views } from './view-scripts.ts'
 
-const noTransitions = fileURLToPath(new URL('../src/viewer/diagram/no-transitions.ts', import.meta.url))
+const noTransitions = fileURLToPath(
+  new URL('../src/viewer/diagram/no-transitions.ts', import.meta.url),
+)
 
-// The page that `--report` writes: one module and one style sheet, which the command puts into each report.
+// The page that `--report` writes: one module and one style sheet, which the command puts into each
+// report.
 export default defineConfig({
   plugins: [views],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
@@ -20,6 +23,11 @@ export default defineConfig({
     license: { fileName: 'page-licences.md' },
     // For a library Vite keeps white space and comments: 10 kB of each report, compressed.
     rolldownOptions: { output: { minify: true, comments: false } },
-    lib: { entry: 'src/viewer/main.tsx', formats: ['es'], fileName: () => 'page.js', cssFileName: 'page' },
+    lib: {
+      entry: 'src/viewer/main.tsx',
+      formats: ['es'],
+      fileName: () => 'page.js',
+      cssFileName: 'page',
+    },
   },
 })

@@ -159,14 +159,20 @@ export type { Estimate } from './metrics/estimate.ts'
 export { type Measures, Series, type Summary } from './metrics/series.ts'
 // Networks and disks
 export type { ConnectionTimeouts } from './network/connection-timeouts.ts'
-export { bimodal, constant, exponential, type Latency, logNormal, uniform } from './network/latency.ts'
+export {
+  bimodal,
+  constant,
+  exponential,
+  type Latency,
+  logNormal,
+  uniform,
+} from './network/latency.ts'
 export type { LinkOptions } from './network/link-behaviour.ts'
 export type { NetworkOptions } from './network/network.ts'
 export type { PartitionShape } from './network/partition.ts'
 export { type Location, lan, type Topology, threeZones, worldWide } from './network/topology.ts'
 // Nodes
 export { type Arrivals, bursts, daily, evenly, poisson, type RatePoint } from './node/arrivals.ts'
-export type { ClockOptions } from './node/instance/clock.ts'
 export type { Disconnected } from './node/connection.ts'
 export type {
   AnyMessage,
@@ -189,9 +195,17 @@ export type { NodeFactory, NodeSpec, Outlook } from './node/definition.ts'
 export type { NodeParts, ProgramParts } from './node/definition-fields.ts'
 export type { Hardware, MachineHardware } from './node/hardware.ts'
 export { hmac } from './node/hmac.ts'
-export { type MachineOptions, racks } from './node/machine.ts'
+export type { ClockOptions } from './node/instance/clock.ts'
 export type { News } from './node/instance/dirty-tracker.ts'
-export { type AnyPart, type Part, type PartParts, type Parts, part, parts } from './node/parts/part.ts'
+export { type MachineOptions, racks } from './node/machine.ts'
+export {
+  type AnyPart,
+  type Part,
+  type PartParts,
+  type Parts,
+  part,
+  parts,
+} from './node/parts/part.ts'
 export type { Sizes } from './node/sizes.ts'
 export type { Cost, Load, Pool, SettledCost } from './node/work.ts'
 export {
@@ -253,17 +267,30 @@ export {
   type LogResponse,
   stateMachineSafety,
 } from './problems/replicated-log.ts'
-export { type Applied, applyOnce, type LoggedCommand, newReplica, type Replica } from './problems/sessions.ts'
+export {
+  type Applied,
+  applyOnce,
+  type LoggedCommand,
+  newReplica,
+  type Replica,
+} from './problems/sessions.ts'
 export type { StateMachine } from './problems/state-machine.ts'
 export { transactionalRegisters } from './problems/transactional-registers.ts'
 export { fixedVote, type TransactionalResource } from './problems/transactional-resource.ts'
 export { scenario } from './simulation/define-scenario.ts'
+export type { Danger, Peril } from './simulation/faults/fault-coverage.ts'
+export type { Violation } from './simulation/properties/lazy-message.ts'
 // Runs
 export { noCrash, type PropertyReport } from './simulation/properties/property-checker.ts'
+export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
 export { withParameters } from './simulation/scenario/parameters.ts'
-export type { Danger, Peril } from './simulation/faults/fault-coverage.ts'
-export type { Pin, PinnedNetwork, SentMessage } from './simulation/transport/pinned-network.ts'
-export { type OtherChance, type Plan, planOf, type RandomSource, type Seed } from './simulation/scenario/plan.ts'
+export {
+  type OtherChance,
+  type Plan,
+  planOf,
+  type RandomSource,
+  type Seed,
+} from './simulation/scenario/plan.ts'
 export {
   isScenario,
   type MeasureOptions,
@@ -272,12 +299,16 @@ export {
   type ScenarioParts,
   type Variable,
 } from './simulation/scenario/scenario.ts'
-export { rewind, simulate } from './simulation/simulate.ts'
-export { type Run, Simulation, type SimulationOptions, type Trace } from './simulation/simulation.ts'
-export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
 export type { TimerPin } from './simulation/scenario/timer-pins.ts'
 export type { VerifyBounds, VerifyNetwork } from './simulation/scenario/verify-bounds.ts'
-export type { Violation } from './simulation/properties/lazy-message.ts'
+export { rewind, simulate } from './simulation/simulate.ts'
+export {
+  type Run,
+  Simulation,
+  type SimulationOptions,
+  type Trace,
+} from './simulation/simulation.ts'
+export type { Pin, PinnedNetwork, SentMessage } from './simulation/transport/pinned-network.ts'
 export type { DiskFaultKind } from './storage/disk.ts'
 export { decodeRecords, encodeRecord, type ReadRecords } from './storage/records.ts'
 // Traces
@@ -339,5 +370,8 @@ export {
   type TransactionWorkload,
   transactionClient,
 } from './workloads/transaction-client.ts'
-export { listAppendTransactions, transfers as transferTransactions } from './workloads/transactions.ts'
+export {
+  listAppendTransactions,
+  transfers as transferTransactions,
+} from './workloads/transactions.ts'
 export type { Workload } from './workloads/workload.ts'

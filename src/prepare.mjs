@@ -4,4 +4,5 @@ import { execSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 
 const isInstalledElsewhere = process.env.npm_config_local_prefix !== process.cwd()
-if (isInstalledElsewhere && !existsSync('dist')) execSync('npm run --silent build', { stdio: 'inherit' })
+if (isInstalledElsewhere && !existsSync('dist'))
+  execSync('npm run --silent build', { stdio: 'inherit' })

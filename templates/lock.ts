@@ -46,5 +46,11 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(4)) },
   faults: [crashes({ nodes: ['server'], every: ms(60), downFor: [ms(1), ms(5)] })],
   until: seconds(1),
-  holds: [always('mutual exclusion', client, (clients) => clients.filter(({ holds }) => holds).length <= 1)],
+  holds: [
+    always(
+      'mutual exclusion',
+      client,
+      (clients) => clients.filter(({ holds }) => holds).length <= 1,
+    ),
+  ],
 })

@@ -46,7 +46,8 @@ describe('equal', () => {
       fc.property(data, data, fc.boolean(), (a, other, isReversed) => {
         const b = isReversed ? reverse(a) : other
         const isSameState = stateFingerprint(a, where) === stateFingerprint(b, where)
-        if (identical(a, b)) expect([isSameState, describeFully(a)]).toEqual([true, describeFully(b)])
+        if (identical(a, b))
+          expect([isSameState, describeFully(a)]).toEqual([true, describeFully(b)])
         if (isSameState) expect(equal(a, b)).toBe(true)
       }),
       manyRuns,
@@ -64,7 +65,9 @@ describe('a clone', () => {
         expect(describeFully(copy)).toBe(describeFully(value))
         const originals = reachable(value)
         const copies = [...reachable(copy)]
-        expect(copies.filter((object) => originals.has(object) || Object.isFrozen(object))).toEqual([])
+        expect(copies.filter((object) => originals.has(object) || Object.isFrozen(object))).toEqual(
+          [],
+        )
         expect(copies.length).toBe(originals.size)
       }),
       manyRuns,
@@ -99,14 +102,20 @@ describe('serialized text', () => {
   it('equals JSON.stringify for a JSON value, as does formatValue', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
-        expect([serialize(value), formatValue(value)]).toEqual([JSON.stringify(value), JSON.stringify(value)])
+        expect([serialize(value), formatValue(value)]).toEqual([
+          JSON.stringify(value),
+          JSON.stringify(value),
+        ])
       }),
     )
   })
 
-  it.each(['{"$lightcone":"Rope"}', '{"$lightcone":"Map","value":[1]}', '{"$lightcone":"cycle","value":1}'])(
-    'is refused if it is malformed: %s',
-    (text) => expect(() => deserialize(text)).toThrow(SyntaxError),
+  it.each([
+    '{"$lightcone":"Rope"}',
+    '{"$lightcone":"Map","value":[1]}',
+    '{"$lightcone":"cycle","value":1}',
+  ])('is refused if it is malformed: %s', (text) =>
+    expect(() => deserialize(text)).toThrow(SyntaxError),
   )
 })
 
@@ -168,7 +177,11 @@ describe('a frozen value', () => {
     const value = { byName: new Map([['a', new Set([[1]])]]) }
     deepFreeze(value)
     const set = value.byName.get('a')!
-    for (const change of [() => value.byName.clear(), () => set.add([]), () => [...set][0]!.push(2)])
+    for (const change of [
+      () => value.byName.clear(),
+      () => set.add([]),
+      () => [...set][0]!.push(2),
+    ])
       expect(change).toThrow(TypeError)
   })
 })

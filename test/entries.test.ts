@@ -21,7 +21,12 @@ const exported = modules
       all.findIndex((other) => other[0] === name && other[1] === value) === index,
   )
 
-const raftScenario = scenario({ title: 'Raft', nodes: cluster(3, raft()), until: seconds(1), verify: {} })
+const raftScenario = scenario({
+  title: 'Raft',
+  nodes: cluster(3, raft()),
+  until: seconds(1),
+  verify: {},
+})
 const plan = planOf(raftScenario, 1)
 const members = [{ id: 'a' }, { id: 'b' }]
 const holds = () => true
@@ -86,7 +91,9 @@ const requiredOptions = {
   teraSort: { sample: [] },
 }
 
-/** Functions whose parameter has optional keys, but is a state or a job that was validated before. */
+/**
+ * Functions whose parameter has optional keys, but is a state or a job that was validated before.
+ */
 const withoutOptions = ['UsageError', 'masterUntil', 'runSequentially']
 
 /** These are node kinds for properties to refer to. Only their cluster's factory calls them. */
@@ -95,7 +102,9 @@ const kinds =
 
 const isNodeFactory = (name: string, value: unknown) =>
   typeof value === 'function' && 'kind' in value && !kinds.test(name)
-const functions = exported.filter(([name, value]) => isNodeFactory(name, value) || leadingArguments.has(name))
+const functions = exported.filter(
+  ([name, value]) => isNodeFactory(name, value) || leadingArguments.has(name),
+)
 
 describe('a misspelt option', () => {
   it.each(functions)('is refused by %s', (name, value) => {
@@ -107,7 +116,10 @@ describe('a misspelt option', () => {
     // `httpCall` is a generator, which starts with `next`.
     const isClass = /^[A-Z]/.test(name)
     expect(() => (isClass ? Reflect.construct(call, given) : call(...given)?.next?.())).toThrow(
-      expect.objectContaining({ code: 'unknown-option', message: expect.stringContaining("'misspelt'") }),
+      expect.objectContaining({
+        code: 'unknown-option',
+        message: expect.stringContaining("'misspelt'"),
+      }),
     )
   })
 

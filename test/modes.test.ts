@@ -15,7 +15,9 @@ import { checkSearches } from './modes/searches.ts'
 
 const numRuns = Number(process.env.LIGHTCONE_PROTOCOLS ?? cases(1_500, 100))
 
-it('a random protocol behaves the same in every simulation and model-checking mode', { timeout: 0 }, () => {
+it('a random protocol behaves the same in every simulation and model-checking mode', {
+  timeout: 0,
+}, () => {
   const outcomes: Record<string, number> = {}
   fc.assert(
     fc.property(protocols(), (protocol) => {
@@ -26,7 +28,8 @@ it('a random protocol behaves the same in every simulation and model-checking mo
         } catch (cause) {
           throw new Error(`The check '${name}' failed`, { cause })
         }
-      for (const outcome of checkSearches(protocol, plain)) outcomes[outcome] = (outcomes[outcome] ?? 0) + 1
+      for (const outcome of checkSearches(protocol, plain))
+        outcomes[outcome] = (outcomes[outcome] ?? 0) + 1
     }),
     { numRuns: numRuns + regressions.length, examples: regressions.map((protocol) => [protocol]) },
   )

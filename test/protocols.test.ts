@@ -15,14 +15,19 @@ import sites from '../scenarios/three-phase-commit/bank-transfers-while-sites-cr
 import banks from '../scenarios/two-phase-commit/bank-transfers-under-chaos.ts'
 import type { NodeDefinition, NodeSpec } from '../src/node/definition.ts'
 import type { MultiPaxosNode } from '../src/protocols/paxos/multi/state.ts'
-import { leadersHaveVotes, matchIndexIsTrue } from '../src/protocols/raft/properties/leader-properties.ts'
+import {
+  leadersHaveVotes,
+  matchIndexIsTrue,
+} from '../src/protocols/raft/properties/leader-properties.ts'
 import type { Server as RaftServer } from '../src/protocols/raft/state.ts'
 import type { Scenario } from '../src/simulation/scenario/scenario.ts'
 import { simulate } from '../src/simulation/simulate.ts'
 
 type Mutation = (spec: NodeSpec) => NodeSpec
 
-function mutateDefinition(changes: (definition: NodeDefinition) => Partial<NodeDefinition>): Mutation {
+function mutateDefinition(
+  changes: (definition: NodeDefinition) => Partial<NodeDefinition>,
+): Mutation {
   return (spec) => ({ ...spec, definition: { ...spec.definition, ...changes(spec.definition) } })
 }
 
@@ -105,7 +110,12 @@ describe('each property detects the bug that it targets', () => {
       raft,
       skipFieldUpdate('commitIndex', 'installSnapshot'),
     ],
-    ['majorities commit', 'entries that only the leader has', raft, skipFieldUpdate('log', 'appendEntries')],
+    [
+      'majorities commit',
+      'entries that only the leader has',
+      raft,
+      skipFieldUpdate('log', 'appendEntries'),
+    ],
     [
       'majorities commit',
       'entries that a leader may not have committed',
@@ -156,8 +166,18 @@ describe('each property detects the bug that it targets', () => {
       acceptors,
       skipFieldUpdate('promised', 'accept'),
     ],
-    ['promises are kept', 'a Multi-Paxos promise lost in a crash', paxosLog, makeVolatile('promised')],
-    ['promises are kept', 'an accepted proposal lost in a crash', paxosLog, makeVolatile('accepted')],
+    [
+      'promises are kept',
+      'a Multi-Paxos promise lost in a crash',
+      paxosLog,
+      makeVolatile('promised'),
+    ],
+    [
+      'promises are kept',
+      'an accepted proposal lost in a crash',
+      paxosLog,
+      makeVolatile('accepted'),
+    ],
     [
       'only undecided transactions hold locks',
       'locks kept after a commit',
@@ -170,19 +190,49 @@ describe('each property detects the bug that it targets', () => {
       sites,
       skipFieldUpdate('locks', 'commit'),
     ],
-    ['commits are forgotten', 'acknowledgements not counted', banks, skipFieldUpdate('committed', 'ack')],
-    ['a request begins one transaction', 'requests not counted', banks, skipFieldUpdate('requests', 'begin')],
-    ['a request begins one transaction', 'a count lost in a crash', sites, makeVolatile('requests')],
+    [
+      'commits are forgotten',
+      'acknowledgements not counted',
+      banks,
+      skipFieldUpdate('committed', 'ack'),
+    ],
+    [
+      'a request begins one transaction',
+      'requests not counted',
+      banks,
+      skipFieldUpdate('requests', 'begin'),
+    ],
+    [
+      'a request begins one transaction',
+      'a count lost in a crash',
+      sites,
+      makeVolatile('requests'),
+    ],
     ['ballots increase', 'a round lost in a crash', acceptors, makeVolatile('round')],
-    ['a majority promises first', 'half of them is enough', acceptors, plantBug('majority-off-by-one')],
-    ['accepted values are kept', 'they are ignored', acceptors, plantBug('ignores-accepted-values')],
+    [
+      'a majority promises first',
+      'half of them is enough',
+      acceptors,
+      plantBug('majority-off-by-one'),
+    ],
+    [
+      'accepted values are kept',
+      'they are ignored',
+      acceptors,
+      plantBug('ignores-accepted-values'),
+    ],
     [
       'accepted values are kept',
       'the first accepted value is used',
       values,
       plantBug('takes-the-first-accepted-value'),
     ],
-    ['only what is chosen is learned', 'half of them is enough', acceptors, plantBug('majority-off-by-one')],
+    [
+      'only what is chosen is learned',
+      'half of them is enough',
+      acceptors,
+      plantBug('majority-off-by-one'),
+    ],
     [
       'a majority promises first',
       'late promises count',
@@ -222,7 +272,12 @@ describe('each property detects the bug that it targets', () => {
       sites,
       plantBug('commits-before-acknowledgements'),
     ],
-    ['sites go forwards', 'a pre-commit lost in a crash', sites, skipFieldUpdate('log', 'preCommit')],
+    [
+      'sites go forwards',
+      'a pre-commit lost in a crash',
+      sites,
+      skipFieldUpdate('log', 'preCommit'),
+    ],
     ['stores go forwards', 'a view lost in a crash', store, makeVolatile('view')],
     ['stores go forwards', 'data lost in a crash', store, makeVolatile('cells')],
     ['no read quorum is stale', 'one replica is enough', store, plantBug('quorums-do-not-overlap')],

@@ -13,7 +13,9 @@ const released: Record<string, string[]> = readJson('hashes.json')
 const releasedProperties: Record<string, string[]> = readJson('properties.json')
 const corrections = readdirSync(`${folder}/corrected`)
   .filter((file) => file.endsWith('.json'))
-  .flatMap((file) => Object.entries<{ reason: string; hashes: string[] }>(readJson(`corrected/${file}`)))
+  .flatMap((file) =>
+    Object.entries<{ reason: string; hashes: string[] }>(readJson(`corrected/${file}`)),
+  )
 const corrected = new Map(corrections)
 
 test.for(Object.keys(released))('%s', async (name) => {
@@ -24,7 +26,8 @@ test.for(Object.keys(released))('%s', async (name) => {
   const count = cases(recordedRuns.length, 1)
   const expected = (corrected.get(name)?.hashes ?? released[name]!).slice(0, count)
   const actual = hashRuns(scenario, count)
-  const hint = `${actual}` === `${expected}` ? '' : `"hashes": ${JSON.stringify(hashRuns(scenario))}`
+  const hint =
+    `${actual}` === `${expected}` ? '' : `"hashes": ${JSON.stringify(hashRuns(scenario))}`
   expect(actual, hint).toEqual(expected)
 })
 

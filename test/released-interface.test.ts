@@ -18,7 +18,10 @@ const splitLines = (text: string) => text.trim().split('\n')
 const parseLines = (text: string) => splitLines(text).map((line) => JSON.parse(line))
 
 /** The items of `released` that `current` lacks, each after its key. */
-function findMissing(released: Record<string, string[]>, current: Record<string, string[]> = {}): string[] {
+function findMissing(
+  released: Record<string, string[]>,
+  current: Record<string, string[]> = {},
+): string[] {
   return Object.entries(released).flatMap(([key, items]) =>
     items.filter((item) => !current[key]?.includes(item)).map((item) => `${key} ${item}`),
   )
@@ -27,7 +30,9 @@ function findMissing(released: Record<string, string[]>, current: Record<string,
 describe('the API of 5c2a81a', () => {
   const released: ApiReport = JSON.parse(read('api.json'))
 
-  test('keeps every value, type, member and argument of every entry point', { tags: 'long' }, async () => {
+  test('keeps every value, type, member and argument of every entry point', {
+    tags: 'long',
+  }, async () => {
     const { reportApi } = await import('./released/api-report.ts')
     const current = reportApi(builtPackage())
     const missing = Object.keys(released).flatMap((entry) =>
@@ -51,13 +56,19 @@ describe('the command line of 5c2a81a', () => {
 
   test('keeps every command and flag', async () => {
     const released: CommandReport = JSON.parse(read('commands.json'))
-    const current = await reportCommands(async (path) => (await command.run([...path, '--help'])).out)
+    const current = await reportCommands(
+      async (path) => (await command.run([...path, '--help'])).out,
+    )
     expect(findMissing(released, current)).toEqual([])
   })
 
   test('reproduces its saved failures', async () => {
     const { out } = await command.run(['corpus', 'list', '--json'])
-    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(['reproduced', 'reproduced', 'reproduced'])
+    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual([
+      'reproduced',
+      'reproduced',
+      'reproduced',
+    ])
   })
 
   test('replays its token', async () => {
@@ -80,7 +91,10 @@ describe('the command line of 5c2a81a', () => {
 describe('other files of 5c2a81a', () => {
   // `merge` itself accepts only the parts of its own build, since it runs scenarios again.
   test('the result files of a sharded run can be read', async () => {
-    const { run, results } = await readShardResults([`${folder}/part-1.jsonl`, `${folder}/part-2.jsonl`])
+    const { run, results } = await readShardResults([
+      `${folder}/part-1.jsonl`,
+      `${folder}/part-2.jsonl`,
+    ])
     expect(run).toMatchObject({ shards: 2, seeds: { first: 1, last: 20 }, strategy: 'adversary' })
     expect([...results.values()].map(({ seeds }) => seeds?.batch)).toMatchObject([
       { seeds: 20, failed: 20, hash: '5605e6beb0621641' },

@@ -1,5 +1,14 @@
 import { cpSync, readFileSync } from 'node:fs'
-import { explain, explanationText, planOf, rewind, type Scenario, shrink, simulate, verify } from 'lightcone'
+import {
+  explain,
+  explanationText,
+  planOf,
+  rewind,
+  type Scenario,
+  shrink,
+  simulate,
+  verify,
+} from 'lightcone'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BuiltCommand } from './cli/built-command.ts'
 import corrected from './released/corrected-hashes.json' with { type: 'json' }
@@ -20,11 +29,15 @@ describe('a program written for release 3be4b30', () => {
     expect(values.filter(([, value]) => value === undefined)).toEqual([])
   })
 
-  const hashes: Record<string, string[]> = JSON.parse(readFileSync('test/released/hashes.json', 'utf8'))
+  const hashes: Record<string, string[]> = JSON.parse(
+    readFileSync('test/released/hashes.json', 'utf8'),
+  )
   const all: Record<string, Scenario> = { lock, election, register, ...worlds }
 
   it.each(Object.keys(hashes))('produces the same trace hashes: %s', (name) => {
-    const runs = hashes[name]!.map((_, index) => simulate(all[name]!, { seed: index + 1, deepHash: true }))
+    const runs = hashes[name]!.map((_, index) =>
+      simulate(all[name]!, { seed: index + 1, deepHash: true }),
+    )
     expect(runs.map(({ hash }) => hash)).toEqual(corrected[name]?.hashes ?? hashes[name])
   })
 
@@ -35,7 +48,10 @@ describe('a program written for release 3be4b30', () => {
       verdict: 'violated',
       violations: [{ property: 'mutual exclusion', node: 'c1' }],
     })
-    expect(rewind(run.trace!, 20_000)).toMatchObject({ server: { holder: 'c2' }, c2: { holds: true } })
+    expect(rewind(run.trace!, 20_000)).toMatchObject({
+      server: { holder: 'c2' },
+      c2: { holds: true },
+    })
     expect(shrink(lock, plan, 'mutual exclusion').after).toMatchObject({ faults: 1, pins: 0 })
     const explanation = explain(lock, plan, 'mutual exclusion')
     expect(explanation.necessary).toEqual(['fault#1'])
@@ -85,12 +101,26 @@ describe('the command line', () => {
       '0s',
     ])
     const { plan } = verify(election).violations[0]!
-    expect(JSON.parse(out)).toMatchObject({ states: 1_096, generated: 2_374, violations: [{ plan }] })
+    expect(JSON.parse(out)).toMatchObject({
+      states: 1_096,
+      generated: 2_374,
+      violations: [{ plan }],
+    })
     expect(code).toBe(1)
   })
 
   it('prints the same JSON output', async () => {
-    const args = ['run', 'lock.ts', 'register.ts', '--seeds', '2..4', '--jobs', '1', '--json', '--no-corpus']
+    const args = [
+      'run',
+      'lock.ts',
+      'register.ts',
+      '--seeds',
+      '2..4',
+      '--jobs',
+      '1',
+      '--json',
+      '--no-corpus',
+    ]
     const { out } = await command.run(args)
     const printed = readFileSync('test/released/run.jsonl', 'utf8')
     const parsed = (text: string) =>
@@ -133,7 +163,21 @@ describe('the command line', () => {
         '1s',
       ],
     ],
-    [0, ['replay', 'lock.ts', '--seed', '1', '--until', '50ms', '--export', 'run.txt', '--format', 'chrome']],
+    [
+      0,
+      [
+        'replay',
+        'lock.ts',
+        '--seed',
+        '1',
+        '--until',
+        '50ms',
+        '--export',
+        'run.txt',
+        '--format',
+        'chrome',
+      ],
+    ],
     [
       1,
       [
@@ -151,7 +195,14 @@ describe('the command line', () => {
     ],
     [
       1,
-      ['replay', 'corpus/lock/mutual-exclusion-395e1056.json', 'lock.ts', '--expect-pass', '--stall', '1m'],
+      [
+        'replay',
+        'corpus/lock/mutual-exclusion-395e1056.json',
+        'lock.ts',
+        '--expect-pass',
+        '--stall',
+        '1m',
+      ],
     ],
     [
       1,

@@ -4,10 +4,17 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { findDataViolations } from './tidy/data-rules.ts'
 import { ambientGuard, findEngineViolations } from './tidy/engine-rules.ts'
 import { findHouseViolations, findPathViolations } from './tidy/house-rules.ts'
-import { findImportCycles, findLayerViolations, findTerminalAccess, isEngine } from './tidy/layers.ts'
+import {
+  findImportCycles,
+  findLayerViolations,
+  findTerminalAccess,
+  isEngine,
+} from './tidy/layers.ts'
 import { parseSource, type RuleViolation, type Source } from './tidy/syntax.ts'
 
-const folders = ['src', 'course', 'scenarios', 'test', 'bench'].filter((folder) => existsSync(folder))
+const folders = ['src', 'course', 'scenarios', 'test', 'bench'].filter((folder) =>
+  existsSync(folder),
+)
 const paths = folders.flatMap((folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -21,7 +28,9 @@ describe('this project', () => {
   })
 
   it('imports only from lower layers', () => {
-    const violations = sources.filter(({ path }) => path.startsWith('src/')).flatMap(findLayerViolations)
+    const violations = sources
+      .filter(({ path }) => path.startsWith('src/'))
+      .flatMap(findLayerViolations)
     expect(violations).toEqual([])
   })
 
@@ -30,7 +39,9 @@ describe('this project', () => {
   })
 
   it('has a runner that neither prints nor reads the command line', () => {
-    expect(sources.filter(({ path }) => path.startsWith('src/')).flatMap(findTerminalAccess)).toEqual([])
+    expect(
+      sources.filter(({ path }) => path.startsWith('src/')).flatMap(findTerminalAccess),
+    ).toEqual([])
   })
 
   it('has an engine that uses no wall clock, randomness, host API or locale', () => {
@@ -39,7 +50,9 @@ describe('this project', () => {
   })
 
   it('neither compares nor copies values through JSON', () => {
-    expect(sources.filter(({ path }) => path.startsWith('src/')).flatMap(findDataViolations)).toEqual([])
+    expect(
+      sources.filter(({ path }) => path.startsWith('src/')).flatMap(findDataViolations),
+    ).toEqual([])
   })
 
   it('names files after their contents, and tests after the code they test', () => {
@@ -55,7 +68,11 @@ describe('this project', () => {
     (folder) => {
       const formatted = execFileSync(
         process.execPath,
-        ['node_modules/@biomejs/biome/bin/biome', 'format', `--stdin-file-path=${folder}/planted.ts`],
+        [
+          'node_modules/@biomejs/biome/bin/biome',
+          'format',
+          `--stdin-file-path=${folder}/planted.ts`,
+        ],
         { input: 'let  planted = "a";\n', encoding: 'utf8' },
       )
       expect(formatted).toBe("let planted = 'a'\n")
@@ -79,7 +96,9 @@ describe('the layer rule', () => {
     ['src/runner/package-paths.ts', '../learn/grading/workspace.ts'],
     ['src/learn/grading/workspace.ts', '../../cli/main.ts'],
   ])('rejects %s importing %s from a higher layer', (path, specifier) => {
-    expect(layers(path, specifier)).toEqual([expect.stringMatching(/:1 imports src\/.* never imports rank/)])
+    expect(layers(path, specifier)).toEqual([
+      expect.stringMatching(/:1 imports src\/.* never imports rank/),
+    ])
   })
 
   it.each([
@@ -99,13 +118,15 @@ describe('the layer rule', () => {
 
   it('rejects a protocol that imports simulator internals', () => {
     const beneath = ['../../network/link.ts', '../../faults/fault.ts', '../../trace/journal.ts']
-    expect(layers('src/protocols/raft/server.ts', ...beneath, '../../kernel/event-queue.ts')).toEqual(
-      Array.from({ length: 4 }, () => expect.stringContaining('protocols see only')),
-    )
+    expect(
+      layers('src/protocols/raft/server.ts', ...beneath, '../../kernel/event-queue.ts'),
+    ).toEqual(Array.from({ length: 4 }, () => expect.stringContaining('protocols see only')))
   })
 
   it('lets a system import protocols, and neither another system nor the simulator', () => {
-    expect(layers('src/systems/kafka/broker.ts', '../../protocols/raft/raft.ts', './log.ts')).toEqual([])
+    expect(
+      layers('src/systems/kafka/broker.ts', '../../protocols/raft/raft.ts', './log.ts'),
+    ).toEqual([])
     expect(layers('src/systems/kafka/broker.ts', '../chubby/cell.ts')).toHaveLength(1)
     expect(layers('src/systems/kafka/broker.ts', '../../simulation/scenario.ts')).toHaveLength(1)
     expect(layers('src/protocols/raft/raft.ts', '../../systems/kafka/broker.ts')).toHaveLength(1)
@@ -113,8 +134,12 @@ describe('the layer rule', () => {
 
   it('lets a protocol import the node API, checkers, its problem, time, errors and logarithms', () => {
     const seen = ['kernel/errors.ts', 'kernel/time.ts', 'kernel/logarithm.ts', 'node/context.ts']
-    const imports = [...seen, 'checkers/property.ts', 'problems/consensus.ts'].map((path) => `../${path}`)
-    expect(layers('src/protocols/raft.ts', ...imports, 'immer', '@noble/hashes/legacy.js')).toEqual([])
+    const imports = [...seen, 'checkers/property.ts', 'problems/consensus.ts'].map(
+      (path) => `../${path}`,
+    )
+    expect(layers('src/protocols/raft.ts', ...imports, 'immer', '@noble/hashes/legacy.js')).toEqual(
+      [],
+    )
   })
 
   it('rejects Node.js modules, unlisted packages and imports from outside src/', () => {
@@ -147,7 +172,9 @@ describe('the layer rule', () => {
 
   it('rejects a folder without a rank', () => {
     expect(layers('src/drawer/thing.ts')).toEqual([expect.stringContaining('has no rank')])
-    expect(layers('src/cli/main.ts', '../drawer/thing.ts')).toEqual([expect.stringContaining('has no rank')])
+    expect(layers('src/cli/main.ts', '../drawer/thing.ts')).toEqual([
+      expect.stringContaining('has no rank'),
+    ])
   })
 
   it.each([
@@ -263,7 +290,9 @@ describe('the engine rule', () => {
       'test/kernel/random.test.ts',
     ]
     expect(unbound.filter(isEngine)).toEqual([])
-    expect(['src/index.ts', 'src/kernel/random.ts', 'src/explore/shrink.ts'].every(isEngine)).toBe(true)
+    expect(['src/index.ts', 'src/kernel/random.ts', 'src/explore/shrink.ts'].every(isEngine)).toBe(
+      true,
+    )
   })
 })
 
@@ -306,8 +335,14 @@ describe('the file naming rule', () => {
 
   it('lets a test mirror a file, a folder or a scenario', () => {
     const exists = (path: string): boolean =>
-      ['src/kernel/random.ts', 'src/protocols/raft', 'scenarios/raft/leader-crashes.ts'].includes(path)
-    const tests = ['kernel/random.test.ts', 'protocols/raft.test.ts', 'scenarios/raft/leader-crashes.test.ts']
+      ['src/kernel/random.ts', 'src/protocols/raft', 'scenarios/raft/leader-crashes.ts'].includes(
+        path,
+      )
+    const tests = [
+      'kernel/random.test.ts',
+      'protocols/raft.test.ts',
+      'scenarios/raft/leader-crashes.test.ts',
+    ]
     tests.push('protocols/raft/elections.txt')
     expect(tests.flatMap((path) => findPathViolations(`test/${path}`, exists))).toEqual([])
   })

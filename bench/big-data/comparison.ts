@@ -19,7 +19,8 @@ export interface EngineResult {
 
 export function runEngines({ seed, iterations, lossAt }: Setting): EngineResult[] {
   return ['MapReduce', 'Spark'].map((name) => {
-    const run = (lossAt: number) => runAndSample({ engine: name.toLowerCase(), iterations, lossAt }, seed)
+    const run = (lossAt: number) =>
+      runAndSample({ engine: name.toLowerCase(), iterations, lossAt }, seed)
     return { name, withoutLoss: run(0), withLoss: run(lossAt) }
   })
 }

@@ -33,7 +33,8 @@ export function runAndSample(
   const scenario = withParameters(world, parameters)
   const simulation = new Simulation(scenario, { seed })
   const workers = Object.keys(scenario.nodes).filter((id) => id.startsWith('w'))
-  const master = () => (simulation.states.master ?? simulation.states.driver) as MapReduceMaster | SparkDriver
+  const master = () =>
+    (simulation.states.master ?? simulation.states.driver) as MapReduceMaster | SparkDriver
   const samples: Sample[] = []
   for (
     let time = interval;
@@ -42,11 +43,16 @@ export function runAndSample(
   ) {
     simulation.runUntil(time)
     const { states, uplinkBytes } = simulation
-    samples.push({ workers: workers.map((id) => listActivities(states[id] as BatchWorker)), uplinkBytes })
+    samples.push({
+      workers: workers.map((id) => listActivities(states[id] as BatchWorker)),
+      uplinkBytes,
+    })
   }
   const { verdict, violations } = simulation.run()
   if (verdict !== 'passed')
-    throw new Error(`The run of ${JSON.stringify(parameters)} is ${verdict}: ${violations[0]?.message}`)
+    throw new Error(
+      `The run of ${JSON.stringify(parameters)} is ${verdict}: ${violations[0]?.message}`,
+    )
   const { outcomes, scheduler } = master()
   return {
     took: outcomes.at(-1)!.took,

@@ -18,8 +18,12 @@ const text = (x: number, y: number, label: string, attributes = '') =>
   `<text x="${roundToTenth(x)}" y="${y}"${attributes}>${label}</text>`
 
 /** Run-length encodes a list. */
-function findConstantRuns<Value>(values: readonly Value[]): { value: Value; from: number; length: number }[] {
-  const starts = [...values.keys()].filter((index) => index === 0 || values[index] !== values[index - 1])
+function findConstantRuns<Value>(
+  values: readonly Value[],
+): { value: Value; from: number; length: number }[] {
+  const starts = [...values.keys()].filter(
+    (index) => index === 0 || values[index] !== values[index - 1],
+  )
   return starts.map((from, index) => ({
     value: values[from]!,
     from,
@@ -36,7 +40,9 @@ const trafficPerSample = (samples: readonly Sample[]) =>
 export function renderDiagram(results: readonly EngineResult[], lossAt: number): string {
   const runs = results.flatMap(({ withoutLoss, withLoss }) => [withoutLoss, withLoss])
   const longest = Math.max(...runs.map(({ samples }) => samples.length))
-  const busiest = runs.flatMap(({ samples }) => trafficPerSample(samples)).reduce((a, b) => Math.max(a, b))
+  const busiest = runs
+    .flatMap(({ samples }) => trafficPerSample(samples))
+    .reduce((a, b) => Math.max(a, b))
   const step = (width - left - right) / longest
   const xForSecond = (second: number) => roundToTenth(left + (step * seconds(second)) / interval)
   const panels = [
@@ -62,7 +68,9 @@ export function renderDiagram(results: readonly EngineResult[], lossAt: number):
       (second) =>
         `<path d="M${xForSecond(second)} ${top}V${height - 24}" stroke="#e8ebf0"/>${text(xForSecond(second), height - 8, `${second} s`, ' text-anchor="middle"')}`,
     ),
-    ...panels.map((drawn, index) => `<g transform="translate(0 ${top + index * panel})">${drawn}</g>`),
+    ...panels.map(
+      (drawn, index) => `<g transform="translate(0 ${top + index * panel})">${drawn}</g>`,
+    ),
     '</svg>\n',
   ].join('\n')
 }
@@ -99,6 +107,8 @@ function renderPanel(
     ),
     ...labels,
     text(12, floor - 4, 'uplinks'),
-    ...Object.entries(paths).map(([key, path]) => `<path d="${path}" fill="${colours[key as Activity]}"/>`),
+    ...Object.entries(paths).map(
+      ([key, path]) => `<path d="${path}" fill="${colours[key as Activity]}"/>`,
+    ),
   ].join('')
 }

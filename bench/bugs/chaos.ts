@@ -80,7 +80,10 @@ function raftChaos(bug: string, planted: BugOption): Scenario {
   const server = raft({
     ...planted,
     ...(usesLease && { reads: 'lease', driftBound: percent(30) }),
-    ...(changesMembership && { members: ['n1', 'n2', 'n3', 'n4'], membershipChange: 'single-server' }),
+    ...(changesMembership && {
+      members: ['n1', 'n2', 'n3', 'n4'],
+      membershipChange: 'single-server',
+    }),
     preVote: false,
     checkQuorum: usesLease,
     electionTimeout: [ms(100), ms(200)],
@@ -120,7 +123,9 @@ function raftChaos(bug: string, planted: BugOption): Scenario {
       ...raftSafety,
       linearizable(keyValueModel()),
       // During membership changes, clients may get no response for a long time.
-      ...(changesMembership ? [] : [leaderIsElected({ within: seconds(2) }), everyOperationReturns()]),
+      ...(changesMembership
+        ? []
+        : [leaderIsElected({ within: seconds(2) }), everyOperationReturns()]),
     ],
   })
 }
@@ -154,7 +159,11 @@ function paxosChaos(_bug: string, planted: BugOption): Scenario {
 function commitChaos(_bug: string, planted: BugOption): Scenario {
   const { agreement, noReversal, commitOnlyIfAllVotedYes, moneyConserved, allDecideAfterRepair } =
     twoPhaseCommitProperties
-  const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
+  const workload = transferTransactions({
+    north: ['n1', 'n2'],
+    south: ['s1', 's2'],
+    west: ['w1', 'w2'],
+  })
   const options = planted as { bug?: TwoPhaseCommitBug }
   return scenario({
     title: 'Two-phase commit under chaos',
@@ -177,7 +186,11 @@ function commitChaos(_bug: string, planted: BugOption): Scenario {
 function threePhaseCommitChaos(_bug: string, planted: BugOption): Scenario {
   const { agreement, noReversal, commitOnlyIfAllVotedYes, moneyConserved, allDecideAfterRepair } =
     threePhaseCommitProperties
-  const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
+  const workload = transferTransactions({
+    north: ['n1', 'n2'],
+    south: ['s1', 's2'],
+    west: ['w1', 'w2'],
+  })
   const options = {
     ...(planted as { bug?: ThreePhaseCommitBug }),
     bound: ms(30),
@@ -190,7 +203,11 @@ function threePhaseCommitChaos(_bug: string, planted: BugOption): Scenario {
       north: threePhaseCommit({ ...options, resource: ledger({ n1: 50, n2: 50 }) }),
       south: threePhaseCommit({ ...options, resource: ledger({ s1: 50, s2: 50 }) }),
       west: threePhaseCommit({ ...options, resource: ledger({ w1: 50, w2: 50 }) }),
-      ...cluster(3, transactionClient({ coordinators: ['coordinator', 'north'], workload }), 'client'),
+      ...cluster(
+        3,
+        transactionClient({ coordinators: ['coordinator', 'north'], workload }),
+        'client',
+      ),
     },
     network: { latency: uniform(ms(1), ms(5)) },
     faults: [crashes({ atMost: 4, every: ms(100), downFor: [ms(1), ms(500)] })],

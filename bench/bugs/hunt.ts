@@ -1,9 +1,9 @@
 import { GuidedRunScheduler } from '../../src/explore/adversary/guided-run-budget.ts'
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
+import type { Violation } from '../../src/simulation/properties/lazy-message.ts'
 import type { Plan } from '../../src/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
-import type { Violation } from '../../src/simulation/properties/lazy-message.ts'
 
 /** The result of a search for a violation. */
 export interface SearchResult {
@@ -34,7 +34,11 @@ export function searchForViolation(
     count++
     guidedRuns.recordRun(run)
     const failing =
-      run.violations.length > 0 ? run : strategy === 'adversary' ? guidedRuns.runWithinBudget(first) : null
+      run.violations.length > 0
+        ? run
+        : strategy === 'adversary'
+          ? guidedRuns.runWithinBudget(first)
+          : null
     if (failing !== null)
       return {
         seeds: count,

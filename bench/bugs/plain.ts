@@ -35,7 +35,10 @@ const unsupportedBugs = new Set([
  * The scenario that a user would write first, with nothing aimed at a bug: some servers, `chaos()`
  * and the protocol's properties.
  */
-export function createPlainScenario({ protocol, name: bug }: ZooEntry, servers: number): Scenario | null {
+export function createPlainScenario(
+  { protocol, name: bug }: ZooEntry,
+  servers: number,
+): Scenario | null {
   if (unsupportedBugs.has(bug)) return null
   const names = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, servers)
   const common = {

@@ -3,7 +3,16 @@ import type { Work } from './scoring.ts'
 import { publishedDepth, scenarioKinds } from './targets.ts'
 
 /** Formats a result as one terminal line. */
-export function formatRow({ protocol, id, bug, world, strategy, repeats, found, ...row }: Row): string {
+export function formatRow({
+  protocol,
+  id,
+  bug,
+  world,
+  strategy,
+  repeats,
+  found,
+  ...row
+}: Row): string {
   const name = `${protocol} ${id} ${bug}, ${world}`
   const finds =
     row.seeds === null
@@ -20,7 +29,11 @@ export function formatShrunkPlan({ protocol, id, bug, world, ...plan }: ShrunkPl
 }
 
 /** Summarizes how many planted bugs were found and how far their failures shrank. */
-export function formatSummary(rows: readonly Row[], shrunk: readonly ShrunkPlan[], seeds: number): string[] {
+export function formatSummary(
+  rows: readonly Row[],
+  shrunk: readonly ShrunkPlan[],
+  seeds: number,
+): string[] {
   const lines: string[] = []
   for (const world of scenarioKinds) {
     const best = fewestSeedsByBug(rows.filter((row) => row.world === world))
@@ -49,7 +62,10 @@ function fewestSeedsByBug(rows: readonly Row[]): Map<string, number | null> {
   for (const { id, bug, seeds } of rows) {
     const name = `${id} ${bug}`
     const previous = best.get(name) ?? null
-    best.set(name, previous === null ? seeds : seeds === null ? previous : Math.min(previous, seeds))
+    best.set(
+      name,
+      previous === null ? seeds : seeds === null ? previous : Math.min(previous, seeds),
+    )
   }
   return best
 }
@@ -121,7 +137,9 @@ export function formatMarkdown(
       `${id} ${bug}, which violates ${property}:`,
       '',
       ...script.slice(0, scriptLinesMax).map((text) => `    ${text}`),
-      ...(script.length > scriptLinesMax ? [`    … ${script.length - scriptLinesMax} lines more`] : []),
+      ...(script.length > scriptLinesMax
+        ? [`    … ${script.length - scriptLinesMax} lines more`]
+        : []),
     ]),
     '',
   ].join('\n')

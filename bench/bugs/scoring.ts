@@ -49,7 +49,8 @@ for (const target of await listTargets(work.words)) {
   for (const strategy of work.strategies) {
     if (isStopped()) break
     const failure = score(target, strategy)
-    if (failure !== null && (earliest === null || failure.seeds < earliest.seeds)) earliest = failure
+    if (failure !== null && (earliest === null || failure.seeds < earliest.seeds))
+      earliest = failure
   }
   if (earliest !== null && work.shrinkFor > 0 && !isStopped())
     post({ shrunk: shrinkFailure(target, earliest) })
@@ -65,7 +66,9 @@ function score(target: Target, strategy: StrategyName): Failure | null {
     })
     const first = 1 + repeat * seedStride
     const startedAt = cpuTime()
-    searches.push(searchForViolation(scenario, strategy, { first, seeds: work.seeds, stop: isStopped }))
+    searches.push(
+      searchForViolation(scenario, strategy, { first, seeds: work.seeds, stop: isStopped }),
+    )
     times.push(cpuTime() - startedAt)
     // Once most repeats have found nothing, the rest cannot change the median.
     if (2 * searches.filter(({ found }) => found === null).length > work.repeats) break
@@ -103,7 +106,10 @@ function cpuTime(): number {
   return (user + system) / 1_000
 }
 
-function shrinkFailure({ bug, world, scenario }: Target, { strategy, plan, property }: Failure): ShrunkPlan {
+function shrinkFailure(
+  { bug, world, scenario }: Target,
+  { strategy, plan, property }: Failure,
+): ShrunkPlan {
   const shrinkWith = (others?: ShrinkOptions['others']) => {
     const startedAt = cpuTime()
     const stop = () => isStopped() || cpuTime() - startedAt > work.shrinkFor

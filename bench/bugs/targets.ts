@@ -22,7 +22,8 @@ export async function listTargets(words: readonly string[]): Promise<Target[]> {
   const all: Target[] = []
   for (const bug of bugZoo)
     for (const world of scenarioKinds) {
-      if (!words.every((word) => `${bug.protocol} ${bug.id} ${bug.name} ${world}`.includes(word))) continue
+      if (!words.every((word) => `${bug.protocol} ${bug.id} ${bug.name} ${world}`.includes(word)))
+        continue
       const scenario = await loadTargetScenario(bug, world)
       if (scenario !== null) all.push({ bug, world, scenario })
     }
@@ -34,7 +35,9 @@ async function loadTargetScenario(bug: ZooEntry, world: ScenarioKind): Promise<S
     case 'crafted':
       return loadCraftedScenario(bug)
     case 'chaos':
-      return needsLateMessages.has(bug.name) ? plantInSwarm(bug) : createChaosScenario(bug.protocol, bug.name)
+      return needsLateMessages.has(bug.name)
+        ? plantInSwarm(bug)
+        : createChaosScenario(bug.protocol, bug.name)
     case 'plain-3':
       return createPlainScenario(bug, 3)
     case 'plain-5':
@@ -63,4 +66,10 @@ async function plantInSwarm({ protocol, name }: ZooEntry): Promise<Scenario> {
 }
 
 /** The length of the shortest published counterexample, by bug id. */
-export const publishedDepth: Readonly<Record<string, number>> = { R1: 14, R2: 8, R6: 10, R8: 14, R12: 10 }
+export const publishedDepth: Readonly<Record<string, number>> = {
+  R1: 14,
+  R2: 8,
+  R6: 10,
+  R8: 14,
+  R12: 10,
+}

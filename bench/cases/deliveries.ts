@@ -43,7 +43,11 @@ function pass(
 /**
  * Nanoseconds per delivery to a trivial handler, with `inFlight` messages in flight among 10 nodes.
  */
-export function deliver(inFlight: number, options: SimulationOptions = {}, events = 200_000): number {
+export function deliver(
+  inFlight: number,
+  options: SimulationOptions = {},
+  events = 200_000,
+): number {
   const benchScenario = createForwardingScenario(inFlight, events)
   let seed = 0
   return nanosecondsPer(() => simulate(benchScenario, { ...options, seed: seed++ }).events)
@@ -56,7 +60,9 @@ export function deliver(inFlight: number, options: SimulationOptions = {}, event
 export function deliverWithJournal(inFlight: number): number {
   const benchScenario = createForwardingScenario(inFlight, 200_000)
   let seed = 0
-  return nanosecondsPer(() => new Simulation(benchScenario, { record: true, seed: seed++ }).run().events)
+  return nanosecondsPer(
+    () => new Simulation(benchScenario, { record: true, seed: seed++ }).run().events,
+  )
 }
 
 function createForwardingScenario(inFlight: number, events: number): Scenario {

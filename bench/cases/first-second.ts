@@ -40,7 +40,12 @@ const modes: Readonly<Record<string, Mode>> = {
   unchanged: run,
   saved: { ...run, saved: 'lock.ts' },
   npx: { ...run, command: 'npx --no lightcone run lock.ts' },
-  ui: { command: `node ${main} ui lock.ts --no-open`, verdict: /✗ mutual/, saved: 'lock.ts', watches: true },
+  ui: {
+    command: `node ${main} ui lock.ts --no-open`,
+    verdict: /✗ mutual/,
+    saved: 'lock.ts',
+    watches: true,
+  },
   learn: {
     command: `script -qefc 'node ${main} learn ${exercise} --folder mine' /dev/null`,
     verdict: /Running it.*✗/s,
@@ -57,7 +62,8 @@ const modes: Readonly<Record<string, Mode>> = {
  */
 export async function measureTimeToVerdict(name: string): Promise<number> {
   if (!existsSync('dist/viewer')) throw new Unavailable('dist is not built: npm run build')
-  if (name === 'learn' && process.platform !== 'linux') throw new Unavailable("it takes Linux's script(1)")
+  if (name === 'learn' && process.platform !== 'linux')
+    throw new Unavailable("it takes Linux's script(1)")
   const { command, verdict, saved, watches } = modes[name]!
   const cwd = createProject()
   // Node.js 20 reads these certificates at startup, which can take twice as long as the startup

@@ -11,7 +11,11 @@ const threads = ['--jobs', '2']
  * Nanoseconds for a Raft campaign on two threads, run directly or by a worker behind a local Redis
  * queue. Measures the command's wall-clock time, or the CPU time of all processes.
  */
-export async function fleetCampaign(isQueued: boolean, seeds: string, byClock: boolean): Promise<number> {
+export async function fleetCampaign(
+  isQueued: boolean,
+  seeds: string,
+  byClock: boolean,
+): Promise<number> {
   if (!existsSync(main)) throw new Unavailable('dist is not built: npm run build')
   if (spawnSync('redis-server', ['--version']).error)
     throw new Unavailable('no Redis here: apt-get install redis-server')

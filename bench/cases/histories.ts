@@ -97,7 +97,10 @@ export function generateHistory(load: Load, seed: number): Operation[] {
   let position = 0
   let written = 0
   const value = () => (load.values === undefined ? ++written : random.int(1, load.values))
-  const randomInput = (client: number, key: string): { f: string; key: string; value?: unknown } => {
+  const randomInput = (
+    client: number,
+    key: string,
+  ): { f: string; key: string; value?: unknown } => {
     const percentile = random.int(0, 99)
     const { last, holder } = keyed.get(key)!
     switch (load.kind) {
@@ -115,7 +118,11 @@ export function generateHistory(load: Load, seed: number): Operation[] {
       case 'queue':
         return percentile < 50 ? { f: 'dequeue', key } : { f: 'enqueue', key, value: value() }
       case 'set':
-        return { f: percentile < 50 ? 'contains' : percentile < 75 ? 'add' : 'remove', key, value: value() }
+        return {
+          f: percentile < 50 ? 'contains' : percentile < 75 ? 'add' : 'remove',
+          key,
+          value: value(),
+        }
       case 'mutex':
         return { f: holder === client ? 'release' : 'acquire', key }
     }
@@ -167,14 +174,22 @@ function withStaleOutput(history: Operation[]): Operation[] {
   const early = [...reads]
     .reverse()
     .find((old, i) => i > 100 && JSON.stringify(old.output) !== JSON.stringify(late.output))!
-  return history.map((operation) => (operation === late ? { ...operation, output: early.output } : operation))
+  return history.map((operation) =>
+    operation === late ? { ...operation, output: early.output } : operation,
+  )
 }
 
 const linearizable: Load[] = [
   ...[undefined, 50, 5].flatMap((values) =>
     [5, 10, 20].flatMap((clients) =>
       [1, 10, 100].map(
-        (keys): Load => ({ kind: 'register', operations: 10_000, clients, keys, ...(values && { values }) }),
+        (keys): Load => ({
+          kind: 'register',
+          operations: 10_000,
+          clients,
+          keys,
+          ...(values && { values }),
+        }),
       ),
     ),
   ),
@@ -206,10 +221,26 @@ const failing: Load[] = [
   { kind: 'append', operations: 1_000, clients: 15, keys: 1, fails: true },
   { kind: 'counter', operations: 1_000, clients: 15, keys: 1, fails: true },
   { kind: 'queue', operations: 1_000, clients: 15, keys: 1, fails: true },
-  { kind: 'register', operations: 1_000, clients: 15, keys: 1, values: 50, indeterminate: 1, fails: true },
+  {
+    kind: 'register',
+    operations: 1_000,
+    clients: 15,
+    keys: 1,
+    values: 50,
+    indeterminate: 1,
+    fails: true,
+  },
 ]
 
-function describeLoad({ kind, operations, clients, keys, values, indeterminate, fails }: Load): string {
+function describeLoad({
+  kind,
+  operations,
+  clients,
+  keys,
+  values,
+  indeterminate,
+  fails,
+}: Load): string {
   const parts = [kind, `${operations} operations`, `${clients} clients`, `${keys} keys`]
   if (kind !== 'counter' && kind !== 'mutex')
     parts.push(values === undefined ? 'unique values' : `${values} values`)
@@ -226,7 +257,9 @@ function describeLoad({ kind, operations, clients, keys, values, indeterminate, 
  */
 export function checkHistories(words: string): number {
   const loads = [...linearizable, ...failing].filter((load) =>
-    words.split('+').every((word) => ` ${describeLoad(load)},`.includes(` ${word.replaceAll('_', ' ')}`)),
+    words
+      .split('+')
+      .every((word) => ` ${describeLoad(load)},`.includes(` ${word.replaceAll('_', ' ')}`)),
   )
   const work = loads.flatMap((load) => {
     const model = models[load.kind]() as Model<unknown, unknown, unknown>

@@ -5,10 +5,23 @@ import {
   kafkaSafety,
   oneOwnerForEachPartition,
 } from '../../src/entries/kafka.ts'
-import { chaos, cluster, intactLogs, type Scenario, scenario, seconds, simulate } from '../../src/index.ts'
+import {
+  chaos,
+  cluster,
+  intactLogs,
+  type Scenario,
+  scenario,
+  seconds,
+  simulate,
+} from '../../src/index.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
-function createScenario(records: number, partitions: number, members: number, rate: number): Scenario {
+function createScenario(
+  records: number,
+  partitions: number,
+  members: number,
+  rate: number,
+): Scenario {
   return scenario({
     title: 'A producer and a group',
     nodes: {

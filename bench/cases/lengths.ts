@@ -94,7 +94,9 @@ export function lengthenScenario(system: string, length: number): Scenario {
     storage: { ...base.storage, persist: us(100) },
     faults: [],
     until: seconds(length),
-    holds: base.holds.filter(({ type, name }) => type === 'always' && !wholeStateProperties.includes(name)),
+    holds: base.holds.filter(
+      ({ type, name }) => type === 'always' && !wholeStateProperties.includes(name),
+    ),
     violates: [],
     reaches: [],
   }

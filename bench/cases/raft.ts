@@ -57,7 +57,9 @@ export function raftChaos(mode: string, unit: string): number {
   let seed = 0
   const run = () => {
     const options = { seed: ++seed, record: mode === 'recorded' || mode === 'kept' }
-    return mode === 'kept' ? new Simulation(benchScenario, options).run() : simulate(benchScenario, options)
+    return mode === 'kept'
+      ? new Simulation(benchScenario, options).run()
+      : simulate(benchScenario, options)
   }
   return nanosecondsPer(() => {
     const { events } = run()
@@ -85,7 +87,11 @@ export function raftLog(entries: number): number {
     title: 'Raft with a long log',
     nodes: {
       ...cluster(3, raft()),
-      ...cluster(1, logClient({ servers: servers.slice(0, 3), operations: entries, reads: 'command' }), 'c'),
+      ...cluster(
+        1,
+        logClient({ servers: servers.slice(0, 3), operations: entries, reads: 'command' }),
+        'c',
+      ),
     },
     network: { latency: uniform(ms(1), ms(2)) },
     until: seconds(10_000_000),

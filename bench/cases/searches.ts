@@ -19,7 +19,9 @@ const acceptors = ['a1', 'a2', 'a3']
 /** P2b (Lamport 2001, §2.2): where a value is chosen, no other is accepted in a higher ballot. */
 const chosenStays = always('P2b', acceptor, (states) =>
   states.every(({ accepted: last }, index) => {
-    const others = states.flatMap(({ accepted }, other) => (other === index || !accepted ? [] : accepted))
+    const others = states.flatMap(({ accepted }, other) =>
+      other === index || !accepted ? [] : accepted,
+    )
     const [first, second] = others
     if (!last || !first || !second || first.ballot.proposer !== second.ballot.proposer) return true
     return first.value === last.value || first.ballot.proposer > last.ballot.proposer
@@ -67,7 +69,9 @@ export function search(name: SearchName): number {
   return nanosecondsPer(() => {
     const result = verify(world)
     if (result.verdict !== 'verified' || result.states !== states)
-      throw new Error(`Expected ${states} states of ${name}, got ${result.states} (${result.verdict}).`)
+      throw new Error(
+        `Expected ${states} states of ${name}, got ${result.states} (${result.verdict}).`,
+      )
     return states
   }, 2_000)
 }

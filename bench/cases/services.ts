@@ -75,7 +75,11 @@ export function serviceEvent(name: string, operations: number, clients: number):
   const [server, client, third] = services[name]!({ operations, thinkTime })
   const benchScenario = scenario({
     title: name,
-    nodes: { ...cluster(3, server), ...cluster(clients, client, 'c'), ...(third && { [other]: third }) },
+    nodes: {
+      ...cluster(3, server),
+      ...cluster(clients, client, 'c'),
+      ...(third && { [other]: third }),
+    },
     until: operations * ms(100),
   })
   let seed = 0

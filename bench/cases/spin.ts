@@ -6,7 +6,9 @@ import { Unavailable } from './programs.ts'
 import { type SearchName, searches } from './searches.ts'
 
 /** How the models of `bench/spin` are searched. */
-const models: Readonly<Record<SearchName, { readonly spin: readonly string[]; readonly pan: string }>> = {
+const models: Readonly<
+  Record<SearchName, { readonly spin: readonly string[]; readonly pan: string }>
+> = {
   // Hash tables of 2²¹ and 2¹⁶ slots were the fastest of those tried.
   'two-phase-commit': { spin: ['-DN=8'], pan: './pan -m1000 -w21' },
   paxos: { spin: [], pan: './pan -m1000 -w16' },

@@ -38,6 +38,8 @@ export function formatGuaranteeTable(scenarios: readonly Scenario[], seeds: numb
   return [
     line(['What happens', ...Object.values(lockServices)]),
     line(['---', ...names.map(() => '---')]),
-    ...scenarios.map((base) => line([base.title, ...names.map((name) => findGuarantee(base, name, seeds))])),
+    ...scenarios.map((base) =>
+      line([base.title, ...names.map((name) => findGuarantee(base, name, seeds))]),
+    ),
   ].join('\n')
 }

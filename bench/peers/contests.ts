@@ -1,7 +1,15 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateHistory } from '../cases/histories.ts'
-import { type Build, buildFolder, inLightcone, inPorcupine, inRust, inSpin, inTlc } from './programs.ts'
+import {
+  type Build,
+  buildFolder,
+  inLightcone,
+  inPorcupine,
+  inRust,
+  inSpin,
+  inTlc,
+} from './programs.ts'
 
 /** One workload, implemented for lightcone and for its peers. */
 export interface Comparison {
@@ -51,7 +59,9 @@ function registers(keys: number): Comparison {
       const file = join(buildFolder, 'history.json')
       writeFileSync(
         file,
-        JSON.stringify(generateHistory({ kind: 'register', operations: 10_000, clients: 5, keys }, 1)),
+        JSON.stringify(
+          generateHistory({ kind: 'register', operations: 10_000, clients: 5, keys }, 1),
+        ),
       )
       return [file, 200]
     },

@@ -22,7 +22,9 @@ export const buildFolder = resolve('node_modules/.cache/peers')
 
 /** A script in `lightcone/` that imports the built package. */
 export function inLightcone(name: string): Build {
-  return (args) => ({ command: [process.execPath, resolve(`bench/peers/lightcone/${name}.mjs`), ...args] })
+  return (args) => ({
+    command: [process.execPath, resolve(`bench/peers/lightcone/${name}.mjs`), ...args],
+  })
 }
 
 export function inRust(name: string): Build {
@@ -79,12 +81,16 @@ export const inTlc: Build = ([managers]) => {
  * @throws Error unless it reports exactly `expected` units of work.
  */
 export function measureCpuTime({ command, count = /^(\d+)$/m }: Program, expected: number): number {
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', '"$@" && times', 'bash', ...command], {
-    cwd: buildFolder,
-    encoding: 'utf8',
-    // Loading extra certificates at startup is specific to the machine and not part of the work.
-    env: { ...process.env, LC_ALL: 'C', FORCE_COLOR: '0', NODE_EXTRA_CA_CERTS: undefined },
-  })
+  const { status, stdout, stderr } = spawnSync(
+    'bash',
+    ['-c', '"$@" && times', 'bash', ...command],
+    {
+      cwd: buildFolder,
+      encoding: 'utf8',
+      // Loading extra certificates at startup is specific to the machine and not part of the work.
+      env: { ...process.env, LC_ALL: 'C', FORCE_COLOR: '0', NODE_EXTRA_CA_CERTS: undefined },
+    },
+  )
   if (status !== 0 || Number(count.exec(stdout)?.[1]) !== expected)
     throw new Error(`Expected ${command.join(' ')} to count ${expected}, got:\n${stdout}${stderr}`)
   return parseCpuSeconds(stdout.trim().split('\n').at(-1)!)
@@ -100,6 +106,8 @@ function runTool(tool: string, args: readonly string[], cwd: string, env = {}): 
   try {
     execFileSync(tool, args, { cwd, env: { ...process.env, ...env }, stdio: 'pipe' })
   } catch (error) {
-    throw (error as NodeJS.ErrnoException).code === 'ENOENT' ? new Unavailable(`no ${tool} here`) : error
+    throw (error as NodeJS.ErrnoException).code === 'ENOENT'
+      ? new Unavailable(`no ${tool} here`)
+      : error
   }
 }

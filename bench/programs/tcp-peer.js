@@ -3,7 +3,9 @@ import { connect, createServer } from 'node:net'
 import { hostname } from 'node:os'
 
 const answer = (socket) =>
-  socket.on('error', () => {}).on('data', async (bytes) => socket.write(`${await (Number(bytes) + 1)}`))
+  socket
+    .on('error', () => {})
+    .on('data', async (bytes) => socket.write(`${await (Number(bytes) + 1)}`))
 
 function dial(peer) {
   answer(connect(7000, peer).setKeepAlive(true, 1000))

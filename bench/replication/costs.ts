@@ -33,14 +33,22 @@ function createScenario(protocol: string, kind: Kind, operations: number): Scena
   const workload: typeof base = {
     ...base,
     next: (_random, client, number) =>
-      kind === 'read' ? { f: 'read', key: 'k1' } : { f: 'write', key: 'k1', value: [`${client}.${number}`] },
+      kind === 'read'
+        ? { f: 'read', key: 'k1' }
+        : { f: 'write', key: 'k1', value: [`${client}.${number}`] },
   }
   const first = firstServer(protocol, kind)
   const servers = [first, ...['n1', 'n2', 'n3', 'n4', 'n5'].filter((id) => id !== first)]
   const variant = withParameters(oneCopy, { protocol })
   const { c1: _c1, c2: _c2, c3: _c3, ...nodes } = variant.nodes
   const pause = ms(10)
-  const client = logClient({ servers, operations, workload, thinkTime: [pause, pause], timeout: ms(50) })
+  const client = logClient({
+    servers,
+    operations,
+    workload,
+    thinkTime: [pause, pause],
+    timeout: ms(50),
+  })
   return {
     ...variant,
     nodes: { ...nodes, client },
@@ -84,7 +92,9 @@ export function measureOutage(protocol: string, kind: Kind, seeds = 10): number 
     probe.runUntil(seconds(2) - 1)
     const { favourite } = probe.states.client as { favourite: string }
     const { history } = simulate({ ...base, faults: [at(seconds(2), crash(favourite))] }, { seed })
-    const returns = history.flatMap(({ returnedAt = 0 }) => (returnedAt > seconds(1) ? [returnedAt] : []))
+    const returns = history.flatMap(({ returnedAt = 0 }) =>
+      returnedAt > seconds(1) ? [returnedAt] : [],
+    )
     sum += Math.max(...returns.slice(1).map((time, index) => time - returns[index]!))
   }
   return Math.round(sum / seeds / ms(1))

@@ -27,17 +27,18 @@ interface Proposal {
 
 /** "Each process plays the role of proposer, acceptor, and learner" (§2.5). */
 interface Process {
-  // Acceptor: the number of the highest-numbered prepare request to which it has responded, and the highest-numbered
-  // proposal that it has ever accepted (§2.2)
+  // Acceptor: the number of the highest-numbered prepare request to which it has responded, and the
+  // highest-numbered proposal that it has ever accepted (§2.2)
   promised: number
   accepted: Proposal | null
 
-  // Proposer: the highest-numbered proposal it has tried to issue (§2.5), and what each acceptor responded to its
-  // prepare request; null before phase 1, and from phase 2 on
+  // Proposer: the highest-numbered proposal it has tried to issue (§2.5), and what each acceptor
+  // responded to its prepare request; null before phase 1, and from phase 2 on
   tried: number
   promises: Record<NodeId, Proposal | null> | null
 
-  // Learner: the number of the proposal that each acceptor has accepted last, and the chosen value, once it is known
+  // Learner: the number of the proposal that each acceptor has accepted last, and the chosen value,
+  // once it is known
   heard: Record<NodeId, number>
   chosen: string | null
 }
@@ -52,7 +53,14 @@ type Message =
 type Ctx = Context<Message, object, 'propose'>
 
 export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
-  initial: () => ({ promised: 0, accepted: null, tried: 0, promises: null, heard: {}, chosen: null }),
+  initial: () => ({
+    promised: 0,
+    accepted: null,
+    tried: 0,
+    promises: null,
+    heard: {},
+    chosen: null,
+  }),
   // On stable storage before a response is sent (§2.5).
   // <stable-storage>
   persistent: ['promised', 'accepted', 'tried'],
@@ -60,7 +68,8 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
   boot: proposeLater,
 
   timeout: {
-    // Phase 1 (a): A proposer selects a proposal number n and sends a prepare request with number n to the acceptors.
+    // Phase 1 (a): A proposer selects a proposal number n and sends a prepare request with number n
+    // to the acceptors.
     propose(process, ctx) {
       proposeLater(process, ctx)
       // A process that has learned the chosen value has nothing left to propose.
@@ -72,9 +81,10 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
   },
 
   on: {
-    // Phase 1 (b): If an acceptor receives a prepare request with number n greater than that of any prepare request to
-    // which it has already responded, then it responds to the request with a promise not to accept any more proposals
-    // numbered less than n and with the highest-numbered proposal (if any) that it has accepted.
+    // Phase 1 (b): If an acceptor receives a prepare request with number n greater than that of any
+    // prepare request to which it has already responded, then it responds to the request with a
+    // promise not to accept any more proposals numbered less than n and with the highest-numbered
+    // proposal (if any) that it has accepted.
     prepare(process, { n }, ctx) {
       // <promise>
       if (n > process.promised) {
@@ -84,10 +94,10 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
       // </promise>
     },
 
-    // Phase 2 (a): If the proposer receives a response to its prepare requests (numbered n) from a majority of
-    // acceptors, then it sends an accept request to the acceptors for a proposal numbered n with a value v, where v is
-    // the value of the highest-numbered proposal among the responses, or is any value if the responses reported no
-    // proposals.
+    // Phase 2 (a): If the proposer receives a response to its prepare requests (numbered n) from a
+    // majority of acceptors, then it sends an accept request to the acceptors for a proposal
+    // numbered n with a value v, where v is the value of the highest-numbered proposal among the
+    // responses, or is any value if the responses reported no proposals.
     promise(process, { n, accepted }, ctx) {
       // Ignore promises for an abandoned proposal, and those that arrive after a majority.
       if (n !== process.tried || process.promises === null) return
@@ -107,8 +117,9 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
       ctx.broadcast({ type: 'accept', n, value }, ctx.nodes)
     },
 
-    // Phase 2 (b): If an acceptor receives an accept request for a proposal numbered n, it accepts the proposal unless
-    // it has already responded to a prepare request having a number greater than n.
+    // Phase 2 (b): If an acceptor receives an accept request for a proposal numbered n, it accepts
+    // the proposal unless it has already responded to a prepare request having a number greater
+    // than n.
     accept(process, { n, value }, ctx) {
       // <accept>
       if (n < process.promised) return
@@ -119,8 +130,9 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
       // </accept>
     },
 
-    // Learning (§2.3): To learn that a value has been chosen, a learner must find out that a proposal has been accepted
-    // by a majority of acceptors. Each acceptor, whenever it accepts a proposal, responds to all learners.
+    // Learning (§2.3): To learn that a value has been chosen, a learner must find out that a
+    // proposal has been accepted by a majority of acceptors. Each acceptor, whenever it accepts a
+    // proposal, responds to all learners.
     accepted(process, { n, value }, ctx) {
       // <learn>
       process.heard[ctx.from] = n
@@ -132,8 +144,9 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
 })
 
 /**
- * "Different proposers choose their numbers from disjoint sets of numbers", and each "begins phase 1 with a higher proposal
- * number than any it has already used" (§2.5): of three processes, the first uses 3, 6, 9, …, the second 4, 7, 10, …
+ * "Different proposers choose their numbers from disjoint sets of numbers", and each "begins phase
+ * 1 with a higher proposal number than any it has already used" (§2.5): of three processes, the
+ * first uses 3, 6, 9, …, the second 4, 7, 10, …
  */
 function nextNumber(process: Process, ctx: Ctx): number {
   const count = ctx.nodes.length

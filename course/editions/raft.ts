@@ -1,6 +1,7 @@
 /**
- * Raft on one page: Figure 2 of Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm
- * (Extended Version)", 2014, in its order, with its names. § are sections of that paper.
+ * Raft on one page: Figure 2 of Diego Ongaro and John Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm (Extended Version)", 2014, in its order, with its names. § are sections of
+ * that paper.
  */
 import {
   applyOnce,
@@ -87,7 +88,10 @@ interface RequestVote {
 
 type Message =
   | AppendEntries
-  /** `matchIndex` is the index of the last entry of the request: results may come late, twice, and in any order. */
+  /**
+   * `matchIndex` is the index of the last entry of the request: results may come late, twice, and
+   * in any order.
+   */
   | { type: 'appendEntriesResult'; term: number; success: boolean; matchIndex: number }
   | RequestVote
   | { type: 'requestVoteResult'; term: number; voteGranted: boolean }
@@ -120,7 +124,11 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
   on: {
     // Receiver implementation of AppendEntries
 
-    appendEntries(server, { term, leaderId, prevLogIndex, prevLogTerm, entries, leaderCommit }, ctx) {
+    appendEntries(
+      server,
+      { term, leaderId, prevLogIndex, prevLogTerm, entries, leaderCommit },
+      ctx,
+    ) {
       observeTerm(server, term)
       const matchIndex = prevLogIndex + entries.length
       const result = { type: 'appendEntriesResult', term: server.currentTerm, matchIndex } as const
@@ -131,20 +139,24 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
       server.leaderId = leaderId
       resetElectionTimer(ctx)
       // <consistency-check>
-      // 2. Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm (§5.3).
-      if (termAt(server, prevLogIndex) !== prevLogTerm) return ctx.reply({ ...result, success: false })
+      // 2. Reply false if log doesn't contain an entry at prevLogIndex whose term matches
+      //    prevLogTerm (§5.3).
+      if (termAt(server, prevLogIndex) !== prevLogTerm)
+        return ctx.reply({ ...result, success: false })
       // </consistency-check>
       for (const [i, entry] of entries.entries()) {
         const index = prevLogIndex + 1 + i
         // <delete-conflicts>
-        // 3. If an existing entry conflicts with a new one (same index but different terms), delete the existing
-        //    entry and all that follow it (§5.3).
-        if (index <= server.log.length && termAt(server, index) !== entry.term) server.log.splice(index - 1)
+        // 3. If an existing entry conflicts with a new one (same index but different terms), delete
+        //    the existing entry and all that follow it (§5.3).
+        if (index <= server.log.length && termAt(server, index) !== entry.term)
+          server.log.splice(index - 1)
         // </delete-conflicts>
         // 4. Append any new entries not already in the log.
         if (index > server.log.length) server.log.push(entry)
       }
-      // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).
+      // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new
+      //    entry).
       if (leaderCommit > server.commitIndex) server.commitIndex = Math.min(leaderCommit, matchIndex)
       applyCommitted(server, ctx)
       ctx.reply({ ...result, success: true })
@@ -157,8 +169,8 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
       let voteGranted = false
       // <grant-vote>
       // 1. Reply false if term < currentTerm (§5.1).
-      // 2. If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's log,
-      //    grant vote (§5.2, §5.4).
+      // 2. If votedFor is null or candidateId, and candidate's log is at least as up-to-date as
+      //    receiver's log, grant vote (§5.2, §5.4).
       const isFree = server.votedFor === null || server.votedFor === candidateId
       if (term === server.currentTerm && isFree && isUpToDate(server, lastLogIndex, lastLogTerm)) {
         voteGranted = true
@@ -175,7 +187,8 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
       observeTerm(server, term)
       if (server.role !== 'candidate') return
       // <count-votes>
-      // If votes received from majority of servers: become leader (§5.2). Each counts once, and in its term.
+      // If votes received from majority of servers: become leader (§5.2). Each counts once, and in
+      // its term.
       if (voteGranted && term === server.currentTerm && !server.votes.includes(ctx.from)) {
         server.votes.push(ctx.from)
         if (isMajority(server.votes.length, ctx)) becomeLeader(server, ctx)
@@ -193,7 +206,8 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
         server.matchIndex[follower] = Math.max(server.matchIndex[follower]!, matchIndex)
         server.nextIndex[follower] = server.matchIndex[follower]! + 1
       } else {
-        // If AppendEntries fails because of log inconsistency: decrement nextIndex and retry (§5.3).
+        // If AppendEntries fails because of log inconsistency: decrement nextIndex and retry
+        // (§5.3).
         server.nextIndex[follower] = Math.max(1, server.nextIndex[follower]! - 1)
         sendAppendEntries(server, follower, ctx)
       }
@@ -218,7 +232,10 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
 
 // ---- Rules for all servers
 
-/** If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower (§5.1). */
+/**
+ * If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
+ * follower (§5.1).
+ */
 function observeTerm(server: Server, term: number): void {
   // <higher-term>
   if (term > server.currentTerm) {
@@ -229,7 +246,10 @@ function observeTerm(server: Server, term: number): void {
   // </higher-term>
 }
 
-/** If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine (§5.3). */
+/**
+ * If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine
+ * (§5.3).
+ */
 function applyCommitted(server: Server, ctx: Ctx): void {
   // <apply>
   while (server.commitIndex > server.lastApplied) {
@@ -268,7 +288,10 @@ function startElection(server: Server, ctx: Ctx): void {
   // </start-election>
 }
 
-/** The log whose last entry has the later term is more up-to-date; of the same term, the longer one (§5.4.1). */
+/**
+ * The log whose last entry has the later term is more up-to-date; of the same term, the longer one
+ * (§5.4.1).
+ */
 function isUpToDate(server: Server, lastLogIndex: number, lastLogTerm: number): boolean {
   const ownIndex = server.log.length
   const ownTerm = termAt(server, ownIndex)!
@@ -281,7 +304,10 @@ function isUpToDate(server: Server, lastLogIndex: number, lastLogTerm: number): 
 
 // ---- Rules for leaders
 
-/** Upon election: send heartbeats to each server. nextIndex and matchIndex are reinitialized (§5.2, §5.3). */
+/**
+ * Upon election: send heartbeats to each server. nextIndex and matchIndex are reinitialized (§5.2,
+ * §5.3).
+ */
 function becomeLeader(server: Server, ctx: Ctx): void {
   server.role = 'leader'
   for (const peer of ctx.peers) {
@@ -297,7 +323,10 @@ function sendToAll(server: Server, ctx: Ctx): void {
   ctx.after(ms(50), 'heartbeat')
 }
 
-/** If command received from client: append entry to local log, respond after entry applied to state machine (§5.3). */
+/**
+ * If command received from client: append entry to local log, respond after entry applied to state
+ * machine (§5.3).
+ */
 function receiveCommand(server: Server, command: LoggedCommand, ctx: Ctx): void {
   if (server.role === 'leader') {
     server.log.push({ term: server.currentTerm, command, caller: ctx.caller })
@@ -305,7 +334,10 @@ function receiveCommand(server: Server, command: LoggedCommand, ctx: Ctx): void 
   } else ctx.reply({ type: 'notLeader', leader: server.leaderId })
 }
 
-/** If last log index ≥ nextIndex for a follower: send the entries starting at nextIndex (§5.3); a heartbeat has none. */
+/**
+ * If last log index ≥ nextIndex for a follower: send the entries starting at nextIndex (§5.3); a
+ * heartbeat has none.
+ */
 function sendAppendEntries(server: Server, follower: NodeId, ctx: Ctx): void {
   const prevLogIndex = server.nextIndex[follower]! - 1
   ctx.send(follower, {
@@ -320,8 +352,8 @@ function sendAppendEntries(server: Server, follower: NodeId, ctx: Ctx): void {
 }
 
 /**
- * If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm: set
- * commitIndex = N (§5.3, §5.4).
+ * If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term
+ * == currentTerm: set commitIndex = N (§5.3, §5.4).
  */
 function advanceCommitIndex(server: Server, ctx: Ctx): void {
   // <advance-commit-index>
@@ -342,7 +374,8 @@ function advanceCommitIndex(server: Server, ctx: Ctx): void {
 const servers = ['n1', 'n2', 'n3']
 
 export default scenario({
-  title: 'Raft, Figure 2: whatever fails, servers apply the same commands, and clients see one store',
+  title:
+    'Raft, Figure 2: whatever fails, servers apply the same commands, and clients see one store',
   nodes: { ...cluster(3, raft()), ...cluster(3, logClient({ servers, reads: 'command' }), 'c') },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [chaos()],

@@ -1,7 +1,8 @@
 /**
- * A replicated key-value store on one page, over the ring of consistent hashing: David Karger, Eric Lehman, Tom Leighton,
- * Rina Panigrahy, Matthew Levine and Daniel Lewin, "Consistent Hashing and Random Trees", 1997. § are sections of "Dynamo:
- * Amazon's Highly Available Key-value Store", DeCandia et al., 2007, which keeps its data on such a ring.
+ * A replicated key-value store on one page, over the ring of consistent hashing: David Karger, Eric
+ * Lehman, Tom Leighton, Rina Panigrahy, Matthew Levine and Daniel Lewin, "Consistent Hashing and
+ * Random Trees", 1997. § are sections of "Dynamo: Amazon's Highly Available Key-value Store",
+ * DeCandia et al., 2007, which keeps its data on such a ring.
  */
 import {
   always,
@@ -34,7 +35,10 @@ import {
 
 // ---- The ring
 
-/** The output range of a hash function, seen as a circle: the largest value wraps around to the smallest (§4.2). */
+/**
+ * The output range of a hash function, seen as a circle: the largest value wraps around to the
+ * smallest (§4.2).
+ */
 const positionOf = (name: string): number => ketamaHash(name)
 
 interface Point {
@@ -47,7 +51,8 @@ export function ringOf(nodes: readonly NodeId[]): Point[] {
   const points: Point[] = []
   // <points>
   for (const node of nodes)
-    for (let copy = 1; copy <= 16; copy++) points.push({ position: positionOf(`${node}#${copy}`), node })
+    for (let copy = 1; copy <= 16; copy++)
+      points.push({ position: positionOf(`${node}#${copy}`), node })
   // </points>
   return points.sort((a, b) => a.position - b.position)
 }
@@ -100,7 +105,10 @@ export const store = defineNode<Store, Message>('store', {
 
 // ---- The coordinators, which execute get and put (§4.5)
 
-/** Each key is on N nodes; R of them take part in a read and W in a write. As R + W > N, some node takes part in both. */
+/**
+ * Each key is on N nodes; R of them take part in a read and W in a write. As R + W > N, some node
+ * takes part in both.
+ */
 const N = 3
 // <quorums>
 const R = 2
@@ -171,11 +179,22 @@ const keys = Array.from({ length: 200 }, (_, index) => `key ${index}`)
 
 function createPlacement(members: readonly NodeId[]) {
   const ring = ringOf(members)
-  return { nodes: members, place: (key: string, replicas: number) => preferenceList(ring, key, replicas) }
+  return {
+    nodes: members,
+    place: (key: string, replicas: number) => preferenceList(ring, key, replicas),
+  }
 }
 
-/** "A consistent hash function is one which changes minimally as the range of the function changes" (Karger et al.). */
-const needlesslyMoved = monotonicity(createPlacement(nodes.slice(1)), createPlacement(nodes), keys, N)
+/**
+ * "A consistent hash function is one which changes minimally as the range of the function changes"
+ * (Karger et al.).
+ */
+const needlesslyMoved = monotonicity(
+  createPlacement(nodes.slice(1)),
+  createPlacement(nodes),
+  keys,
+  N,
+)
 const onTooFewNodes = replicationFactor(createPlacement(nodes), keys, N)
 
 export default scenario({
@@ -183,7 +202,11 @@ export default scenario({
   nodes: {
     ...cluster(5, store()),
     ...cluster(3, coordinator({ ring: ringOf(nodes) }), 'c'),
-    ...cluster(3, keyValueClient({ servers, workload, operations: 15, thinkTime: [0, ms(20)] }), 'client'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, workload, operations: 15, thinkTime: [0, ms(20)] }),
+      'client',
+    ),
   },
   network: { latency: uniform(ms(1), ms(10)), loss: percent(10) },
   faults: [chaos()],

@@ -67,8 +67,8 @@ export const coordinator = defineNode<Coordinator, Message, object, 'wait'>('coo
     // </recover-coordinator>
   },
 
-  // 3. The coordinator collects the votes. If all of them were YES, it decides Commit and sends COMMIT messages to all
-  //    participants. Otherwise, it decides Abort and sends ABORT messages.
+  // 3. The coordinator collects the votes. If all of them were YES, it decides Commit and sends
+  //    COMMIT messages to all participants. Otherwise, it decides Abort and sends ABORT messages.
   on: {
     yes(coordinator, _message, ctx) {
       // <collect-votes>
@@ -104,7 +104,8 @@ export const participant = defineNode<Participant, Message, object, 'wait'>('par
   boot: askForDecision,
 
   on: {
-    // 2. When a participant receives a VOTE-REQ, it responds with its vote: YES or NO. If it votes NO, it decides Abort.
+    // 2. When a participant receives a VOTE-REQ, it responds with its vote: YES or NO. If it votes
+    //    NO, it decides Abort.
     voteReq(participant, _message, ctx) {
       if (participant.log.length > 0) return
       const isAble = ctx.random.chance(9, 10)
@@ -113,7 +114,8 @@ export const participant = defineNode<Participant, Message, object, 'wait'>('par
       ctx.after(ms(50), 'wait')
     },
 
-    // 4. Each participant that voted YES waits for a COMMIT or ABORT message, and decides accordingly.
+    // 4. Each participant that voted YES waits for a COMMIT or ABORT message, and decides
+    //    accordingly.
     commit: (participant) => follow(participant, 'commit'),
     abort: (participant) => follow(participant, 'abort'),
 
@@ -166,7 +168,12 @@ const participants = ['alice', 'bob', 'carol']
 
 /** Adapts a log for the atomic commitment properties (AC1 to AC5, §7.3). */
 function toCommitSteps({ log }: Coordinator | Participant) {
-  const details = { transaction: 'the transaction', coordinator: 'coordinator', participants, work: null }
+  const details = {
+    transaction: 'the transaction',
+    coordinator: 'coordinator',
+    participants,
+    work: null,
+  }
   return {
     length: log.length,
     at(index: number): CommitStep | null {
@@ -176,11 +183,19 @@ function toCommitSteps({ log }: Coordinator | Participant) {
   }
 }
 
-const processes = [commitProcess(coordinator, toCommitSteps), commitProcess(participant, toCommitSteps)]
+const processes = [
+  commitProcess(coordinator, toCommitSteps),
+  commitProcess(participant, toCommitSteps),
+]
 
 export default scenario({
   title: 'Two-phase commit: whatever fails, all processes that decide agree',
-  nodes: { coordinator: coordinator(), alice: participant(), bob: participant(), carol: participant() },
+  nodes: {
+    coordinator: coordinator(),
+    alice: participant(),
+    bob: participant(),
+    carol: participant(),
+  },
   network: { latency: uniform(ms(1), ms(10)), loss: percent(3), duplication: percent(10) },
   faults: [chaos({ atMost: 4, every: ms(20), lastFor: [ms(1), ms(200)] })],
   healAt: ms(500),
@@ -191,5 +206,7 @@ export default scenario({
     commitOnlyIfAllVotedYes(processes),
     allDecideAfterRepair(processes, { within: seconds(1) }),
   ],
-  reaches: [sometimes('all commit', participant, (all) => all.every(({ log }) => log.includes('commit')))],
+  reaches: [
+    sometimes('all commit', participant, (all) => all.every(({ log }) => log.includes('commit'))),
+  ],
 })

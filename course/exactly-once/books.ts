@@ -11,10 +11,13 @@ export function booksAgree(
         ? true
         : `the bank has booked ${payee.booked} euros, and the shop has asked for ${payer.paid + 10}`,
     ),
-    always('what the shop has paid is booked', { shop, bank }, ({ shop: [payer], bank: [payee] }) =>
-      !payer || !payee || payee.booked >= payer.paid
-        ? true
-        : `the shop has paid ${payer.paid} euros, and the bank has booked ${payee.booked}`,
+    always(
+      'what the shop has paid is booked',
+      { shop, bank },
+      ({ shop: [payer], bank: [payee] }) =>
+        !payer || !payee || payee.booked >= payer.paid
+          ? true
+          : `the shop has paid ${payer.paid} euros, and the bank has booked ${payee.booked}`,
     ),
   ]
 }

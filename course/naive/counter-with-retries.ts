@@ -1,4 +1,13 @@
-import { always, cluster, defineNode, defineProgram, ms, percent, scenario, seconds } from 'lightcone'
+import {
+  always,
+  cluster,
+  defineNode,
+  defineProgram,
+  ms,
+  percent,
+  scenario,
+  seconds,
+} from 'lightcone'
 
 /**
  * Clients count visitors on a server by reading the counter and writing it back plus one, retrying

@@ -1,4 +1,13 @@
-import { always, crashes, defineNode, defineProgram, ms, percent, scenario, seconds } from 'lightcone'
+import {
+  always,
+  crashes,
+  defineNode,
+  defineProgram,
+  ms,
+  percent,
+  scenario,
+  seconds,
+} from 'lightcone'
 
 /**
  * A queue resends each order until it is acknowledged, "so that it is handled exactly once". The
@@ -46,11 +55,15 @@ const onceEach = always('every order is shipped once', { shop, queue }, (all) =>
   const { acknowledged } = all.queue[0]!
   const twice = shipped.find((id, index) => shipped.indexOf(id) !== index)
   if (twice !== undefined) return `order ${twice} was shipped twice`
-  return shipped.length >= acknowledged || `${acknowledged} are acknowledged, and ${shipped.length} shipped`
+  return (
+    shipped.length >= acknowledged ||
+    `${acknowledged} are acknowledged, and ${shipped.length} shipped`
+  )
 })
 
 export default scenario({
-  title: 'Acknowledgements make it at least once: an order whose acknowledgement is lost is shipped twice',
+  title:
+    'Acknowledgements make it at least once: an order whose acknowledgement is lost is shipped twice',
   ...world(false),
   violates: [onceEach],
 })

@@ -1,4 +1,13 @@
-import { always, cluster, defineNode, defineProgram, ms, scenario, seconds, uniform } from 'lightcone'
+import {
+  always,
+  cluster,
+  defineNode,
+  defineProgram,
+  ms,
+  scenario,
+  seconds,
+  uniform,
+} from 'lightcone'
 
 /**
  * Replicas that order writes by wall-clock time. One client writes 1, 2, 3, …, each after all
@@ -53,7 +62,9 @@ const world = (isMended: boolean) => ({
 
 const isKept = always('what is confirmed is kept', { server, client }, (all) => {
   const { confirmed } = all.client[0]!
-  return all.server.every(({ value }) => value >= confirmed) || `${confirmed} was confirmed, and is gone`
+  return (
+    all.server.every(({ value }) => value >= confirmed) || `${confirmed} was confirmed, and is gone`
+  )
 })
 
 export default scenario({

@@ -1,11 +1,24 @@
-import { always, cluster, defineNode, defineProgram, ms, pauses, percent, scenario, seconds } from 'lightcone'
+import {
+  always,
+  cluster,
+  defineNode,
+  defineProgram,
+  ms,
+  pauses,
+  percent,
+  scenario,
+  seconds,
+} from 'lightcone'
 
 /**
  * A lock that expires by itself, as tutorials build it from a key with a TTL. Its holder checks the
  * clock, is paused (by garbage collection, say), and then writes to a file that has since been
  * leased to another client.
  */
-type Message = { type: 'acquire' } | { type: 'lease'; token: number } | { type: 'write'; token: number }
+type Message =
+  | { type: 'acquire' }
+  | { type: 'lease'; token: number }
+  | { type: 'write'; token: number }
 
 const lock = defineNode<{ token: number; until: number }, Message>('lock', {
   initial: () => ({ token: 0, until: 0 }),

@@ -52,7 +52,9 @@ export function createRaftScenario(
     until: seconds(4),
     holds: [...raftProperties(raft), linearizable(keyValueModel()), everyOperationReturns()],
     reaches: [
-      sometimes('a leader is elected', raft, (states) => states.some(({ role }) => role === 'leader')),
+      sometimes('a leader is elected', raft, (states) =>
+        states.some(({ role }) => role === 'leader'),
+      ),
     ],
   })
 }

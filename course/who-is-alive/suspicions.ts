@@ -13,7 +13,8 @@ export function suspicions(
   const suspects = ({ watcher }: Readonly<Record<string, NodeView>>) =>
     (watcher!.state as { suspects: boolean }).suspects
   // A node that has just started may not have been heard from yet.
-  const hasHadTimeToBeHeard = ({ up, state }: NodeView) => up && (state as { beats: number }).beats > 2
+  const hasHadTimeToBeHeard = ({ up, state }: NodeView) =>
+    up && (state as { beats: number }).beats > 2
   return [
     neverForLong('who is dead is suspected', [heart, watcher], within, (nodes) =>
       nodes.heart?.up === false && nodes.watcher !== undefined && !suspects(nodes)

@@ -1,5 +1,5 @@
-// Makes the reference out of the docstrings of what users import, as pages in html/. Fails for links that lead nowhere, and for
-// exports without a sentence.
+// Makes the reference out of the docstrings of what users import, as pages in html/. Fails for
+// links that lead nowhere, and for exports without a sentence.
 import { Application, LogLevel, TSConfigReader, TypeDocReader } from 'typedoc'
 
 const app = await Application.bootstrap({}, [new TSConfigReader(), new TypeDocReader()])

@@ -6,5 +6,7 @@ let count = 0
 
 serve({
   echo: ({ echo }) => ({ echo }),
-  generate: () => ({ id: process.argv.includes('--counting') ? `${node.id}-${++count}` : randomUUID() }),
+  generate: () => ({
+    id: process.argv.includes('--counting') ? `${node.id}-${++count}` : randomUUID(),
+  }),
 })

@@ -32,9 +32,13 @@ export function serve(handlers) {
     const { src, body } = JSON.parse(line)
     if ('in_reply_to' in body) return waiting.get(body.in_reply_to)?.(body)
     if (body.type === 'init')
-      Object.assign(node, { id: body.node_id, peers: body.node_ids.filter((id) => id !== body.node_id) })
+      Object.assign(node, {
+        id: body.node_id,
+        peers: body.node_ids.filter((id) => id !== body.node_id),
+      })
     const answer = await handlers[body.type]?.(body, src)
-    if ('msg_id' in body) send(src, { type: `${body.type}_ok`, ...answer, in_reply_to: body.msg_id })
+    if ('msg_id' in body)
+      send(src, { type: `${body.type}_ok`, ...answer, in_reply_to: body.msg_id })
   })
 }
 

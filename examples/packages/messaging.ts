@@ -9,7 +9,9 @@ const clientWith = (qos: number) =>
     state: { acknowledged: [] as number[], received: [] as number[] },
     // The publication time of each message, in ms.
     operations: (random, { self }) =>
-      self === 'publisher' ? Array.from({ length: 20 }, (_, at) => 50 * at + random.int(0, 49)) : [],
+      self === 'publisher'
+        ? Array.from({ length: 20 }, (_, at) => 50 * at + random.int(0, 49))
+        : [],
   })
 
 /** An aedes broker and two MQTT.js clients. */
@@ -24,7 +26,9 @@ const client = clientWith(0)
 export const atMostOnce = always(
   'no message comes twice',
   client,
-  each(({ received }) => new Set(received).size === received.length || `${received.at(-1)} came again`),
+  each(
+    ({ received }) => new Set(received).size === received.length || `${received.at(-1)} came again`,
+  ),
 )
 
 export const atLeastOnce = eventually(
@@ -32,7 +36,9 @@ export const atLeastOnce = eventually(
   client,
   (clients) => {
     const received = clients.flatMap((state) => state.received)
-    const lost = clients.flatMap(({ acknowledged }) => acknowledged).filter((at) => !received.includes(at))
+    const lost = clients
+      .flatMap(({ acknowledged }) => acknowledged)
+      .filter((at) => !received.includes(at))
     return clients.length < 2 || lost.length === 0 || `${lost} never came`
   },
   { within: seconds(4) },

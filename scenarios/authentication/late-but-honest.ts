@@ -1,7 +1,16 @@
 import { ms, scenario, sometimes, uniform } from 'lightcone'
-import { authenticity, correspondent, honestMessagesGetThrough, noReplay } from 'lightcone/authentication'
+import {
+  authenticity,
+  correspondent,
+  honestMessagesGetThrough,
+  noReplay,
+} from 'lightcone/authentication'
 
-const writer = correspondent({ secrets: ['the old one', 'the new one'], changeKeyAfter: 8, windowSize: 4 })
+const writer = correspondent({
+  secrets: ['the old one', 'the new one'],
+  changeKeyAfter: 8,
+  windowSize: 4,
+})
 
 export default scenario({
   title:

@@ -1,5 +1,10 @@
 import { at, crash, ms, replayMessage, scenario, sometimes } from 'lightcone'
-import { authenticity, correspondent, honestMessagesGetThrough, noReplay } from 'lightcone/authentication'
+import {
+  authenticity,
+  correspondent,
+  honestMessagesGetThrough,
+  noReplay,
+} from 'lightcone/authentication'
 
 const writer = correspondent({ secrets: ['unknown to mallory'] })
 

@@ -1,5 +1,10 @@
 import { at, crash, megabytes, scenario, seconds, UsageError } from 'lightcone'
-import { everyJobSucceeds, mapReduceCluster, mapReduceSafety, pageRankJobs } from 'lightcone/mapreduce'
+import {
+  everyJobSucceeds,
+  mapReduceCluster,
+  mapReduceSafety,
+  pageRankJobs,
+} from 'lightcone/mapreduce'
 import {
   everyApplicationSucceeds,
   pageRank,
@@ -45,18 +50,23 @@ function buildSpark(iterations: number) {
   return { ...spark, holds: [...sparkSafety(spark), everyApplicationSucceeds] }
 }
 
-// The machine m2 dies for good after `lossAt` seconds; with 0 nothing fails. `npm run bench:big-data` compares the four runs.
-export default scenario({ engine: 'spark', iterations: 2, lossAt: 40 }, ({ engine, iterations, lossAt }) => {
-  if (engine !== 'spark' && engine !== 'mapreduce')
-    throw new UsageError(`Expected engine to be spark or mapreduce, got '${engine}'.`)
-  const { nodes, machines, holds } = engine === 'spark' ? buildSpark(iterations) : buildMapReduce(iterations)
-  return {
-    title: 'The same PageRank on MapReduce or on Spark: same data, same machines, same loss',
-    nodes,
-    machines,
-    hardware: commodityHardware,
-    faults: lossAt > 0 ? [at(seconds(lossAt), crash({ machine: 'm2' }))] : [],
-    until: seconds(50 + 100 * iterations),
-    holds,
-  }
-})
+// The machine m2 dies for good after `lossAt` seconds; with 0 nothing fails.
+// `npm run bench:big-data` compares the four runs.
+export default scenario(
+  { engine: 'spark', iterations: 2, lossAt: 40 },
+  ({ engine, iterations, lossAt }) => {
+    if (engine !== 'spark' && engine !== 'mapreduce')
+      throw new UsageError(`Expected engine to be spark or mapreduce, got '${engine}'.`)
+    const { nodes, machines, holds } =
+      engine === 'spark' ? buildSpark(iterations) : buildMapReduce(iterations)
+    return {
+      title: 'The same PageRank on MapReduce or on Spark: same data, same machines, same loss',
+      nodes,
+      machines,
+      hardware: commodityHardware,
+      faults: lossAt > 0 ? [at(seconds(lossAt), crash({ machine: 'm2' }))] : [],
+      until: seconds(50 + 100 * iterations),
+      holds,
+    }
+  },
+)

@@ -13,7 +13,8 @@ export function generateLines(count: number): string[] {
   )
 }
 
-export const range = (count: number): number[] => Array.from({ length: count }, (_, number) => number)
+export const range = (count: number): number[] =>
+  Array.from({ length: count }, (_, number) => number)
 
 /** Pages with `links` random outgoing links each. */
 export function generateWebGraph(pages: number, links: number): [number, number[]][] {

@@ -16,7 +16,10 @@ export default scenario({
   until: seconds(2),
   measures: { warmUp: ms(400) },
   holds: [
-    mean('without Gutter every read takes the database', 'database reads', { at: 'bare', above: 99 }),
+    mean('without Gutter every read takes the database', 'database reads', {
+      at: 'bare',
+      above: 99,
+    }),
     mean('with it few do', 'database reads', { at: 'guarded', below: 12 }),
   ],
 })

@@ -14,7 +14,13 @@ import {
 export const clusters = (cold: MemcachedOptions = {}) => ({
   nodes: {
     old: webServer({ caches: ['warm'], database: 'db', arrivals: poisson(30), keys: 4, writes: 0 }),
-    young: webServer({ caches: ['cold'], warm: ['warm'], database: 'db', arrivals: poisson(40), keys: 4 }),
+    young: webServer({
+      caches: ['cold'],
+      warm: ['warm'],
+      database: 'db',
+      arrivals: poisson(40),
+      keys: 4,
+    }),
     warm: memcached(),
     cold: memcached(cold),
     db: database({ caches: ['warm', 'cold'] }),

@@ -1,5 +1,11 @@
 import { evenly, mean, ms, percent, poisson, scenario, sometimes } from 'lightcone'
-import { database, type MemcachedOptions, memcached, oneFillAtATime, webServer } from 'lightcone/caching'
+import {
+  database,
+  type MemcachedOptions,
+  memcached,
+  oneFillAtATime,
+  webServer,
+} from 'lightcone/caching'
 
 const hot = { caches: ['cache'], database: 'db', keys: 1, writes: 0, arrivals: poisson(150) }
 
@@ -16,7 +22,8 @@ export const herd = (cache: MemcachedOptions = {}) => ({
 })
 
 export default scenario({
-  title: 'A hot key is deleted: one reader goes to the database, and the others wait or take the old value',
+  title:
+    'A hot key is deleted: one reader goes to the database, and the others wait or take the old value',
   ...herd(),
   holds: [oneFillAtATime, mean('the database is spared', 'database reads', { below: 2 })],
   reaches: [sometimes('a reader waits for a fill'), sometimes('a stale value is served')],

@@ -11,7 +11,13 @@ import {
 /** A reader so far from the database that writes overtake its reads. */
 export const race = (cache: MemcachedOptions = {}) => ({
   nodes: {
-    reader: webServer({ caches: ['cache'], database: 'db', arrivals: poisson(30), keys: 1, writes: 0 }),
+    reader: webServer({
+      caches: ['cache'],
+      database: 'db',
+      arrivals: poisson(30),
+      keys: 1,
+      writes: 0,
+    }),
     writer: webServer({
       caches: ['cache'],
       database: 'db',

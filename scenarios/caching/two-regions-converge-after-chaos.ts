@@ -9,14 +9,21 @@ import {
 } from 'lightcone/caching'
 
 const cache = memcached({ capacity: 3, leaseFor: ms(300) })
-const load = { arrivals: poisson(20), keys: 6, skew: 1, writes: percent(15), gutter: ['gutter'] } as const
+const load = {
+  arrivals: poisson(20),
+  keys: 6,
+  skew: 1,
+  writes: percent(15),
+  gutter: ['gutter'],
+} as const
 const [near, far] = [
   ['near1', 'near2'],
   ['far1', 'far2'],
 ]
 
 export default scenario({
-  title: 'Under chaos, no cache in either region accepts a stale set, and all readers catch up afterwards',
+  title:
+    'Under chaos, no cache in either region accepts a stale set, and all readers catch up afterwards',
   nodes: {
     master: database({ replicas: ['replica'], caches: near }),
     replica: database({ isReplica: true, caches: far }),

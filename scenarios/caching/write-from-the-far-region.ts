@@ -25,7 +25,12 @@ export const regions = (remoteMarkers: boolean, replica: DatabaseOptions = {}) =
     }),
   },
   network: {
-    topology: worldWide({ master: 'virginia', replica: 'ireland', cache: 'ireland', web: 'ireland' }),
+    topology: worldWide({
+      master: 'virginia',
+      replica: 'ireland',
+      cache: 'ireland',
+      web: 'ireland',
+    }),
   },
   until: seconds(2),
 })

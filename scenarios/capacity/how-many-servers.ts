@@ -31,7 +31,10 @@ export default scenario(defaults, ({ servers, rate, policy, duration }) => {
   const service: Record<string, NodeSpec> =
     policy === 'one-queue'
       ? { service: backend({ ...server, slots: servers }) }
-      : { service: balancer({ servers: Object.keys(backends), policy: policy as Policy }), ...backends }
+      : {
+          service: balancer({ servers: Object.keys(backends), policy: policy as Policy }),
+          ...backends,
+        }
   const warmUp = seconds(duration / 10)
   return {
     title: 'A load of ten servers needs twelve for a p99 latency under 280 ms',

@@ -4,7 +4,8 @@ import { goodputRecovers, traffic } from 'lightcone/load-balancing'
 import { fleet } from './scaler-follows-the-day.ts'
 
 export default scenario({
-  title: 'Under chaos an autoscaler removes no server that is in use, and afterwards it finds the right size',
+  title:
+    'Under chaos an autoscaler removes no server that is in use, and afterwards it finds the right size',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: evenly(10), deadline: seconds(1) }),
     ...fleet({ every: seconds(1), startUp: ms(500), stabilisation: seconds(2) }),

@@ -1,4 +1,12 @@
-import { cluster, ms, type ReadWrite, scenario, seconds, serializable, type Transaction } from 'lightcone'
+import {
+  cluster,
+  ms,
+  type ReadWrite,
+  scenario,
+  seconds,
+  serializable,
+  type Transaction,
+} from 'lightcone'
 import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
 const nodes = ['n1', 'n2', 'n3']
@@ -18,7 +26,8 @@ const client = (thinkTimeMs: number) =>
   cassandraClient({ nodes, workload, operations: 3, thinkTime: [ms(thinkTimeMs), ms(thinkTimeMs)] })
 
 export default scenario({
-  title: 'A client whose clock runs ahead wins every write: later writes are acknowledged but never read',
+  title:
+    'A client whose clock runs ahead wins every write: later writes are acknowledged but never read',
   nodes: { ...cluster(3, cassandra()), ahead: client(300), right: client(400) },
   clocks: { ahead: { offset: seconds(60) } },
   until: seconds(2),

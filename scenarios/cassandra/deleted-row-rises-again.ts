@@ -11,7 +11,8 @@ const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 const after = (time: number) => ({ operations: 2, thinkTime: [time, time] }) as const
 
 export default scenario({
-  title: 'A deleted row reappears: its tombstone is purged before a replica that missed it is repaired',
+  title:
+    'A deleted row reappears: its tombstone is purged before a replica that missed it is repaired',
   nodes: {
     // The default grace period of ten days is shortened to two seconds.
     ...cluster(3, cassandra({ gcGrace: seconds(2), timeout: ms(500) })),

@@ -1,13 +1,31 @@
-import { at, cluster, crash, eventually, ms, registerWorkload, scenario, seconds, sometimes } from 'lightcone'
+import {
+  at,
+  cluster,
+  crash,
+  eventually,
+  ms,
+  registerWorkload,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
-const workload = { ...registerWorkload(), next: () => ({ f: 'write', key: 'k1', value: 'new' }) as const }
+const workload = {
+  ...registerWorkload(),
+  next: () => ({ f: 'write', key: 'k1', value: 'new' }) as const,
+}
 
 export default scenario({
   title: 'A write that a node missed while down is delivered as a hint when it returns',
   nodes: {
     ...cluster(3, cassandra({ gossipEvery: ms(200) })),
-    client: cassandraClient({ nodes: ['n1'], workload, operations: 1, thinkTime: [ms(500), ms(500)] }),
+    client: cassandraClient({
+      nodes: ['n1'],
+      workload,
+      operations: 1,
+      thinkTime: [ms(500), ms(500)],
+    }),
   },
   faults: [at(ms(100), crash('n3', { lasts: seconds(6) }))],
   healAt: seconds(7),

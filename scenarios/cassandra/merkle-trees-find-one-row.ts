@@ -1,4 +1,14 @@
-import { at, cluster, crash, eventually, ms, registerWorkload, scenario, seconds, sometimes } from 'lightcone'
+import {
+  at,
+  cluster,
+  crash,
+  eventually,
+  ms,
+  registerWorkload,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { cassandra, cassandraClient, nodetool } from 'lightcone/cassandra'
 
 const workload = {
@@ -8,7 +18,8 @@ const workload = {
 }
 
 export default scenario({
-  title: 'Merkle trees find the few rows out of a hundred that a node missed, and only those are sent',
+  title:
+    'Merkle trees find the few rows out of a hundred that a node missed, and only those are sent',
   nodes: {
     ...cluster(3, cassandra({ hintedHandoff: false })),
     client: cassandraClient({ nodes: ['n1'], workload, operations: 100, thinkTime: [0, 0] }),

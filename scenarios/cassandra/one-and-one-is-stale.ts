@@ -10,7 +10,13 @@ export default scenario({
     ...cluster(3, cassandra()),
     ...cluster(
       3,
-      cassandraClient({ nodes, consistency: 'ONE', workload, operations: 20, thinkTime: [0, ms(10)] }),
+      cassandraClient({
+        nodes,
+        consistency: 'ONE',
+        workload,
+        operations: 20,
+        thinkTime: [0, ms(10)],
+      }),
       'client',
     ),
   },

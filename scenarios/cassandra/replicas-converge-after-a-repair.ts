@@ -1,4 +1,13 @@
-import { alike, chaos, cluster, eventuallyAlways, ms, scenario, seconds, sometimes } from 'lightcone'
+import {
+  alike,
+  chaos,
+  cluster,
+  eventuallyAlways,
+  ms,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import {
   type CassandraNode,
   cassandra,
@@ -10,7 +19,8 @@ import {
 const nodes = ['n1', 'n2', 'n3']
 
 export default scenario({
-  title: 'Writes at level ONE without hints make replicas diverge, and a repair makes them converge',
+  title:
+    'Writes at level ONE without hints make replicas diverge, and a repair makes them converge',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(300), hintedHandoff: false })),
     ...cluster(
@@ -18,7 +28,9 @@ export default scenario({
       cassandraClient({ nodes, consistency: 'ONE', timeout: ms(400), thinkTime: [0, ms(100)] }),
       'client',
     ),
-    operator: nodetool({ commands: nodes.map((node) => ({ after: seconds(4), node, command: 'repair' })) }),
+    operator: nodetool({
+      commands: nodes.map((node) => ({ after: seconds(4), node, command: 'repair' })),
+    }),
   },
   faults: [chaos({ every: ms(100), lastFor: [ms(200), seconds(1)] })],
   healAt: seconds(2),

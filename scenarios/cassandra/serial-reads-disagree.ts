@@ -1,5 +1,20 @@
-import { at, cluster, constant, isolate, ms, partition, registerWorkload, scenario, seconds } from 'lightcone'
-import { type CassandraNode, cassandra, cassandraClient, missedWritesNeverAppear } from 'lightcone/cassandra'
+import {
+  at,
+  cluster,
+  constant,
+  isolate,
+  ms,
+  partition,
+  registerWorkload,
+  scenario,
+  seconds,
+} from 'lightcone'
+import {
+  type CassandraNode,
+  cassandra,
+  cassandraClient,
+  missedWritesNeverAppear,
+} from 'lightcone/cassandra'
 
 const workload = registerWorkload()
 const writing = { ...workload, next: write }
@@ -13,10 +28,13 @@ function write(_random: unknown, _client: string, number: number) {
 }
 
 const isProposing = ({ requests }: CassandraNode) =>
-  Object.values(requests).some((request) => request.type === 'propose' && request.phase === 'propose')
+  Object.values(requests).some(
+    (request) => request.type === 'propose' && request.phase === 'propose',
+  )
 
 export default scenario({
-  title: 'Two serial reads must not disagree on a write that timed out, though one replica has accepted it',
+  title:
+    'Two serial reads must not disagree on a write that timed out, though one replica has accepted it',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(100) })),
     writer: cassandraClient({ nodes: ['n1'], workload: writing, serial: true, operations: 2 }),
@@ -31,7 +49,10 @@ export default scenario({
   network: { latency: constant(ms(1)) },
   faults: [
     // Only n1 accepts the proposal, and the first read uses the other two replicas.
-    { when: ({ n1 }) => isProposing(n1), fault: partition([['n1'], ['n2', 'n3']], { lasts: ms(600) }) },
+    {
+      when: ({ n1 }) => isProposing(n1),
+      fault: partition([['n1'], ['n2', 'n3']], { lasts: ms(600) }),
+    },
     at(ms(900), isolate('n3')),
   ],
   until: seconds(2),

@@ -12,7 +12,12 @@ import {
   sometimes,
   uniform,
 } from 'lightcone'
-import { chainInvariants, chainIsWhole, chainMaster, chainServer } from 'lightcone/chain-replication'
+import {
+  chainInvariants,
+  chainIsWhole,
+  chainMaster,
+  chainServer,
+} from 'lightcone/chain-replication'
 
 const servers = ['n1', 'n2', 'n3', 'n4'] as const
 

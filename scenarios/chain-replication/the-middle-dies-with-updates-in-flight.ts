@@ -11,7 +11,12 @@ import {
   sometimes,
   uniform,
 } from 'lightcone'
-import { chainInvariants, chainIsWhole, chainMaster, chainServer } from 'lightcone/chain-replication'
+import {
+  chainInvariants,
+  chainIsWhole,
+  chainMaster,
+  chainServer,
+} from 'lightcone/chain-replication'
 
 const servers = ['n1', 'n2', 'n3'] as const
 
@@ -32,6 +37,11 @@ export default scenario({
   ],
   healAt: seconds(2),
   until: seconds(5),
-  holds: [...chainInvariants, linearizable(keyValueModel()), chainIsWhole(), everyOperationReturns()],
+  holds: [
+    ...chainInvariants,
+    linearizable(keyValueModel()),
+    chainIsWhole(),
+    everyOperationReturns(),
+  ],
   reaches: [sometimes('a server is taken out of the chain'), sometimes('the chain has a new tail')],
 })

@@ -15,7 +15,8 @@ import { chainInvariants, chainMaster, chainServer } from 'lightcone/chain-repli
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'The tail crashes, its predecessor takes over, and it rejoins with a copy of the history (§3.2)',
+  title:
+    'The tail crashes, its predecessor takes over, and it rejoins with a copy of the history (§3.2)',
   nodes: {
     ...cluster(3, chainServer({ master: 'master' })),
     master: chainMaster({ servers }),

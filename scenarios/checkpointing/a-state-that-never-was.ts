@@ -1,5 +1,10 @@
 import { constant, ms, scenario, seconds } from 'lightcone'
-import { chandyLamport, payments, snapshotsAreConsistent, snapshotsHaveBeen } from 'lightcone/checkpointing'
+import {
+  chandyLamport,
+  payments,
+  snapshotsAreConsistent,
+  snapshotsHaveBeen,
+} from 'lightcone/checkpointing'
 
 const process = payments()
 

@@ -7,10 +7,20 @@ const barriers = 'aligned'
 export default scenario({
   title: 'A stream restarts from its last checkpoint, and counts each record exactly once',
   nodes: {
-    ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(25) }), 'source'),
     ...cluster(
       2,
-      streamTask({ manager, inputs: ['source1', 'source2'], outputs: ['sink'], cost: ms(10), barriers }),
+      streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(25) }),
+      'source',
+    ),
+    ...cluster(
+      2,
+      streamTask({
+        manager,
+        inputs: ['source1', 'source2'],
+        outputs: ['sink'],
+        cost: ms(10),
+        barriers,
+      }),
       'counter',
     ),
     sink: streamTask({ manager, inputs: ['counter1', 'counter2'], barriers }),

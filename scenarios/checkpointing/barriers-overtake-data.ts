@@ -7,10 +7,20 @@ const barriers = 'unaligned'
 export default scenario({
   title: 'Unaligned barriers overtake queued records, which become part of the checkpoint',
   nodes: {
-    ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(25) }), 'source'),
     ...cluster(
       2,
-      streamTask({ manager, inputs: ['source1', 'source2'], outputs: ['sink'], cost: ms(10), barriers }),
+      streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(25) }),
+      'source',
+    ),
+    ...cluster(
+      2,
+      streamTask({
+        manager,
+        inputs: ['source1', 'source2'],
+        outputs: ['sink'],
+        cost: ms(10),
+        barriers,
+      }),
       'counter',
     ),
     sink: streamTask({ manager, inputs: ['counter1', 'counter2'], barriers }),

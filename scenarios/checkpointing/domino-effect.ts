@@ -12,7 +12,10 @@ const process = payments()
 export default scenario({
   title: 'With uncoordinated checkpoints, one crash causes cascading rollbacks: the domino effect',
   nodes: {
-    ...cluster(3, recoverable({ process, coordinator: 'coordinator', checkpoints: 'uncoordinated' })),
+    ...cluster(
+      3,
+      recoverable({ process, coordinator: 'coordinator', checkpoints: 'uncoordinated' }),
+    ),
     coordinator: recoveryCoordinator({ processes: ['n1', 'n2', 'n3'] }),
   },
   network: { latency: uniform(ms(1), ms(10)) },

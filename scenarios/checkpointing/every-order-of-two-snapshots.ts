@@ -4,7 +4,8 @@ import { chandyLamport, snapshotsAreConsistent, tokenRing } from 'lightcone/chec
 const process = tokenRing()
 
 export default scenario({
-  title: 'Two processes start snapshots concurrently while passing a token, in every order of events',
+  title:
+    'Two processes start snapshots concurrently while passing a token, in every order of events',
   nodes: {
     alice: chandyLamport({ process, snapshotEvery: ms(10) }),
     bob: chandyLamport({ process, snapshotEvery: ms(10) }),

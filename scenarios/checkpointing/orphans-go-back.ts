@@ -16,7 +16,12 @@ export default scenario({
   nodes: {
     ...cluster(
       3,
-      recoverable({ process, coordinator: 'coordinator', actEvery: [ms(10), ms(60)], logging: 'optimistic' }),
+      recoverable({
+        process,
+        coordinator: 'coordinator',
+        actEvery: [ms(10), ms(60)],
+        logging: 'optimistic',
+      }),
     ),
     coordinator: recoveryCoordinator({ processes: ['n1', 'n2', 'n3'], checkpointEvery: ms(150) }),
   },

@@ -13,11 +13,17 @@ import {
 const process = payments({ balance: 100 })
 
 export default scenario({
-  title: "Causal logging: peers remember a process's delivery order, so only the crashed process rolls back",
+  title:
+    "Causal logging: peers remember a process's delivery order, so only the crashed process rolls back",
   nodes: {
     ...cluster(
       3,
-      recoverable({ process, coordinator: 'coordinator', actEvery: [ms(10), ms(60)], logging: 'causal' }),
+      recoverable({
+        process,
+        coordinator: 'coordinator',
+        actEvery: [ms(10), ms(60)],
+        logging: 'causal',
+      }),
     ),
     coordinator: recoveryCoordinator({ processes: ['n1', 'n2', 'n3'], checkpointEvery: ms(150) }),
   },

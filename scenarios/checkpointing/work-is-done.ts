@@ -10,7 +10,8 @@ import {
 const process = spreadingWork({ amount: 50 })
 
 export default scenario({
-  title: 'Work spreads between processes, and a snapshot detects termination once none is left or in flight',
+  title:
+    'Work spreads between processes, and a snapshot detects termination once none is left or in flight',
   nodes: {
     ...cluster(4, chandyLamport({ process })),
     watcher: chandyLamport({ process, snapshotEvery: ms(20), detect: termination }),

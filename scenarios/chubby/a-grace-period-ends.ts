@@ -10,7 +10,12 @@ import {
   seconds,
   sometimes,
 } from 'lightcone'
-import { type ChubbyReplica, chubby, chubbyFileClient, everyFileOperationReturns } from 'lightcone/chubby'
+import {
+  type ChubbyReplica,
+  chubby,
+  chubbyFileClient,
+  everyFileOperationReturns,
+} from 'lightcone/chubby'
 
 type Nodes = Record<'c1' | 'c2' | 'c3', ChubbyReplica> & { client1: RegisterClient }
 
@@ -24,7 +29,8 @@ const client = {
 }
 
 export default scenario({
-  title: 'No master is elected within the grace period, so clients abandon their sessions and open new ones',
+  title:
+    'No master is elected within the grace period, so clients abandon their sessions and open new ones',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), longLease: seconds(1) }), 'c'),
     ...cluster(2, chubbyFileClient(client), 'client'),

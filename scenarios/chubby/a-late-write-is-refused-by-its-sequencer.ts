@@ -26,7 +26,10 @@ export default scenario({
     store: guardedStore(),
   },
   // The early worker's writes stay in flight for up to three seconds.
-  faults: [at(ms(1_500), clog(['early'], ['store'], { lasts: seconds(3) })), at(ms(1_700), crash('early'))],
+  faults: [
+    at(ms(1_500), clog(['early'], ['store'], { lasts: seconds(3) })),
+    at(ms(1_700), crash('early')),
+  ],
   until: seconds(6),
   holds: [mutualExclusionAtStore],
   reaches: [sometimes('a write of an old holder is refused')],

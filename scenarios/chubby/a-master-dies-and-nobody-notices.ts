@@ -23,10 +23,16 @@ import {
 type Nodes = Record<'c1' | 'c2' | 'c3', ChubbyReplica> & { client1: RegisterClient }
 
 const cell = ['c1', 'c2', 'c3'] as const
-const client = { cell, retryEvery: ms(100), workload: registerWorkload({ keys: 1 }), operations: 30 }
+const client = {
+  cell,
+  retryEvery: ms(100),
+  workload: registerWorkload({ keys: 1 }),
+  operations: 30,
+}
 
 export default scenario({
-  title: 'A new master is elected before any session lease expires, so clients see only a short delay',
+  title:
+    'A new master is elected before any session lease expires, so clients see only a short delay',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(12) }), 'c'),
     ...cluster(2, chubbyFileClient(client), 'client'),

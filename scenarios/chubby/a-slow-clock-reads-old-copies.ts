@@ -21,7 +21,12 @@ export default scenario({
     'A clock that drifts beyond the assumed bound stretches a lease, and its client reads stale cached data',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), longLease: seconds(1), masterLease: ms(200) }), 'c'),
-    writer: chubbyFileClient({ ...clientOptions, workload, operations: 15, thinkTime: [ms(200), ms(400)] }),
+    writer: chubbyFileClient({
+      ...clientOptions,
+      workload,
+      operations: 15,
+      thinkTime: [ms(200), ms(400)],
+    }),
     reader: chubbyFileClient({
       ...clientOptions,
       workload: reading,

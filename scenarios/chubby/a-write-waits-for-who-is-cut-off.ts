@@ -20,7 +20,12 @@ export default scenario({
   title: "A write waits until a partitioned client's lease, and so its cached copy, has expired",
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), masterLease: ms(200) }), 'c'),
-    writer: chubbyFileClient({ ...clientOptions, workload, operations: 15, thinkTime: [ms(200), ms(400)] }),
+    writer: chubbyFileClient({
+      ...clientOptions,
+      workload,
+      operations: 15,
+      thinkTime: [ms(200), ms(400)],
+    }),
     reader: chubbyFileClient({
       ...clientOptions,
       workload: reading,

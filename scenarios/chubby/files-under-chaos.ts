@@ -1,4 +1,13 @@
-import { chaos, cluster, linearizable, ms, registerModel, scenario, seconds, sometimes } from 'lightcone'
+import {
+  chaos,
+  cluster,
+  linearizable,
+  ms,
+  registerModel,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { chubby, chubbyFileClient, chubbySafety, everyFileOperationReturns } from 'lightcone/chubby'
 
 const cell = ['c1', 'c2', 'c3', 'c4', 'c5']
@@ -17,5 +26,8 @@ export default scenario({
   healAt: seconds(6),
   until: seconds(11),
   holds: [...chubbySafety, linearizable(registerModel()), everyFileOperationReturns()],
-  reaches: [sometimes('a read is answered from a copy'), sometimes('all sessions know the new master')],
+  reaches: [
+    sometimes('a read is answered from a copy'),
+    sometimes('all sessions know the new master'),
+  ],
 })

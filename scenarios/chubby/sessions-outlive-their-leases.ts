@@ -10,12 +10,22 @@ import {
   seconds,
   sometimes,
 } from 'lightcone'
-import { type ChubbyReplica, chubby, chubbyFileClient, everyFileOperationReturns } from 'lightcone/chubby'
+import {
+  type ChubbyReplica,
+  chubby,
+  chubbyFileClient,
+  everyFileOperationReturns,
+} from 'lightcone/chubby'
 
 type Nodes = Record<'c1' | 'c2' | 'c3', ChubbyReplica> & { client1: RegisterClient }
 
 const cell = ['c1', 'c2', 'c3'] as const
-const client = { cell, retryEvery: ms(100), workload: registerWorkload({ keys: 1 }), operations: 30 }
+const client = {
+  cell,
+  retryEvery: ms(100),
+  workload: registerWorkload({ keys: 1 }),
+  operations: 30,
+}
 
 export default scenario({
   title: 'Leases expire before a new master is elected: sessions enter jeopardy and then recover',

@@ -22,12 +22,20 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 export default scenario({
-  title: 'A dead node is removed, and its ranges are re-replicated so that every key has N replicas again',
+  title:
+    'A dead node is removed, and its ranges are re-replicated so that every key has N replicas again',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership' })),
-    administrator: administrator({ membership: 'membership', changes: [{ after: seconds(1), leave: 'n4' }] }),
-    ...cluster(3, keyValueClient({ servers, operations: 30, workload: registerWorkload({ keys: 12 }) }), 'c'),
+    administrator: administrator({
+      membership: 'membership',
+      changes: [{ after: seconds(1), leave: 'n4' }],
+    }),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 30, workload: registerWorkload({ keys: 12 }) }),
+      'c',
+    ),
   },
   faults: [at(ms(500), crash('n4'))],
   healAt: seconds(6),
@@ -41,7 +49,8 @@ export default scenario({
       'its ranges have new replicas while it is dead',
       storeNode,
       (stores, nodes) =>
-        nodes.some(({ id, up }) => id === 'n4' && !up) && stores.some(({ received }) => received > 0),
+        nodes.some(({ id, up }) => id === 'n4' && !up) &&
+        stores.some(({ received }) => received > 0),
     ),
   ],
 })

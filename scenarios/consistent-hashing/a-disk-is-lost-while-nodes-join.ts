@@ -40,10 +40,14 @@ const wipedNodeIsNotCounted = always(
     ) || services[0]!.admitted.n2?.[0] === stores.find(({ id }) => id === 'n2')!.incarnation,
 )
 
-const membersMatchRequests = eventually('the members are as asked', membershipService, ([service]) => {
-  const members = service!.view.members.map(({ id }) => id).sort()
-  return `${members}` === 'n2,n3,n4,n5,n6' || `the members are ${members.join(', ')}`
-})
+const membersMatchRequests = eventually(
+  'the members are as asked',
+  membershipService,
+  ([service]) => {
+    const members = service!.view.members.map(({ id }) => id).sort()
+    return `${members}` === 'n2,n3,n4,n5,n6' || `the members are ${members.join(', ')}`
+  },
+)
 
 export default scenario({
   title:
@@ -75,7 +79,10 @@ export default scenario({
   network: { loss: percent(10) },
   faults: [
     { when: ({ membership }) => membership.view.number === 2, fault: wipe('n2', { lasts: ms(1) }) },
-    { when: ({ n2 }) => n2.view?.rebuilding.includes('n2') === true, fault: wipe('n2', { lasts: ms(1) }) },
+    {
+      when: ({ n2 }) => n2.view?.rebuilding.includes('n2') === true,
+      fault: wipe('n2', { lasts: ms(1) }),
+    },
     crashes({ nodes: ['membership'], every: ms(100), downFor: [ms(1), ms(50)], atMost: 1 }),
   ],
   healAt: seconds(3),

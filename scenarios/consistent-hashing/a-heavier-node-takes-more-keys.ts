@@ -19,7 +19,8 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 export default scenario({
-  title: 'A node of weight 3 joins with three times the virtual nodes and takes about three times the keys',
+  title:
+    'A node of weight 3 joins with three times the virtual nodes and takes about three times the keys',
   nodes: {
     membership: membershipService({ members: servers.slice(0, 4) }),
     ...cluster(5, storeNode({ membership: 'membership', replicas: 1 })),
@@ -27,7 +28,11 @@ export default scenario({
       membership: 'membership',
       changes: [{ after: ms(1_000), join: { id: 'n5', weight: 3 } }],
     }),
-    ...cluster(3, keyValueClient({ servers, operations: 60, workload: registerWorkload({ keys: 60 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 60, workload: registerWorkload({ keys: 60 }) }),
+      'c',
+    ),
   },
   healAt: seconds(7),
   until: seconds(9),

@@ -39,7 +39,12 @@ export const createJoinScenario = (title: string, placement: PlacementName) =>
     },
     healAt: seconds(4),
     until: seconds(6),
-    holds: [...storeSafety, ...storeInvariants, ...storeLiveness(), everyKeyValueOperationReturns()],
+    holds: [
+      ...storeSafety,
+      ...storeInvariants,
+      ...storeLiveness(),
+      everyKeyValueOperationReturns(),
+    ],
     reaches: [
       sometimes('the new node has received keys', storeNode, (stores) =>
         stores.some(({ id, received }) => id === 'n6' && received > 0),

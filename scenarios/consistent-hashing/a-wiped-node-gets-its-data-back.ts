@@ -25,7 +25,11 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(4, storeNode({ membership: 'membership' })),
-    ...cluster(3, keyValueClient({ servers, operations: 30, workload: registerWorkload({ keys: 8 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 30, workload: registerWorkload({ keys: 8 }) }),
+      'c',
+    ),
   },
   faults: [at(ms(1_500), wipe('n2', { lasts: ms(300) }))],
   healAt: seconds(4),

@@ -35,11 +35,16 @@ const noHotSpots = alwaysWithMemory(
 )
 
 export default scenario({
-  title: "With one virtual node per member, the ring's ranges vary widely in size and cause hot spots",
+  title:
+    "With one virtual node per member, the ring's ranges vary widely in size and cause hot spots",
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(8, storeNode({ membership: 'membership', virtualNodes: 1 })),
-    ...cluster(3, keyValueClient({ servers, operations: 10, workload: registerWorkload({ keys: 20 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 10, workload: registerWorkload({ keys: 20 }) }),
+      'c',
+    ),
   },
   healAt: seconds(3),
   until: seconds(4),

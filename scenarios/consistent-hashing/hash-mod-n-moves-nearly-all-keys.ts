@@ -27,7 +27,11 @@ export default scenario({
       membership: 'membership',
       changes: [{ after: ms(800), join: { id: 'n6' } }],
     }),
-    ...cluster(3, keyValueClient({ servers, operations: 30, workload: registerWorkload({ keys: 20 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 30, workload: registerWorkload({ keys: 20 }) }),
+      'c',
+    ),
   },
   healAt: seconds(4),
   until: seconds(6),

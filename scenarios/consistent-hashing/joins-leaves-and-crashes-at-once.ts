@@ -31,7 +31,11 @@ export default scenario({
       membership: 'membership',
       changes: { members, others, least: 3, count: 5, every: [ms(100), ms(1_500)] },
     }),
-    ...cluster(3, keyValueClient({ servers, operations: 15, workload: registerWorkload({ keys: 3 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 15, workload: registerWorkload({ keys: 3 }) }),
+      'c',
+    ),
   },
   faults: [chaos()],
   healAt: seconds(7),

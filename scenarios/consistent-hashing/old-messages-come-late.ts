@@ -51,7 +51,10 @@ export default scenario({
   nodes: {
     membership: membershipService({ members, replicas: 4 }),
     // In quorums of three, a replica that is counted twice is seen before the operation ends.
-    ...cluster(8, storeNode({ membership: 'membership', replicas: 4, readQuorum: 3, writeQuorum: 3 })),
+    ...cluster(
+      8,
+      storeNode({ membership: 'membership', replicas: 4, readQuorum: 3, writeQuorum: 3 }),
+    ),
     administrator: administrator({
       membership: 'membership',
       changes: guests.flatMap((id) => [
@@ -74,7 +77,9 @@ export default scenario({
     latency: uniform(ms(1), ms(40)),
     duplication: percent(10),
     // A copy of a request to join may come after the request to leave.
-    links: { 'administrator>membership': { latency: uniform(ms(1), ms(600)), duplication: percent(100) } },
+    links: {
+      'administrator>membership': { latency: uniform(ms(1), ms(600)), duplication: percent(100) },
+    },
   },
   faults: [crashes({ nodes: ['n1'], every: ms(80), downFor: [ms(1), ms(2)], atMost: 1 })],
   healAt: seconds(4),

@@ -39,7 +39,11 @@ const defaults = {
 
 export default scenario(defaults, (parameters) => {
   const { quorums, extraMembers, changes, virtualNodes, clients, keys, wiped } = parameters
-  const [replicas, readQuorum, writeQuorum] = quorums.split('/').map(Number) as [number, number, number]
+  const [replicas, readQuorum, writeQuorum] = quorums.split('/').map(Number) as [
+    number,
+    number,
+    number,
+  ]
   const placement = parameters.placement as PlacementName
   const bug = parameters.bug === '' ? {} : { bug: parameters.bug }
   const size = replicas + extraMembers
@@ -73,7 +77,13 @@ export default scenario(defaults, (parameters) => {
       }),
       ...cluster(
         clients,
-        keyValueClient({ servers, workload, operations: 8, thinkTime: [0, ms(300)], timeout: ms(100) }),
+        keyValueClient({
+          servers,
+          workload,
+          operations: 8,
+          thinkTime: [0, ms(300)],
+          timeout: ms(100),
+        }),
         'c',
       ),
     },
@@ -81,7 +91,9 @@ export default scenario(defaults, (parameters) => {
       chaos(),
       lateMessages({ by: [ms(10), seconds(1)] }),
       lateMessages({ nodes: ['membership'], every: ms(100), by: [ms(10), seconds(1)] }),
-      ...(victims.length > 0 ? [crashes({ nodes: victims, atMost: victims.length, ...wipes })] : []),
+      ...(victims.length > 0
+        ? [crashes({ nodes: victims, atMost: victims.length, ...wipes })]
+        : []),
     ],
     healAt: seconds(2),
     until: seconds(8),

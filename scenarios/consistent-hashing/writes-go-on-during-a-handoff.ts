@@ -21,7 +21,8 @@ import {
 const joiners = ['n4', 'n5', 'n6', 'n7']
 
 export default scenario({
-  title: 'With a single replica, a range moves between two writes, and the old owner rejects the late one',
+  title:
+    'With a single replica, a range moves between two writes, and the old owner rejects the late one',
   nodes: {
     membership: membershipService({ members: ['n1', 'n2', 'n3'], replicas: 1 }),
     ...cluster(7, storeNode({ membership: 'membership', replicas: 1 })),
@@ -45,13 +46,18 @@ export default scenario({
     latency: uniform(ms(1), ms(10)),
     // n1 learns of new views late, so it keeps coordinating in a stale view for a while.
     links: Object.fromEntries(
-      ['membership', ...joiners].map((node) => [`${node}>n1`, { latency: uniform(ms(100), ms(300)) }]),
+      ['membership', ...joiners].map((node) => [
+        `${node}>n1`,
+        { latency: uniform(ms(100), ms(300)) },
+      ]),
     ),
   },
   healAt: seconds(8),
   until: seconds(10),
   holds: [...storeSafety, ...storeInvariants, ...storeLiveness(), everyKeyValueOperationReturns()],
   reaches: [
-    sometimes('a key has changed hands', storeNode, (stores) => stores.some(({ received }) => received > 0)),
+    sometimes('a key has changed hands', storeNode, (stores) =>
+      stores.some(({ received }) => received > 0),
+    ),
   ],
 })

@@ -8,7 +8,8 @@ import {
   writes,
 } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: writes, thinkTime: [0, ms(400)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: writes, thinkTime: [0, ms(400)] })
 
 export default scenario({
   title: 'Concurrent writes are all kept until a write that has seen them supersedes them',

@@ -14,7 +14,8 @@ import { raft } from 'lightcone/raft'
 const client = logClient({ servers: ['n1', 'n2', 'n3'], workload: counterWorkload() })
 
 export default scenario({
-  title: 'A replicated counter without deduplication counts an addition twice when its response is lost',
+  title:
+    'A replicated counter without deduplication counts an addition twice when its response is lost',
   nodes: {
     ...cluster(3, raft({ machine: counterStore, bug: 'no-sessions' })),
     ...cluster(2, client, 'c'),

@@ -9,7 +9,8 @@ import {
   replicasConverge,
 } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
 
 export default scenario({
   title: 'CRDT counters stay available during partitions and converge to the right total',

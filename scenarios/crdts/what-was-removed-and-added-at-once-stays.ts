@@ -8,7 +8,8 @@ import {
   replicasConverge,
 } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: elements, thinkTime: [0, ms(400)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: elements, thinkTime: [0, ms(400)] })
 
 export default scenario({
   title: 'A removal cancels only the additions that it has seen, so a concurrent addition wins',

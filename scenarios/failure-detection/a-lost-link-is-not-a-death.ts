@@ -1,4 +1,14 @@
-import { always, at, cluster, each, ms, partitionOneWay, scenario, seconds, sometimes } from 'lightcone'
+import {
+  always,
+  at,
+  cluster,
+  each,
+  ms,
+  partitionOneWay,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { standingOf, swim } from 'lightcone/failure-detection'
 
 export default scenario({

@@ -4,7 +4,8 @@ import { heartbeats, nobodyIsGivenUp } from 'lightcone/failure-detection'
 const timing = { period: ms(200), lookEvery: ms(20) }
 
 export default scenario({
-  title: 'On a slow network, a timeout of two periods gives false positives and phi accrual does not',
+  title:
+    'On a slow network, a timeout of two periods gives false positives and phi accrual does not',
   nodes: {
     ...cluster(3, heartbeats({ ...timing, threshold: 8, deviationMin: ms(80) }), 'patient'),
     hasty: heartbeats({ ...timing, timeout: ms(400) }),

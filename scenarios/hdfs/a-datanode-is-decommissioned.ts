@@ -11,7 +11,10 @@ const { nodes, machines, client } = hdfsCluster({
 export default scenario({
   title:
     'A DataNode is switched off once its blocks are elsewhere, so even a file with one replica loses nothing',
-  nodes: { ...nodes, admin: hdfsUser({ hdfs: client, script: [{ type: 'decommission', node: 'd1' }] }) },
+  nodes: {
+    ...nodes,
+    admin: hdfsUser({ hdfs: client, script: [{ type: 'decommission', node: 'd1' }] }),
+  },
   machines,
   faults: [{ when: ({ nn1 }) => nn1.dataNodes.d1?.isDecommissioned === true, fault: wipe('d1') }],
   until: seconds(4),

@@ -9,7 +9,8 @@ const { nodes, machines, client } = hdfsCluster({
 })
 
 export default scenario({
-  title: 'A reader detects bit rot by its checksum and uses another replica, and the corrupt one is replaced',
+  title:
+    'A reader detects bit rot by its checksum and uses another replica, and the corrupt one is replaced',
   nodes: {
     ...nodes,
     reader: hdfsUser({

@@ -26,5 +26,8 @@ export default scenario({
   faults: [at(seconds(1), crash('d3'))],
   until: seconds(10),
   holds: [replicasAgree, closedFileReadsBack, ...hdfsReads, ...hdfsLiveness],
-  reaches: [sometimes('a DataNode joins a pipeline'), sometimes('a block is read while it is written')],
+  reaches: [
+    sometimes('a DataNode joins a pipeline'),
+    sometimes('a block is read while it is written'),
+  ],
 })

@@ -19,7 +19,10 @@ const { nodes, machines, client } = hdfsCluster({
 export default scenario({
   title:
     'The Active pauses during a write; the Standby closes the file, and the old Active is fenced when it resumes',
-  nodes: { ...nodes, writer: hdfsUser({ hdfs: client, script: [...slowWrite, { type: 'read', path }] }) },
+  nodes: {
+    ...nodes,
+    writer: hdfsUser({ hdfs: client, script: [...slowWrite, { type: 'read', path }] }),
+  },
   machines,
   faults: [at(seconds(1), pause('nn1', { lasts: seconds(4) }))],
   until: seconds(6),

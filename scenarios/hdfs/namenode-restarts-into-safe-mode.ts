@@ -21,7 +21,10 @@ export default scenario({
     'A restarted NameNode stays in safe mode, changing and copying nothing until the DataNodes have reported',
   nodes: {
     ...nodes,
-    writer: hdfsUser({ hdfs: client, script: [seconds(2), { type: 'put', path, records: ['one'] }] }),
+    writer: hdfsUser({
+      hdfs: client,
+      script: [seconds(2), { type: 'put', path, records: ['one'] }],
+    }),
   },
   machines,
   faults: [

@@ -3,7 +3,10 @@ import type { HdfsStep } from 'lightcone/hdfs'
 
 export const path = '/log'
 
-/** Leaves a file open for two seconds with one record flushed, so that a fault finds its block under construction. */
+/**
+ * Leaves a file open for two seconds with one record flushed, so that a fault finds its block under
+ * construction.
+ */
 export const slowWrite: readonly HdfsStep[] = [
   { type: 'create', path },
   { type: 'write', path, records: ['one'] },

@@ -12,12 +12,18 @@ const member = (protocol: GroupProtocol, startAt = 0) =>
   kafkaConsumer({ topics: ['orders'], group: protocol, protocol, startAt })
 
 const revokes = (group: GroupProtocol, partitions: number) =>
-  sometimes(`${group}: the first member gives up ${partitions} of 3 partitions`, kafkaConsumer, (consumers) =>
-    consumers.some(({ membership, revoked }) => membership?.group === group && revoked === partitions),
+  sometimes(
+    `${group}: the first member gives up ${partitions} of 3 partitions`,
+    kafkaConsumer,
+    (consumers) =>
+      consumers.some(
+        ({ membership, revoked }) => membership?.group === group && revoked === partitions,
+      ),
   )
 
 export default scenario({
-  title: 'A second member joins: an eager group stops all partitions, the other two only the one that moves',
+  title:
+    'A second member joins: an eager group stops all partitions, the other two only the one that moves',
   nodes: {
     ...kafka({
       brokers: 1,

@@ -1,5 +1,11 @@
 import { at, clog, intactLogs, ms, scenario, seconds, sometimes } from 'lightcone'
-import { everySendReturns, kafka, kafkaConsumer, kafkaProducer, producerOrder } from 'lightcone/kafka'
+import {
+  everySendReturns,
+  kafka,
+  kafkaConsumer,
+  kafkaProducer,
+  producerOrder,
+} from 'lightcone/kafka'
 
 export default scenario({ idempotence: true }, ({ idempotence }) => ({
   title:

@@ -5,7 +5,14 @@ export default scenario({ delay: 100, rate: 40 }, ({ delay, rate }) => {
   // One record per batch, so that the limit of five batches in flight matters at a rate that is
   // cheap to simulate.
   const producer = (acks: Acks) =>
-    kafkaProducer({ topic: 'orders', acks, rate, records: 3 * rate, batchSize: 1, measure: `acks=${acks}` })
+    kafkaProducer({
+      topic: 'orders',
+      acks,
+      rate,
+      records: 3 * rate,
+      batchSize: 1,
+      measure: `acks=${acks}`,
+    })
   return {
     title: 'A slow follower delays acks=all and all consumers, but not acks=0 or acks=1',
     nodes: {

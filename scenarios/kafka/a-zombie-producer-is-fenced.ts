@@ -25,6 +25,11 @@ export default scenario({
     consumer: kafkaConsumer({ topics: ['orders'], isolation: 'read_committed' }),
   },
   until: seconds(2),
-  holds: [intactLogs({ drained: true }), atomicTransactions, everyTransactionEnds, partitionsRecover],
+  holds: [
+    intactLogs({ drained: true }),
+    atomicTransactions,
+    everyTransactionEnds,
+    partitionsRecover,
+  ],
   reaches: [sometimes('a zombie is fenced'), sometimes('a transaction commits')],
 })

@@ -31,5 +31,8 @@ export default scenario({
   ],
   until: seconds(4),
   holds: [...kafkaInvariants, intactLogs({ drained: true }), everySendReturns, partitionsRecover],
-  reaches: [sometimes('a replica in sync is elected'), sometimes('a broker has lost the tail of a log')],
+  reaches: [
+    sometimes('a replica in sync is elected'),
+    sometimes('a broker has lost the tail of a log'),
+  ],
 })

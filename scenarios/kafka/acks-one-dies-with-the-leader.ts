@@ -2,7 +2,8 @@ import { at, crash, intactLogs, ms, partitionOneWay, scenario, seconds } from 'l
 import { kafka, kafkaConsumer, kafkaInvariants, kafkaProducer } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'The leader dies with unreplicated records: with acks=1 they were acknowledged, and are lost',
+  title:
+    'The leader dies with unreplicated records: with acks=1 they were acknowledged, and are lost',
   nodes: {
     ...kafka({ topics: { orders: { minInsyncReplicas: 2 } }, sessionTimeout: seconds(1) }),
     producer: kafkaProducer({

@@ -28,9 +28,15 @@ export default scenario({ uncleanLeaderElection: true }, ({ uncleanLeaderElectio
     }),
     consumer: kafkaConsumer({ topics: ['orders'], retryBackoff: ms(20) }),
   },
-  faults: [at(ms(300), crash('b2', { lasts: ms(800) })), at(seconds(1), crash('b1', { lasts: ms(700) }))],
+  faults: [
+    at(ms(300), crash('b2', { lasts: ms(800) })),
+    at(seconds(1), crash('b1', { lasts: ms(700) })),
+  ],
   until: seconds(3),
   holds: [everySendReturns],
   violates: [noLossOfCommittedRecords, intactLogs()],
-  reaches: [sometimes('an election is unclean'), sometimes('a consumer finds that what it has read is gone')],
+  reaches: [
+    sometimes('an election is unclean'),
+    sometimes('a consumer finds that what it has read is gone'),
+  ],
 }))

@@ -1,4 +1,14 @@
-import { chaos, cluster, crashes, intactLogs, ms, partitions, scenario, seconds, sometimes } from 'lightcone'
+import {
+  chaos,
+  cluster,
+  crashes,
+  intactLogs,
+  ms,
+  partitions,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import {
   everySendReturns,
   kafka,
@@ -40,7 +50,12 @@ export default scenario({
   faults: [
     chaos({ exclude: ['crash'], lastFor: [ms(10), seconds(3)] }),
     partitions({ every: seconds(5), lastFor: [ms(500), seconds(2)], shapes: ['ring'] }),
-    crashes({ nodes: ['b2', 'c1', 'c2', 'c3'], atMost: 2, every: seconds(1), downFor: [ms(10), seconds(2)] }),
+    crashes({
+      nodes: ['b2', 'c1', 'c2', 'c3'],
+      atMost: 2,
+      every: seconds(1),
+      downFor: [ms(10), seconds(2)],
+    }),
   ],
   healAt: seconds(6),
   until: seconds(14),

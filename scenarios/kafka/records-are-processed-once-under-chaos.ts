@@ -1,4 +1,14 @@
-import { chaos, crashes, intactLogs, ms, partitions, pauses, scenario, seconds, sometimes } from 'lightcone'
+import {
+  chaos,
+  crashes,
+  intactLogs,
+  ms,
+  partitions,
+  pauses,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import {
   exactlyOnce,
   type GroupProtocol,
@@ -13,7 +23,11 @@ import {
 } from 'lightcone/kafka'
 
 const timeouts = { requestTimeout: seconds(1), retryBackoff: ms(50) }
-const pipeline = { from: 'orders', to: 'invoices', transform: (order: unknown) => `invoice for ${order}` }
+const pipeline = {
+  from: 'orders',
+  to: 'invoices',
+  transform: (order: unknown) => `invoice for ${order}`,
+}
 
 export default scenario({ protocol: 'cooperative' }, ({ protocol }) => {
   const processor = (transactionalId: string) =>
@@ -30,7 +44,10 @@ export default scenario({ protocol: 'cooperative' }, ({ protocol }) => {
       'Consume, transform, produce: each order gets one invoice, though processors and brokers crash and stall',
     nodes: {
       ...kafka({
-        topics: { orders: { partitions: 2, minInsyncReplicas: 2 }, invoices: { minInsyncReplicas: 2 } },
+        topics: {
+          orders: { partitions: 2, minInsyncReplicas: 2 },
+          invoices: { minInsyncReplicas: 2 },
+        },
         sessionTimeout: seconds(1),
         fetchWait: seconds(1),
         // Flush every write, so that any number of brokers may crash.

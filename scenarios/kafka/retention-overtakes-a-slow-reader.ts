@@ -1,5 +1,11 @@
 import { at, crash, intactLogs, ms, scenario, seconds, sometimes } from 'lightcone'
-import { kafka, kafkaConsumer, kafkaInvariants, kafkaProducer, partitionsRecover } from 'lightcone/kafka'
+import {
+  kafka,
+  kafkaConsumer,
+  kafkaInvariants,
+  kafkaProducer,
+  partitionsRecover,
+} from 'lightcone/kafka'
 
 export default scenario({
   title: 'A consumer and a follower fall behind the retention period and resume after the gap',

@@ -1,5 +1,11 @@
 import { at, clog, constant, ms, scenario, seconds } from 'lightcone'
-import { kafka, kafkaAdmin, kafkaProducer, kafkaSafety, type ReplicationVariant } from 'lightcone/kafka'
+import {
+  kafka,
+  kafkaAdmin,
+  kafkaProducer,
+  kafkaSafety,
+  type ReplicationVariant,
+} from 'lightcone/kafka'
 
 export default scenario({ replication: 'kip-320' }, ({ replication }) => ({
   title:

@@ -1,5 +1,11 @@
 import { at, crash, intactLogs, ms, scenario, seconds, sometimes } from 'lightcone'
-import { everySendReturns, kafka, kafkaConsumer, kafkaInvariants, kafkaProducer } from 'lightcone/kafka'
+import {
+  everySendReturns,
+  kafka,
+  kafkaConsumer,
+  kafkaInvariants,
+  kafkaProducer,
+} from 'lightcone/kafka'
 
 export default scenario({
   title: 'The ISR shrinks below min.insync.replicas: writes are refused, and reads go on',

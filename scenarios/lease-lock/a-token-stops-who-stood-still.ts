@@ -17,7 +17,8 @@ const service = { servers: ['n1', 'n2', 'n3'], ttl: seconds(1) }
 const workerOptions = { service, store: 'store', turns: 1 }
 
 export default scenario({
-  title: 'A paused worker writes after its lease has expired, and the store rejects its stale fencing token',
+  title:
+    'A paused worker writes after its lease has expired, and the store rejects its stale fencing token',
   nodes: {
     ...cluster(3, leaseServer({ ttl: seconds(1) })),
     early: worker({ ...workerOptions, thinkTime: [0, 0], writes: 100 }),

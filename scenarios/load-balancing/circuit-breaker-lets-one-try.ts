@@ -1,5 +1,11 @@
 import { at, crash, ms, poisson, scenario, seconds, sometimes } from 'lightcone'
-import { backend, balancer, breakerLetsOneTry, goodputRecovers, traffic } from 'lightcone/load-balancing'
+import {
+  backend,
+  balancer,
+  breakerLetsOneTry,
+  goodputRecovers,
+  traffic,
+} from 'lightcone/load-balancing'
 
 export default scenario({
   title:
@@ -13,5 +19,9 @@ export default scenario({
   healAt: seconds(2),
   until: seconds(5),
   holds: [breakerLetsOneTry, goodputRecovers()],
-  reaches: [sometimes('a breaker opens'), sometimes('a breaker opens again'), sometimes('a breaker closes')],
+  reaches: [
+    sometimes('a breaker opens'),
+    sometimes('a breaker opens again'),
+    sometimes('a breaker closes'),
+  ],
 })

@@ -40,6 +40,9 @@ export default scenario({
   faults: [at(seconds(1), crash({ rack: 'back' }))],
   healAt: seconds(4),
   until: seconds(7),
-  holds: [onlyUsableServersAreChosen, mean('users lose nothing but time', 'success', { above: 99 })],
+  holds: [
+    onlyUsableServersAreChosen,
+    mean('users lose nothing but time', 'success', { above: 99 }),
+  ],
   reaches: [sometimes('traffic spills to another site'), sometimes('a server is healthy again')],
 })

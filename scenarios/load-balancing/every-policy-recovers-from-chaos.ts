@@ -1,4 +1,14 @@
-import { chaos, cluster, ms, type NodeSpec, percent, poisson, scenario, seconds, sometimes } from 'lightcone'
+import {
+  chaos,
+  cluster,
+  ms,
+  type NodeSpec,
+  percent,
+  poisson,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import {
   backend,
   balancer,

@@ -4,7 +4,8 @@ import { backend, balancer, ejectionsAreCapped, traffic } from 'lightcone/load-b
 const checking = { servers: ['n1', 'n2', 'n3', 'broken'], healthChecks: {} }
 
 export default scenario({
-  title: 'A server passes its health checks and fails every request: only outlier ejection takes it out',
+  title:
+    'A server passes its health checks and fails every request: only outlier ejection takes it out',
   nodes: {
     checked: traffic({ to: ['lb1'], arrivals: poisson(40) }),
     lb1: balancer(checking),

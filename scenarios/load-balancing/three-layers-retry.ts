@@ -1,5 +1,10 @@
 import { evenly, lan, ms, percent, scenario } from 'lightcone'
-import { attemptsDoNotMultiply, type BalancerOptions, mesh, traffic } from 'lightcone/load-balancing'
+import {
+  attemptsDoNotMultiply,
+  type BalancerOptions,
+  mesh,
+  traffic,
+} from 'lightcone/load-balancing'
 
 /** Three layers that would each try four times, over a database that fails. */
 export function layers(planted: Pick<BalancerOptions, 'bug'> = {}) {

@@ -1,4 +1,14 @@
-import { cluster, constant, exponential, mean, ms, percent, poisson, scenario, seconds } from 'lightcone'
+import {
+  cluster,
+  constant,
+  exponential,
+  mean,
+  ms,
+  percent,
+  poisson,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { mmc, twoChoicesMean } from 'lightcone/capacity'
 import { backend, balancer, type Policy, traffic } from 'lightcone/load-balancing'
 

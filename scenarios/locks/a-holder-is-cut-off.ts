@@ -8,24 +8,27 @@ import {
 } from 'lightcone'
 import { earlyHasTheLock, getLockService } from './lock-services.ts'
 
-export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = getLockService(service)
-  return {
-    title: 'A lock holder is partitioned from the lock service, but not from the store',
-    nodes: {
-      ...servers,
-      early: worker({ turns: 1, thinkTime: [0, 0], writes: 60 }),
-      late: worker({ turns: 1, thinkTime: [seconds(2), seconds(2)], writes: 20 }),
-      store: guardedStore({ checksTokens }),
-    },
-    faults: [
-      {
-        when: earlyHasTheLock,
-        fault: partition([['early'], ['s1', 's2', 's3']], { lasts: seconds(4) }),
+export default scenario(
+  { service: 'lease-lock', checksTokens: true },
+  ({ service, checksTokens }) => {
+    const { servers, worker } = getLockService(service)
+    return {
+      title: 'A lock holder is partitioned from the lock service, but not from the store',
+      nodes: {
+        ...servers,
+        early: worker({ turns: 1, thinkTime: [0, 0], writes: 60 }),
+        late: worker({ turns: 1, thinkTime: [seconds(2), seconds(2)], writes: 20 }),
+        store: guardedStore({ checksTokens }),
       },
-    ],
-    healAt: seconds(6),
-    until: seconds(12),
-    holds: [mutualExclusionAtStore, everyWorkerHasItsTurns()],
-  }
-})
+      faults: [
+        {
+          when: earlyHasTheLock,
+          fault: partition([['early'], ['s1', 's2', 's3']], { lasts: seconds(4) }),
+        },
+      ],
+      healAt: seconds(6),
+      until: seconds(12),
+      holds: [mutualExclusionAtStore, everyWorkerHasItsTurns()],
+    }
+  },
+)

@@ -17,22 +17,26 @@ const hasWritten =
   ({ early }: { readonly early: LockWorker }) =>
     early.turn !== null && early.turn.left <= 10 - writes
 
-export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = getLockService(service)
-  return {
-    title: 'A lock holder crashes, and its delayed writes arrive when another worker has the lock',
-    nodes: {
-      ...servers,
-      early: worker({ turns: 1, thinkTime: [0, 0], writes: 10 }),
-      late: worker({ turns: 1, thinkTime: [seconds(2), seconds(2)], writes: 20 }),
-      store: guardedStore({ checksTokens }),
-    },
-    faults: [
-      { when: hasWritten(2), fault: clog(['early'], ['store'], { lasts: ms(3_500) }) },
-      { when: hasWritten(5), fault: crash('early') },
-    ],
-    healAt: seconds(6),
-    until: seconds(12),
-    holds: [mutualExclusionAtStore, everyWorkerHasItsTurns()],
-  }
-})
+export default scenario(
+  { service: 'lease-lock', checksTokens: true },
+  ({ service, checksTokens }) => {
+    const { servers, worker } = getLockService(service)
+    return {
+      title:
+        'A lock holder crashes, and its delayed writes arrive when another worker has the lock',
+      nodes: {
+        ...servers,
+        early: worker({ turns: 1, thinkTime: [0, 0], writes: 10 }),
+        late: worker({ turns: 1, thinkTime: [seconds(2), seconds(2)], writes: 20 }),
+        store: guardedStore({ checksTokens }),
+      },
+      faults: [
+        { when: hasWritten(2), fault: clog(['early'], ['store'], { lasts: ms(3_500) }) },
+        { when: hasWritten(5), fault: crash('early') },
+      ],
+      healAt: seconds(6),
+      until: seconds(12),
+      holds: [mutualExclusionAtStore, everyWorkerHasItsTurns()],
+    }
+  },
+)

@@ -39,7 +39,12 @@ const services: Readonly<Record<string, LockService>> = {
   chubby: {
     servers: cluster(3, chubby({ lease: ttl, longLease: ttl, masterLease: ms(300) }), 's'),
     worker(plan) {
-      const service = { cell: serverIds, lockDelay: ms(1), gracePeriod: seconds(1), retryEvery: ms(100) }
+      const service = {
+        cell: serverIds,
+        lockDelay: ms(1),
+        gracePeriod: seconds(1),
+        retryEvery: ms(100),
+      }
       return workers.chubby({ ...plan, store, service })
     },
   },
@@ -50,7 +55,8 @@ const services: Readonly<Record<string, LockService>> = {
   },
   'lease-lock': {
     servers: cluster(3, leaseServer({ ttl }), 's'),
-    worker: (plan) => workers['lease-lock']({ ...plan, store, service: { servers: serverIds, ttl } }),
+    worker: (plan) =>
+      workers['lease-lock']({ ...plan, store, service: { servers: serverIds, ttl } }),
   },
   redlock: {
     servers: cluster(3, redlockInstance({ longestTtl: ttl }), 's'),

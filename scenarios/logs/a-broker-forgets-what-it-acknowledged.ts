@@ -1,4 +1,13 @@
-import { cluster, crashes, defineNode, defineProgram, intactLogs, ms, scenario, seconds } from 'lightcone'
+import {
+  cluster,
+  crashes,
+  defineNode,
+  defineProgram,
+  intactLogs,
+  ms,
+  scenario,
+  seconds,
+} from 'lightcone'
 
 type Message =
   | { type: 'send'; value: string }

@@ -1,4 +1,15 @@
-import { always, at, cluster, defineNode, defineProgram, ms, racks, scenario, seconds, wipe } from 'lightcone'
+import {
+  always,
+  at,
+  cluster,
+  defineNode,
+  defineProgram,
+  ms,
+  racks,
+  scenario,
+  seconds,
+  wipe,
+} from 'lightcone'
 
 type Message = { type: 'store'; block: string } | { type: 'stored' }
 

@@ -1,4 +1,13 @@
-import { at, cluster, crash, everyOperationReturns, logClient, scenario, seconds, sometimes } from 'lightcone'
+import {
+  at,
+  cluster,
+  crash,
+  everyOperationReturns,
+  logClient,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { raft, raftSafety } from 'lightcone/raft'
 
 export default scenario({

@@ -31,6 +31,11 @@ export default scenario({
       '/plain',
       (_, counters) => counters['shuffled records'] === 200,
     ),
-    outputAtEnd('20 are with it', hadoop, '/combined', (_, counters) => counters['shuffled records'] === 20),
+    outputAtEnd(
+      '20 are with it',
+      hadoop,
+      '/combined',
+      (_, counters) => counters['shuffled records'] === 20,
+    ),
   ],
 })

@@ -1,5 +1,10 @@
 import { crash, megabytes, seconds } from 'lightcone'
-import { type MapReduceBug, type MapReduceMaster, mapReduceCluster, wordCount } from 'lightcone/mapreduce'
+import {
+  type MapReduceBug,
+  type MapReduceMaster,
+  mapReduceCluster,
+  wordCount,
+} from 'lightcone/mapreduce'
 import { generateLines } from '../big-data/sample-data.ts'
 
 /**

@@ -30,9 +30,13 @@ export default scenario({ backups: 'on' }, ({ backups }) => {
     ],
   })
   return {
-    title: 'One disk of four is thirty times as slow, and a backup of its map lets the job end without it',
+    title:
+      'One disk of four is thirty times as slow, and a backup of its map lets the job end without it',
     nodes: hadoop.nodes,
-    machines: { ...hadoop.machines, m1: { ...hadoop.machines.m1!, disk: commodityHardware.disk / 30 } },
+    machines: {
+      ...hadoop.machines,
+      m1: { ...hadoop.machines.m1!, disk: commodityHardware.disk / 30 },
+    },
     hardware: { disk: commodityHardware.disk },
     until: seconds(backups === 'on' ? 20 : 60),
     holds: [...mapReduceSafety(hadoop), everyJobSucceeds],

@@ -1,8 +1,14 @@
 import { megabytes, scenario, seconds, sometimes } from 'lightcone'
-import { everyJobSucceeds, mapReduceCluster, mapReduceJob, mapReduceSafety } from 'lightcone/mapreduce'
+import {
+  everyJobSucceeds,
+  mapReduceCluster,
+  mapReduceJob,
+  mapReduceSafety,
+} from 'lightcone/mapreduce'
 import { range } from '../big-data/sample-data.ts'
 
-// lightcone sweep mapreduce/skewed-key --vary reducers=1,2,4,8 --vary hotPercent=0,80 --measure "job time"
+// lightcone sweep mapreduce/skewed-key --vary reducers=1,2,4,8 --vary hotPercent=0,80 --measure
+// "job time"
 export default scenario({ reducers: 3, hotPercent: 80 }, ({ reducers, hotPercent }) => {
   const hadoop = mapReduceCluster({
     files: { '/clicks': range(100) },
@@ -21,7 +27,8 @@ export default scenario({ reducers: 3, hotPercent: 80 }, ({ reducers, hotPercent
     ],
   })
   return {
-    title: 'Most clicks are on one page, so one reducer has most of the work, and its backup is just as slow',
+    title:
+      'Most clicks are on one page, so one reducer has most of the work, and its backup is just as slow',
     nodes: hadoop.nodes,
     machines: hadoop.machines,
     until: seconds(15),

@@ -1,5 +1,10 @@
 import { pause, seconds } from 'lightcone'
-import { type BatchWorker, type MapReduceBug, mapReduceCluster, wordCount } from 'lightcone/mapreduce'
+import {
+  type BatchWorker,
+  type MapReduceBug,
+  mapReduceCluster,
+  wordCount,
+} from 'lightcone/mapreduce'
 import { generateLines } from '../big-data/sample-data.ts'
 
 /** Four workers run one reducer each. w1 is paused for ten seconds just as it commits. */
@@ -13,5 +18,8 @@ export function stallingCommitter(planted: { bug?: MapReduceBug } = {}) {
   const when = ({ w1 }: Record<`w${number}`, BatchWorker>) =>
     Object.values(w1!.attempts).some(({ phase }) => phase === 'committing')
   const faults = [{ when, fault: pause('w1', { lasts: seconds(10) }) }]
-  return { hadoop, world: { nodes: hadoop.nodes, machines: hadoop.machines, faults, until: seconds(12) } }
+  return {
+    hadoop,
+    world: { nodes: hadoop.nodes, machines: hadoop.machines, faults, until: seconds(12) },
+  }
 }

@@ -53,7 +53,12 @@ export default scenario({
       const { isSorted, checksum } = teraValidate(sorted)
       return isSorted && checksum === '5b2d1434d'
     }),
-    outputAtEnd('both texts have "be"', hadoop, '/index', ([first]) => `${first}` === 'be,hamlet,song'),
+    outputAtEnd(
+      'both texts have "be"',
+      hadoop,
+      '/index',
+      ([first]) => `${first}` === 'be,hamlet,song',
+    ),
     outputAtEnd('ten points make π 3.6', hadoop, '/pi', ([pi]) => pi?.[1] === 3.6),
   ],
   reaches: [sometimes('a worker is lost')],

@@ -17,7 +17,14 @@ export default scenario({
   title: 'Workers keep crashing, and the word counts equal those of a sequential run',
   nodes: hadoop.nodes,
   machines: hadoop.machines,
-  faults: [crashes({ nodes: hadoop.workers, atMost: 3, every: seconds(1), downFor: [ms(100), seconds(2)] })],
+  faults: [
+    crashes({
+      nodes: hadoop.workers,
+      atMost: 3,
+      every: seconds(1),
+      downFor: [ms(100), seconds(2)],
+    }),
+  ],
   healAt: seconds(15),
   until: seconds(35),
   holds: [

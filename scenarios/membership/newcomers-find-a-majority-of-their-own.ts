@@ -30,7 +30,8 @@ const voter = defineNode<Voter, Message, { stands: boolean }>('voter', {
 const [candidate, elector] = [voter({ stands: true }), voter({ stands: false })]
 
 export default scenario({
-  title: 'Two nodes join three at once: two of three have chosen a leader, and three of five choose another',
+  title:
+    'Two nodes join three at once: two of three have chosen a leader, and three of five choose another',
   nodes: { n1: candidate, n2: elector, n3: elector, n4: later(candidate), n5: later(elector) },
   faults: [
     at(0, isolate('n3', { lasts: ms(500) })),

@@ -36,11 +36,16 @@ const store = defineNode<object, LogRequest | LogResponse>('store', {
   },
 })
 
-const clientOptions = { servers: ['s1', 's2', 's3'], thinkTime: [ms(10), ms(60)], operations: 40 } as const
+const clientOptions = {
+  servers: ['s1', 's2', 's3'],
+  thinkTime: [ms(10), ms(60)],
+  operations: 40,
+} as const
 const reading = { ...keyValueWorkload(), next: () => ({ f: 'read', key: 'k1' }) }
 
 export default scenario({
-  title: 'A store that serves reads from local state, bypassing its replicated log, returns stale values',
+  title:
+    'A store that serves reads from local state, bypassing its replicated log, returns stale values',
   nodes: {
     ...cluster(3, store(), 's'),
     writer: logClient(clientOptions),

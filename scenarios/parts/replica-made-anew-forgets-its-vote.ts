@@ -16,7 +16,11 @@ type Message = { type: 'evict'; range: string }
 /** One Raft group per key range. */
 const ranges = parts('ranges', raft, {
   initial: ['a-m', 'n-z'],
-  options: () => ({ preVote: false, electionTimeout: [ms(30), ms(60)] as const, heartbeat: ms(20) }),
+  options: () => ({
+    preVote: false,
+    electionTimeout: [ms(30), ms(60)] as const,
+    heartbeat: ms(20),
+  }),
   // The bug: an earlier replica on this server may have voted. A new replica needs a new id.
   missing: (store: object, range: string, ctx: Context<Message>) => ranges.add(store, ctx, range),
 })
@@ -33,7 +37,10 @@ const balancer = defineProgram<object, Message>('balancer', {
   *run(_state, ctx) {
     for (;;) {
       yield* ctx.sleep(ms(ctx.random.int(5, 20)))
-      ctx.send(ctx.random.pick(['s1', 's2', 's3']), { type: 'evict', range: ctx.random.pick(['a-m', 'n-z']) })
+      ctx.send(ctx.random.pick(['s1', 's2', 's3']), {
+        type: 'evict',
+        range: ctx.random.pick(['a-m', 'n-z']),
+      })
     }
   },
 })

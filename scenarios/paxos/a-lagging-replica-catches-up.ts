@@ -20,7 +20,11 @@ export default scenario({
   title: 'A replica misses a hundred slots, and catches up by a snapshot and the slots after it',
   nodes: {
     ...cluster(3, multiPaxos({ snapshotThreshold: 25 })),
-    ...cluster(3, logClient({ servers, operations: 40, thinkTime: [0, ms(20)], reads: 'command' }), 'c'),
+    ...cluster(
+      3,
+      logClient({ servers, operations: 40, thinkTime: [0, ms(20)], reads: 'command' }),
+      'c',
+    ),
   },
   network: { latency: uniform(ms(1), ms(5)) },
   faults: [at(ms(400), crash('n3', { lasts: seconds(4) }))],

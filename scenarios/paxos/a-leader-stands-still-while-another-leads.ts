@@ -47,7 +47,10 @@ export default scenario({
     ),
   },
   // The second leader's messages may be reordered.
-  network: { latency: uniform(ms(1), ms(10)), links: { 'n2>n3': { latency: uniform(ms(1), ms(40)) } } },
+  network: {
+    latency: uniform(ms(1), ms(10)),
+    links: { 'n2>n3': { latency: uniform(ms(1), ms(40)) } },
+  },
   faults: [
     // Pause n1 when it has responded to a client about a slot that no other replica has applied.
     {

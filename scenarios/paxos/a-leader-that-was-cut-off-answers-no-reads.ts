@@ -18,7 +18,11 @@ const clientOptions = { servers, thinkTime: [ms(100), ms(300)] } as const
 const workload = keyValueWorkload()
 const writing = {
   ...workload,
-  next: (_random: unknown, _client: string, count: number) => ({ f: 'write', key: 'x', value: [count] }),
+  next: (_random: unknown, _client: string, count: number) => ({
+    f: 'write',
+    key: 'x',
+    value: [count],
+  }),
 }
 const reading = { ...workload, next: () => ({ f: 'read', key: 'x' }) }
 

@@ -16,7 +16,8 @@ const learners = ['l1', 'l2'] as const
 const proposers = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'With standalone roles, a learner that was partitioned asks the acceptors what was chosen (§2.3)',
+  title:
+    'With standalone roles, a learner that was partitioned asks the acceptors what was chosen (§2.3)',
   nodes: {
     ...cluster(2, proposer({ acceptors }), 'p'),
     ...cluster(3, acceptor({ learners }), 'a'),

@@ -6,7 +6,9 @@ export default scenario({
     'Five nodes agree under crashes, partitions, clogs, loss and duplication, and decide once it is over',
   nodes: cluster(5, paxos()),
   network: { latency: uniform(ms(1), ms(20)), loss: percent(3), duplication: percent(3) },
-  faults: [chaos({ include: ['clockJump', 'clockDrift'], every: ms(300), lastFor: [ms(5), ms(500)] })],
+  faults: [
+    chaos({ include: ['clockJump', 'clockDrift'], every: ms(300), lastFor: [ms(5), ms(500)] }),
+  ],
   healAt: seconds(3),
   until: seconds(8),
   holds: [

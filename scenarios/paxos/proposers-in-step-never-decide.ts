@@ -1,5 +1,10 @@
 import { constant, ms, scenario, seconds } from 'lightcone'
-import { everyPaxosNodeDecides, oneValueChosenByPaxos, paxos, paxosAgreement } from 'lightcone/paxos'
+import {
+  everyPaxosNodeDecides,
+  oneValueChosenByPaxos,
+  paxos,
+  paxosAgreement,
+} from 'lightcone/paxos'
 
 export default scenario({
   title:

@@ -1,4 +1,14 @@
-import { chaos, cluster, lateMessages, ms, percent, scenario, seconds, sometimes, uniform } from 'lightcone'
+import {
+  chaos,
+  cluster,
+  lateMessages,
+  ms,
+  percent,
+  scenario,
+  seconds,
+  sometimes,
+  uniform,
+} from 'lightcone'
 import { everyPaxosNodeDecides, paxos, paxosInvariants, paxosValidity } from 'lightcone/paxos'
 import { flexible } from 'lightcone/quorums'
 
@@ -28,7 +38,8 @@ export default scenario(
       backOff: [ms(backOffMs), ms(backOffMs + 200)],
     })
     return {
-      title: 'Single-decree Paxos is correct for random options and sizes, under chaos and late messages',
+      title:
+        'Single-decree Paxos is correct for random options and sizes, under chaos and late messages',
       swarm: {
         size: [1, 2, 3, 3, 4, 5],
         proposers: [1, 2, 5],

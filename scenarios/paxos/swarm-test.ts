@@ -72,7 +72,18 @@ export default scenario(
     lossPercent: 0,
     nemesis: 'chaos',
   },
-  ({ bug, size, quorumKind, leaseMs, snapshotThreshold, clients, thinkMs, diskMs, lossPercent, nemesis }) => {
+  ({
+    bug,
+    size,
+    quorumKind,
+    leaseMs,
+    snapshotThreshold,
+    clients,
+    thinkMs,
+    diskMs,
+    lossPercent,
+    nemesis,
+  }) => {
     const servers = Array.from({ length: size }, (_, index) => `n${index + 1}`)
     const quorums = createQuorums(quorumKind, servers)
     const replica = multiPaxos({
@@ -90,9 +101,13 @@ export default scenario(
       thinkTime: [0, ms(thinkMs)],
       timeout: ms(40),
     })
-    const nodes: Record<string, NodeSpec> = { ...cluster(size, replica), ...cluster(clients, client, 'c') }
+    const nodes: Record<string, NodeSpec> = {
+      ...cluster(size, replica),
+      ...cluster(clients, client, 'c'),
+    }
     return {
-      title: 'Multi-Paxos is correct for random options, sizes and loads, under chaos and late messages',
+      title:
+        'Multi-Paxos is correct for random options, sizes and loads, under chaos and late messages',
       swarm: {
         size: [1, 2, 3, 3, 3, 3, 3, 3, 4, 5],
         quorumKind: ['majority', 'majority', 'majority', 'majority', 'flexible', 'weighted'],

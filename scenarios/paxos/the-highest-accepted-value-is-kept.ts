@@ -16,7 +16,8 @@ const proposers = ['p1', 'p2'] as const
 const fastLink = { latency: uniform(ms(1), ms(2)) }
 
 export default scenario({
-  title: 'Acceptors have accepted different values: the next proposal keeps that of the highest ballot (P2c)',
+  title:
+    'Acceptors have accepted different values: the next proposal keeps that of the highest ballot (P2c)',
   nodes: {
     p1: proposer({ acceptors, backOff: [ms(60), ms(70)] }),
     p2: proposer({ acceptors, backOff: [ms(100), ms(130)] }),

@@ -9,13 +9,18 @@ import {
   seconds,
   sometimes,
 } from 'lightcone'
-import { primaryBackup, primaryBackupInvariants, primaryBackupMaster } from 'lightcone/primary-backup'
+import {
+  primaryBackup,
+  primaryBackupInvariants,
+  primaryBackupMaster,
+} from 'lightcone/primary-backup'
 
 const servers = ['n1', 'n2', 'n3'] as const
 
 // No liveness is checked, because the last server that has the data may crash.
 export default scenario({
-  title: 'The master wrongly declares servers dead and crashes itself, and the store stays linearizable',
+  title:
+    'The master wrongly declares servers dead and crashes itself, and the store stays linearizable',
   nodes: {
     ...cluster(3, primaryBackup({ master: 'master' })),
     master: primaryBackupMaster({ servers }),

@@ -1,4 +1,14 @@
-import { at, defineNode, type Micros, ms, pause, percentile, poisson, scenario, seconds } from 'lightcone'
+import {
+  at,
+  defineNode,
+  type Micros,
+  ms,
+  pause,
+  percentile,
+  poisson,
+  scenario,
+  seconds,
+} from 'lightcone'
 
 type Message = { type: 'request' | 'served' | 'response'; id: string }
 
@@ -56,7 +66,11 @@ export default scenario({
   until: seconds(22),
   measures: { warmUp: seconds(15) },
   holds: [
-    percentile('patient clients are served as before', 'latency of patient', 99, { below: seconds(1) }),
+    percentile('patient clients are served as before', 'latency of patient', 99, {
+      below: seconds(1),
+    }),
   ],
-  violates: [percentile('hasty clients are served as before', 'latency of hasty', 99, { below: seconds(1) })],
+  violates: [
+    percentile('hasty clients are served as before', 'latency of hasty', 99, { below: seconds(1) }),
+  ],
 })

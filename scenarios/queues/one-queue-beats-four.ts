@@ -17,7 +17,8 @@ const office = defineNode<Record<never, never>, Message, { clerks: number }>('of
   initial: () => ({}),
   pool: ({ clerks }) => ({ slots: clerks }),
   on: {
-    customer: (_state, { since }, ctx) => ctx.work(exponential({ mean: ms(10) }), { type: 'served', since }),
+    customer: (_state, { since }, ctx) =>
+      ctx.work(exponential({ mean: ms(10) }), { type: 'served', since }),
     served(_state, { since }, ctx) {
       ctx.measure(
         ctx.options.clerks === 1 ? 'stay with four queues' : 'stay with one queue',
@@ -43,7 +44,10 @@ const town = defineNode<Record<never, never>, Message, Options, 'arrival'>('town
 export default scenario({ rate: 320 }, ({ rate }) => ({
   title: 'Four clerks with a shared queue have lower latency than four with a queue each',
   nodes: {
-    ...{ east: town({ offices: ['e1', 'e2', 'e3', 'e4'], rate }), west: town({ offices: ['w'], rate }) },
+    ...{
+      east: town({ offices: ['e1', 'e2', 'e3', 'e4'], rate }),
+      west: town({ offices: ['w'], rate }),
+    },
     ...{
       e1: office({ clerks: 1 }),
       e2: office({ clerks: 1 }),

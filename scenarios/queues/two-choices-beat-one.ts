@@ -15,7 +15,8 @@ type Message = { type: 'request' | 'served' | 'response'; since: Micros }
 const server = defineNode<Record<never, never>, Message>('server', {
   initial: () => ({}),
   on: {
-    request: (_state, { since }, ctx) => ctx.work(exponential({ mean: ms(10) }), { type: 'served', since }),
+    request: (_state, { since }, ctx) =>
+      ctx.work(exponential({ mean: ms(10) }), { type: 'served', since }),
     served: (_state, { since }, ctx) => ctx.reply({ type: 'response', since }),
   },
 })

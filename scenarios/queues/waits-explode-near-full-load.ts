@@ -17,7 +17,8 @@ type Message = { type: 'request' | 'served'; since: Micros }
 const server = defineNode<Record<never, never>, Message>('server', {
   initial: () => ({}),
   on: {
-    request: (_state, { since }, ctx) => ctx.work(exponential({ mean: ms(10) }), { type: 'served', since }),
+    request: (_state, { since }, ctx) =>
+      ctx.work(exponential({ mean: ms(10) }), { type: 'served', since }),
     served: (_state, { since }, ctx) => ctx.measure('latency', ctx.now - since, 'µs'),
   },
 })
@@ -39,6 +40,8 @@ export default scenario({ load: 0.5 }, ({ load }) => ({
   network: { latency: constant(0) },
   until: seconds(60),
   measures: { warmUp: seconds(5) },
-  holds: [mean('latency is as in M/M/1', 'latency', { near: ms(10) / (1 - load), within: percent(10) })],
+  holds: [
+    mean('latency is as in M/M/1', 'latency', { near: ms(10) / (1 - load), within: percent(10) }),
+  ],
   violates: [mean('it is as without a queue', 'latency', { near: ms(10), within: percent(10) })],
 }))

@@ -1,5 +1,10 @@
 import { at, cluster, crash, ms, scenario, seconds, uniform } from 'lightcone'
-import { everyPaxosNodeDecides, oneValueChosenByPaxos, paxos, paxosAgreement } from 'lightcone/paxos'
+import {
+  everyPaxosNodeDecides,
+  oneValueChosenByPaxos,
+  paxos,
+  paxosAgreement,
+} from 'lightcone/paxos'
 import { weighted } from 'lightcone/quorums'
 
 const quorums = weighted({ n1: 3, n2: 1, n3: 1 })

@@ -29,7 +29,8 @@ const quorums = grid([
 ])
 
 export default scenario({
-  title: 'A log on a grid of six: columns of two write, rows of three elect, and chaos loses nothing',
+  title:
+    'A log on a grid of six: columns of two write, rows of three elect, and chaos loses nothing',
   nodes: {
     ...cluster(6, multiPaxos({ quorums })),
     ...cluster(2, logClient({ servers, thinkTime: [0, ms(60)] }), 'c'),

@@ -19,10 +19,15 @@ const zones = [
 ] as const
 
 export default scenario({
-  title: 'Hierarchical quorums as small as four of nine always intersect, and stay safe under chaos',
+  title:
+    'Hierarchical quorums as small as four of nine always intersect, and stay safe under chaos',
   nodes: {
     ...cluster(9, raft({ quorums: hierarchical(zones) })),
-    ...cluster(2, logClient({ servers: zones.flat(), operations: 10, thinkTime: [0, ms(200)] }), 'c'),
+    ...cluster(
+      2,
+      logClient({ servers: zones.flat(), operations: 10, thinkTime: [0, ms(200)] }),
+      'c',
+    ),
   },
   faults: [chaos({ every: ms(150) })],
   healAt: seconds(2),

@@ -5,7 +5,10 @@ export default scenario({
   title:
     'Pre-vote: a server whose timeout is shorter than the heartbeat interval keeps polling, and gets no votes',
   nodes: {
-    ...cluster(2, raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)], heartbeat: ms(100) })),
+    ...cluster(
+      2,
+      raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)], heartbeat: ms(100) }),
+    ),
     impatient: raft({ checkQuorum: false, electionTimeout: [ms(40), ms(60)] }),
   },
   network: { latency: uniform(ms(1), ms(10)) },

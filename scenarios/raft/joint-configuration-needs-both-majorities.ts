@@ -53,6 +53,11 @@ export default scenario({
     },
   ],
   until: seconds(6),
-  holds: [...raftInvariants, linearizable(keyValueModel()), everyOperationReturns(), everyChangeIsAnswered()],
+  holds: [
+    ...raftInvariants,
+    linearizable(keyValueModel()),
+    everyOperationReturns(),
+    everyChangeIsAnswered(),
+  ],
   reaches: [sometimes('a membership change is complete')],
 })

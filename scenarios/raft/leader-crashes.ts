@@ -16,7 +16,8 @@ import { leaderIsElected, raft, raftInvariants } from 'lightcone/raft'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'A leader crashes: another one takes over within an election timeout or two, and nothing is lost',
+  title:
+    'A leader crashes: another one takes over within an election timeout or two, and nothing is lost',
   nodes: { ...cluster(3, raft()), ...cluster(3, logClient({ servers }), 'c') },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [

@@ -17,7 +17,8 @@ import { everyServerCatchesUp, leaderIsElected, raft, raftInvariants } from 'lig
 const servers = ['n1', 'n2'] as const
 
 export default scenario({
-  title: 'Two partitioned servers have no leader; after healing, the one with the more up-to-date log leads',
+  title:
+    'Two partitioned servers have no leader; after healing, the one with the more up-to-date log leads',
   nodes: { ...cluster(2, raft()), ...cluster(2, logClient({ servers }), 'c') },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [at(ms(600), partition([['n1'], ['n2']]))],

@@ -31,6 +31,11 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(10)), loss: percent(1) },
   until: seconds(10),
-  holds: [...raftInvariants, linearizable(keyValueModel()), everyOperationReturns(), everyChangeIsAnswered()],
+  holds: [
+    ...raftInvariants,
+    linearizable(keyValueModel()),
+    everyOperationReturns(),
+    everyChangeIsAnswered(),
+  ],
   reaches: [sometimes('leadership is transferred')],
 })

@@ -24,7 +24,8 @@ const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) }
 const slowLink = { latency: constant(ms(30)) }
 
 export default scenario({
-  title: 'A lease ends before another server can lead, even with a leadership transfer or the slowest clock',
+  title:
+    'A lease ends before another server can lead, even with a leadership transfer or the slowest clock',
   nodes: {
     ...cluster(
       3,

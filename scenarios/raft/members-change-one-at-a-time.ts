@@ -24,7 +24,8 @@ const onlyValidRequestsSucceed = eventually(
   (states) => {
     const [{ fulfilled, refused }] = states as [(typeof states)[number]]
     return (
-      (fulfilled === 3 && refused === 4) || `${fulfilled} requests were fulfilled, and ${refused} refused`
+      (fulfilled === 3 && refused === 4) ||
+      `${fulfilled} requests were fulfilled, and ${refused} refused`
     )
   },
 )

@@ -23,12 +23,14 @@ const membershipMatchesRequest = eventually('the membership is as asked', server
   const configurations = leader?.log.flatMap((entry) =>
     entry.type === 'configuration' ? entry.configuration : [],
   )
-  const { voters, outgoing } = configurations?.at(-1) ?? leader?.snapshot.configuration ?? { voters: [] }
+  const { voters, outgoing } = configurations?.at(-1) ??
+    leader?.snapshot.configuration ?? { voters: [] }
   return (!outgoing && `${voters}` === 'n3,n4,n5') || `the members are ${voters.join(', ')}`
 })
 
 export default scenario({
-  title: 'Joint consensus grows three servers to five and shrinks them to a different three, under chaos',
+  title:
+    'Joint consensus grows three servers to five and shrinks them to a different three, under chaos',
   nodes: {
     ...cluster(5, server),
     ...cluster(3, logClient({ servers, operations: 15 }), 'c'),

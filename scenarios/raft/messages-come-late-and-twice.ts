@@ -24,14 +24,25 @@ export default scenario({
   nodes: {
     ...cluster(3, raft({ ...options, preVote: false })),
     ...cluster(2, raft(options), 'asks'),
-    ...cluster(2, logClient({ servers, operations: 30, thinkTime: [0, ms(20)], timeout: ms(100) }), 'c'),
+    ...cluster(
+      2,
+      logClient({ servers, operations: 30, thinkTime: [0, ms(20)], timeout: ms(100) }),
+      'c',
+    ),
   },
   network: {
-    latency: bimodal({ usual: uniform(ms(1), ms(6)), tail: uniform(ms(12), ms(60)), rarely: percent(40) }),
+    latency: bimodal({
+      usual: uniform(ms(1), ms(6)),
+      tail: uniform(ms(12), ms(60)),
+      rarely: percent(40),
+    }),
     duplication: percent(20),
   },
   faults: [chaos()],
   until: seconds(2),
   holds: [...raftInvariants, linearizable(keyValueModel())],
-  reaches: [sometimes('a conflicting entry is deleted'), sometimes('an election ends without a winner')],
+  reaches: [
+    sometimes('a conflicting entry is deleted'),
+    sometimes('an election ends without a winner'),
+  ],
 })

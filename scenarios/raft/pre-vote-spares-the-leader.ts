@@ -18,7 +18,8 @@ const servers = ['n1', 'n2', 'n3'] as const
 const server = raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)] })
 
 export default scenario({
-  title: 'Pre-vote: a partitioned server rejoins without a higher term, and the leader stays in place',
+  title:
+    'Pre-vote: a partitioned server rejoins without a higher term, and the leader stays in place',
   nodes: {
     // n1 has the shortest timeout, so it is elected first.
     n1: raft({ checkQuorum: false, electionTimeout: [ms(100), ms(150)] }),
@@ -34,6 +35,11 @@ export default scenario({
   ],
   healAt: seconds(5),
   until: seconds(8),
-  holds: [...raftInvariants, nobodyIsDeposed, linearizable(keyValueModel()), everyOperationReturns()],
+  holds: [
+    ...raftInvariants,
+    nobodyIsDeposed,
+    linearizable(keyValueModel()),
+    everyOperationReturns(),
+  ],
   reaches: [sometimes('a pre-vote is refused')],
 })

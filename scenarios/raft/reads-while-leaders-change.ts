@@ -26,7 +26,10 @@ export default scenario({
     ...cluster(2, logClient({ ...clientOptions, workload }), 'writer'),
     ...cluster(
       2,
-      logClient({ ...clientOptions, workload: { ...workload, next: () => ({ f: 'read', key: 'k1' }) } }),
+      logClient({
+        ...clientOptions,
+        workload: { ...workload, next: () => ({ f: 'read', key: 'k1' }) },
+      }),
       'reader',
     ),
   },

@@ -32,7 +32,9 @@ export default scenario({
     client: logClient({ servers, operations: 20 }),
     administrator: raftAdministrator({
       servers,
-      steps: [{ at: seconds(1), request: { type: 'changeMembership', members: ['n1', 'n2', 'n3'] } }],
+      steps: [
+        { at: seconds(1), request: { type: 'changeMembership', members: ['n1', 'n2', 'n3'] } },
+      ],
     }),
   },
   network: { latency: uniform(ms(1), ms(10)) },

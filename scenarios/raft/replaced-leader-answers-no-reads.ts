@@ -41,7 +41,12 @@ export default scenario({
     ...cluster(
       3,
       // The second read arrives while n1 is paused and deposed, with no read shortly before it.
-      logClient({ servers: ['n1'], workload: reading, operations: 5, thinkTime: [ms(580), ms(600)] }),
+      logClient({
+        servers: ['n1'],
+        workload: reading,
+        operations: 5,
+        thinkTime: [ms(580), ms(600)],
+      }),
       'reader',
     ),
   },

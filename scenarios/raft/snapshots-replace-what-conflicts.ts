@@ -22,12 +22,21 @@ export default scenario({
   nodes: {
     // Without check-quorum, a partitioned leader keeps accepting commands.
     ...cluster(3, raft({ checkQuorum: false, snapshotThreshold: 4, snapshotChunk: 150 })),
-    ...cluster(4, logClient({ servers, operations: 25, thinkTime: [0, ms(50)], timeout: ms(200) }), 'c'),
+    ...cluster(
+      4,
+      logClient({ servers, operations: 25, thinkTime: [0, ms(50)], timeout: ms(200) }),
+      'c',
+    ),
   },
   network: { latency: uniform(ms(1), ms(10)), duplication: percent(5) },
   faults: [chaos()],
   healAt: seconds(5),
   until: seconds(15),
-  holds: [...raftInvariants, linearizable(keyValueModel()), everyOperationReturns(), everyServerCatchesUp()],
+  holds: [
+    ...raftInvariants,
+    linearizable(keyValueModel()),
+    everyOperationReturns(),
+    everyServerCatchesUp(),
+  ],
   reaches: [sometimes('a snapshot is installed')],
 })

@@ -54,8 +54,10 @@ export default scenario({
     everyOperationReturns({ within: seconds(4) }),
   ],
   reaches: [
-    sometimes('a replaced leader has entries that it cannot commit', slowToCampaign, ([n1, ...others]) =>
-      isStale(n1!, others),
+    sometimes(
+      'a replaced leader has entries that it cannot commit',
+      slowToCampaign,
+      ([n1, ...others]) => isStale(n1!, others),
     ),
     sometimes('a conflicting entry is deleted'),
     sometimes('a leader steps down'),

@@ -120,7 +120,12 @@ export default scenario(
       nodes: {
         ...replicas,
         ...cluster(clients, client, 'c'),
-        administrator: raftAdministrator({ servers, draws: adminRequests, membersMin: 1, timeout: ms(150) }),
+        administrator: raftAdministrator({
+          servers,
+          draws: adminRequests,
+          membersMin: 1,
+          timeout: ms(150),
+        }),
       },
       network: {
         latency: uniform(ms(1), ms(5)),
@@ -130,7 +135,14 @@ export default scenario(
       storage: { persist: ms(diskMs) },
       faults: [
         ...(nemesis === 'chaos'
-          ? [chaos({ atMost: size, every: ms(150), lastFor: [ms(5), ms(400)], include: clockFaults })]
+          ? [
+              chaos({
+                atMost: size,
+                every: ms(150),
+                lastFor: [ms(5), ms(400)],
+                include: clockFaults,
+              }),
+            ]
           : slowLinks(servers)),
         lateMessages({ every: ms(100), by: [ms(20), ms(600)] }),
       ],

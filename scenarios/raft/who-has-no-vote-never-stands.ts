@@ -20,7 +20,8 @@ const elections = always('few elections are held', raft, (states) => {
   const term = Math.max(...states.map(({ currentTerm }) => currentTerm))
   const followed = states.find(
     ({ role }) =>
-      role.type === 'leader' && role.progress.every(({ matchIndex }) => matchIndex >= role.noOpIndex),
+      role.type === 'leader' &&
+      role.progress.every(({ matchIndex }) => matchIndex >= role.noOpIndex),
   )
   return (
     (followed?.currentTerm ?? term) === term ||
@@ -35,7 +36,8 @@ const candidates = always('only members stand', raft, ([n1, _n2, _n3, n4]) => {
 })
 
 export default scenario({
-  title: 'A server that has not yet joined, and a leader that has removed itself, never start an election',
+  title:
+    'A server that has not yet joined, and a leader that has removed itself, never start an election',
   nodes: {
     // The shortest timeouts make n1 the first leader and n2 the second.
     n1: server(100),
@@ -45,10 +47,18 @@ export default scenario({
     client: logClient({ servers, operations: 20 }),
     administrator: raftAdministrator({
       servers,
-      steps: [{ at: seconds(1), request: { type: 'changeMembership', members: ['n2', 'n3', 'n4'] } }],
+      steps: [
+        { at: seconds(1), request: { type: 'changeMembership', members: ['n2', 'n3', 'n4'] } },
+      ],
     }),
   },
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(5),
-  holds: [...raftInvariants, elections, candidates, everyOperationReturns(), everyChangeIsAnswered()],
+  holds: [
+    ...raftInvariants,
+    elections,
+    candidates,
+    everyOperationReturns(),
+    everyChangeIsAnswered(),
+  ],
 })

@@ -1,4 +1,14 @@
-import { chaos, cluster, linearizable, ms, percent, scenario, seconds, sometimes, uniform } from 'lightcone'
+import {
+  chaos,
+  cluster,
+  linearizable,
+  ms,
+  percent,
+  scenario,
+  seconds,
+  sometimes,
+  uniform,
+} from 'lightcone'
 import { raftSafety } from 'lightcone/raft'
 import {
   bankModel,
@@ -14,7 +24,8 @@ const driver = 'driver'
 const accounts = { ann: 50, bob: 50, pia: 50, zoe: 50 }
 
 export default scenario({
-  title: "Two-phase commit conserves a bank's money while the ranges of its accounts split and merge",
+  title:
+    "Two-phase commit conserves a bank's money while the ranges of its accounts split and merge",
   nodes: {
     ...cluster(3, rangeStore({ driver, splits: ['n'] }), 's'),
     driver: placementDriver({ stores, draws: 8 }),

@@ -48,5 +48,8 @@ export default scenario({
     everyKeyIsServed(),
     everyRangeOperationReturns(),
   ],
-  reaches: [sometimes('a client learns that its route is old'), sometimes('a joint configuration is used')],
+  reaches: [
+    sometimes('a client learns that its route is old'),
+    sometimes('a joint configuration is used'),
+  ],
 })

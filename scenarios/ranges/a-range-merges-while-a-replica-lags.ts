@@ -26,10 +26,14 @@ const driver = 'driver'
 const workload = keyValueWorkload({ keys: 6 })
 
 export default scenario({
-  title: 'Two ranges merge while a store is partitioned: it catches up later and ends with the merged range',
+  title:
+    'Two ranges merge while a store is partitioned: it catches up later and ends with the merged range',
   nodes: {
     ...cluster(3, rangeStore({ driver, splits: ['k4'], snapshotThreshold: 10 }), 's'),
-    driver: placementDriver({ stores, steps: [{ at: seconds(1), type: 'merge', key: 'k4', into: 'k1' }] }),
+    driver: placementDriver({
+      stores,
+      steps: [{ at: seconds(1), type: 'merge', key: 'k4', into: 'k1' }],
+    }),
     ...cluster(3, rangeClient({ driver, workload, operations: 25, thinkTime: [0, ms(100)] }), 'c'),
   },
   network: { latency: uniform(ms(1), ms(10)) },

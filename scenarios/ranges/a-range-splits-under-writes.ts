@@ -24,7 +24,8 @@ const driver = 'driver'
 const workload = keyValueWorkload({ keys: 8 })
 
 export default scenario({
-  title: 'A range splits under writes: requests with a stale route are refused and retried on the new range',
+  title:
+    'A range splits under writes: requests with a stale route are refused and retried on the new range',
   nodes: {
     ...cluster(3, rangeStore({ driver }), 's'),
     driver: placementDriver({ stores, steps: [{ at: seconds(1), type: 'split', key: 'k1' }] }),

@@ -27,7 +27,10 @@ const protocols: Readonly<Record<string, Readonly<Record<string, NodeSpec>>>> = 
   'viewstamped-replication': cluster(5, viewstampedReplication()),
   'chain-replication': { ...cluster(5, chainServer({ master })), master: chainMaster({ servers }) },
   craq: { ...cluster(5, chainServer({ master, reads: 'any' })), master: chainMaster({ servers }) },
-  'primary-backup': { ...cluster(5, primaryBackup({ master })), master: primaryBackupMaster({ servers }) },
+  'primary-backup': {
+    ...cluster(5, primaryBackup({ master })),
+    master: primaryBackupMaster({ servers }),
+  },
 }
 
 // Only this parameter depends on the protocol.

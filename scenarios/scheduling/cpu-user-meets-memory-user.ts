@@ -30,7 +30,9 @@ export default scenario({
     eventually(
       'alice runs three tasks and bob two',
       resourceManager,
-      each(({ scheduler: { users } }) => users.alice?.used.cpus === 3 && users.bob?.used.cpus === 6),
+      each(
+        ({ scheduler: { users } }) => users.alice?.used.cpus === 3 && users.bob?.used.cpus === 6,
+      ),
     ),
   ],
 })

@@ -10,7 +10,8 @@ import {
 const duration = [ms(300), seconds(2)] as const
 
 export default scenario({ policy: 'drf' }, ({ policy }) => ({
-  title: 'Workers and the master crash, tasks are preempted and run twice, and no worker is ever overbooked',
+  title:
+    'Workers and the master crash, tasks are preempted and run twice, and no worker is ever overbooked',
   nodes: {
     master: resourceManager({
       policy: policy as SchedulingPolicy,

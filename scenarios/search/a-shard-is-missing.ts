@@ -7,7 +7,8 @@ const { nodes, topKOfOneIndex } = searchCluster(
 )
 
 export default scenario({
-  title: 'Both replicas of a shard are down: results arrive at the deadline and name the missing shard',
+  title:
+    'Both replicas of a shard are down: results arrive at the deadline and name the missing shard',
   nodes,
   network: { latency: constant(us(100)) },
   faults: [at(ms(100), crash('s2r1')), at(ms(100), crash('s2r2'))],

@@ -1,8 +1,14 @@
 import { at, crash, ms, scenario, seconds, sometimes } from 'lightcone'
-import { everyApplicationSucceeds, type SparkContext, sparkCluster, sparkSafety } from 'lightcone/spark'
+import {
+  everyApplicationSucceeds,
+  type SparkContext,
+  sparkCluster,
+  sparkSafety,
+} from 'lightcone/spark'
 import { range } from '../big-data/sample-data.ts'
 
-// lightcone sweep spark/long-lineage-wants-a-checkpoint --vary checkpoint=on,off --measure "job time"
+// lightcone sweep spark/long-lineage-wants-a-checkpoint --vary checkpoint=on,off --measure "job
+// time"
 export default scenario({ checkpoint: 'on' }, ({ checkpoint }) => {
   function* program(sc: SparkContext) {
     let state = sc.parallelize(range(4), 4)

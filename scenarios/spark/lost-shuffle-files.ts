@@ -31,5 +31,8 @@ export function lostShuffleFiles(planted: { bug?: SparkBug } = {}) {
       fault: wipe('w1', { lasts: ms(100) }),
     },
   ]
-  return { spark, world: { nodes: spark.nodes, machines: spark.machines, faults, until: seconds(8) } }
+  return {
+    spark,
+    world: { nodes: spark.nodes, machines: spark.machines, faults, until: seconds(8) },
+  }
 }

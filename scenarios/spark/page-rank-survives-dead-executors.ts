@@ -1,5 +1,11 @@
 import { crashes, ms, scenario, seconds, sometimes } from 'lightcone'
-import { everyApplicationSucceeds, pageRank, resultAtEnd, sparkCluster, sparkSafety } from 'lightcone/spark'
+import {
+  everyApplicationSucceeds,
+  pageRank,
+  resultAtEnd,
+  sparkCluster,
+  sparkSafety,
+} from 'lightcone/spark'
 
 const links: [number, number[]][] = [
   [1, [2]],
@@ -24,7 +30,10 @@ const spark = sparkCluster({
   localityWait: ms(100),
   maxStageAttempts: 20,
   applications: [
-    { name: 'page-rank', program: (sc) => pageRank(sc.textFile<(typeof links)[0]>('/links'), 40).collect() },
+    {
+      name: 'page-rank',
+      program: (sc) => pageRank(sc.textFile<(typeof links)[0]>('/links'), 40).collect(),
+    },
   ],
 })
 
@@ -32,14 +41,18 @@ export default scenario({
   title: 'PageRank converges to its known values, though executors die',
   nodes: spark.nodes,
   machines: spark.machines,
-  faults: [crashes({ nodes: spark.workers, atMost: 2, every: ms(400), downFor: [ms(50), ms(500)] })],
+  faults: [
+    crashes({ nodes: spark.workers, atMost: 2, every: ms(400), downFor: [ms(50), ms(500)] }),
+  ],
   healAt: seconds(2),
   until: seconds(15),
   holds: [
     ...sparkSafety(spark),
     everyApplicationSucceeds,
     resultAtEnd<[number, number][]>('the ranks are near the fixed point', (ranks) =>
-      [...expectedRanks].every(([page, rank]) => Math.abs(new Map(ranks).get(page)! - rank) < 0.001),
+      [...expectedRanks].every(
+        ([page, rank]) => Math.abs(new Map(ranks).get(page)! - rank) < 0.001,
+      ),
     ),
   ],
   reaches: [sometimes('a stage runs again')],

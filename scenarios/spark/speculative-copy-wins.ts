@@ -17,7 +17,8 @@ const spark = sparkCluster({
 })
 
 export default scenario({
-  title: 'One executor is twenty times as slow, and copies of its tasks end the job in three seconds',
+  title:
+    'One executor is twenty times as slow, and copies of its tasks end the job in three seconds',
   nodes: spark.nodes,
   machines: spark.machines,
   faults: [at(ms(50), slow('w1', 20))],

@@ -1,5 +1,10 @@
 import { chaos, ms, scenario, seconds, sometimes } from 'lightcone'
-import { everyApplicationSucceeds, type SparkContext, sparkCluster, sparkSafety } from 'lightcone/spark'
+import {
+  everyApplicationSucceeds,
+  type SparkContext,
+  sparkCluster,
+  sparkSafety,
+} from 'lightcone/spark'
 import { generateLines, range } from '../big-data/sample-data.ts'
 
 function* words(sc: SparkContext) {
@@ -49,7 +54,8 @@ const spark = sparkCluster({
 })
 
 export default scenario({
-  title: 'Two programs cache, shuffle, join and checkpoint under chaos, HDFS included, and match a local run',
+  title:
+    'Two programs cache, shuffle, join and checkpoint under chaos, HDFS included, and match a local run',
   nodes: spark.nodes,
   machines: spark.machines,
   faults: [chaos({ every: ms(700), lastFor: [ms(10), seconds(4)] })],

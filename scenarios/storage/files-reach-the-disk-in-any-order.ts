@@ -31,6 +31,8 @@ export default scenario({
   nodes: { n1: ledger() },
   faults: [at(ms(64), writeBack('n1', 'count')), at(ms(65), crash('n1', { lasts: ms(10) }))],
   until: ms(100),
-  violates: [always('every counted entry is there', ledger, ([state]) => state!.counted <= state!.entries)],
+  violates: [
+    always('every counted entry is there', ledger, ([state]) => state!.counted <= state!.entries),
+  ],
   verify: { crashes: 1, timeouts: 2 },
 })

@@ -43,7 +43,11 @@ const client = defineProgram<Record<never, never>, Message>('client', {
       if (written?.type !== 'answer') continue
       ctx.complete(write, { zxid: written.zxid })
       const read = ctx.invoke({ f: 'read', key: '/config' })
-      const found = yield* ctx.call(`s${ctx.random.int(1, 3)}`, { type: 'read', seen: written.zxid }, ms(50))
+      const found = yield* ctx.call(
+        `s${ctx.random.int(1, 3)}`,
+        { type: 'read', seen: written.zxid },
+        ms(50),
+      )
       if (found?.type === 'answer') ctx.complete(read, { zxid: found.zxid, value: found.value })
     }
   },

@@ -34,7 +34,11 @@ const session = part('session', zookeeperClient, {
     if (response.type === 'changed') session.ask(state, ctx, { type: 'exists', path, watch: true })
     else if (response.request.type === 'create')
       ctx.replyTo(state.caller, { type: 'locked', name: 'store', token: null })
-    else if (response.type === 'done' && response.request.type === 'exists' && response.value === null)
+    else if (
+      response.type === 'done' &&
+      response.request.type === 'exists' &&
+      response.value === null
+    )
       session.ask(state, ctx, { type: 'create', path, data: ctx.self, ephemeral: true })
   },
 })

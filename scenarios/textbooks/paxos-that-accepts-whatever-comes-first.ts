@@ -39,6 +39,8 @@ export default scenario({
   healAt: ms(500),
   until: seconds(1),
   violates: [
-    eventually('a value is chosen', server, (servers) => servers.some(({ chosen }) => chosen !== null)),
+    eventually('a value is chosen', server, (servers) =>
+      servers.some(({ chosen }) => chosen !== null),
+    ),
   ],
 })

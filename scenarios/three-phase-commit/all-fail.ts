@@ -12,7 +12,8 @@ const everyone = { alice: null, bob: null, carol: null }
 
 // The assumptions hold, except that all sites may fail. Some then block, but agreement holds.
 export default scenario({
-  title: 'All sites crash and recover at any time, and they agree once the last to fail have recovered',
+  title:
+    'All sites crash and recover at any time, and they agree once the last to fail have recovered',
   nodes: {
     coordinator: site,
     alice: site,

@@ -18,7 +18,11 @@ import {
 
 const { moneyConserved, allDecideAfterRepair } = threePhaseCommitProperties
 
-const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
+const workload = transferTransactions({
+  north: ['n1', 'n2'],
+  south: ['s1', 's2'],
+  west: ['w1', 'w2'],
+})
 const timing = { bound: ms(20), sendingTime: us(100) }
 
 // Every message, including its time in the outbox, takes less than the bound. There is no loss or
@@ -29,7 +33,11 @@ export default scenario({
     north: threePhaseCommit({ resource: ledger({ n1: 50, n2: 50 }), ...timing }),
     south: threePhaseCommit({ resource: ledger({ s1: 50, s2: 50 }), ...timing }),
     west: threePhaseCommit({ resource: ledger({ w1: 50, w2: 50 }), ...timing }),
-    ...cluster(3, transactionClient({ coordinators: ['north', 'south', 'west'], workload }), 'client'),
+    ...cluster(
+      3,
+      transactionClient({ coordinators: ['north', 'south', 'west'], workload }),
+      'client',
+    ),
   },
   faults: [crashes({ atMost: 3, every: ms(50), downFor: [ms(1), ms(300)] })],
   healAt: seconds(2),

@@ -11,7 +11,8 @@ const { nonBlocking } = threePhaseCommitProperties
 // Two-phase commit blocks here. If some site has the pre-commit, all commit. If none has, no site
 // can have committed, and all abort.
 export default scenario({
-  title: 'Three-phase commit does not block when the coordinator dies before deciding: the others decide',
+  title:
+    'Three-phase commit does not block when the coordinator dies before deciding: the others decide',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob'], sendingTime: ms(1) }),
     alice: threePhaseCommit({ vote: 'yes' }),

@@ -1,5 +1,9 @@
 import { ms, partition, scenario, seconds, uniform } from 'lightcone'
-import { isCommittable, threePhaseCommit, threePhaseCommitProperties } from 'lightcone/three-phase-commit'
+import {
+  isCommittable,
+  threePhaseCommit,
+  threePhaseCommitProperties,
+} from 'lightcone/three-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 

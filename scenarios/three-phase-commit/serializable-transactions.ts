@@ -21,12 +21,19 @@ export default scenario({
     south: site,
     ...cluster(
       4,
-      transactionClient({ coordinators: sites, workload: listAppendTransactions(sites), operations: 15 }),
+      transactionClient({
+        coordinators: sites,
+        workload: listAppendTransactions(sites),
+        operations: 15,
+      }),
       'client',
     ),
   },
   faults: [crashes({ atMost: 2, every: ms(100), downFor: [ms(1), ms(200)] })],
   healAt: seconds(2),
   until: seconds(12),
-  holds: [...threePhaseCommitInvariants, serializable('list-append', { level: 'strict-serializable' })],
+  holds: [
+    ...threePhaseCommitInvariants,
+    serializable('list-append', { level: 'strict-serializable' }),
+  ],
 })

@@ -1,11 +1,16 @@
 import { clog, ms, scenario, seconds, uniform } from 'lightcone'
-import { isUncertainSite, threePhaseCommit, threePhaseCommitProperties } from 'lightcone/three-phase-commit'
+import {
+  isUncertainSite,
+  threePhaseCommit,
+  threePhaseCommitProperties,
+} from 'lightcone/three-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 
 // Not a bug: no message is lost, but the timing assumption is violated.
 export default scenario({
-  title: 'A pre-commit that takes longer than the bound splits the decision just as a partition does',
+  title:
+    'A pre-commit that takes longer than the bound splits the decision just as a partition does',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob'], sendingTime: ms(1) }),
     alice: threePhaseCommit({ vote: 'yes' }),

@@ -21,7 +21,11 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(5)) },
   faults: [
     { when: ({ alice }) => isCommittable(alice), fault: crash('coordinator', { lasts: ms(300) }) },
-    { when: ({ alice }) => isCommittable(alice), fault: crash('bob', { lasts: ms(300) }), delay: ms(1) },
+    {
+      when: ({ alice }) => isCommittable(alice),
+      fault: crash('bob', { lasts: ms(300) }),
+      delay: ms(1),
+    },
     // After 50 ms alice suspects the coordinator, and after 20 ms more bob.
     {
       when: ({ alice }) => alice.log.some(({ type }) => type === 'up'),

@@ -6,9 +6,14 @@ import {
 } from 'lightcone/transaction-commit'
 
 export default scenario({
-  title: 'Two-phase commit: no resource manager aborts while another commits, whenever the timeouts fire',
+  title:
+    'Two-phase commit: no resource manager aborts while another commits, whenever the timeouts fire',
   nodes: {
-    ...cluster(3, resourceManager({ transactionManager: 'tm', prepareAfter: [ms(10), ms(100)] }), 'rm'),
+    ...cluster(
+      3,
+      resourceManager({ transactionManager: 'tm', prepareAfter: [ms(10), ms(100)] }),
+      'rm',
+    ),
     tm: transactionManager({ resourceManagers: ['rm1', 'rm2', 'rm3'] }),
   },
   network: { latency: uniform(ms(1), ms(20)) },

@@ -19,6 +19,15 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(5),
-  holds: [...twoPhaseCommitInvariants, commitIfAllVotedYes, allDecideAfterRepair(), nonBlocking(ms(30))],
-  reaches: [sometimes('all commit', participant, (all) => all.every((state) => hasDecided(state, 'commit')))],
+  holds: [
+    ...twoPhaseCommitInvariants,
+    commitIfAllVotedYes,
+    allDecideAfterRepair(),
+    nonBlocking(ms(30)),
+  ],
+  reaches: [
+    sometimes('all commit', participant, (all) =>
+      all.every((state) => hasDecided(state, 'commit')),
+    ),
+  ],
 })

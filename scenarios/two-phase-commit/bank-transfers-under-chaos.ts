@@ -19,7 +19,11 @@ import {
 
 const { moneyConserved, allDecideAfterRepair, commitsAreForgotten } = twoPhaseCommitProperties
 
-const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
+const workload = transferTransactions({
+  north: ['n1', 'n2'],
+  south: ['s1', 's2'],
+  west: ['w1', 'w2'],
+})
 
 export default scenario({
   title: 'Banks transfer money with two-phase commit under chaos, and the total is conserved',

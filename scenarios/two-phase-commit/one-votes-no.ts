@@ -1,5 +1,10 @@
 import { ms, scenario, seconds, sometimes, uniform } from 'lightcone'
-import { coordinator, hasDecided, participant, twoPhaseCommitProperties } from 'lightcone/two-phase-commit'
+import {
+  coordinator,
+  hasDecided,
+  participant,
+  twoPhaseCommitProperties,
+} from 'lightcone/two-phase-commit'
 
 const { agreement, noReversal, allDecideAfterRepair, nonBlocking } = twoPhaseCommitProperties
 
@@ -14,5 +19,7 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(5),
   holds: [agreement, noReversal, allDecideAfterRepair(), nonBlocking(ms(30))],
-  reaches: [sometimes('all abort', participant, (all) => all.every((state) => hasDecided(state, 'abort')))],
+  reaches: [
+    sometimes('all abort', participant, (all) => all.every((state) => hasDecided(state, 'abort'))),
+  ],
 })

@@ -1,10 +1,16 @@
 import { crash, ms, scenario, seconds, sometimes, uniform } from 'lightcone'
-import { coordinator, isUncertain, participant, twoPhaseCommitProperties } from 'lightcone/two-phase-commit'
+import {
+  coordinator,
+  isUncertain,
+  participant,
+  twoPhaseCommitProperties,
+} from 'lightcone/two-phase-commit'
 
 const { agreement, noReversal, allDecideAfterRepair } = twoPhaseCommitProperties
 
 export default scenario({
-  title: 'A coordinator that finds nothing in its log answers abort: no record of an abort is ever needed',
+  title:
+    'A coordinator that finds nothing in its log answers abort: no record of an abort is ever needed',
   nodes: {
     coordinator: coordinator({ participants: ['alice', 'bob'] }),
     alice: participant({ vote: 'yes' }),

@@ -32,5 +32,8 @@ export default scenario({
   faults: [chaos({ every: ms(250), lastFor: [ms(1), ms(500)] })],
   healAt: seconds(3),
   until: seconds(20),
-  holds: [...twoPhaseCommitInvariants, serializable('list-append', { level: 'strict-serializable' })],
+  holds: [
+    ...twoPhaseCommitInvariants,
+    serializable('list-append', { level: 'strict-serializable' }),
+  ],
 })

@@ -23,7 +23,8 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 export default scenario({
-  title: 'Diskless replicas stay linearizable under chaos, as long as a majority is never down at once',
+  title:
+    'Diskless replicas stay linearizable under chaos, as long as a majority is never down at once',
   nodes: {
     ...cluster(5, viewstampedReplication({ checkpointEvery: 15 })),
     ...cluster(2, logClient({ servers, operations: 15 }), 'querying'),

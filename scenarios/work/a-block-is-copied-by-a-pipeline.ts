@@ -11,7 +11,8 @@ const node = defineNode<{ packets: number }, Message, { paths?: readonly string[
   sizes: { packet: megabytes(1) },
   boot(_state, ctx) {
     for (let packet = 0; packet < 64; packet++)
-      for (const [first, ...path] of ctx.options.paths ?? []) ctx.send(first!, { type: 'packet', path })
+      for (const [first, ...path] of ctx.options.paths ?? [])
+        ctx.send(first!, { type: 'packet', path })
   },
   on: {
     packet(state, { path: [next, ...path] }, ctx) {

@@ -14,20 +14,23 @@ const server = defineNode<Record<never, never>, Message, { queue: number }>('ser
   },
 })
 
-const clients = defineNode<Record<never, never>, Message, { server: string }, 'arrival'>('clients', {
-  initial: () => ({}),
-  boot: (_state, ctx) => ctx.after(poisson(150), 'arrival'),
-  timeout: {
-    arrival(_state, ctx) {
-      ctx.after(poisson(150), 'arrival')
-      ctx.send(ctx.options.server, { type: 'request', since: ctx.now })
+const clients = defineNode<Record<never, never>, Message, { server: string }, 'arrival'>(
+  'clients',
+  {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.after(poisson(150), 'arrival'),
+    timeout: {
+      arrival(_state, ctx) {
+        ctx.after(poisson(150), 'arrival')
+        ctx.send(ctx.options.server, { type: 'request', since: ctx.now })
+      },
+    },
+    on: {
+      response: (_state, { since }, ctx) => ctx.measure(ctx.options.server, ctx.now - since, 'µs'),
+      busy() {},
     },
   },
-  on: {
-    response: (_state, { since }, ctx) => ctx.measure(ctx.options.server, ctx.now - since, 'µs'),
-    busy() {},
-  },
-})
+)
 
 export default scenario({
   title: 'An overloaded server keeps latency low only if it sheds load',

@@ -12,7 +12,12 @@ import {
   seconds,
   sometimes,
 } from 'lightcone'
-import { type ZookeeperAnswer, type ZookeeperClient, zookeeper, zookeeperClient } from 'lightcone/zookeeper'
+import {
+  type ZookeeperAnswer,
+  type ZookeeperClient,
+  zookeeper,
+  zookeeperClient,
+} from 'lightcone/zookeeper'
 
 interface Runner {
   hasPassed: boolean

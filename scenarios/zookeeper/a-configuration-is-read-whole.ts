@@ -89,8 +89,13 @@ const reader = defineNode<Reader, never, Record<never, never>, 'change'>('reader
 })
 
 export default scenario({
-  title: 'A watcher is notified before it can read a change, so it never uses a half-updated configuration',
-  nodes: { ...cluster(3, zookeeper({ tick: ms(200) })), writer: writer(), ...cluster(2, reader(), 'reader') },
+  title:
+    'A watcher is notified before it can read a change, so it never uses a half-updated configuration',
+  nodes: {
+    ...cluster(3, zookeeper({ tick: ms(200) })),
+    writer: writer(),
+    ...cluster(2, reader(), 'reader'),
+  },
   until: seconds(2),
   holds: [
     always(

@@ -10,7 +10,12 @@ import {
   seconds,
   sometimes,
 } from 'lightcone'
-import { type ZookeeperServer, zabInvariants, zookeeper, zookeeperStoreClient } from 'lightcone/zookeeper'
+import {
+  type ZookeeperServer,
+  zabInvariants,
+  zookeeper,
+  zookeeperStoreClient,
+} from 'lightcone/zookeeper'
 
 const ensemble = ['n1', 'n2', 'n3'] as const
 

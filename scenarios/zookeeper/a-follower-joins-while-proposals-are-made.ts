@@ -1,4 +1,14 @@
-import { at, cluster, constant, crash, logClient, ms, scenario, seconds, sometimes } from 'lightcone'
+import {
+  at,
+  cluster,
+  constant,
+  crash,
+  logClient,
+  ms,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { everyServerIsSynchronized, zab, zabInvariants } from 'lightcone/zookeeper'
 
 const servers = ['n1', 'n2', 'n3'] as const
@@ -21,7 +31,8 @@ export default scenario({
         ({ role, history }) =>
           role.type === 'leading' &&
           role.learners.some(
-            ({ sent, acknowledged }) => sent !== null && acknowledged === null && history.length > sent,
+            ({ sent, acknowledged }) =>
+              sent !== null && acknowledged === null && history.length > sent,
           ),
       ),
     ),

@@ -45,7 +45,8 @@ const server = defineNode<Server, never>('server', {
 })
 
 export default scenario({
-  title: 'The first server in a queue of znodes leads, and the next takes over when its session expires',
+  title:
+    'The first server in a queue of znodes leads, and the next takes over when its session expires',
   nodes: { ...cluster(3, zookeeper({ tick: ms(200) }), 'z'), ...cluster(3, server(), 's') },
   faults: [
     crashes({ every: seconds(1), downFor: [ms(100), seconds(2)] }),

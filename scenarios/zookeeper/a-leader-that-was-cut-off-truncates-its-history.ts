@@ -1,4 +1,14 @@
-import { at, cluster, constant, logClient, ms, partition, scenario, seconds, sometimes } from 'lightcone'
+import {
+  at,
+  cluster,
+  constant,
+  logClient,
+  ms,
+  partition,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { everyServerIsSynchronized, zab, zabInvariants } from 'lightcone/zookeeper'
 
 const servers = ['n1', 'n2', 'n3'] as const

@@ -33,13 +33,16 @@ const writer = defineNode<object, Message, object, 'write'>('writer', {
   initial: () => ({}),
   parts: [writerSession],
   boot: (_state, ctx) => ctx.after(seconds(2), 'write'),
-  timeout: { write: (state, ctx) => writerSession.ask(state, ctx, { type: 'create', path, data: '' }) },
+  timeout: {
+    write: (state, ctx) => writerSession.ask(state, ctx, { type: 'create', path, data: '' }),
+  },
 })
 
 const readerSession = part('session', zookeeperClient, {
   options: () => ({ ensemble: ['n1'] }),
   answered({ found }: Reader, answer: ZookeeperAnswer) {
-    if (answer.type === 'done' && answer.request.type === 'exists') found.push(answer.value !== null)
+    if (answer.type === 'done' && answer.request.type === 'exists')
+      found.push(answer.value !== null)
   },
 })
 
@@ -54,7 +57,8 @@ const reader = defineNode<Reader, Message>('reader', {
 })
 
 export default scenario({
-  title: 'A client that was told of a write misses it at a server that lags, and finds it after a sync',
+  title:
+    'A client that was told of a write misses it at a server that lags, and finds it after a sync',
   nodes: { ...cluster(3, zookeeper()), writer: writer(), reader: reader() },
   network: { links: { 'n3>n1': { latency: constant(ms(80)) } } },
   until: seconds(3),
@@ -66,6 +70,10 @@ export default scenario({
     ),
   ],
   reaches: [
-    sometimes('only the second read finds it', reader, ([first]) => first!.found.join() === 'false,true'),
+    sometimes(
+      'only the second read finds it',
+      reader,
+      ([first]) => first!.found.join() === 'false,true',
+    ),
   ],
 })

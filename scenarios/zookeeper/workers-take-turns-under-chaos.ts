@@ -19,7 +19,11 @@ export default scenario({
   title: 'Workers using the lock recipe get exclusive access to a store under chaos',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(200), snapCount: 4 })),
-    ...cluster(3, worker({ service: { ensemble, sessionTimeout: seconds(1) }, store: 'store' }), 'worker'),
+    ...cluster(
+      3,
+      worker({ service: { ensemble, sessionTimeout: seconds(1) }, store: 'store' }),
+      'worker',
+    ),
     store: guardedStore(),
   },
   faults: [chaos()],

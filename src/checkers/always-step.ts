@@ -26,7 +26,8 @@ export function alwaysStep<State, View>(
   holds: (before: View, after: View, node: NodeView<State>) => Answer,
 ): Property {
   validateProperty('alwaysStep', name, kind, { view, predicate: holds })
-  const check: typeof holds = (before, after, node) => requireAnswer(holds(before, after, node), name)
+  const check: typeof holds = (before, after, node) =>
+    requireAnswer(holds(before, after, node), name)
   return {
     name,
     type: 'always',

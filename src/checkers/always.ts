@@ -1,7 +1,13 @@
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
 import { createEvaluator, listKindNames, prepareEvaluation, type StatesOf } from './predicate.ts'
-import { type Answer, type NodeView, type Property, requireAnswer, toViolationMessage } from './property.ts'
+import {
+  type Answer,
+  type NodeView,
+  type Property,
+  requireAnswer,
+  toViolationMessage,
+} from './property.ts'
 
 /**
  * An invariant: the predicate must hold in every state.

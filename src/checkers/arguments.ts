@@ -1,7 +1,8 @@
 import * as is from '../options/checks.ts'
 import { invalidValue } from '../options/messages.ts'
 
-const isKind = (value: unknown) => typeof (value as { kind?: unknown } | null | undefined)?.kind === 'string'
+const isKind = (value: unknown) =>
+  typeof (value as { kind?: unknown } | null | undefined)?.kind === 'string'
 
 /**
  * Validates the arguments of a property constructor such as `always`.
@@ -18,6 +19,11 @@ export function validateProperty(
   const call = `${constructorName}('${name}', …)`
   const kindList = is.isObject(kinds) ? Object.values(kinds) : []
   if (!isKind(kinds) && !(kindList.length > 0 && kindList.every(isKind)))
-    throw invalidValue(`the second argument of ${call}`, 'a kind of node, as defineNode returns it', kinds)
-  for (const [role, value] of Object.entries(callbacks)) is.callback()(value, `the ${role} of ${call}`)
+    throw invalidValue(
+      `the second argument of ${call}`,
+      'a kind of node, as defineNode returns it',
+      kinds,
+    )
+  for (const [role, value] of Object.entries(callbacks))
+    is.callback()(value, `the ${role} of ${call}`)
 }

@@ -19,7 +19,13 @@ export type Bound = {
 )
 
 const finite = is.satisfying('a number', Number.isFinite)
-const checkBound = is.options({ at: is.name(), below: finite, above: finite, near: finite, within: finite })
+const checkBound = is.options({
+  at: is.name(),
+  below: finite,
+  above: finite,
+  near: finite,
+  within: finite,
+})
 
 /**
  * A statistical property: the mean of a metric, estimated across seeds, lies within `bound`.
@@ -75,7 +81,8 @@ function createDistributionProperty(
         ended({ measures = {} }) {
           const series = findSeries(measures, measure, bound.at)
           count = series?.count ?? 0
-          if (series !== null && count > 0) measured = { value: computeStatistic(series), unit: series.unit }
+          if (series !== null && count > 0)
+            measured = { value: computeStatistic(series), unit: series.unit }
           return null
         },
         exercised: () => count,
@@ -160,7 +167,8 @@ function checkSamples(
       sentence: `${found} in one run, which decides nothing; ${expected}`,
     }
   const [low, high] = [middle - error, middle + error]
-  const answer = low >= from && high <= to ? 'holds' : high < from || low > to ? 'violated' : 'undecided'
+  const answer =
+    low >= from && high <= to ? 'holds' : high < from || low > to ? 'violated' : 'undecided'
   const advice = answer === 'undecided' ? '; more seeds or longer runs may decide it' : ''
   return { answer, estimate, sentence: `${found}, ${expected}${advice}` }
 }

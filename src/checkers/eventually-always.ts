@@ -53,7 +53,9 @@ export function eventuallyAlways(
     rule: { type: 'state', mustStay: true, begin: (nodes) => createEvaluator(kinds, holds, nodes) },
     monitor: (nodes) => {
       const createEvaluation = () => prepareEvaluation(kinds, holds, nodes)
-      return within === undefined ? monitorEnd(createEvaluation) : monitorDeadline(createEvaluation, within)
+      return within === undefined
+        ? monitorEnd(createEvaluation)
+        : monitorDeadline(createEvaluation, within)
     },
   }
 }
@@ -78,7 +80,9 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
     ended({ at }) {
       if (!isHealed) return undecided
       const reason = toViolationMessage(createEvaluation().answer(null))
-      return reason === null ? null : addReason(`false at the end of the run (${formatTime(at)})`, reason)
+      return reason === null
+        ? null
+        : addReason(`false at the end of the run (${formatTime(at)})`, reason)
     },
     exercised: () => (hasChanged ? 1 : 0),
   }
@@ -100,7 +104,10 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
   const describeFailure = (at: Micros) =>
     reason === null
       ? null
-      : addReason(`false at ${formatTime(at)}, but must hold from ${formatTime(deadline!)} on`, reason)
+      : addReason(
+          `false at ${formatTime(at)}, but must hold from ${formatTime(deadline!)} on`,
+          reason,
+        )
   const changed = (node: NodeView | null, now: Micros) => {
     hasChanged = true
     if (deadline === null) return null

@@ -126,7 +126,8 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
     hasChanged = true
     if (healedAt === null) holdsSinceStart = holdsIfDefined(node)
     // The goal was false until this change, so the deadline passed without it.
-    else if (!holdsSinceStart && within !== undefined && timeWaited(now) > within) return describeWait(within)
+    else if (!holdsSinceStart && within !== undefined && timeWaited(now) > within)
+      return describeWait(within)
     else check(node, now)
     return null
   }

@@ -31,7 +31,11 @@ export class IndexSet {
   all(): readonly number[] {
     if (this.sorted !== null) return this.sorted
     const indices: number[] = []
-    for (let index = this.first(); indices.length < this.count; index = this.flags.indexOf(1, index + 1))
+    for (
+      let index = this.first();
+      indices.length < this.count;
+      index = this.flags.indexOf(1, index + 1)
+    )
       indices.push(index)
     this.sorted = indices
     return indices

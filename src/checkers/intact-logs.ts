@@ -1,5 +1,5 @@
-import { checkLogOptions, checkLogs, formatAnomalies, type LogOptions } from './logs/check.ts'
 import { createHistoryProperty } from './history-property.ts'
+import { checkLogOptions, checkLogs, formatAnomalies, type LogOptions } from './logs/check.ts'
 import type { Property } from './property.ts'
 
 /**
@@ -10,7 +10,10 @@ import type { Property } from './property.ts'
 export function intactLogs(options: LogOptions = {}): Property {
   checkLogOptions(options, 'intactLogs()')
   return createHistoryProperty('intact logs', (history, isCutShort) => {
-    const { verdict, anomalies } = checkLogs(history, isCutShort ? { ...options, drained: false } : options)
+    const { verdict, anomalies } = checkLogs(
+      history,
+      isCutShort ? { ...options, drained: false } : options,
+    )
     return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }
   })
 }

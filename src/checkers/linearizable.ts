@@ -96,7 +96,11 @@ function createDiagram<State, Input, Output>(
     const { key, stuck, partials } = result.violation
     const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
     const operations = partials[0]!.operations.map(toDrawnOperation)
-    linearizations.push({ object: formatKey(key), operations, stuck: { ...toDrawnOperation(stuck), states } })
+    linearizations.push({
+      object: formatKey(key),
+      operations,
+      stuck: { ...toDrawnOperation(stuck), states },
+    })
   }
   return { linearizations, cycles: [] }
 }

@@ -219,7 +219,9 @@ class MemoryMonitor<Memory extends object> implements Monitor {
 export function toViolationMessage(answer: Answer): string | null {
   if (answer === true) return null
   if (answer === false) return ''
-  return typeof answer === 'string' ? answer : `the predicate returned ${describeResult(answer)}, not true`
+  return typeof answer === 'string'
+    ? answer
+    : `the predicate returned ${describeResult(answer)}, not true`
 }
 
 /** @throws UsageError, naming the property, unless its predicate returned a boolean or a string. */

@@ -5,7 +5,10 @@ import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
 import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
 import type { IsolationResult } from './isolation/findings.ts'
 import { checkListAppend } from './isolation/lists/list-append.ts'
-import { checkReadWriteRegister, registerChecks } from './isolation/registers/read-write-register.ts'
+import {
+  checkReadWriteRegister,
+  registerChecks,
+} from './isolation/registers/read-write-register.ts'
 import { type Property, undecided } from './property.ts'
 
 interface SerializableOptions extends Omit<IsolationOptions, 'level'> {
@@ -28,7 +31,10 @@ const checkers = { 'list-append': checkListAppend, 'rw-register': checkReadWrite
  * @example
  * serializable('list-append', { level: 'snapshot-isolation' })
  */
-export function serializable(kind: keyof typeof checkers, rawOptions: SerializableOptions = {}): Property {
+export function serializable(
+  kind: keyof typeof checkers,
+  rawOptions: SerializableOptions = {},
+): Property {
   is.oneOf(Object.keys(checkers))(kind, 'the first argument of serializable()')
   const checks = kind === 'rw-register' ? registerChecks : isolationChecks
   const { level = 'serializable', ...options } = is.options<SerializableOptions>(checks)(

@@ -10,7 +10,9 @@ import { type ExitCode, exitCodes } from './exit-codes.ts'
 
 // Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
 // time.
-const { enableCompileCache } = Module as typeof Module & { readonly enableCompileCache?: () => unknown }
+const { enableCompileCache } = Module as typeof Module & {
+  readonly enableCompileCache?: () => unknown
+}
 enableCompileCache?.()
 
 // A static `import` would load commander before the compile cache is enabled.
@@ -19,7 +21,9 @@ const { Command, CommanderError } = Module.createRequire(import.meta.url)(
 ) as typeof import('commander')
 
 const program = new Command('lightcone')
-  .description('Simulates distributed systems: virtual time, injected faults, seeds that replay to the byte.')
+  .description(
+    'Simulates distributed systems: virtual time, injected faults, seeds that replay to the byte.',
+  )
   .version(version)
   .exitOverride()
   .showSuggestionAfterError()

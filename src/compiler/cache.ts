@@ -27,7 +27,10 @@ export interface CacheEntry<Value> {
 }
 
 /** Returns the valid entry for `key`, or makes one. `make` must read files through `inputs`. */
-export function withCache<Value>(key: string, make: (inputs: InputTracker) => Value): CacheEntry<Value> {
+export function withCache<Value>(
+  key: string,
+  make: (inputs: InputTracker) => Value,
+): CacheEntry<Value> {
   const name = `${hashText(key)}.json`
   const cached = parseEntry<Value>(readCacheFile(name))
   if (cached !== null && areUnchanged(cached.inputs)) return cached

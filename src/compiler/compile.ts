@@ -57,7 +57,8 @@ export class CompileError extends SyntaxError {
  */
 export function compileCached(path: string, output: Output, text?: string): CompiledFile {
   const key = [path, output, text].join('\n')
-  return withCache(key, (inputs) => compile(path, text ?? readSource(path, inputs), output, inputs)).value
+  return withCache(key, (inputs) => compile(path, text ?? readSource(path, inputs), output, inputs))
+    .value
 }
 
 /** @throws Error if there is no such file. */
@@ -98,7 +99,10 @@ export function compile(
       )
     }
 
-    const transformers: Required<Pick<ts.CustomTransformers, 'before' | 'after'>> = { before: [], after: [] }
+    const transformers: Required<Pick<ts.CustomTransformers, 'before' | 'after'>> = {
+      before: [],
+      after: [],
+    }
     if (output !== 'bundle') {
       // With `module: commonjs`, TypeScript itself turns import() into require().
       const isRequire = !isModule && project.modules === 'commonjs'
@@ -135,7 +139,12 @@ function compileJson(text: string): CompiledFile {
   return { code, mappings: '', ...syntax, honoursEsModule: false, aliases: null }
 }
 
-function isEsModule(path: string, syntax: ModuleSyntax, { modules }: Project, inputs: InputTracker): boolean {
+function isEsModule(
+  path: string,
+  syntax: ModuleSyntax,
+  { modules }: Project,
+  inputs: InputTracker,
+): boolean {
   // These cannot run as CommonJS, whatever the configuration says.
   if (syntax.hasTopLevelAwait || syntax.hasImportMeta) return true
   if (syntax.hasExportEquals || /\.c[jt]s$/.test(path)) return false
@@ -184,7 +193,10 @@ function toCompilerName(path: string): string {
 }
 
 /** All of the standard library that decorator metadata needs. */
-const library = { name: '/lightcone.d.ts', text: 'interface Array<T> {} interface ReadonlyArray<T> {}' }
+const library = {
+  name: '/lightcone.d.ts',
+  text: 'interface Array<T> {} interface ReadonlyArray<T> {}',
+}
 
 interface Root {
   readonly path: string
@@ -208,7 +220,8 @@ function createProgram(
     [library.name, library.text],
   ])
   const resolveLiteral = (literal: ts.StringLiteralLike, from: string) => {
-    const isFollowed = !options.noResolve && (from === rootName || ts.isExportDeclaration(literal.parent))
+    const isFollowed =
+      !options.noResolve && (from === rootName || ts.isExportDeclaration(literal.parent))
     const path = isFollowed
       ? resolveInProject(literal.text, { path: resolve(from), aliases: root.aliases })
       : null
@@ -222,7 +235,8 @@ function createProgram(
       const text = texts.get(name)
       return text === undefined ? undefined : ts.createSourceFile(name, text, parsing)
     },
-    resolveModuleNameLiterals: (literals, from) => literals.map((literal) => resolveLiteral(literal, from)),
+    resolveModuleNameLiterals: (literals, from) =>
+      literals.map((literal) => resolveLiteral(literal, from)),
     fileExists: (name) => texts.has(name),
     readFile: (name) => texts.get(name),
     writeFile: () => undefined,

@@ -65,11 +65,15 @@ export function hasSpecifier(
   ts: TypeScript,
   node: ts.Node,
 ): node is ts.ImportDeclaration | ts.ExportDeclaration {
-  return ts.isImportDeclaration(node) || (ts.isExportDeclaration(node) && node.moduleSpecifier !== undefined)
+  return (
+    ts.isImportDeclaration(node) ||
+    (ts.isExportDeclaration(node) && node.moduleSpecifier !== undefined)
+  )
 }
 
 function isImportOrExport(ts: TypeScript, node: ts.Statement): boolean {
-  if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isExportAssignment(node)) return true
+  if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isExportAssignment(node))
+    return true
   const modifiers = ts.canHaveModifiers(node) ? ts.getModifiers(node) : undefined
   return modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword) ?? false
 }
@@ -87,15 +91,24 @@ function hasLegacyDecorator(ts: TypeScript, node: ts.Node): boolean {
 function isAwait(ts: TypeScript, node: ts.Node): boolean {
   if (ts.isVariableDeclarationList(node))
     return (node.flags & ts.NodeFlags.BlockScoped) === ts.NodeFlags.AwaitUsing
-  return ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier !== undefined)
+  return (
+    ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier !== undefined)
+  )
 }
 
-function addImportedNames(ts: TypeScript, node: ts.Node, importedNames: ModuleSyntax['importedNames']): void {
+function addImportedNames(
+  ts: TypeScript,
+  node: ts.Node,
+  importedNames: ModuleSyntax['importedNames'],
+): void {
   const loaded = findLoadedSpecifier(ts, node)
   if (loaded !== undefined && ts.isStringLiteralLike(loaded)) importedNames[loaded.text] = null
-  if (!hasSpecifier(ts, node) || !node.moduleSpecifier || !ts.isStringLiteral(node.moduleSpecifier)) return
+  if (!hasSpecifier(ts, node) || !node.moduleSpecifier || !ts.isStringLiteral(node.moduleSpecifier))
+    return
   const { text } = node.moduleSpecifier
-  const bindings = ts.isImportDeclaration(node) ? node.importClause?.namedBindings : node.exportClause
+  const bindings = ts.isImportDeclaration(node)
+    ? node.importClause?.namedBindings
+    : node.exportClause
   const isNamespace = bindings ? !('elements' in bindings) : ts.isExportDeclaration(node)
   const elements = bindings && 'elements' in bindings ? bindings.elements : []
   const known = Object.hasOwn(importedNames, text) ? importedNames[text] : []
@@ -108,5 +121,7 @@ function findLoadedSpecifier(ts: TypeScript, node: ts.Node): ts.Expression | und
   if (ts.isExternalModuleReference(node)) return node.expression
   if (!ts.isCallExpression(node)) return undefined
   const isRequire = ts.isIdentifier(node.expression) && node.expression.text === 'require'
-  return isRequire || node.expression.kind === ts.SyntaxKind.ImportKeyword ? node.arguments[0] : undefined
+  return isRequire || node.expression.kind === ts.SyntaxKind.ImportKeyword
+    ? node.arguments[0]
+    : undefined
 }

@@ -17,11 +17,13 @@ export function createNamespace(exports: Exports): Exports {
  */
 export function wrapCommonJs(exports: unknown, honoursEsModule: boolean): Exports {
   const exportsObject: Record<PropertyKey, unknown> = Object(exports)
-  if (honoursEsModule && exportsObject.__esModule && 'default' in exportsObject) return exportsObject
+  if (honoursEsModule && exportsObject.__esModule && 'default' in exportsObject)
+    return exportsObject
   return new Proxy(
     {},
     {
-      get: (_, name) => (name === 'default' ? exports : name === '__esModule' || exportsObject[name]),
+      get: (_, name) =>
+        name === 'default' ? exports : name === '__esModule' || exportsObject[name],
       has: (_, name) => name === 'default' || name in exportsObject,
       ownKeys: () => [...new Set([...Object.keys(exportsObject), 'default'])],
       getOwnPropertyDescriptor: (_, name) =>

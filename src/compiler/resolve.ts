@@ -25,7 +25,11 @@ const typeScriptExtensions = ['.ts', '.tsx', '.mts', '.cts']
 const javaScriptExtensions = ['.js', '.json', '.mjs', '.cjs']
 
 /** Resolves a specifier to a real path; `null` if it cannot be resolved. */
-export function resolveModule(specifier: string, importer: Importer, kind: ImportKind): string | null {
+export function resolveModule(
+  specifier: string,
+  importer: Importer,
+  kind: ImportKind,
+): string | null {
   // Node's own rules come first for JavaScript: `./a` is a/index.js, even beside an a.mjs.
   const usesNodeRules = kind === 'require' && !isTypeScript(importer.path)
   return (
@@ -49,7 +53,10 @@ function listCandidates(specifier: string, folder: string, aliases: Aliases | nu
   if (specifier.startsWith('file:')) return [fileURLToPath(specifier)]
   if (/^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier)) return [resolve(folder, specifier)]
   if (aliases === null) return []
-  const targets = [...matchPaths(specifier, aliases.paths), ...(aliases.hasBaseUrl ? [specifier] : [])]
+  const targets = [
+    ...matchPaths(specifier, aliases.paths),
+    ...(aliases.hasBaseUrl ? [specifier] : []),
+  ]
   return targets.map((target) => resolve(aliases.base, target))
 }
 
@@ -64,7 +71,9 @@ function matchPaths(specifier: string, paths: Aliases['paths']): readonly string
     const rest = specifier.slice(prefix.length)
     if (!specifier.startsWith(prefix) || !rest.endsWith(suffix)) continue
     longest = prefix.length
-    best = targets.map((target) => target.replace('*', () => rest.slice(0, rest.length - suffix.length)))
+    best = targets.map((target) =>
+      target.replace('*', () => rest.slice(0, rest.length - suffix.length)),
+    )
   }
   return best
 }
@@ -81,7 +90,9 @@ function findFile(path: string, importer: string): string | null {
     ? [...sources, path, ...typed, ...plain]
     : [path, ...plain, ...typed]
   // An alias may point at declarations, which say nothing about the code.
-  const found = candidates.find((candidate) => !/\.d\.[cm]?ts$/.test(candidate) && isFile(candidate))
+  const found = candidates.find(
+    (candidate) => !/\.d\.[cm]?ts$/.test(candidate) && isFile(candidate),
+  )
   return found === undefined ? null : realpathSync(found)
 }
 
@@ -108,7 +119,9 @@ function resolveRequire(specifier: string, importer: string): string | null {
 
 /** Node's `import.meta.resolve` accepts another module's URL only behind a flag. */
 function resolveImport(specifier: string, importer: string, kind: ImportKind): string | null {
-  const { moduleResolve } = libraryRequire('import-meta-resolve') as typeof import('import-meta-resolve')
+  const { moduleResolve } = libraryRequire(
+    'import-meta-resolve',
+  ) as typeof import('import-meta-resolve')
   try {
     const conditions = new Set(['node', kind, ...(isTypeScript(importer) ? ['import'] : [])])
     const url = moduleResolve(specifier, pathToFileURL(importer), conditions)
@@ -116,6 +129,8 @@ function resolveImport(specifier: string, importer: string, kind: ImportKind): s
   } catch (error) {
     // The URL of a file that is missing: it may be TypeScript, lack its extension or be a folder.
     const { url } = error as { readonly url?: string }
-    return url?.startsWith('file:') ? resolveInProject(url, { path: importer, aliases: null }) : null
+    return url?.startsWith('file:')
+      ? resolveInProject(url, { path: importer, aliases: null })
+      : null
   }
 }

@@ -40,7 +40,10 @@ export function suspendAtImports(ts: TypeScript, keyword: 'await' | 'yield'): Tr
   return (context) => {
     const { factory } = context
     const isGenerated = (node: ts.Node, name: string) =>
-      ts.isIdentifier(node) && node.text === name && node.pos < 0 && ts.getOriginalNode(node) === node
+      ts.isIdentifier(node) &&
+      node.text === name &&
+      node.pos < 0 &&
+      ts.getOriginalNode(node) === node
 
     // An ES module may declare these names itself, as bundles and schema libraries do.
     const substitute = context.onSubstituteNode
@@ -68,7 +71,9 @@ export function suspendAtImports(ts: TypeScript, keyword: 'await' | 'yield'): Tr
       factory.updateSourceFile(
         file,
         file.statements.map((statement) =>
-          hasSpecifier(ts, ts.getOriginalNode(statement)) ? (visit(statement) as ts.Statement) : statement,
+          hasSpecifier(ts, ts.getOriginalNode(statement))
+            ? (visit(statement) as ts.Statement)
+            : statement,
         ),
       )
   }

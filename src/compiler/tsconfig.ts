@@ -21,18 +21,25 @@ const brokenExtends = new Set([5083, 6053, 18000])
  * @throws SyntaxError when it, or one that it extends, cannot be read.
  */
 export function readProject(ts: TypeScript, path: string, inputs: InputTracker): Project {
-  if (!isTypeScript(path)) return { options: { alwaysStrict: false }, modules: 'node', aliases: null }
+  if (!isTypeScript(path))
+    return { options: { alwaysStrict: false }, modules: 'node', aliases: null }
   const config = isInstalled(path) ? null : findConfig(ts, path, inputs)
   if (config === null) return { options: {}, modules: 'esm', aliases: null }
 
   const { options } = config
   const { ModuleKind, ScriptTarget, JsxEmit } = ts
   const { module, paths, baseUrl, jsx } = options
-  const isNode = module !== undefined && module >= ModuleKind.Node16 && module <= ModuleKind.NodeNext
+  const isNode =
+    module !== undefined && module >= ModuleKind.Node16 && module <= ModuleKind.NodeNext
   // TypeScript 6 changed the defaults of target, strict and esModuleInterop.
-  const version = inputs.readNearestField(join('node_modules', 'typescript', 'package.json'), path, 'version')
+  const version = inputs.readNearestField(
+    join('node_modules', 'typescript', 'package.json'),
+    path,
+    'version',
+  )
   const hasNewDefaults = !(Number.parseInt(String(version), 10) < 6)
-  const target = options.target ?? (hasNewDefaults || isNode ? ScriptTarget.ESNext : ScriptTarget.ES2015)
+  const target =
+    options.target ?? (hasNewDefaults || isNode ? ScriptTarget.ESNext : ScriptTarget.ES2015)
   const strict = options.strict ?? hasNewDefaults
   return {
     options: {
@@ -51,12 +58,20 @@ export function readProject(ts: TypeScript, path: string, inputs: InputTracker):
     aliases:
       paths === undefined && baseUrl === undefined
         ? null
-        : { paths: paths ?? {}, base: baseUrl ?? String(options.pathsBasePath), hasBaseUrl: !!baseUrl },
+        : {
+            paths: paths ?? {},
+            base: baseUrl ?? String(options.pathsBasePath),
+            hasBaseUrl: !!baseUrl,
+          },
   }
 }
 
 /** The nearest `tsconfig.json`, or the project among its `references` that includes the file. */
-function findConfig(ts: TypeScript, path: string, inputs: InputTracker): ts.ParsedCommandLine | null {
+function findConfig(
+  ts: TypeScript,
+  path: string,
+  inputs: InputTracker,
+): ts.ParsedCommandLine | null {
   const nearest = inputs.readNearest('tsconfig.json', path)
   if (nearest === null) return null
   const config = parseConfig(ts, nearest.path, inputs, false)
@@ -87,7 +102,9 @@ function parseConfig(
   if (error !== undefined) throw fail(error)
   const parsed = ts.parseJsonConfigFileContent(config, host, dirname(path), undefined, path)
   // Unknown options are left to tsc: the project's version may be newer than this one.
-  const broken = parsed.errors.find(({ code, file }) => brokenExtends.has(code) || (file && code < 2000))
+  const broken = parsed.errors.find(
+    ({ code, file }) => brokenExtends.has(code) || (file && code < 2000),
+  )
   if (broken !== undefined) throw fail(broken)
   return parsed
 }

@@ -25,7 +25,12 @@ export function writeFileAtomically(
     try {
       for (const bytes of chunks)
         for (let offset = 0; offset < bytes.length; ) {
-          const length = writeSync(file, bytes, offset, Math.min(MAX_WRITE_BYTES, bytes.length - offset))
+          const length = writeSync(
+            file,
+            bytes,
+            offset,
+            Math.min(MAX_WRITE_BYTES, bytes.length - offset),
+          )
           offset += length
           written += length
         }
@@ -101,5 +106,10 @@ function tryRemove(path: string): void {
 }
 
 function isSystemError(error: unknown): error is Error & { readonly code: string } {
-  return error instanceof Error && 'syscall' in error && 'code' in error && typeof error.code === 'string'
+  return (
+    error instanceof Error &&
+    'syscall' in error &&
+    'code' in error &&
+    typeof error.code === 'string'
+  )
 }

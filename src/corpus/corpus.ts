@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../kernel/errors.ts'
+import { writeFileAtomically } from './atomic-write.ts'
 import { formatFailureJson } from './failure-json.ts'
 import { isFile } from './project.ts'
 import { readTextFile } from './text-file.ts'
-import { writeFileAtomically } from './atomic-write.ts'
 
 /** A failure record and the corpus file that holds it. */
 export interface SavedFailure {
@@ -33,7 +33,9 @@ export interface Corpus {
 export function readCorpus(folder: string): Corpus {
   if (!existsSync(folder)) return { saved: [], unreadable: [] }
   if (!statSync(folder).isDirectory())
-    throw new UsageError(`Expected the corpus to be a folder of saved failures, got the file '${folder}'.`)
+    throw new UsageError(
+      `Expected the corpus to be a folder of saved failures, got the file '${folder}'.`,
+    )
   const saved: SavedFailure[] = []
   const unreadable: UnreadableFile[] = []
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(

@@ -39,7 +39,11 @@ export function getScenarioName(path: string): string {
 }
 
 /** The name of a scenario file relative to a folder; `null` if the file is outside that folder. */
-export function nameWithin(folder: string, path: string, paths: PlatformPath = nativePaths): string | null {
+export function nameWithin(
+  folder: string,
+  path: string,
+  paths: PlatformPath = nativePaths,
+): string | null {
   const name = nameFrom(folder, path, paths)
   // Between two Windows drives, `relative` returns an absolute path.
   return name.startsWith('../') || paths.isAbsolute(name) ? null : name

@@ -1,8 +1,8 @@
 import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
 import { UsageError } from '../kernel/errors.ts'
+import type { Violation } from '../simulation/properties/lazy-message.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { SimulationOptions } from '../simulation/simulation.ts'
-import type { Violation } from '../simulation/properties/lazy-message.ts'
 import type { SavedFailure } from './corpus.ts'
 
 /** The result of replaying a saved failure against the current code. */
@@ -33,7 +33,8 @@ export function replaySaved(
   const declared = scenario.violates.some((other) => other.name === property)
   try {
     const { outcome, run } = replay(scenario, failure, options)
-    const message = run.violations.map((violation) => describeViolation(violation, property))[0] ?? null
+    const message =
+      run.violations.map((violation) => describeViolation(violation, property))[0] ?? null
     return { ...common, outcome, message, declared }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
@@ -56,7 +57,9 @@ export function isInconclusive({ outcome }: SavedOutcome): boolean {
 
 function describeViolation(violation: Violation, savedProperty: string): string {
   const { property, message } = violation
-  return property === savedProperty ? message : `the run ends in another violation, ${property}: ${message}`
+  return property === savedProperty
+    ? message
+    : `the run ends in another violation, ${property}: ${message}`
 }
 
 export function isStillFailing({ outcome }: SavedOutcome): boolean {

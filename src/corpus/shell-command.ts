@@ -6,7 +6,9 @@ export function formatCommand(...words: readonly string[]): string {
 /** Needs no quotes in any shell. PowerShell gives a meaning to a comma and to a leading `@`. */
 const bareWord = /^[\p{L}\p{N}_+:./-][\p{L}\p{N}_@+=:./~#-]*$/u
 
-/** A drive, a UNC or relative prefix, or a file name with an extension, written with backslashes. */
+/**
+ * A drive, a UNC or relative prefix, or a file name with an extension, written with backslashes.
+ */
 const windowsPath = /^(?:[a-z]:|\.\.?)?\\|\\.*\.\w+$/i
 
 /**
@@ -14,8 +16,12 @@ const windowsPath = /^(?:[a-z]:|\.\.?)?\\|\\.*\.\w+$/i
  * PowerShell, so they are used wherever possible. A word that no common form can express (one with
  * `$`, for example) is quoted for PowerShell on Windows and for a POSIX shell elsewhere.
  */
-export function quoteShellArgument(word: string, platform: NodeJS.Platform = process.platform): string {
-  if (platform === 'win32') return quoteForWindows(windowsPath.test(word) ? word.replaceAll('\\', '/') : word)
+export function quoteShellArgument(
+  word: string,
+  platform: NodeJS.Platform = process.platform,
+): string {
+  if (platform === 'win32')
+    return quoteForWindows(windowsPath.test(word) ? word.replaceAll('\\', '/') : word)
   if (bareWord.test(word)) return word
   return /["$`\\!]/.test(word) ? `'${word.replaceAll("'", "'\\''")}'` : `"${word}"`
 }

@@ -1,6 +1,14 @@
 import { createDate } from './dates.ts'
 import { isImmutable } from './freeze.ts'
-import { type Binary, classify, createEmpty, type Fields, isObject, type Kind, setField } from './kind.ts'
+import {
+  type Binary,
+  classify,
+  createEmpty,
+  type Fields,
+  isObject,
+  type Kind,
+  setField,
+} from './kind.ts'
 import { unwrapProxy } from './tracked-proxy.ts'
 
 /**
@@ -127,7 +135,9 @@ class Copier {
       const part = copy[name]
       if (isObject(part)) copy[name] = this.copy(part, earlier?.[name])
     }
-    return earlier !== undefined && hasSameFields(copy, earlier) ? this.reuse(fields, copy, earlier) : copy
+    return earlier !== undefined && hasSameFields(copy, earlier)
+      ? this.reuse(fields, copy, earlier)
+      : copy
   }
 
   private fill(copy: Fields, fields: Fields, earlier?: Fields): Fields {
@@ -143,7 +153,8 @@ class Copier {
       for (const part of value as Set<unknown>) Set.prototype.add.call(copy, this.copyValue(part))
     else
       for (const [key, part] of value as Map<unknown, unknown>) {
-        const before: unknown = earlier instanceof Map ? Map.prototype.get.call(earlier, key) : undefined
+        const before: unknown =
+          earlier instanceof Map ? Map.prototype.get.call(earlier, key) : undefined
         Map.prototype.set.call(copy, this.copyValue(key), this.copyValue(part, before))
       }
     return this.fill(copy as Fields, value as Fields)

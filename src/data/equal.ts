@@ -59,7 +59,9 @@ class Comparison {
         return isSameClass(a, b) && this.compareFields(a as Fields, b as Fields, depth + 1)
       case 'opaque': {
         const contents = isSameClass(a, b) ? readOpaqueContents(a) : undefined
-        return contents !== undefined && this.compareValues(contents, readOpaqueContents(b), depth + 1)
+        return (
+          contents !== undefined && this.compareValues(contents, readOpaqueContents(b), depth + 1)
+        )
       }
     }
   }
@@ -104,16 +106,23 @@ class Comparison {
     for (const [key, value] of a.entries()) {
       if (isObject(key)) {
         candidates ??= [...b.entries()].filter(([other]) => isObject(other))
-        const index = candidates.findIndex((other) => this.tryMatchEntries([key, value], other, depth))
+        const index = candidates.findIndex((other) =>
+          this.tryMatchEntries([key, value], other, depth),
+        )
         if (index < 0) return false
         candidates.splice(index, 1)
-      } else if (!b.has(key) || ('get' in b && !this.compareValues(value, b.get(key), depth))) return false
+      } else if (!b.has(key) || ('get' in b && !this.compareValues(value, b.get(key), depth)))
+        return false
     }
     return true
   }
 
   /** Compares two entries, and rolls back the assumptions made meanwhile if they differ. */
-  private tryMatchEntries([key, value]: Entry, [otherKey, otherValue]: Entry, depth: number): boolean {
+  private tryMatchEntries(
+    [key, value]: Entry,
+    [otherKey, otherValue]: Entry,
+    depth: number,
+  ): boolean {
     const before = this.assumedEqual && new Map(this.assumedEqual)
     // A set's entry holds its member twice.
     const isMember = key === value && otherKey === otherValue
@@ -150,11 +159,17 @@ class StrictComparison extends Comparison {
     const others = Object.keys(b)
     return (
       names.length === others.length &&
-      names.every((name, index) => name === others[index] && this.compareValues(a[name], b[name], depth))
+      names.every(
+        (name, index) => name === others[index] && this.compareValues(a[name], b[name], depth),
+      )
     )
   }
 
-  protected override compareElements(a: ArrayLike<unknown>, b: ArrayLike<unknown>, depth: number): boolean {
+  protected override compareElements(
+    a: ArrayLike<unknown>,
+    b: ArrayLike<unknown>,
+    depth: number,
+  ): boolean {
     if (a.length !== b.length) return false
     for (let index = 0; index < a.length; index++) {
       const element = a[index]

@@ -16,7 +16,11 @@ import { findUnsupported, isBuiltIn, notDataError, validate } from './validate.t
  * @throws UsageError with the path of the rejected part.
  */
 export function fingerprint(value: unknown, where?: () => string): string {
-  return new TextWriter(where ? equalityStyle : identityFallbackStyle, value, where ?? String).write(value)
+  return new TextWriter(
+    where ? equalityStyle : identityFallbackStyle,
+    value,
+    where ?? String,
+  ).write(value)
 }
 
 /** The text that `hmac` signs: a {@link fingerprint} that keeps the sign of zero. */
@@ -51,7 +55,8 @@ const signatureStyle: TextStyle = { ...equalityStyle, negativeZero: '-0' }
 
 const identityFallbackStyle: TextStyle = {
   ...equalityStyle,
-  reject: (part) => `${isObject(part) ? className(part) : typeof part}#${identify(part as object | symbol)}`,
+  reject: (part) =>
+    `${isObject(part) ? className(part) : typeof part}#${identify(part as object | symbol)}`,
 }
 
 const objectIds = new WeakMap<object, number>()

@@ -1,6 +1,8 @@
 import { classify, isObject, type Kind, listChildren } from './kind.ts'
 
-/** `Object.freeze` does not protect the contents of maps and sets, so these methods are replaced. */
+/**
+ * `Object.freeze` does not protect the contents of maps and sets, so these methods are replaced.
+ */
 const mutators = { map: ['set', 'delete', 'clear'], set: ['add', 'delete', 'clear'] } as const
 
 /** Objects that {@link isImmutable} has accepted. */
@@ -15,7 +17,8 @@ export function deepFreeze(value: unknown): void {
   const kind = classify(value)
   if (kind === 'binary' || kind === 'opaque') return
   if (kind === 'map' || kind === 'set')
-    for (const name of mutators[kind]) Object.defineProperty(value, name, { value: throwFrozenError })
+    for (const name of mutators[kind])
+      Object.defineProperty(value, name, { value: throwFrozenError })
   Object.freeze(value)
   for (const part of listChildren(value, kind)) deepFreeze(part)
 }

@@ -60,7 +60,8 @@ const privateAccess = /\bthis\.#|_classPrivateField|__private(?:Get|Set|Add)/
 function hasPrivateFields(prototype: object | null): boolean {
   if (prototype === null) return false
   const type: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
-  if (typeof type === 'function' && privateAccess.test(Function.prototype.toString.call(type))) return true
+  if (typeof type === 'function' && privateAccess.test(Function.prototype.toString.call(type)))
+    return true
   return hasPrivateFields(Object.getPrototypeOf(prototype) as object | null)
 }
 
@@ -89,21 +90,31 @@ export function readOpaqueContents(value: object): unknown {
 }
 
 /** Reads an own field. Plain indexing would find `constructor` or `__proto__` in every record. */
-export function getField<Value>(fields: Readonly<Record<string, Value>>, name: string): Value | undefined {
+export function getField<Value>(
+  fields: Readonly<Record<string, Value>>,
+  name: string,
+): Value | undefined {
   return Object.hasOwn(fields, name) ? fields[name] : undefined
 }
 
 /** Sets an own field. Plain assignment to `__proto__` would replace the prototype instead. */
 export function setField(fields: Fields, name: string, value: unknown): void {
   if (name !== '__proto__') fields[name] = value
-  else Object.defineProperty(fields, name, { value, enumerable: true, configurable: true, writable: true })
+  else
+    Object.defineProperty(fields, name, {
+      value,
+      enumerable: true,
+      configurable: true,
+      writable: true,
+    })
 }
 
 /** A record, array, map, set or instance with the prototype of `value`, and nothing in it. */
 export function createEmpty(value: object, kind: Kind): object {
   const prototype = Object.getPrototypeOf(value) as object | null
   if (prototype === Object.prototype) return {}
-  const empty = kind === 'array' ? [] : kind === 'map' ? new Map() : kind === 'set' ? new Set() : null
+  const empty =
+    kind === 'array' ? [] : kind === 'map' ? new Map() : kind === 'set' ? new Set() : null
   if (empty === null) return Object.create(prototype) as object
   return Object.getPrototypeOf(empty) === prototype
     ? empty

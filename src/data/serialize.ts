@@ -94,7 +94,9 @@ function expandForJson(_key: string, part: unknown): unknown {
   if (!isObject(part)) return part
   const kind = classify(part)
   if (kind === 'map' || kind === 'set') return [...(part as Iterable<unknown>)]
-  return kind === 'binary' && !('length' in part) ? Array.from(binaryElements(part as Binary)) : part
+  return kind === 'binary' && !('length' in part)
+    ? Array.from(binaryElements(part as Binary))
+    : part
 }
 
 function createTagged(tag: string, value?: unknown): Fields {
@@ -102,7 +104,8 @@ function createTagged(tag: string, value?: unknown): Fields {
 }
 
 function encode(value: unknown, ancestors: object[], prefersToJson: boolean): unknown {
-  if (typeof value === 'number') return Number.isFinite(value) ? value : createTagged('number', `${value}`)
+  if (typeof value === 'number')
+    return Number.isFinite(value) ? value : createTagged('number', `${value}`)
   if (typeof value === 'bigint') return createTagged('bigint', `${value}`)
   if (value === undefined) return createTagged('undefined')
   if (!isObject(value)) return value
@@ -172,7 +175,11 @@ function decodeFields(fields: Fields, ancestors: object[]): Fields {
   return fields
 }
 
-function decodeCollection(tag: string, items: readonly unknown[], ancestors: object[]): object | null {
+function decodeCollection(
+  tag: string,
+  items: readonly unknown[],
+  ancestors: object[],
+): object | null {
   const part = (inner: unknown) => decode(inner, ancestors)
   if (tag === 'Set' || (tag === 'Map' && items.every(Array.isArray))) {
     const collection = tag === 'Set' ? new Set() : new Map()

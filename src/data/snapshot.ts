@@ -14,7 +14,9 @@ import { classify, type Fields, isObject } from './kind.ts'
 export function snapshot<Value extends object>(value: Value, previous?: Value): Value {
   if (previous !== undefined && identical(previous, value)) return previous
   if (previous === undefined || !canPatch(previous, value)) return frozenCopy(value)
-  return produce(previous, (draft) => patch(draft as Fields, previous as Fields, value as Fields, [value]))
+  return produce(previous, (draft) =>
+    patch(draft as Fields, previous as Fields, value as Fields, [value]),
+  )
 }
 
 function frozenCopy<Value extends object>(value: Value): Value {
@@ -42,7 +44,8 @@ function canPatch(before: object, after: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(after)
   if (prototype !== Object.getPrototypeOf(before)) return false
   // A draft of an array cannot have holes made in it.
-  if (prototype === Array.prototype) return Object.keys(after).length === (after as unknown[]).length
+  if (prototype === Array.prototype)
+    return Object.keys(after).length === (after as unknown[]).length
   if (classify(after) !== 'record') return false
   const names = Object.keys(after)
   const remaining = Object.keys(before).filter((name) => Object.hasOwn(after, name))

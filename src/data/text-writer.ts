@@ -44,7 +44,8 @@ export class TextWriter {
 
   write(value: unknown): string {
     if (typeof value === 'string') return quote(value)
-    if (typeof value === 'number') return Object.is(value, -0) ? this.style.negativeZero : `${value}`
+    if (typeof value === 'number')
+      return Object.is(value, -0) ? this.style.negativeZero : `${value}`
     if (isObject(value)) return this.writeObject(value)
     if (typeof value === 'bigint') return `${value}n`
     if (typeof value === 'function' || typeof value === 'symbol')
@@ -64,7 +65,8 @@ export class TextWriter {
 
   private writeContents(value: object, kind: Kind): string {
     const isPlain = kind === 'record' || Object.getPrototypeOf(value) === Array.prototype
-    if (!isPlain && !this.style.accepts(value, kind)) return this.style.reject(value, this.root, this.where)
+    if (!isPlain && !this.style.accepts(value, kind))
+      return this.style.reject(value, this.root, this.where)
     switch (kind) {
       case 'record':
         return this.writeFields(value as Fields)
@@ -78,7 +80,10 @@ export class TextWriter {
         return `Set${this.join([...(value as Set<unknown>)].map((part) => this.write(part)))}`
       case 'binary': {
         const name = builtInName(value)
-        return (name === 'Uint8Array' ? 'bytes' : name) + this.writeElements(binaryElements(value as Binary))
+        return (
+          (name === 'Uint8Array' ? 'bytes' : name) +
+          this.writeElements(binaryElements(value as Binary))
+        )
       }
       case 'date':
         return `Date(${Number(value)})`
@@ -101,7 +106,8 @@ export class TextWriter {
     let text = '{'
     for (const name of this.style.sortsKeys ? sortNames(names) : names) {
       const part = fields[name]
-      if (part !== undefined) text += `${text.length > 1 ? ',' : ''}${quote(name)}:${this.write(part)}`
+      if (part !== undefined)
+        text += `${text.length > 1 ? ',' : ''}${quote(name)}:${this.write(part)}`
     }
     return `${text}}`
   }

@@ -4,7 +4,10 @@ const originals = new WeakMap<object, object>()
  * Creates a proxy and records its target, so that cloning maps the proxy and the target to one
  * copy.
  */
-export function createTrackedProxy<Value extends object>(value: Value, handler: ProxyHandler<Value>): Value {
+export function createTrackedProxy<Value extends object>(
+  value: Value,
+  handler: ProxyHandler<Value>,
+): Value {
   const proxy = new Proxy(value, handler)
   originals.set(proxy, value)
   return proxy

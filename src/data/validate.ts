@@ -86,7 +86,10 @@ function describeNonData(part: unknown, kind: Kind | null): string | null {
  */
 export function describeUnreadable(part: unknown, kind: Kind | null): string | null {
   // A copy's arrow functions and bound methods would still act on the original.
-  if (kind === 'instance' && listChildren(part as object).some((field) => typeof field === 'function'))
+  if (
+    kind === 'instance' &&
+    listChildren(part as object).some((field) => typeof field === 'function')
+  )
     return `an instance of ${className(part as object)} with a function in a field`
   if (kind !== 'opaque' || ['Error', 'RegExp'].includes(builtInName(part as object))) return null
   return `an instance of ${className(part as object)}`

@@ -106,7 +106,11 @@ export class ValueHash {
   }
 }
 
-function hashRecord(fields: Readonly<Record<string, unknown>>, hash: number, cache: HashCacheEntry): number {
+function hashRecord(
+  fields: Readonly<Record<string, unknown>>,
+  hash: number,
+  cache: HashCacheEntry,
+): number {
   let count = 0
   let next = cache.first
   for (const name in fields) {
@@ -166,9 +170,13 @@ function hashValue(value: unknown, hash: number, cache: HashCacheEntry): number 
 function hashFraction(value: number, hash: number, cache: HashCacheEntry): number {
   // Non-finite numbers are not hashed by their bits, because NaN's bits differ between JavaScript
   // engines.
-  if (!Number.isFinite(value)) return cache.isExact ? hashOther(value, hash) : mixWord(hash, typeTags.missing)
+  if (!Number.isFinite(value))
+    return cache.isExact ? hashOther(value, hash) : mixWord(hash, typeTags.missing)
   floatBuffer.setFloat64(0, value)
-  return mixWord(mixWord(hash + typeTags.fraction, floatBuffer.getInt32(0)), floatBuffer.getInt32(4))
+  return mixWord(
+    mixWord(hash + typeTags.fraction, floatBuffer.getInt32(0)),
+    floatBuffer.getInt32(4),
+  )
 }
 
 function hashList(list: readonly unknown[], hash: number, cache: HashCacheEntry): number {

@@ -20,5 +20,14 @@ export {
   seal,
   unseal,
 } from '../systems/authentication/endpoint.ts'
-export { type Meddler, type MeddlerOptions, meddler, type Trick } from '../systems/authentication/meddler.ts'
-export { authenticity, honestMessagesGetThrough, noReplay } from '../systems/authentication/properties.ts'
+export {
+  type Meddler,
+  type MeddlerOptions,
+  meddler,
+  type Trick,
+} from '../systems/authentication/meddler.ts'
+export {
+  authenticity,
+  honestMessagesGetThrough,
+  noReplay,
+} from '../systems/authentication/properties.ts'

@@ -1,4 +1,7 @@
-/** `lightcone/caching`: look-aside caches with leases in front of a replicated database, with their properties and planted bugs. */
+/**
+ * `lightcone/caching`: look-aside caches with leases in front of a replicated database, with their
+ * properties and planted bugs.
+ */
 export { type CachingBug, cachingBugs } from '../systems/caching/bugs.ts'
 export { type Database, type DatabaseOptions, database } from '../systems/caching/database.ts'
 export type { Item, Items } from '../systems/caching/lru-list.ts'

@@ -1,11 +1,17 @@
-/** `lightcone/capacity`: queueing formulas, and an autoscaler for the backends of `lightcone/load-balancing`. */
+/**
+ * `lightcone/capacity`: queueing formulas, and an autoscaler for the backends of
+ * `lightcone/load-balancing`.
+ */
 export {
   type Autoscaler,
   type AutoscalerOptions,
   autoscaler,
 } from '../systems/load-balancing/capacity/autoscaler.ts'
 export { type AutoscalerBug, autoscalerBugs } from '../systems/load-balancing/capacity/bugs.ts'
-export { type PredictionOptions, prediction } from '../systems/load-balancing/capacity/prediction.ts'
+export {
+  type PredictionOptions,
+  prediction,
+} from '../systems/load-balancing/capacity/prediction.ts'
 export {
   onlyDrainedServersGo,
   sizeDoesNotSwing,

@@ -1,4 +1,6 @@
-/** `lightcone/chubby`: a lock service with a small file system, with its clients and planted bugs. */
+/**
+ * `lightcone/chubby`: a lock service with a small file system, with its clients and planted bugs.
+ */
 export { type ChubbyBug, chubbyBugs } from '../systems/chubby/bugs.ts'
 export { chubby } from '../systems/chubby/chubby.ts'
 export { type ChubbyAnswer, type ChubbyClient, chubbyClient } from '../systems/chubby/client.ts'
@@ -8,7 +10,17 @@ export {
   everyFileOperationReturns,
 } from '../systems/chubby/file-client.ts'
 export { type ChubbyLockOptions, type ChubbyLocks, chubbyLock } from '../systems/chubby/lock.ts'
-export type { AclNames, FileRequest, LockMode, Sequencer, Stat } from '../systems/chubby/messages.ts'
+export type {
+  AclNames,
+  FileRequest,
+  LockMode,
+  Sequencer,
+  Stat,
+} from '../systems/chubby/messages.ts'
 export type { ChubbyClientOptions, ChubbyOptions } from '../systems/chubby/options.ts'
-export { chubbySafety, leasesAreNeverShortened, oneMasterAtATime } from '../systems/chubby/properties.ts'
+export {
+  chubbySafety,
+  leasesAreNeverShortened,
+  oneMasterAtATime,
+} from '../systems/chubby/properties.ts'
 export type { ChubbyReplica } from '../systems/chubby/state.ts'

@@ -1,4 +1,7 @@
-/** `lightcone/consistent-hashing`: placements, and a replicated key-value store on them, with their properties and planted bugs. */
+/**
+ * `lightcone/consistent-hashing`: placements, and a replicated key-value store on them, with their
+ * properties and planted bugs.
+ */
 export {
   type Administrator,
   type AdministratorOptions,
@@ -11,13 +14,19 @@ export {
   type ConsistentHashingMutant,
   consistentHashingBugs,
 } from '../protocols/consistent-hashing/bugs.ts'
-export { nodesServeOnlyAfterTransfer, storeInvariants } from '../protocols/consistent-hashing/invariants.ts'
+export {
+  nodesServeOnlyAfterTransfer,
+  storeInvariants,
+} from '../protocols/consistent-hashing/invariants.ts'
 export {
   type MembershipOptions,
   type MembershipService,
   membershipService,
 } from '../protocols/consistent-hashing/membership-service.ts'
-export type { PlacementName, PlacementSettings } from '../protocols/consistent-hashing/partitioning.ts'
+export type {
+  PlacementName,
+  PlacementSettings,
+} from '../protocols/consistent-hashing/partitioning.ts'
 export {
   type BoundedLoads,
   type BoundedLoadsOptions,
@@ -29,14 +38,20 @@ export {
   placementBugs,
 } from '../protocols/consistent-hashing/placement/bugs.ts'
 export { cassandraToken } from '../protocols/consistent-hashing/placement/cassandra-partitioner.ts'
-export { type HashRingOptions, hashRing } from '../protocols/consistent-hashing/placement/hash-ring.ts'
+export {
+  type HashRingOptions,
+  hashRing,
+} from '../protocols/consistent-hashing/placement/hash-ring.ts'
 export {
   type JumpPlacement,
   jump as jumpPlacement,
   jumpHash,
 } from '../protocols/consistent-hashing/placement/jump.ts'
 export { kafkaPartition } from '../protocols/consistent-hashing/placement/kafka-partitioner.ts'
-export { ketama as ketamaPlacement, ketamaHash } from '../protocols/consistent-hashing/placement/ketama.ts'
+export {
+  ketama as ketamaPlacement,
+  ketamaHash,
+} from '../protocols/consistent-hashing/placement/ketama.ts'
 export {
   type MaglevOptions,
   type MaglevPlacement,
@@ -85,7 +100,10 @@ export {
 } from '../protocols/consistent-hashing/preference-list.ts'
 export { noReadQuorumIsStale } from '../protocols/consistent-hashing/quorum-properties.ts'
 export type { StoreOptions, StoreSettings } from '../protocols/consistent-hashing/settings.ts'
-export type { MembershipChange, StoreMessage } from '../protocols/consistent-hashing/store-messages.ts'
+export type {
+  MembershipChange,
+  StoreMessage,
+} from '../protocols/consistent-hashing/store-messages.ts'
 export { storeNode } from '../protocols/consistent-hashing/store-node.ts'
 export {
   allReachTheLastView,

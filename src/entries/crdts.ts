@@ -21,5 +21,10 @@ export {
   dataMeansItsUpdates,
   replicasConverge,
 } from '../systems/crdts/replica.ts'
-export type { Author, KnownUpdate, ReplicatedType, Tally } from '../systems/crdts/replicated-type.ts'
+export type {
+  Author,
+  KnownUpdate,
+  ReplicatedType,
+  Tally,
+} from '../systems/crdts/replicated-type.ts'
 export { gSet, orSet, type SetUpdate } from '../systems/crdts/sets.ts'

@@ -23,6 +23,11 @@ export {
   nobodyIsGivenUp,
   witnessesDiffer,
 } from '../protocols/failure-detection/properties.ts'
-export { type Opinions, type Swim, standingOf, type Verdict } from '../protocols/failure-detection/state.ts'
+export {
+  type Opinions,
+  type Swim,
+  standingOf,
+  type Verdict,
+} from '../protocols/failure-detection/state.ts'
 export { swim } from '../protocols/failure-detection/swim.ts'
 export { type DetectorTrialOptions, detectorTrial } from '../protocols/failure-detection/trial.ts'

@@ -1,4 +1,7 @@
-/** `lightcone/hdfs`: the Hadoop Distributed File System, with its client, properties and planted bugs. */
+/**
+ * `lightcone/hdfs`: the Hadoop Distributed File System, with its client, properties and planted
+ * bugs.
+ */
 
 export type { Block, BlockId, Packet } from '../systems/hdfs/blocks.ts'
 export { type HdfsBug, hdfsBugs } from '../systems/hdfs/bugs.ts'

@@ -1,4 +1,7 @@
-/** `lightcone/kafka`: Kafka's brokers and controllers, with clients, properties, earlier variants and planted bugs. */
+/**
+ * `lightcone/kafka`: Kafka's brokers and controllers, with clients, properties, earlier variants
+ * and planted bugs.
+ */
 
 export type { KafkaBroker } from '../systems/kafka/broker/state.ts'
 export { type KafkaBug, kafkaBugs } from '../systems/kafka/bugs.ts'
@@ -33,7 +36,12 @@ export {
   kafkaTransactionalProducer,
 } from '../systems/kafka/clients/transactional-producer.ts'
 export type { KafkaController } from '../systems/kafka/controller/state.ts'
-export { type IsrModelOptions, isrModel, strongIsr, weakIsr } from '../systems/kafka/isr-model/isr-model.ts'
+export {
+  type IsrModelOptions,
+  isrModel,
+  strongIsr,
+  weakIsr,
+} from '../systems/kafka/isr-model/isr-model.ts'
 export type { IsrModel } from '../systems/kafka/isr-model/steps.ts'
 export { kafka, kafkaBroker, kafkaController } from '../systems/kafka/kafka.ts'
 export type { KafkaRecord } from '../systems/kafka/log/log.ts'
@@ -45,7 +53,11 @@ export {
   readConsistency,
   readersEndWithLatestValues,
 } from '../systems/kafka/properties/consumers.ts'
-export { atomicTransactions, exactlyOnce, producerOrder } from '../systems/kafka/properties/histories.ts'
+export {
+  atomicTransactions,
+  exactlyOnce,
+  producerOrder,
+} from '../systems/kafka/properties/histories.ts'
 export {
   everySendReturns,
   everyTransactionEnds,

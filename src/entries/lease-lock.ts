@@ -4,4 +4,8 @@
  */
 export { type LeaseLockBug, leaseLockBugs } from '../systems/lease-lock/bugs.ts'
 export { type LeaseLock, type LeaseLockOptions, leaseLock } from '../systems/lease-lock/lock.ts'
-export { type LeaseServer, type LeaseServerOptions, leaseServer } from '../systems/lease-lock/server.ts'
+export {
+  type LeaseServer,
+  type LeaseServerOptions,
+  leaseServer,
+} from '../systems/lease-lock/server.ts'

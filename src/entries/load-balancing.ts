@@ -3,10 +3,20 @@
  * their properties and planted bugs.
  */
 export type { Duration } from '../node/duration.ts'
-export { type Backend, type BackendOptions, backend, type Job } from '../systems/load-balancing/backend.ts'
+export {
+  type Backend,
+  type BackendOptions,
+  backend,
+  type Job,
+} from '../systems/load-balancing/backend.ts'
 export { balancer } from '../systems/load-balancing/balancer.ts'
 export { type LoadBalancingBug, loadBalancingBugs } from '../systems/load-balancing/bugs.ts'
-export { type Mesh, type MeshOptions, type MeshService, mesh } from '../systems/load-balancing/mesh.ts'
+export {
+  type Mesh,
+  type MeshOptions,
+  type MeshService,
+  mesh,
+} from '../systems/load-balancing/mesh.ts'
 export type { Refusal, ServingMessage } from '../systems/load-balancing/messages.ts'
 export { type BalancerOptions, type Policy, policies } from '../systems/load-balancing/options.ts'
 export {

@@ -1,13 +1,16 @@
 /** `lightcone/paxos`: Paxos and Multi-Paxos, with their properties and planted bugs. */
 export { type Acceptor, acceptor } from '../protocols/paxos/acceptor.ts'
+export type { Deciders } from '../protocols/paxos/acceptor-quorums.ts'
 export { type Ballot, compareBallots } from '../protocols/paxos/ballot.ts'
 export { type PaxosBug, paxosBugs } from '../protocols/paxos/bugs.ts'
-export type { Deciders } from '../protocols/paxos/acceptor-quorums.ts'
 export { paxosInvariants } from '../protocols/paxos/invariants.ts'
 export { learner } from '../protocols/paxos/learner.ts'
 export type { PaxosMessage } from '../protocols/paxos/messages.ts'
 export { multiPaxosBugs } from '../protocols/paxos/multi/bugs.ts'
-export { leaderLearnsOnlyOwnProposals, multiPaxosInvariants } from '../protocols/paxos/multi/invariants.ts'
+export {
+  leaderLearnsOnlyOwnProposals,
+  multiPaxosInvariants,
+} from '../protocols/paxos/multi/invariants.ts'
 export { masterUntil } from '../protocols/paxos/multi/master-lease.ts'
 export { multiPaxos } from '../protocols/paxos/multi/multi-paxos.ts'
 export {
@@ -19,6 +22,7 @@ export {
 } from '../protocols/paxos/multi/properties.ts'
 export { multiPaxosRules } from '../protocols/paxos/multi/proposal-properties.ts'
 export type { MultiPaxosNode, MultiPaxosOptions } from '../protocols/paxos/multi/state.ts'
+export type { PaxosOptions } from '../protocols/paxos/options.ts'
 export { type PaxosNode, paxos } from '../protocols/paxos/paxos.ts'
 export {
   acceptorPromisesKept,
@@ -34,4 +38,3 @@ export {
 } from '../protocols/paxos/properties.ts'
 export { paxosRules, paxosRulesOfRoles } from '../protocols/paxos/proposal-properties.ts'
 export { proposer } from '../protocols/paxos/proposer.ts'
-export type { PaxosOptions } from '../protocols/paxos/options.ts'

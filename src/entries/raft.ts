@@ -1,4 +1,6 @@
 /** `lightcone/raft`: Raft, with its properties and planted bugs. */
+
+export { type RaftBug, raftBugs } from '../protocols/raft/bugs.ts'
 export {
   everyChangeIsAnswered,
   type RaftAdministrator,
@@ -6,9 +8,16 @@ export {
   type RaftAdministratorStep,
   raftAdministrator,
 } from '../protocols/raft/membership/administrator.ts'
-export { type RaftBug, raftBugs } from '../protocols/raft/bugs.ts'
-export { latestConfigurationIsUsed, votesAreForCurrentLogs } from '../protocols/raft/properties/follower-properties.ts'
-export { confirmedRoundsWereSent, noVoteDuringLease, raftInvariants } from '../protocols/raft/properties/invariants.ts'
+export type { RaftOptions } from '../protocols/raft/options.ts'
+export {
+  latestConfigurationIsUsed,
+  votesAreForCurrentLogs,
+} from '../protocols/raft/properties/follower-properties.ts'
+export {
+  confirmedRoundsWereSent,
+  noVoteDuringLease,
+  raftInvariants,
+} from '../protocols/raft/properties/invariants.ts'
 export {
   leadersAreMembers,
   leadersHaveVotes,
@@ -16,7 +25,6 @@ export {
   matchIndexIsTrue,
   nobodyIsDeposed,
 } from '../protocols/raft/properties/leader-properties.ts'
-export type { RaftOptions } from '../protocols/raft/options.ts'
 export {
   commitIndexGrows,
   electionSafety,
@@ -31,6 +39,6 @@ export {
   raftStatesAgree,
   votesAreKept,
 } from '../protocols/raft/properties/properties.ts'
-export { raft } from '../protocols/raft/raft.ts'
 export type { RaftState } from '../protocols/raft/properties/server-view.ts'
+export { raft } from '../protocols/raft/raft.ts'
 export type { Server as RaftServer } from '../protocols/raft/state.ts'

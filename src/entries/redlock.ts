@@ -1,4 +1,8 @@
 /** `lightcone/redlock`: the Redlock algorithm over independent servers, with its planted bugs. */
 export { type RedlockBug, redlockBugs } from '../systems/redlock/bugs.ts'
-export { type Instance, type InstanceOptions, redlockInstance } from '../systems/redlock/instance.ts'
+export {
+  type Instance,
+  type InstanceOptions,
+  redlockInstance,
+} from '../systems/redlock/instance.ts'
 export { type Redlock, type RedlockOptions, redlock } from '../systems/redlock/lock.ts'

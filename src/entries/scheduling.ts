@@ -1,8 +1,15 @@
-/** `lightcone/scheduling`: FIFO, fair and dominant-resource scheduling with delay scheduling and preemption, and planted bugs. */
+/**
+ * `lightcone/scheduling`: FIFO, fair and dominant-resource scheduling with delay scheduling and
+ * preemption, and planted bugs.
+ */
 export { type SchedulingBug, schedulingBugs } from '../protocols/scheduling/bugs.ts'
 export { schedulingInvariants } from '../protocols/scheduling/invariants.ts'
 export { type NodeManagerOptions, nodeManager } from '../protocols/scheduling/node-manager.ts'
-export type { SchedulerOptions, SchedulingPolicy, Submission } from '../protocols/scheduling/options.ts'
+export type {
+  SchedulerOptions,
+  SchedulingPolicy,
+  Submission,
+} from '../protocols/scheduling/options.ts'
 export {
   capacityNeverExceeded,
   type FairnessOptions,

@@ -1,4 +1,7 @@
-/** `lightcone/spark`: Spark's RDDs and their scheduler on HDFS, with PageRank and k-means, its properties and planted bugs. */
+/**
+ * `lightcone/spark`: Spark's RDDs and their scheduler on HDFS, with PageRank and k-means, its
+ * properties and planted bugs.
+ */
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'
 export { type SparkBug, sparkBugs } from '../systems/spark/bugs.ts'

@@ -1,5 +1,8 @@
 /** `lightcone/three-phase-commit`: three-phase commit, with its properties and planted bugs. */
-export { type ThreePhaseCommitBug, threePhaseCommitBugs } from '../protocols/three-phase-commit/bugs.ts'
+export {
+  type ThreePhaseCommitBug,
+  threePhaseCommitBugs,
+} from '../protocols/three-phase-commit/bugs.ts'
 export {
   onlyFailedSitesAreExcluded,
   threePhaseCommitInvariants,

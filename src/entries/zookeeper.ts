@@ -1,4 +1,7 @@
-/** `lightcone/zookeeper`: ZooKeeper and its atomic broadcast, with clients, properties and planted bugs. */
+/**
+ * `lightcone/zookeeper`: ZooKeeper and its atomic broadcast, with clients, properties and planted
+ * bugs.
+ */
 
 export { type ZookeeperBug, zookeeperBugs } from '../systems/zookeeper/bugs.ts'
 export {
@@ -8,7 +11,11 @@ export {
   type ZookeeperClientOptions,
   zookeeperClient,
 } from '../systems/zookeeper/client.ts'
-export { type ZookeeperLockOptions, type ZookeeperLocks, zookeeperLock } from '../systems/zookeeper/lock.ts'
+export {
+  type ZookeeperLockOptions,
+  type ZookeeperLocks,
+  zookeeperLock,
+} from '../systems/zookeeper/lock.ts'
 export type { Operation, Stat, ZookeeperRequest } from '../systems/zookeeper/messages.ts'
 export type { ZookeeperOptions } from '../systems/zookeeper/options.ts'
 export { fifoClientOrder, notificationBeforeChange } from '../systems/zookeeper/properties.ts'

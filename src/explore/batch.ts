@@ -9,15 +9,15 @@ import type { Micros } from '../kernel/time.ts'
 import { DigestSum } from '../kernel/trace-hash.ts'
 import { dropWarmUp } from '../metrics/series.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
-import { noCrash } from '../simulation/properties/property-checker.ts'
 import type { Peril } from '../simulation/faults/fault-coverage.ts'
+import { noCrash } from '../simulation/properties/property-checker.ts'
+import type { IgnoredMessages } from '../simulation/recording/statistics.ts'
 import { getFaultContext, type Plan } from '../simulation/scenario/plan.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { Run } from '../simulation/simulation.ts'
-import type { IgnoredMessages } from '../simulation/recording/statistics.ts'
 import type { GuidedRunResult } from './adversary/adversary.ts'
-import { type MetricTally, summarizeMetrics } from './metric-summary.ts'
 import { describeCoverageGaps, mergeFaultCoverage } from './coverage-gaps.ts'
+import { type MetricTally, summarizeMetrics } from './metric-summary.ts'
 
 /** A property violation found by one seed. */
 export interface Failure {
@@ -92,10 +92,21 @@ export function emptyBatch(scenario: Scenario): Batch {
   const faults = Object.fromEntries(allowedFaults(scenario).map((kind) => [kind, 0]))
   const declared = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
   const properties = Object.fromEntries(
-    declared.map(({ name, type }): [string, PropertyTally] => [name, { type, violated: 0, exercised: 0 }]),
+    declared.map(({ name, type }): [string, PropertyTally] => [
+      name,
+      { type, violated: 0, exercised: 0 },
+    ]),
   )
   const hash = new DigestSum().digest()
-  const zeroCounts = { seeds: 0, passed: 0, failed: 0, undecided: 0, events: 0, games: 0, eventsOfGames: 0 }
+  const zeroCounts = {
+    seeds: 0,
+    passed: 0,
+    failed: 0,
+    undecided: 0,
+    events: 0,
+    games: 0,
+    eventsOfGames: 0,
+  }
   return {
     ...zeroCounts,
     hash,
@@ -154,7 +165,9 @@ function createBatch(scenario: Scenario, { plan, ...run }: Run, isGuided: boolea
           type,
           violated: violated ? 1 : 0,
           exercised: exercised > 0 ? 1 : 0,
-          ...(measured && { measured: { unit: measured.unit, runs: [{ seed, value: measured.value }] } }),
+          ...(measured && {
+            measured: { unit: measured.unit, runs: [{ seed, value: measured.value }] },
+          }),
         },
       ]),
     ),
@@ -193,7 +206,15 @@ export function withoutMetrics(batch: Batch): Batch {
 
 /** Merges batches of disjoint seeds. */
 export function mergeBatches(...batches: readonly Batch[]): Batch {
-  const total = { seeds: 0, passed: 0, failed: 0, undecided: 0, events: 0, games: 0, eventsOfGames: 0 }
+  const total = {
+    seeds: 0,
+    passed: 0,
+    failed: 0,
+    undecided: 0,
+    events: 0,
+    games: 0,
+    eventsOfGames: 0,
+  }
   const hash = new DigestSum()
   for (const batch of batches) {
     total.seeds += batch.seeds
@@ -291,7 +312,9 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   ]
   const shown = new Set(batch.shown.map(({ property }) => property))
   const notShown = scenario.violates
-    .filter(({ name }) => (judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name)))
+    .filter(({ name }) =>
+      judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name),
+    )
     .map(({ name }) => name)
   const notReached = scenario.reaches
     .filter(({ name }) => (batch.properties[name]?.exercised ?? 0) === 0)

@@ -21,12 +21,13 @@ const bugsByProtocol: Readonly<Record<string, Readonly<Record<string, PlantedBug
 }
 
 /** All planted bugs, by protocol. */
-export const bugZoo: readonly ZooEntry[] = Object.entries(bugsByProtocol).flatMap(([protocol, bugs]) =>
-  Object.entries(bugs).map(([name, { id, brokenRule, violates }]) => ({
-    protocol,
-    name,
-    id,
-    brokenRule,
-    violates,
-  })),
+export const bugZoo: readonly ZooEntry[] = Object.entries(bugsByProtocol).flatMap(
+  ([protocol, bugs]) =>
+    Object.entries(bugs).map(([name, { id, brokenRule, violates }]) => ({
+      protocol,
+      name,
+      id,
+      brokenRule,
+      violates,
+    })),
 )

@@ -12,12 +12,16 @@ const namesMax = 3
  * important first. Applies only to scenarios with fault generators, because explicitly scheduled
  * faults are timed deliberately.
  */
-export function describeCoverageGaps({ faults, violates }: Scenario, points: readonly Peril[]): string[] {
+export function describeCoverageGaps(
+  { faults, violates }: Scenario,
+  points: readonly Peril[],
+): string[] {
   if (violates.length > 0 || !faults.some((source) => 'generate' in source)) return []
   const missed = points
     .filter(({ met, chances }) => met === 0 && chances >= opportunitiesMin)
     .sort(
-      (a, b) => priorityOrder.indexOf(a.danger) - priorityOrder.indexOf(b.danger) || b.chances - a.chances,
+      (a, b) =>
+        priorityOrder.indexOf(a.danger) - priorityOrder.indexOf(b.danger) || b.chances - a.chances,
     )
   const isFirst = ({ danger, kind }: Peril, index: number) =>
     missed.findIndex((other) => other.danger === danger && other.kind === kind) === index

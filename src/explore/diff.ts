@@ -111,19 +111,29 @@ function stripNumber(line: string): string {
   return line.replace(/^[a-z]+#\d+: /, '')
 }
 
-function compare(a: TraceEvent, b: TraceEvent, [inA, inB]: readonly [string, string]): Difference | null {
+function compare(
+  a: TraceEvent,
+  b: TraceEvent,
+  [inA, inB]: readonly [string, string],
+): Difference | null {
   const common = { index: a.index, a, b }
   const both = `${inA} comes ${formatEvent(a)}, ${inB} ${formatEvent(b)}`
   const prefix = formatSharedPrefix(a.index)
   for (const differs of ['kind', 'node', 'peer'] as const)
     if (a[differs] !== b[differs])
-      return { ...common, differs, sentence: `${prefix}, another ${fieldLabels[differs]}: ${both}.` }
+      return {
+        ...common,
+        differs,
+        sentence: `${prefix}, another ${fieldLabels[differs]}: ${both}.`,
+      }
   const path = findDifferingPath(a.detail, b.detail)
   if (path !== null) {
     const label = detailLabels[a.kind] ?? 'detail'
     const [left, right] = [valueAt(a.detail, path), valueAt(b.detail, path)]
     const values =
-      path.length > 0 ? ` (${formatPath(path)}: ${shortJson(left, 40)} or ${shortJson(right, 40)})` : ''
+      path.length > 0
+        ? ` (${formatPath(path)}: ${shortJson(left, 40)} or ${shortJson(right, 40)})`
+        : ''
     return {
       ...common,
       differs: 'detail',
@@ -131,7 +141,8 @@ function compare(a: TraceEvent, b: TraceEvent, [inA, inB]: readonly [string, str
       sentence: `${prefix}, another ${label}${values}: ${both}.`,
     }
   }
-  if (a.at !== b.at) return { ...common, differs: 'time', sentence: `${prefix}, another time: ${both}.` }
+  if (a.at !== b.at)
+    return { ...common, differs: 'time', sentence: `${prefix}, another time: ${both}.` }
   if (a.cause !== b.cause)
     return {
       ...common,
@@ -162,7 +173,9 @@ const detailLabels: Partial<Record<EventKind, string>> = {
 }
 
 function formatSharedPrefix(index: number): string {
-  return index === 0 ? 'From the beginning' : `After ${index} shared ${index === 1 ? 'event' : 'events'}`
+  return index === 0
+    ? 'From the beginning'
+    : `After ${index} shared ${index === 1 ? 'event' : 'events'}`
 }
 
 function formatEvent(event: TraceEvent): string {

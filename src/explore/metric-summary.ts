@@ -31,7 +31,8 @@ export interface MetricOverview {
 export function summarizeMetrics(seed: string, measures: Measures): Record<string, MetricTally> {
   const tallies: Record<string, MetricTally> = {}
   for (const [name, series] of Object.entries(measures))
-    if (series.count > 0) tallies[name] = { unit: series.unit, runs: [{ seed, ...series.summary() }] }
+    if (series.count > 0)
+      tallies[name] = { unit: series.unit, runs: [{ seed, ...series.summary() }] }
   return tallies
 }
 

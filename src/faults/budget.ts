@@ -57,8 +57,14 @@ export function createBudgetFilter(
 ): (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[] {
   return (schedule, { nodes, locate = defaultLocation }) => {
     const { by, countPartitions = false } = budget
-    const defaultMax = by === undefined ? minority(nodes.length) : countNodesInMinority(nodes, by, locate)
-    return filterByBudget(schedule, nodes, { atMost: budget.atMost ?? defaultMax, countPartitions }, locate)
+    const defaultMax =
+      by === undefined ? minority(nodes.length) : countNodesInMinority(nodes, by, locate)
+    return filterByBudget(
+      schedule,
+      nodes,
+      { atMost: budget.atMost ?? defaultMax, countPartitions },
+      locate,
+    )
   }
 }
 
@@ -112,10 +118,12 @@ class DownNodeTracker {
         )
       case 'disk':
         return (
-          (fault.fault !== 'full' && fault.fault !== 'fsync-fails') || this.tryFailDisk(fault.node, until)
+          (fault.fault !== 'full' && fault.fault !== 'fsync-fails') ||
+          this.tryFailDisk(fault.node, until)
         )
       case 'restart': {
-        const repaired = (this.failing.get(fault.node) ?? at) < at && this.failing.delete(fault.node)
+        const repaired =
+          (this.failing.get(fault.node) ?? at) < at && this.failing.delete(fault.node)
         return this.stopped.delete(fault.node) || repaired
       }
       case 'resume':
@@ -158,9 +166,12 @@ class DownNodeTracker {
     const { stopped, paused } = this
     const effective = parts.filter(
       (part) =>
-        !('node' in part) || !(stopped.has(part.node) || (part.type === 'pause' && paused.has(part.node))),
+        !('node' in part) ||
+        !(stopped.has(part.node) || (part.type === 'pause' && paused.has(part.node))),
     )
-    return effective.length > 0 && this.applyAtomically(effective, (part) => this.tryApply(at, part))
+    return (
+      effective.length > 0 && this.applyAtomically(effective, (part) => this.tryApply(at, part))
+    )
   }
 
   /** A disk fault may stop every node on the machine. */
@@ -174,7 +185,9 @@ class DownNodeTracker {
   }
 
   private applyAtomically<Part>(parts: readonly Part[], apply: (part: Part) => boolean): boolean {
-    const saved = [this.stopped, this.paused, this.failing].map((down) => [down, [...down]] as const)
+    const saved = [this.stopped, this.paused, this.failing].map(
+      (down) => [down, [...down]] as const,
+    )
     if (parts.every(apply)) return true
     for (const [down, before] of saved) {
       down.clear()
@@ -220,7 +233,9 @@ class DownNodeTracker {
 
   /** Counts running nodes that lack two-way links to a running majority (including themselves). */
   private countWithoutMajority(down: ReadonlySet<string>): number {
-    const cut = new Set(this.cuts.flatMap(({ pairs }) => pairs.map(([from, to]) => `${from}>${to}`)))
+    const cut = new Set(
+      this.cuts.flatMap(({ pairs }) => pairs.map(([from, to]) => `${from}>${to}`)),
+    )
     const running = this.nodes.filter((node) => !down.has(node))
     const countReachable = (node: string) =>
       running.filter((peer) => !cut.has(`${node}>${peer}`) && !cut.has(`${peer}>${node}`)).length

@@ -5,7 +5,9 @@ import * as is from '../options/checks.ts'
 /** Chooses messages by their content. */
 export type MessagePredicate = (message: AnyMessage & Readonly<Record<string, unknown>>) => boolean
 
-/** Which messages `delayMessages` affects, and how. A message must match every filter that is given. */
+/**
+ * Which messages `delayMessages` affects, and how. A message must match every filter that is given.
+ */
 export interface DelayOptions<Id extends string = string> {
   /** The extra delay in µs. */
   readonly by: Micros
@@ -26,11 +28,15 @@ export interface DelayOptions<Id extends string = string> {
 }
 
 /** The fault that `delayMessages` returns. */
-export interface Delay<Id extends string = string> extends Omit<DelayOptions<Id>, 'type' | 'where'> {
+export interface Delay<Id extends string = string>
+  extends Omit<DelayOptions<Id>, 'type' | 'where'> {
   readonly type: 'delay'
   /** The message type. */
   readonly message?: string
-  /** A plan is JSON, so it refers to a predicate by the index of its fault in the scenario's `faults`. */
+  /**
+   * A plan is JSON, so it refers to a predicate by the index of its fault in the scenario's
+   * `faults`.
+   */
   readonly where?: MessagePredicate | number
 }
 
@@ -49,9 +55,10 @@ const checkOptions = is.options<DelayOptions>(
 )
 
 /**
- * Delays or replays chosen messages. A delayed message has already crossed its link: others overtake
- * it, and it arrives even if the link is cut or its sender crashes meanwhile, at `healAt` at the
- * latest. A connection keeps its order, so what follows the message waits, and nothing is duplicated.
+ * Delays or replays chosen messages. A delayed message has already crossed its link: others
+ * overtake it, and it arrives even if the link is cut or its sender crashes meanwhile, at `healAt`
+ * at the latest. A connection keeps its order, so what follows the message waits, and nothing is
+ * duplicated.
  *
  * @example
  * at(ms(300), delayMessages({ type: 'appendEntries', from: ['n1'], count: 1, by: seconds(2) }))

@@ -75,7 +75,8 @@ function describeDelay({ message, from, to, where, count, duplicate, by, lasts }
     count !== undefined && `the next ${count}`,
     message,
     count === 1 ? 'message' : 'messages',
-    where !== undefined && `chosen by ${typeof where === 'number' ? `faults[${where}]` : 'a predicate'}`,
+    where !== undefined &&
+      `chosen by ${typeof where === 'number' ? `faults[${where}]` : 'a predicate'}`,
     `on ${formatLinks(from, to)} ${duplicate ? 'after' : 'by'} ${formatTime(by)}${formatDuration(lasts)}`,
   ]
   return words.filter(Boolean).join(' ')
@@ -108,7 +109,9 @@ function describeChange(change: Partial<LinkOptions>): string {
   if (change.latency !== undefined) parts.push(`latency ${describeLatency(change.latency)}`)
   if (change.order !== undefined) parts.push(`order ${change.order}`)
   if (change.bandwidth !== undefined)
-    parts.push(change.bandwidth === null ? 'bandwidth unlimited' : `bandwidth ${change.bandwidth} bytes/s`)
+    parts.push(
+      change.bandwidth === null ? 'bandwidth unlimited' : `bandwidth ${change.bandwidth} bytes/s`,
+    )
   return parts.join(', ') || 'unchanged'
 }
 
@@ -137,7 +140,10 @@ function describeNestedLatency(latency: Latency): string {
   return latency.type === 'bimodal' ? `(${text})` : text
 }
 
-function formatLinks(from: readonly string[] | undefined, to: readonly string[] | undefined): string {
+function formatLinks(
+  from: readonly string[] | undefined,
+  to: readonly string[] | undefined,
+): string {
   if (from === undefined && to === undefined) return 'all links'
   return `${from ? formatNodes(from) : 'all'} → ${to ? formatNodes(to) : 'all'}`
 }

@@ -36,9 +36,19 @@ export type Fault<Id extends string = string> =
     }
   | { readonly type: 'heal' }
   | { readonly type: 'clockJump'; readonly node: Id; readonly by: Micros }
-  | { readonly type: 'clockDrift'; readonly node: Id; readonly drift: number; readonly lasts?: Micros }
+  | {
+      readonly type: 'clockDrift'
+      readonly node: Id
+      readonly drift: number
+      readonly lasts?: Micros
+    }
   | { readonly type: 'writeBack'; readonly node: Id; readonly file: string }
-  | { readonly type: 'disk'; readonly node: Id; readonly fault: DiskFaultKind; readonly lasts?: Micros }
+  | {
+      readonly type: 'disk'
+      readonly node: Id
+      readonly fault: DiskFaultKind
+      readonly lasts?: Micros
+    }
   | Delay<Id>
   | Outage
   | Intrusion<Id>
@@ -84,7 +94,10 @@ export interface Endpoints<Id extends string> {
 }
 
 /** A failure domain: a named machine, rack or site. */
-export type Place = { readonly machine: string } | { readonly rack: string } | { readonly site: string }
+export type Place =
+  | { readonly machine: string }
+  | { readonly rack: string }
+  | { readonly site: string }
 
 /** A fault that affects all nodes of a machine, rack or site at once. */
 export interface Outage {
@@ -236,7 +249,12 @@ export const partitionRing = <const Id extends string>(
 /** Cuts a node, or a failure domain, from all other nodes. */
 export const isolate: Blow = ((target: string | Place, options: DurationOptions = {}): Fault =>
   typeof target === 'object'
-    ? { type: 'outage', fault: 'isolate', place: target, ...checkDurationOptions(options, 'isolate()') }
+    ? {
+        type: 'outage',
+        fault: 'isolate',
+        place: target,
+        ...checkDurationOptions(options, 'isolate()'),
+      }
     : {
         type: 'partition',
         cut: { shape: 'isolate', node: target },
@@ -345,7 +363,10 @@ export interface TimedFault<Id extends string = string> {
  * @example
  * faults: [at(ms(120), crash('n1')), at(ms(500), restart('n1'))]
  */
-export const at = <Id extends string>(time: Micros, fault: Fault<Id>): TimedFault<Id> => ({ at: time, fault })
+export const at = <Id extends string>(time: Micros, fault: Fault<Id>): TimedFault<Id> => ({
+  at: time,
+  fault,
+})
 
 /** The states of all nodes, by node id. */
 export type States = Readonly<Record<string, unknown>>

@@ -28,4 +28,7 @@ export function partitionLabel(shape: PartitionShape['shape']): string {
 }
 
 /** Minimum cluster size for the fault kinds that need more than two nodes. */
-export const nodesMinByKind: Readonly<Record<string, number>> = { 'partition-bridge': 3, 'partition-ring': 4 }
+export const nodesMinByKind: Readonly<Record<string, number>> = {
+  'partition-bridge': 3,
+  'partition-ring': 4,
+}

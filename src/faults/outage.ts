@@ -27,7 +27,10 @@ export function expandOutage(
 ): Fault[] {
   const affected = listNodesAt(place, nodes, locate)
   const options = lasts === undefined ? {} : { lasts }
-  if (fault !== 'isolate') return affected.map((node) => ({ crash, wipe, pause })[fault](node, options))
+  if (fault !== 'isolate')
+    return affected.map((node) => ({ crash, wipe, pause })[fault](node, options))
   const others = nodes.filter((node) => !affected.includes(node))
-  return affected.length === 0 || others.length === 0 ? [] : [partition([affected, others], options)]
+  return affected.length === 0 || others.length === 0
+    ? []
+    : [partition([affected, others], options)]
 }

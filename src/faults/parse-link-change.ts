@@ -66,7 +66,11 @@ function readSimpleLatency(reader: Scanner): Latency {
   }
   if (reader.take(/log-normal, median /) !== null) {
     const median = reader.readTime()
-    return { type: 'logNormal', median, sigma: Number(reader.expect(/, sigma ([\d.e-]+)/, "', sigma 0.5'")) }
+    return {
+      type: 'logNormal',
+      median,
+      sigma: Number(reader.expect(/, sigma ([\d.e-]+)/, "', sigma 0.5'")),
+    }
   }
   const first = reader.readTime()
   if (reader.take(/ (?:…|\.\.\.) /) === null) return { type: 'constant', latency: first }

@@ -91,7 +91,11 @@ const grammar: readonly GrammarRule[] = [
   rule(
     'remove n4, but keep its disk',
     'remove (?<node>\\S+?)(?<kept>, but keep its disk)?',
-    ({ node, kept }) => ({ type: 'remove', node: node!, ...(kept !== undefined && { keepsDisk: true }) }),
+    ({ node, kept }) => ({
+      type: 'remove',
+      node: node!,
+      ...(kept !== undefined && { keepsDisk: true }),
+    }),
   ),
   rule(
     'slow n1 down 10 times',
@@ -111,7 +115,8 @@ const grammar: readonly GrammarRule[] = [
   rule(
     'partition {n1 n2 | n4} bridged by n3',
     `partition \\{(?<sides>.*)\\} bridged by (?<bridge>\\S+)${optionalDuration}`,
-    ({ sides, bridge }) => partition({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
+    ({ sides, bridge }) =>
+      partition({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
   ),
   rule('partition {n1 | n2 n3}', `partition \\{(?<parts>.*)\\}${optionalDuration}`, ({ parts }) =>
     partition({ shape: 'groups', groups: parseGroups(parts) }),
@@ -119,14 +124,20 @@ const grammar: readonly GrammarRule[] = [
   rule('isolate n1', `isolate (?<node>\\S+)${optionalDuration}`, ({ node }) =>
     partition({ shape: 'isolate', node: node! }),
   ),
-  rule('cut n1 → n2 n3', `cut (?<from>.+?) ${arrow} (?<to>.+?)${optionalDuration}`, ({ from, to }) =>
-    partition({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
+  rule(
+    'cut n1 → n2 n3',
+    `cut (?<from>.+?) ${arrow} (?<to>.+?)${optionalDuration}`,
+    ({ from, to }) => partition({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
   ),
-  rule('n2 → n3 clogged', `(?<from>.+?) ${arrow} (?<to>.+?) clogged${optionalDuration}`, ({ from, to }) => ({
-    type: 'clog',
-    from: parseNodes(from),
-    to: parseNodes(to),
-  })),
+  rule(
+    'n2 → n3 clogged',
+    `(?<from>.+?) ${arrow} (?<to>.+?) clogged${optionalDuration}`,
+    ({ from, to }) => ({
+      type: 'clog',
+      from: parseNodes(from),
+      to: parseNodes(to),
+    }),
+  ),
   rule(
     'n1 → all: loss 30 %',
     `(?:all links|(?<from>.+?) ${arrow} (?<to>.+)): (?<change>.+?)${optionalDuration}`,
@@ -185,7 +196,9 @@ export function parseFault(text: string): Fault {
     if (match === null) continue
     const parts = match.groups ?? {}
     const { lasts } = parts
-    return lasts === undefined ? fault(parts) : ({ ...fault(parts), lasts: parseTime(lasts) } as Fault)
+    return lasts === undefined
+      ? fault(parts)
+      : ({ ...fault(parts), lasts: parseTime(lasts) } as Fault)
   }
   const [first = ''] = trimmed.split(' ')
   const similar = grammar.filter(({ example }) => example.startsWith(`${first} `))
@@ -212,7 +225,9 @@ export function parseTimedFault(text: string): TimedFault {
   }
   const captures = timedFaultPattern.exec(line)?.groups
   if (captures === undefined)
-    throw new UsageError(`Expected a fault with its time, such as 'at 120 ms crash n1', got '${line}'.`)
+    throw new UsageError(
+      `Expected a fault with its time, such as 'at 120 ms crash n1', got '${line}'.`,
+    )
   return { at: parseTime(captures.at!), fault: parseFault(captures.fault!) }
 }
 

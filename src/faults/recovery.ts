@@ -22,7 +22,10 @@ export function getEndTime({ at, fault }: TimedFault): Micros {
  * Whether some fault in `after` continues past the time at which a recovery action ended it in
  * `before`.
  */
-export function extendsAnyFault(before: readonly TimedFault[], after: readonly TimedFault[]): boolean {
+export function extendsAnyFault(
+  before: readonly TimedFault[],
+  after: readonly TimedFault[],
+): boolean {
   return before.some(
     ({ at: end, fault }) =>
       isRecovery(fault) &&
@@ -31,7 +34,9 @@ export function extendsAnyFault(before: readonly TimedFault[], after: readonly T
           recoversFrom(fault, active.fault) &&
           active.at <= end &&
           getEndTime(active) > end &&
-          !after.some(({ at, fault }) => recoversFrom(fault, active.fault) && active.at <= at && at <= end),
+          !after.some(
+            ({ at, fault }) => recoversFrom(fault, active.fault) && active.at <= at && at <= end,
+          ),
       ),
   )
 }

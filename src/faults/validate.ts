@@ -61,7 +61,11 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
       message: is.name(),
       from: nodeSet,
       to: nodeSet,
-      where: is.either((given) => typeof given === 'number', is.integer(undefined, 0), is.callback()),
+      where: is.either(
+        (given) => typeof given === 'number',
+        is.integer(undefined, 0),
+        is.callback(),
+      ),
       count: is.integer(),
       duplicate: is.boolean(),
       by: is.time(),
@@ -76,12 +80,14 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   disk: is.options({ type, node, fault: is.oneOf(diskFaultKinds), lasts }, ['node', 'fault']),
   outage: is.options({ type, fault: outage, place, lasts }, ['fault', 'place']),
   replay: is.options({ type, from: node, to: node, back: index }),
-  alter: is.options({ type, from: node, to: node, change: is.either(isNumber, index, alteredFields) }, [
-    'change',
-  ]),
-  forge: is.options({ type, from: node, to: node, message: is.either(isNumber, index, forgedMessage) }, [
-    'message',
-  ]),
+  alter: is.options(
+    { type, from: node, to: node, change: is.either(isNumber, index, alteredFields) },
+    ['change'],
+  ),
+  forge: is.options(
+    { type, from: node, to: node, message: is.either(isNumber, index, forgedMessage) },
+    ['message'],
+  ),
 }
 
 const checkType = is.oneOf(Object.keys(faultChecks))
@@ -115,7 +121,8 @@ function checkNodeNames(fault: Fault, nodes: readonly string[]): void {
     if (!nodes.includes(name as string)) is.node(nodes)(name, locate(fault.type, field))
   }
   if ('node' in fault) checkNode(fault.node, 'node')
-  else if (fault.type === 'partition') for (const name of namedNodes(fault.cut)) checkNode(name, 'cut')
+  else if (fault.type === 'partition')
+    for (const name of namedNodes(fault.cut)) checkNode(name, 'cut')
   else {
     // A forged message with fixed contents needs both of its ends.
     const needsEnds = fault.type === 'forge' && !isNumber(fault.message)
@@ -137,7 +144,9 @@ function checkVersion(version: string, versions: readonly string[]): void {
 
 function checkPlace(place: Place, locations: readonly Location[]): void {
   if (Object.keys(place).length !== 1)
-    throw invalid(`Expected outage.place to be one place, such as { rack: 'r1' }, got ${formatValue(place)}.`)
+    throw invalid(
+      `Expected outage.place to be one place, such as { rack: 'r1' }, got ${formatValue(place)}.`,
+    )
   const [field, name] = getKindAndName(place)
   const names = [...new Set(locations.flatMap((location) => location[field] ?? []))]
   if (names.length === 0)

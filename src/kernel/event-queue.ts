@@ -166,7 +166,10 @@ export class EventQueue {
     return selected
   }
 
-  /** The pending entries in the order in which they would be popped; for inspection, not for the hot path. */
+  /**
+   * The pending entries in the order in which they would be popped; for inspection, not for the hot
+   * path.
+   */
   listPending(): { time: Micros; entry: number }[] {
     if (this.list !== null) return this.list.listPending()
     const { words, overflowTimes, overflowEntries } = this
@@ -262,7 +265,8 @@ export class EventQueue {
   private switchToWheel(list: SortedList): void {
     this.list = null
     this.wheelRange = horizon
-    for (let time = list.nextTime(); list.size > 0; time = list.nextTime()) this.push(time, list.pop())
+    for (let time = list.nextTime(); list.size > 0; time = list.nextTime())
+      this.push(time, list.pop())
   }
 
   /**

@@ -1,14 +1,18 @@
 const bits = new DataView(new ArrayBuffer(8))
 
-/** ln 2 in two parts; the first has 33 significant bits, so that its product with an exponent is exact. */
+/**
+ * ln 2 in two parts; the first has 33 significant bits, so that its product with an exponent is
+ * exact.
+ */
 const LN2_HIGH = 0.6931471803691238
 const LN2_LOW = 1.9082149292705877e-10
 
 /**
- * The natural logarithm by `+ - * /` alone, so that it has the same bits in every engine (`Math.log` does not).
+ * The natural logarithm by `+ - * /` alone, so that it has the same bits in every engine
+ * (`Math.log` does not).
  *
- * With x = m·2^e and m in (√½, √2], ln x = e·ln 2 + 2·artanh((m − 1)/(m + 1)). The relative error is below
- * 1e-15. Zero gives −∞, a negative number NaN.
+ * With x = m·2^e and m in (√½, √2], ln x = e·ln 2 + 2·artanh((m − 1)/(m + 1)). The relative error
+ * is below 1e-15. Zero gives −∞, a negative number NaN.
  */
 export function ln(x: number): number {
   if (!(x > 0) || x === Number.POSITIVE_INFINITY) {

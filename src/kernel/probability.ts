@@ -14,7 +14,8 @@ export type PerMillion = number
  */
 export const percent = (n: number): PerMillion => toPerMillion(n * 10_000, `percent(${n})`)
 /** Converts odds of 1 in `n` to parts per million: `oneIn(1000)` is 1,000. */
-export const oneIn = (n: number): PerMillion => toPerMillion(Math.floor(1_000_000 / n), `oneIn(${n})`)
+export const oneIn = (n: number): PerMillion =>
+  toPerMillion(Math.floor(1_000_000 / n), `oneIn(${n})`)
 
 function toPerMillion(parts: number, expression: string): PerMillion {
   const rounded = Math.round(parts)

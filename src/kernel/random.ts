@@ -60,14 +60,17 @@ export class Random {
    */
   int(min: number, max: number): number {
     const span = max - min + 1
-    if (!(span >= 1) || !Number.isSafeInteger(span) || !Number.isSafeInteger(min)) throwInvalidRange(min, max)
+    if (!(span >= 1) || !Number.isSafeInteger(span) || !Number.isSafeInteger(min))
+      throwInvalidRange(min, max)
     const fraction = span <= 4_294_967_296 ? this.nextFraction() : this.nextFraction53()
     return min + Math.floor(fraction * span)
   }
 
   /** Returns a number in [0, 1) with 53 random bits, using two draws. */
   private nextFraction53(): number {
-    return this.nextFraction() + Math.floor(this.nextFraction() * 2_097_152) * 1.1102230246251565e-16
+    return (
+      this.nextFraction() + Math.floor(this.nextFraction() * 2_097_152) * 1.1102230246251565e-16
+    )
   }
 
   /** Returns true with probability `parts / outOf`. `outOf` defaults to one million. */
@@ -80,7 +83,8 @@ export class Random {
    * @throws UsageError if `items` is empty.
    */
   pick<T>(items: readonly T[]): T {
-    if (items.length === 0) throw new UsageError('Expected random.pick to get at least one item, got none.')
+    if (items.length === 0)
+      throw new UsageError('Expected random.pick to get at least one item, got none.')
     return items[Math.floor(this.nextFraction() * items.length)]!
   }
 

@@ -31,7 +31,9 @@ export const minutes = (n: number): Micros => toMicros(n, 60_000_000, 'minutes')
 function toMicros(n: number, unit: Micros, name: string): Micros {
   const duration = toExactMicros(n, unit)
   if (duration === null)
-    throw new UsageError(`Expected ${name}(n) to be a whole number of microseconds, got ${name}(${n}).`)
+    throw new UsageError(
+      `Expected ${name}(n) to be a whole number of microseconds, got ${name}(${n}).`,
+    )
   return duration
 }
 
@@ -41,7 +43,9 @@ function toExactMicros(n: number, unit: Micros): Micros | null {
   const product = n * unit
   const duration = Math.round(product)
   const tolerance = Math.max(1e-6, Math.abs(duration) * 1e-15)
-  return Number.isSafeInteger(duration) && Math.abs(duration - product) <= tolerance ? duration : null
+  return Number.isSafeInteger(duration) && Math.abs(duration - product) <= tolerance
+    ? duration
+    : null
 }
 
 /** Formats a time without loss of precision: `350 µs`, `12.5 ms`, `3.25 s`. */

@@ -80,7 +80,8 @@ function renderChart({ title, x, y, curves }: Chart): string {
     points.map((point) => point.y),
     true,
   )
-  const toPixelX = (value: number) => roundPixels(left + xScale.normalize(value) * (width - left - right))
+  const toPixelX = (value: number) =>
+    roundPixels(left + xScale.normalize(value) * (width - left - right))
   const toPixelY = (value: number) =>
     roundPixels(height - bottom - yScale.normalize(value) * (height - top - bottom))
   const grid = yScale.ticks.map(
@@ -118,7 +119,9 @@ function renderCurve(
   toPixelX: (value: number) => number,
   toPixelY: (value: number) => number,
 ): string {
-  const path = points.map(({ x, y }, at) => `${at === 0 ? 'M' : 'L'}${toPixelX(x)} ${toPixelY(y)}`).join('')
+  const path = points
+    .map(({ x, y }, at) => `${at === 0 ? 'M' : 'L'}${toPixelX(x)} ${toPixelY(y)}`)
+    .join('')
   const [colour] = curveStyles[index % curveStyles.length]!
   const bars = points.map(({ x, y, error }) =>
     error ? `M${toPixelX(x)} ${toPixelY(y - error)}V${toPixelY(y + error)}` : '',
@@ -151,7 +154,10 @@ interface Scale {
 }
 
 function createCategoryScale(words: readonly string[]): Scale {
-  return { normalize: (value) => (value + 0.5) / words.length, ticks: words.map((_, index) => index) }
+  return {
+    normalize: (value) => (value + 0.5) / words.length,
+    ticks: words.map((_, index) => index),
+  }
 }
 
 /**
@@ -166,7 +172,9 @@ function createNumericScale(values: readonly number[], isVertical: boolean): Sca
   const step = roundStep((max - min) / (isVertical ? 4 : 8))
   // Only the vertical range is extended to whole steps, so that every value lies between grid
   // lines.
-  const [from, to] = isVertical ? [Math.floor(min / step) * step, Math.ceil(max / step) * step] : [min, max]
+  const [from, to] = isVertical
+    ? [Math.floor(min / step) * step, Math.ceil(max / step) * step]
+    : [min, max]
   const ticks: number[] = []
   for (let count = Math.ceil(from / step - 1e-9); count * step <= to + step * 1e-9; count++)
     ticks.push(Number((count * step).toPrecision(12)))
@@ -186,7 +194,10 @@ function createLogScale(min: number, max: number): Scale {
   const ticks: number[] = [floorPowerOfTen(min)]
   while (ticks.at(-1)! < max) ticks.push(Number((ticks.at(-1)! * 10).toPrecision(12)))
   const [from, to] = [ln(ticks[0]!), ln(ticks.at(-1)!)]
-  return { normalize: (value) => (value > 0 ? clampToUnit((ln(value) - from) / (to - from)) : 0), ticks }
+  return {
+    normalize: (value) => (value > 0 ? clampToUnit((ln(value) - from) / (to - from)) : 0),
+    ticks,
+  }
 }
 
 /** Rounds up to 1, 2 or 5 times a power of ten. */

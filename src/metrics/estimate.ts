@@ -20,7 +20,11 @@ export function estimateMean(values: readonly number[]): Estimate {
   if (values.every((value) => value === values[0])) return { mean: values[0]!, error: 0, seeds }
   let squares = 0
   for (const value of values) squares += (value - mean) * (value - mean)
-  return { mean, error: studentQuantile(seeds - 1) * Math.sqrt(squares / (seeds - 1) / seeds), seeds }
+  return {
+    mean,
+    error: studentQuantile(seeds - 1) * Math.sqrt(squares / (seeds - 1) / seeds),
+    seeds,
+  }
 }
 
 /**

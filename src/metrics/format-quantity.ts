@@ -5,7 +5,9 @@ export function formatQuantity(value: number, unit: string, significantDigits = 
   const rounded = Number(value.toPrecision(significantDigits))
   if (unit === 'µs') return formatTime(rounded)
   const [integerPart, fraction] = String(rounded).split('.') as [string, string?]
-  const digits = /^-?\d{5,}$/.test(integerPart) ? integerPart.replace(/\B(?=(\d{3})+$)/g, ',') : integerPart
+  const digits = /^-?\d{5,}$/.test(integerPart)
+    ? integerPart.replace(/\B(?=(\d{3})+$)/g, ',')
+    : integerPart
   const number = fraction === undefined ? digits : `${digits}.${fraction}`
   return unit === '' ? number : `${number} ${unit}`
 }

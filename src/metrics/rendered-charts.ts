@@ -18,7 +18,11 @@ export interface Charts {
 }
 
 /** Renders a run's metrics; `null` if there are none. */
-export function renderMetricCharts(measures: Measures, endedAt: Micros, warmUp?: Micros): Charts | null {
+export function renderMetricCharts(
+  measures: Measures,
+  endedAt: Micros,
+  warmUp?: Micros,
+): Charts | null {
   if (Object.keys(measures).length === 0) return null
   return {
     overTime: createTimeCharts(measures, endedAt).map(toRenderedChart),

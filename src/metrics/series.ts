@@ -56,7 +56,9 @@ export class Series {
    */
   percentile(percent: number): number {
     if (!(percent >= 0 && percent <= 100))
-      throw new UsageError(`Expected a percentile from 0 to 100, such as 99, got ${String(percent)}.`)
+      throw new UsageError(
+        `Expected a percentile from 0 to 100, such as 99, got ${String(percent)}.`,
+      )
     this.requireValues('a percentile')
     this.sorted ??= this.values.slice().sort()
     // Round first, because 99.9 % of 1,000 is slightly more than 999 in floating point.
@@ -65,8 +67,18 @@ export class Series {
   }
 
   summary(): Summary {
-    const [min, median, p90, p99, max] = [0, 50, 90, 99, 100].map((percent) => this.percentile(percent))
-    return { count: this.count, mean: this.mean, min: min!, median: median!, p90: p90!, p99: p99!, max: max! }
+    const [min, median, p90, p99, max] = [0, 50, 90, 99, 100].map((percent) =>
+      this.percentile(percent),
+    )
+    return {
+      count: this.count,
+      mean: this.mean,
+      min: min!,
+      median: median!,
+      p90: p90!,
+      p99: p99!,
+      max: max!,
+    }
   }
 
   /** Returns the samples in the time range [from, to), in µs. Use it to skip a warm-up period. */
@@ -126,5 +138,7 @@ export type Measures = Readonly<Record<string, Series>>
 /** Drops the samples of the first `warmUp` µs. */
 export function dropWarmUp(measures: Measures, warmUp: Micros = 0): Measures {
   if (warmUp === 0) return measures
-  return Object.fromEntries(Object.entries(measures).map(([name, series]) => [name, series.between(warmUp)]))
+  return Object.fromEntries(
+    Object.entries(measures).map(([name, series]) => [name, series.between(warmUp)]),
+  )
 }

@@ -18,7 +18,11 @@ export class Distances {
   /** `null` if the scenario declares no machines. */
   private readonly locations: readonly Location[] | null
 
-  constructor(nodes: readonly string[], topology: Topology | null, locations: readonly Location[] | null) {
+  constructor(
+    nodes: readonly string[],
+    topology: Topology | null,
+    locations: readonly Location[] | null,
+  ) {
     this.nodes = nodes
     this.topology = topology
     this.locations = locations
@@ -40,7 +44,10 @@ export class Distances {
     if (topology.rack && rack !== null && rack === locations![to]!.rack)
       return { name: 'rack', latency: topology.rack }
     const [fromRegion, toRegion] = [this.getRegion(topology, from), this.getRegion(topology, to)]
-    return { name: `${fromRegion}>${toRegion}`, latency: latencyBetween(topology, fromRegion, toRegion) }
+    return {
+      name: `${fromRegion}>${toRegion}`,
+      latency: latencyBetween(topology, fromRegion, toRegion),
+    }
   }
 
   private getRegion(topology: Topology, node: number): string {

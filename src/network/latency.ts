@@ -13,7 +13,12 @@ export type Latency =
   | { readonly type: 'uniform'; readonly min: Micros; readonly max: Micros }
   | { readonly type: 'exponential'; readonly min: Micros; readonly mean: Micros }
   | { readonly type: 'logNormal'; readonly median: Micros; readonly sigma: number }
-  | { readonly type: 'bimodal'; readonly usual: Latency; readonly tail: Latency; readonly rarely: PerMillion }
+  | {
+      readonly type: 'bimodal'
+      readonly usual: Latency
+      readonly tail: Latency
+      readonly rarely: PerMillion
+    }
 
 const time = is.time(undefined, 0)
 const sigma = is.satisfying<number>(
@@ -31,7 +36,11 @@ const checkFields = is.variants<Latency, 'type'>('type', {
   uniform: is.options({ type, min: time, max: time }, ['min', 'max']),
   exponential: is.options({ type, min: time, mean: time }, ['min', 'mean']),
   logNormal: is.options({ type, median: time, sigma }, ['median', 'sigma']),
-  bimodal: is.options({ type, usual: checkLatency, tail: checkLatency, rarely }, ['usual', 'tail', 'rarely']),
+  bimodal: is.options({ type, usual: checkLatency, tail: checkLatency, rarely }, [
+    'usual',
+    'tail',
+    'rarely',
+  ]),
 })
 
 /**
@@ -39,7 +48,8 @@ const checkFields = is.variants<Latency, 'type'>('type', {
  * @example
  * network: { latency: constant(ms(2)) }
  */
-export const constant = (latency: Micros): Latency => checkLatency({ type: 'constant', latency }, 'constant')
+export const constant = (latency: Micros): Latency =>
+  checkLatency({ type: 'constant', latency }, 'constant')
 
 /**
  * A latency drawn uniformly from `min` to `max` µs, inclusive.
@@ -68,7 +78,10 @@ export function exponential(options: { min?: Micros; mean: Micros }): Latency {
  */
 export function logNormal(options: { median: Micros; sigma?: number }): Latency {
   is.options({ median: time, sigma }, ['median'])(options, 'logNormal()')
-  return checkLatency({ type: 'logNormal', median: options.median, sigma: options.sigma ?? 0.5 }, 'logNormal')
+  return checkLatency(
+    { type: 'logNormal', median: options.median, sigma: options.sigma ?? 0.5 },
+    'logNormal',
+  )
 }
 
 /**
@@ -78,7 +91,10 @@ export function logNormal(options: { median: Micros; sigma?: number }): Latency 
  * bimodal({ usual: constant(ms(1)), tail: uniform(ms(50), ms(500)), rarely: percent(1) })
  */
 export function bimodal(options: { usual: Latency; tail: Latency; rarely: PerMillion }): Latency {
-  const fields = is.settings({ usual: checkLatency, tail: checkLatency, rarely })(options, 'bimodal()')
+  const fields = is.settings({ usual: checkLatency, tail: checkLatency, rarely })(
+    options,
+    'bimodal()',
+  )
   return { type: 'bimodal', ...fields }
 }
 
@@ -106,7 +122,8 @@ function createNestedSampler(latency: Latency, depth: number): LatencySampler {
     }
     case 'logNormal': {
       const { median, sigma } = latency
-      return (bits) => Math.round(median * exp(sigma * normalQuantile((bits + 0.5) / 4_294_967_296)))
+      return (bits) =>
+        Math.round(median * exp(sigma * normalQuantile((bits + 0.5) / 4_294_967_296)))
     }
     case 'bimodal': {
       const usual = createNestedSampler(latency.usual, depth + 1)
@@ -127,13 +144,17 @@ function createNestedSampler(latency: Latency, depth: number): LatencySampler {
 
 /** The check for a latency distribution, which may come from hand-written JSON. */
 export function checkLatency(given: unknown, where: string): Latency {
-  if (!is.isObject(given)) throw invalidValue(where, 'a distribution, such as uniform(ms(1), ms(5))', given)
+  if (!is.isObject(given))
+    throw invalidValue(where, 'a distribution, such as uniform(ms(1), ms(5))', given)
   const latency = checkFields(given, where)
   if (latency.type === 'uniform' && latency.max < latency.min)
     throw invalidValue(locate(where, 'max'), `at least min (${latency.min} µs)`, latency.max)
   if (latency.type === 'exponential' && latency.mean < latency.min)
     throw invalidValue(locate(where, 'mean'), `at least min (${latency.min} µs)`, latency.mean)
-  if (latency.type === 'logNormal' && !Number.isSafeInteger(createLatencySampler(latency)(4_294_967_295)))
+  if (
+    latency.type === 'logNormal' &&
+    !Number.isSafeInteger(createLatencySampler(latency)(4_294_967_295))
+  )
     throw invalidValue(
       locate(where, 'sigma'),
       'smaller, as the longest latencies would be centuries with that median',

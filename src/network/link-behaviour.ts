@@ -86,7 +86,8 @@ export class LinkBehaviour {
     this.isFifo = options.order === 'fifo'
     this.bandwidth = options.bandwidth
     this.isUnqueued = !this.isFifo && this.bandwidth === null
-    this.isDeterministic = this.isUnqueued && !hasRandomFaults && range !== null && range.min === range.max
+    this.isDeterministic =
+      this.isUnqueued && !hasRandomFaults && range !== null && range.min === range.max
     this.corruptionIsSilent = options.corruptionIs === 'silent'
   }
 
@@ -99,7 +100,8 @@ export class LinkBehaviour {
     if (
       this.isUnqueued === false ||
       (lossBound !== int32Min && (mix(draw ^ lossSalt) ^ int32Min) < lossBound) ||
-      (duplicationBound !== int32Min && (mix(draw ^ duplicationSalt) ^ int32Min) < duplicationBound) ||
+      (duplicationBound !== int32Min &&
+        (mix(draw ^ duplicationSalt) ^ int32Min) < duplicationBound) ||
       (this.corruptionBound !== int32Min && this.corrupts(draw))
     )
       return -1
@@ -121,7 +123,9 @@ export class LinkBehaviour {
   /** Returns the latency in µs for a draw. */
   latency(draw: number): Micros {
     const bits = draw >>> 0
-    return this.sample === null ? this.latencyMin + Math.floor(bits * this.latencyScale) : this.sample(bits)
+    return this.sample === null
+      ? this.latencyMin + Math.floor(bits * this.latencyScale)
+      : this.sample(bits)
   }
 }
 

@@ -35,7 +35,8 @@ export class LinkDraws {
   reseed(label: string): void {
     for (const [index, node] of this.nodes.entries()) {
       const random = new Random(`${label}/links/${node}`)
-      for (let word = 0; word < keysPerNode; word++) this.keys[index * keysPerNode + word] = random.word()
+      for (let word = 0; word < keysPerNode; word++)
+        this.keys[index * keysPerNode + word] = random.word()
     }
   }
 

@@ -44,7 +44,12 @@ export class Link {
   }
 
   /** Queues the second copy of a duplicated message and returns its arrival time. */
-  computeDuplicateArrival(behaviour: LinkBehaviour, now: Micros, draw: number, size: Bytes): Micros {
+  computeDuplicateArrival(
+    behaviour: LinkBehaviour,
+    now: Micros,
+    draw: number,
+    size: Bytes,
+  ): Micros {
     return this.computeArrival(behaviour, now, secondDraw(draw), size)
   }
 }

@@ -167,7 +167,8 @@ export class Network {
     to: readonly string[] | null,
     change: Partial<LinkOptions>,
   ): void {
-    const indexes = (ids: readonly string[] | null) => ids && new Set(ids.map((node) => this.getIndex(node)))
+    const indexes = (ids: readonly string[] | null) =>
+      ids && new Set(ids.map((node) => this.getIndex(node)))
     this.degradations.set(id, { from: indexes(from), to: indexes(to), change })
     this.reconfigure()
   }
@@ -212,7 +213,8 @@ export class Network {
   }
 
   private rebuildBlocked(): void {
-    this.blocked = this.partitions.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
+    this.blocked =
+      this.partitions.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
     this.isUniform = this.blocked === null && this.linkBehaviours === null
     for (const shape of this.partitions.values())
       for (const [a, b] of cutPairs(shape, this.nodes)) {
@@ -222,7 +224,8 @@ export class Network {
   }
 
   private rebuildClogged(): void {
-    this.clogged = this.clogs.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
+    this.clogged =
+      this.clogs.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
     for (const pairs of this.clogs.values())
       for (const [from, to] of pairs)
         if (!this.distances.areColocated(from, to)) this.clogged![from * this.nodes.length + to] = 1
@@ -236,7 +239,8 @@ export class Network {
   /** Returns an empty per-link table, or `null` if all links behave the same. */
   private createBehaviourTable(): (LinkBehaviour | null)[] | null {
     const { topology, links } = this.options
-    if (!topology && !links && !this.distances.hasColocatedNodes && this.degradations.size === 0) return null
+    if (!topology && !links && !this.distances.hasColocatedNodes && this.degradations.size === 0)
+      return null
     return new Array<LinkBehaviour | null>(this.nodeCount * this.nodeCount).fill(null)
   }
 

@@ -12,12 +12,19 @@ import { UsageError } from '../kernel/errors.ts'
 export type PartitionShape =
   | { readonly shape: 'groups'; readonly groups: readonly (readonly string[])[] }
   | { readonly shape: 'oneWay'; readonly from: readonly string[]; readonly to: readonly string[] }
-  | { readonly shape: 'bridge'; readonly bridge: string; readonly sides: readonly (readonly string[])[] }
+  | {
+      readonly shape: 'bridge'
+      readonly bridge: string
+      readonly sides: readonly (readonly string[])[]
+    }
   | { readonly shape: 'ring'; readonly ring: readonly string[] }
   | { readonly shape: 'isolate'; readonly node: string }
 
 /** The directed pairs (from, to) that a shape cuts among the given nodes. */
-export function cutPairs(shape: PartitionShape, nodes: readonly string[]): [from: string, to: string][] {
+export function cutPairs(
+  shape: PartitionShape,
+  nodes: readonly string[],
+): [from: string, to: string][] {
   switch (shape.shape) {
     case 'groups':
       return pairsBetweenGroups(shape.groups)
@@ -26,7 +33,9 @@ export function cutPairs(shape: PartitionShape, nodes: readonly string[]): [from
         shape.to.filter((to) => to !== from).map((to): [string, string] => [from, to]),
       )
     case 'bridge':
-      return pairsBetweenGroups(shape.sides.map((side) => side.filter((node) => node !== shape.bridge)))
+      return pairsBetweenGroups(
+        shape.sides.map((side) => side.filter((node) => node !== shape.bridge)),
+      )
     case 'ring':
       return ringCutPairs(shape.ring)
     case 'isolate':

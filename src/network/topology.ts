@@ -88,7 +88,8 @@ export function validateTopology(topology: Topology, nodes: readonly string[]): 
   is.options<Topology>(
     {
       regions: is.list(is.name(), { min: 1 }),
-      placement: (given, where) => is.record(is.oneOf(topology.regions), is.node(nodes))(given, where),
+      placement: (given, where) =>
+        is.record(is.oneOf(topology.regions), is.node(nodes))(given, where),
       within: checkLatency,
       rack: checkLatency,
       between: is.record(checkLatency),

@@ -1,4 +1,7 @@
-/** Checks of the arguments that handlers pass to `ctx`, shared by the simulator and the model checker. */
+/**
+ * Checks of the arguments that handlers pass to `ctx`, shared by the simulator and the model
+ * checker.
+ */
 import { formatValue } from '../data/format.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
@@ -15,7 +18,12 @@ export function checkMessage(message: AnyMessage): void {
 }
 
 /** @param call How the context was called, such as `send(to, …)`. */
-export function failUnknownNode(self: NodeId, call: string, given: unknown, nodes: readonly NodeId[]): never {
+export function failUnknownNode(
+  self: NodeId,
+  call: string,
+  given: unknown,
+  nodes: readonly NodeId[],
+): never {
   throw new UsageError(
     `Expected ctx.${call} at ${self} to name a node (${nodes.join(', ')}), got ${formatValue(given)}.`,
   )
@@ -65,7 +73,8 @@ export function checkEmptyBroadcast(
   if (definition.on.has(type) || specs.filter((spec) => spec.kind === kind).length > 1) return
   const receiver = specs.find((spec) => spec.definition.on.has(type))
   // A generator has no table of handlers, and may receive any type.
-  const isForGenerator = definition.run === null && specs.some((spec) => spec.definition.run !== null)
+  const isForGenerator =
+    definition.run === null && specs.some((spec) => spec.definition.run !== null)
   if (receiver === undefined && !isForGenerator) return
   const hint = receiver === undefined ? '' : ` Nodes of the kind '${receiver.kind}' handle it.`
   throw new UsageError(

@@ -50,7 +50,12 @@ export function bursts(options: {
   readonly every: Micros
 }): Arrivals {
   is.options(
-    { rate: is.number(undefined, 0), between: is.number(undefined, 0), lasting: is.time(), every: is.time() },
+    {
+      rate: is.number(undefined, 0),
+      between: is.number(undefined, 0),
+      lasting: is.time(),
+      every: is.time(),
+    },
     ['rate', 'lasting', 'every'],
   )(options, 'bursts()')
   const { rate, between = 0, lasting, every } = options
@@ -151,7 +156,8 @@ function nextVaryingArrival(
       const area = ((rate + b.rate) / 2) * (b.at - start)
       // Rounding can make the discriminant slightly negative where the rate falls to zero.
       if (remaining < area) {
-        const after = (2 * remaining) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * remaining)))
+        const after =
+          (2 * remaining) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * remaining)))
         return periodStart + Math.min(b.at, Math.round(start + after))
       }
       remaining -= area

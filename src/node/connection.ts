@@ -24,7 +24,10 @@ export interface RoutedConnect {
 }
 
 /** Adds the reason to the innermost message of a possibly nested disconnect notice. */
-export function withDisconnectReason(localNotice: AnyMessage, reason: Disconnected['reason']): AnyMessage {
+export function withDisconnectReason(
+  localNotice: AnyMessage,
+  reason: Disconnected['reason'],
+): AnyMessage {
   const { message } = localNotice as { readonly message?: AnyMessage }
   return message === undefined
     ? ({ ...localNotice, reason } as AnyMessage)
@@ -33,9 +36,15 @@ export function withDisconnectReason(localNotice: AnyMessage, reason: Disconnect
 
 /** Returns the reason of a possibly nested disconnect notice; `null` for any other message. */
 export function getDisconnectReason(message: unknown): Disconnected['reason'] | null {
-  const { type, reason, message: inner } = (message ?? {}) as Partial<Disconnected> & { message?: unknown }
+  const {
+    type,
+    reason,
+    message: inner,
+  } = (message ?? {}) as Partial<Disconnected> & { message?: unknown }
   if (type === 'disconnected') return reason ?? null
-  return inner === undefined || !String(type).endsWith('.disconnected') ? null : getDisconnectReason(inner)
+  return inner === undefined || !String(type).endsWith('.disconnected')
+    ? null
+    : getDisconnectReason(inner)
 }
 
 /** Returns the name of the nth (1-based) connection from one node to another. */

@@ -19,8 +19,12 @@ export interface AnyMessage {
   readonly type: string
 }
 
-/** Indexes a union of messages by `type`: `MessagesByType<PaxosMessage>['promise']` is the promise. */
-export type MessagesByType<Union extends AnyMessage> = { [Message in Union as Message['type']]: Message }
+/**
+ * Indexes a union of messages by `type`: `MessagesByType<PaxosMessage>['promise']` is the promise.
+ */
+export type MessagesByType<Union extends AnyMessage> = {
+  [Message in Union as Message['type']]: Message
+}
 
 /**
  * A TCP-like connection between two nodes. Messages arrive once and in order until it ends, which

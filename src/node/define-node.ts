@@ -29,7 +29,10 @@ export function defineNode<
   Options = Record<never, never>,
   Timeout extends string = never,
   Completion extends string = never,
->(kind: string, parts: NodeParts<State, Message, Options, Timeout, Completion>): NodeFactory<State, Options> {
+>(
+  kind: string,
+  parts: NodeParts<State, Message, Options, Timeout, Completion>,
+): NodeFactory<State, Options> {
   validateNodeParts(kind, parts)
   const { steady = [] } = parts
   const behaviour = {
@@ -123,7 +126,10 @@ export function later<State>(spec: NodeSpec<State>): NodeSpec<State> {
   return { ...spec, isLater: true }
 }
 
-/** 1 | 2 | … | N, so that a wrong node name in a scenario is a compile error; tail-recursive, so that N may be large. */
+/**
+ * 1 | 2 | … | N, so that a wrong node name in a scenario is a compile error; tail-recursive, so
+ * that N may be large.
+ */
 type UpTo<N extends number, Counted extends unknown[] = [], Numbers = never> = number extends N
   ? number
   : Counted['length'] extends N

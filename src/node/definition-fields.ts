@@ -117,8 +117,12 @@ export interface NodeParts<
  * The argument of `defineProgram`: a generator that blocks with `yield*`. A crash abandons it
  * without running `finally` blocks, like a power loss. A restart runs it from the beginning.
  */
-export interface ProgramParts<State, Message extends AnyMessage, Options> extends CommonSpec<State, Options> {
-  /** Wire sizes in bytes by message type: `{ block: megabytes(64) }`. Defaults to the length of the message's JSON. */
+export interface ProgramParts<State, Message extends AnyMessage, Options>
+  extends CommonSpec<State, Options> {
+  /**
+   * Wire sizes in bytes by message type: `{ block: megabytes(64) }`. Defaults to the length of the
+   * message's JSON.
+   */
   readonly sizes?: Sizes<Message>
   /**
    * Whether sleeps and timeouts follow the monotonic clock (`ctx.steadyNow`) instead of `ctx.now`.
@@ -126,5 +130,8 @@ export interface ProgramParts<State, Message extends AnyMessage, Options> extend
    */
   readonly steady?: boolean
   /** The node's main routine, started at each boot. */
-  readonly run: (state: State, ctx: ProgramContext<Message, Options>) => Generator<Suspension, void, unknown>
+  readonly run: (
+    state: State,
+    ctx: ProgramContext<Message, Options>,
+  ) => Generator<Suspension, void, unknown>
 }

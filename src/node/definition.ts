@@ -1,7 +1,15 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { AnyMessage, Context, NodeId, NodeKind, ProgramContext, Suspension, Synced } from './context.ts'
+import type {
+  AnyMessage,
+  Context,
+  NodeId,
+  NodeKind,
+  ProgramContext,
+  Suspension,
+  Synced,
+} from './context.ts'
 import type { Pool } from './work.ts'
 
 /** The context in which `operations` generates a client's workload. */
@@ -28,7 +36,9 @@ export interface NodeDefinition {
   readonly pool: (options: unknown) => Pool
   readonly sizes: ReadonlyMap<string, Bytes | ((message: AnyMessage) => Bytes)>
   readonly lane: readonly [role: string, epoch?: string] | null
-  readonly operations: ((options: unknown, random: Random, context: Outlook) => readonly unknown[]) | null
+  readonly operations:
+    | ((options: unknown, random: Random, context: Outlook) => readonly unknown[])
+    | null
   readonly boot: ((state: unknown, ctx: ErasedContext) => void) | null
   readonly on: ReadonlyMap<string, (state: unknown, message: unknown, ctx: ErasedContext) => void>
   readonly timeout: ReadonlyMap<string, (state: unknown, ctx: ErasedContext, key: string) => void>
@@ -36,7 +46,9 @@ export interface NodeDefinition {
   readonly steady: (timer: string) => boolean
   readonly disk: ReadonlyMap<string, (state: unknown, synced: Synced, ctx: ErasedContext) => void>
   readonly corrupted: ((state: unknown, ctx: ErasedContext) => void) | null
-  readonly run: ((state: unknown, ctx: ErasedContext) => Generator<Suspension, void, unknown>) | null
+  readonly run:
+    | ((state: unknown, ctx: ErasedContext) => Generator<Suspension, void, unknown>)
+    | null
   /** Its nested protocols; `null` if there are none. */
   readonly holding: NestedProtocols | null
   /**

@@ -17,7 +17,9 @@ export interface Hardware extends MachineHardware {
   readonly uplink?: Bytes
 }
 
-const bandwidth = is.positive('a number of bytes a second above 0 (write gigabits(1), megabytes(100), …)')
+const bandwidth = is.positive(
+  'a number of bytes a second above 0 (write gigabits(1), megabytes(100), …)',
+)
 
 export const machineHardwareShape: is.Shape<MachineHardware> = {
   cores: is.integer(),

@@ -15,7 +15,8 @@ export function hmac(key: string | Uint8Array, value: unknown): string {
     throw new UsageError(
       `Expected hmac(key, value) with a non-empty secret key, got ${JSON.stringify(key) ?? String(key)}.`,
     )
-  const bytes = toBytes(value) ?? utf8ToBytes(signatureText(value, () => 'what hmac(key, value) is to sign'))
+  const bytes =
+    toBytes(value) ?? utf8ToBytes(signatureText(value, () => 'what hmac(key, value) is to sign'))
   return bytesToHex(hmacOf(sha256, secret, bytes))
 }
 

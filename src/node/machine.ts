@@ -52,7 +52,11 @@ export function assignMachines(
   for (const [name, { nodes: declared, ...options }] of Object.entries(machines)) {
     // A shrunk plan may omit some nodes.
     const present = declared.flatMap((node) => indexes.get(node) ?? [])
-    const machine = Object.freeze({ name, nodes: Object.freeze(present), options: Object.freeze(options) })
+    const machine = Object.freeze({
+      name,
+      nodes: Object.freeze(present),
+      options: Object.freeze(options),
+    })
     for (const node of declared) found.set(node, machine)
   }
   return nodes.map((name, index) => found.get(name) ?? { name, nodes: [index], options: {} })
@@ -117,7 +121,12 @@ export function validateMachines(
   where: string,
 ): void {
   const checkMachine = is.options<MachineOptions>(
-    { nodes: is.list(is.node(nodes), { min: 1 }), rack: checkName, site: checkName, ...machineHardwareShape },
+    {
+      nodes: is.list(is.node(nodes), { min: 1 }),
+      rack: checkName,
+      site: checkName,
+      ...machineHardwareShape,
+    },
     ['nodes'],
   )
   is.record(checkMachine, checkName)(machines, where)
@@ -128,7 +137,9 @@ export function validateMachines(
     for (const node of machine.nodes) {
       const other = machineByNode.get(node)
       if (other !== undefined)
-        throw invalid(`Expected '${node}' to run on one machine, got it on ${other} and on ${name}.`)
+        throw invalid(
+          `Expected '${node}' to run on one machine, got it on ${other} and on ${name}.`,
+        )
       machineByNode.set(node, name)
     }
     const { rack, site } = machine

@@ -12,7 +12,10 @@ type State = Record<string, unknown>
 /** Returns the part of a node's state that survives a crash. */
 export function getPersistentState({ definition, options }: NodeSpec, state: State): State {
   const { holding } = definition
-  return pickFields(holding === null ? state : holding.shed(state, options), definition.persistent(options))
+  return pickFields(
+    holding === null ? state : holding.shed(state, options),
+    definition.persistent(options),
+  )
 }
 
 /**
@@ -46,6 +49,9 @@ export function listModifiedPersistentFields(
   const initialState = definition.initial(options, self)
   const ownFields = definition
     .persistent(options)
-    .filter((field) => (holding === null || field !== 'parts') && !equal(state[field], initialState[field]))
+    .filter(
+      (field) =>
+        (holding === null || field !== 'parts') && !equal(state[field], initialState[field]),
+    )
   return holding === null ? ownFields : [...ownFields, ...holding.inUse(state, options, self)]
 }

@@ -6,7 +6,9 @@ import type { NodeSpec } from './definition.ts'
 
 /** Wire sizes in bytes by message type: a number, or a function of the message. */
 export type Sizes<Message extends AnyMessage> = {
-  readonly [T in Message['type']]?: Bytes | ((message: Extract<Message, { readonly type: T }>) => Bytes)
+  readonly [T in Message['type']]?:
+    | Bytes
+    | ((message: Extract<Message, { readonly type: T }>) => Bytes)
 }
 
 /** Returns a message's declared wire size, or else the length of its JSON. */

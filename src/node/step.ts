@@ -31,7 +31,12 @@ export type NodeInput =
  *
  * @throws UsageError if a timer or an fsync has no handler; see also {@link checkResult}.
  */
-export function step(definition: NodeDefinition, state: object, input: NodeInput, context: Context): void {
+export function step(
+  definition: NodeDefinition,
+  state: object,
+  input: NodeInput,
+  context: Context,
+): void {
   // Only generator nodes use the `ProgramContext` methods, and they have no handlers.
   const ctx = context as Context & ProgramContext
   let result: unknown
@@ -53,7 +58,8 @@ export function step(definition: NodeDefinition, state: object, input: NodeInput
       result = definition.corrupted?.(state, ctx)
       break
     case 'synced': {
-      const handler = definition.disk.get(input.completion) ?? failFsync(definition, input.completion)
+      const handler =
+        definition.disk.get(input.completion) ?? failFsync(definition, input.completion)
       result = handler(state, input.synced, ctx)
       break
     }
@@ -103,7 +109,9 @@ function isNewState(state: State, result: State): boolean {
   return findUnsupported(state, (part) => (part === result ? 'the result' : null)) === null
 }
 
-/** The state of a node that has never run. @throws UsageError if `initial` throws or returns none. */
+/**
+ * The state of a node that has never run. @throws UsageError if `initial` throws or returns none.
+ */
 export function createState({ definition, options, kind }: NodeSpec, self: NodeId): State {
   let state: unknown
   try {
@@ -126,7 +134,8 @@ export function createState({ definition, options, kind }: NodeSpec, self: NodeI
 export function recoverState(spec: NodeSpec, self: NodeId, survived: State): State {
   const { definition, options } = spec
   const state = createState(spec, self)
-  for (const field of definition.persistent(options)) if (field in survived) state[field] = survived[field]
+  for (const field of definition.persistent(options))
+    if (field in survived) state[field] = survived[field]
   definition.holding?.revive(state, options, self)
   return state
 }
@@ -139,7 +148,10 @@ export function describeCrash(
 ): { message: string; stack?: string } {
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
   const stack = error instanceof Error ? error.stack : undefined
-  return { message: `a handler of ${self} (${kind}) threw ${text}`, ...(stack !== undefined && { stack }) }
+  return {
+    message: `a handler of ${self} (${kind}) threw ${text}`,
+    ...(stack !== undefined && { stack }),
+  }
 }
 
 // Out of line, so that `step` stays short enough to be inlined.

@@ -76,7 +76,9 @@ export function validateNodeParts(kind: string, given: unknown): void {
   validatePersistence(parts, where)
 }
 
-/** @throws UsageError for arguments of `defineProgram` that are unknown, missing or inconsistent. */
+/**
+ * @throws UsageError for arguments of `defineProgram` that are unknown, missing or inconsistent.
+ */
 export function validateProgramParts(kind: string, given: unknown): void {
   const where = describeNode(kind)
   validatePersistence(checkProgramParts(given, where), where)

@@ -3,11 +3,19 @@ import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Location } from '../network/topology.ts'
 import type { DiskEnvironment, DiskImage } from '../storage/disk.ts'
-import type { NodeClock } from './instance/clock.ts'
-import type { AnyMessage, Connection, Context, Delay, NodeId, NodeKind, ProgramContext } from './context.ts'
+import type {
+  AnyMessage,
+  Connection,
+  Context,
+  Delay,
+  NodeId,
+  NodeKind,
+  ProgramContext,
+} from './context.ts'
 import type { NodeDefinition, NodeSpec } from './definition.ts'
-import type { UnstartedWaits } from './generator/unstarted-waits.ts'
 import type { GeneratorTape } from './generator/generator-tape.ts'
+import type { UnstartedWaits } from './generator/unstarted-waits.ts'
+import type { NodeClock } from './instance/clock.ts'
 import type { Timers } from './instance/timers.ts'
 import type { Load, SettledCost } from './work.ts'
 
@@ -101,7 +109,8 @@ export interface StorageLatencies {
   readonly fsync: Micros
 }
 
-export type MessageHandler = NodeDefinition['on'] extends ReadonlyMap<string, infer Handler> ? Handler : never
+export type MessageHandler =
+  NodeDefinition['on'] extends ReadonlyMap<string, infer Handler> ? Handler : never
 
 /** Handlers by type number; `undefined` if there is none or it has not been looked up yet. */
 export type MessageHandlers = (MessageHandler | undefined)[]
@@ -134,7 +143,8 @@ export interface WorkScheduler {
 export function submitWork(instance: RunningNode, item: WorkItem): boolean {
   const { cost, message } = item
   const { kind, definition } = instance.spec
-  const isValidCost = typeof cost === 'number' ? Number.isSafeInteger(cost) && cost >= 0 : cost?.disk >= 0
+  const isValidCost =
+    typeof cost === 'number' ? Number.isSafeInteger(cost) && cost >= 0 : cost?.disk >= 0
   if (!isValidCost)
     throw new UsageError(
       `Expected ctx.work(cost) at '${kind}' with a time in whole µs, 0 or more (write ms(5), or Math.round(…)), or with { disk: megabytes(64) }, got ${JSON.stringify(cost)}.`,

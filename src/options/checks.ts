@@ -49,7 +49,10 @@ export const string = (fallback?: string) =>
 export const name = (fallback?: string) => satisfying<string>('a name', isName, fallback)
 
 export const callback = () =>
-  satisfying<(...parameters: never[]) => unknown>('a function', (given) => typeof given === 'function')
+  satisfying<(...parameters: never[]) => unknown>(
+    'a function',
+    (given) => typeof given === 'function',
+  )
 
 /** An integer of at least `min`. */
 export const integer = (fallback?: number, min = 1) =>
@@ -60,7 +63,11 @@ export const signedInteger = () => satisfying<number>('a whole number', Number.i
 
 /** A finite number of at least `min`. */
 export const number = (fallback?: number, min = 1) =>
-  satisfying<number>(`a number, ${min} or more`, (given) => Number.isFinite(given) && given >= min, fallback)
+  satisfying<number>(
+    `a number, ${min} or more`,
+    (given) => Number.isFinite(given) && given >= min,
+    fallback,
+  )
 
 /** A number above 0, which may be infinite: a rate or a limit. */
 export const positive = (expected = 'a number above 0') =>
@@ -94,7 +101,10 @@ export const range = (example = '[ms(10), ms(50)]', lowest = 1) =>
   )
 
 /** One of the given values. The error suggests the nearest. */
-export function oneOf<const Value>(values: readonly Value[], fallback?: NoInfer<Value>): Check<Value> {
+export function oneOf<const Value>(
+  values: readonly Value[],
+  fallback?: NoInfer<Value>,
+): Check<Value> {
   return (given = fallback, where) => {
     if (values.includes(given as Value)) return given as Value
     throw invalidValue(where, `one of ${values.join(', ')}`, given, values.map(String))
@@ -235,7 +245,12 @@ export function settings<Settings>(
  * Checks one item of a list or an object. Every seed's faults pass through here, so the item's
  * location is formatted only after a failure, by repeating the check.
  */
-function checkItem<Value>(check: Check<Value>, item: unknown, where: string, key: string | number): Value {
+function checkItem<Value>(
+  check: Check<Value>,
+  item: unknown,
+  where: string,
+  key: string | number,
+): Value {
   try {
     return check(item, where)
   } catch {
@@ -272,7 +287,10 @@ export function ensure(condition: boolean, message: string): asserts condition {
 /** Whether it is an object with named fields: not an array, a `Map`, a promise or `null`. */
 export function isObject(given: unknown): given is Record<string, unknown> {
   if (typeof given !== 'object' || given === null) return false
-  return Object.getPrototypeOf(given) === Object.prototype || ['Object', 'Module'].includes(typeTag(given))
+  return (
+    Object.getPrototypeOf(given) === Object.prototype ||
+    ['Object', 'Module'].includes(typeTag(given))
+  )
 }
 
 function isInteger(given: number, min: number): boolean {

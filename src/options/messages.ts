@@ -39,7 +39,8 @@ export function typeTag(value: unknown): string {
  */
 export function locate(where: string, key: string | number): string {
   const step = typeof key === 'number' ? `[${key}]` : `.${key}`
-  if (where.startsWith('the ')) return `${typeof key === 'number' ? `item ${key}` : key} of ${where}`
+  if (where.startsWith('the '))
+    return `${typeof key === 'number' ? `item ${key}` : key} of ${where}`
   const owner = where.indexOf(' of ')
   if (owner >= 0) return `${where.slice(0, owner)}${step}${where.slice(owner)}`
   if (where.endsWith('()')) return `${where.slice(0, -1)}{ ${key} })`
@@ -58,7 +59,9 @@ export function invalidValue(
   candidates: readonly string[] = [],
 ): UsageError {
   if (given === undefined)
-    return new UsageError(`Expected ${where} to be ${expected}, got nothing.`, { code: 'missing-option' })
+    return new UsageError(`Expected ${where} to be ${expected}, got nothing.`, {
+      code: 'missing-option',
+    })
   const suggestion = typeof given === 'string' ? didYouMean(given, candidates) : ''
   return invalid(`Expected ${where} to be ${expected}, got ${formatValue(given)}.${suggestion}`)
 }

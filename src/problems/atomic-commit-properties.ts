@@ -18,10 +18,16 @@ type Deadline = Micros | { readonly within?: Micros }
 const checkWithin = is.time(seconds(2), 0)
 const checkOptions = is.settings({ within: checkWithin })
 
-function parseDeadline(deadline: Deadline | undefined, property: string): { readonly within: Micros } {
+function parseDeadline(
+  deadline: Deadline | undefined,
+  property: string,
+): { readonly within: Micros } {
   if (typeof deadline !== 'number') return checkOptions(deadline, `${property}()`)
   return {
-    within: deadline === Number.POSITIVE_INFINITY ? deadline : checkWithin(deadline, `${property}(within)`),
+    within:
+      deadline === Number.POSITIVE_INFINITY
+        ? deadline
+        : checkWithin(deadline, `${property}(within)`),
   }
 }
 

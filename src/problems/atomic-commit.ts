@@ -167,14 +167,18 @@ export function noReversal(processes: readonly CommitProcess[]): Property {
       const before = decisions[key] ?? step.type
       decisions[key] = step.type
       return (
-        before === step.type || `${by} decided to ${before} ${step.transaction}, and later to ${step.type} it`
+        before === step.type ||
+        `${by} decided to ${before} ${step.transaction}, and later to ${step.type} it`
       )
     },
   )
 }
 
 /** For each transaction, its participants and the yes votes so far. */
-type VoteTallies = Record<TransactionId, { participants: readonly NodeId[]; yes: Record<NodeId, true> }>
+type VoteTallies = Record<
+  TransactionId,
+  { participants: readonly NodeId[]; yes: Record<NodeId, true> }
+>
 
 function countVote(tallies: VoteTallies, step: CommitStep, voter: NodeId): void {
   if (step.type !== 'yes') return
@@ -184,7 +188,10 @@ function countVote(tallies: VoteTallies, step: CommitStep, voter: NodeId): void 
 }
 
 /** Returns the participants that have not voted yes, or `null` if there are no yes votes yet. */
-function findMissingYesVotes(tallies: VoteTallies, transaction: TransactionId): readonly NodeId[] | null {
+function findMissingYesVotes(
+  tallies: VoteTallies,
+  transaction: TransactionId,
+): readonly NodeId[] | null {
   const votes = tallies[transaction]
   return votes === undefined ? null : votes.participants.filter((id) => votes.yes[id] === undefined)
 }
@@ -199,7 +206,8 @@ export function commitOnlyIfAllVotedYes(processes: readonly CommitProcess[]): Pr
       countVote(tallies, step, by)
       if (step.type !== 'commit') return null
       const missing = findMissingYesVotes(tallies, step.transaction)
-      if (missing === null) return `${by} decided to commit ${step.transaction}, for which nobody voted`
+      if (missing === null)
+        return `${by} decided to commit ${step.transaction}, for which nobody voted`
       return (
         missing.length === 0 ||
         `${by} decided to commit ${step.transaction} without a yes of ${missing.join(', ')}`
@@ -209,8 +217,8 @@ export function commitOnlyIfAllVotedYes(processes: readonly CommitProcess[]): Pr
 }
 
 /**
- * AC4: if there are no failures and all processes voted yes, the decision is to commit. Only for scenarios without
- * failures, and with latencies far below the protocol's timeouts.
+ * AC4: if there are no failures and all processes voted yes, the decision is to commit. Only for
+ * scenarios without failures, and with latencies far below the protocol's timeouts.
  */
 export function commitIfAllVotedYes(processes: readonly CommitProcess[]): Property {
   return alwaysByStep(

@@ -43,7 +43,9 @@ export function onlySentIsAccepted<Sender, Receiver>(
     { sender, receiver },
     ({ sender: senders, receiver: receivers }) => {
       const sent = new Set(senders.flatMap((state) => getSent(state).map(toKey)))
-      const forged = receivers.flatMap((state) => getAccepted(state).map(toKey)).find((key) => !sent.has(key))
+      const forged = receivers
+        .flatMap((state) => getAccepted(state).map(toKey))
+        .find((key) => !sent.has(key))
       return forged === undefined || `${forged} was accepted, and nobody has sent it`
     },
   )
@@ -79,7 +81,9 @@ export function acceptedOnce<Receiver>(
 
 type Side = 'sent' | 'accepted'
 type Counts = Record<Side, number>
-type Lists = Partial<Record<Side, readonly [NodeKind<unknown>, (state: never) => readonly unknown[]]>>
+type Lists = Partial<
+  Record<Side, readonly [NodeKind<unknown>, (state: never) => readonly unknown[]]>
+>
 
 /**
  * Makes `property` incremental. Counts each message as it is appended to a list, and runs the full
@@ -118,7 +122,8 @@ function withIncrementalCounts(
         for (const reader of readers[index]!) {
           const { side, listOf, keys, last } = reader
           const list = isThere === false ? [] : listOf(state as never)
-          if (list[keys.length - 1] !== last) for (const key of keys.splice(0)) adjustCount(key, side, -1)
+          if (list[keys.length - 1] !== last)
+            for (const key of keys.splice(0)) adjustCount(key, side, -1)
           for (const key of list.slice(keys.length).map(toKey)) {
             keys.push(key)
             adjustCount(key, side, 1)
@@ -132,7 +137,13 @@ function withIncrementalCounts(
         read(node)
         return violations > 0 ? checkAll() : null
       }
-      return { changed, regrouped: changed, missed: read, ended: checkAll, exercised: () => exercised }
+      return {
+        changed,
+        regrouped: changed,
+        missed: read,
+        ended: checkAll,
+        exercised: () => exercised,
+      }
     },
   }
 }

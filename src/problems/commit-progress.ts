@@ -41,7 +41,10 @@ interface TimedVote extends OpenVote {
  * running process stays undecided forever, assuming that messages arrive and timers fire but not
  * that crashed nodes recover.
  */
-export function nonBlocking(processes: readonly CommitProcess[], options: ProgressOptions): Property {
+export function nonBlocking(
+  processes: readonly CommitProcess[],
+  options: ProgressOptions,
+): Property {
   return decidesWithin('non-blocking', processes, options, false)
 }
 
@@ -71,7 +74,10 @@ function decidesWithin(
     name,
     type: 'eventually',
     kinds: processes.map(({ kind }) => kind),
-    rule: { type: 'progress', begin: (nodes) => createUnblockedCheck(processes, nodes, afterHealing) },
+    rule: {
+      type: 'progress',
+      begin: (nodes) => createUnblockedCheck(processes, nodes, afterHealing),
+    },
     monitor(nodes) {
       const read = createStepReader(processes, nodes)
       const open = new Map<string, TimedVote>()
@@ -81,7 +87,10 @@ function decidesWithin(
       let nextDeadline = Number.POSITIVE_INFINITY
       // A crash can lose an unforced decision, which reopens the vote. A lost vote stays open.
       const rereadLog = (node: NodeView) => {
-        for (const vote of findOpenVotes(node.id, createCursorStepReader(processes, nodes)({}, node)))
+        for (const vote of findOpenVotes(
+          node.id,
+          createCursorStepReader(processes, nodes)({}, node),
+        ))
           open.set(`${node.id}/${vote.transaction}`, { ...vote, since: null })
       }
       const trackNode = (node: NodeView, now: Micros) => {
@@ -147,7 +156,9 @@ function createUnblockedCheck(
   const members = nodes.filter(({ kind }) => processes.some((process) => process.kind === kind))
   return () => {
     if (onlyIfAllAreUp && nodes.some(({ up }) => !up)) return true
-    const open = members.filter(({ up }) => up).flatMap((node) => findOpenVotes(node.id, read({}, node)))
+    const open = members
+      .filter(({ up }) => up)
+      .flatMap((node) => findOpenVotes(node.id, read({}, node)))
     return open.length === 0 || describeBlockedVotes(open, nodes)
   }
 }
@@ -164,7 +175,11 @@ function toOpenVote(
   voter: NodeId,
   { transaction, coordinator, participants }: Extract<CommitStep, { type: 'yes' }>,
 ): OpenVote {
-  return { by: voter, transaction, waitsFor: [coordinator, ...participants].filter((id) => id !== voter) }
+  return {
+    by: voter,
+    transaction,
+    waitsFor: [coordinator, ...participants].filter((id) => id !== voter),
+  }
 }
 
 function describeBlockedVotes(votes: readonly OpenVote[], nodes: WatchedNodes): string {

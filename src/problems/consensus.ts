@@ -35,7 +35,10 @@ export function agreement<State>(kind: NodeKind<State>, decided: Decided<State>)
   )
 }
 
-/** Validity: only a value that was proposed is decided ("only a value that has been proposed may be chosen"). */
+/**
+ * Validity: only a value that was proposed is decided ("only a value that has been proposed may be
+ * chosen").
+ */
 export function validity<State>(
   kind: NodeKind<State>,
   decided: Decided<State>,
@@ -68,7 +71,9 @@ export function everyoneDecides<State>(
     kind,
     (states, nodes) => {
       const undecided = nodes.filter((_, index) => (decided(states[index]!) ?? null) === null)
-      return undecided.length === 0 || `${undecided.map(({ id }) => id).join(', ')} have not decided`
+      return (
+        undecided.length === 0 || `${undecided.map(({ id }) => id).join(', ')} have not decided`
+      )
     },
     options,
   )

@@ -1,4 +1,9 @@
-import { type Answer, createMemoryProperty, type Property, type WatchedNodes } from '../checkers/property.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  type Property,
+  type WatchedNodes,
+} from '../checkers/property.ts'
 import { getField, setField } from '../data/kind.ts'
 import type { NodeId, NodeKind } from '../node/context.ts'
 
@@ -69,7 +74,11 @@ export interface ReplicatedCells<StoreState, DirectoryState> {
    * Returns the replicas of `key` according to the directory. `server` is any server's state, and
    * supplies the shared settings.
    */
-  readonly replicas: (directory: DirectoryState, server: StoreState, key: string) => readonly NodeId[]
+  readonly replicas: (
+    directory: DirectoryState,
+    server: StoreState,
+    key: string,
+  ) => readonly NodeId[]
   /**
    * Returns a generation number that changes whenever replica sets change or a server may drop
    * cells.
@@ -94,10 +103,15 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
     const byId = new Map(servers.map((server) => [server.id, server]))
     const directories = nodes.filter(({ kind }) => kind === directory.kind)
     return (key: string, version: Version): string | null => {
-      const holders = replicas(directories[0]!.state as DirectoryState, servers[0]!.state as StoreState, key)
+      const holders = replicas(
+        directories[0]!.state as DirectoryState,
+        servers[0]!.state as StoreState,
+        key,
+      )
       for (const id of holders) {
         const server = byId.get(id)
-        if (server && compareVersions(cell(server.state as StoreState, key), version) >= 0) return null
+        if (server && compareVersions(cell(server.state as StoreState, key), version) >= 0)
+          return null
       }
       return `the write ${version.counter}.${version.writer} of ${key} was acknowledged, but none of its replicas (${holders.join(', ')}) has it`
     }
@@ -125,8 +139,10 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
         memory.eras[node.id] = currentEra
         const write = kind === store.kind ? acknowledged(state) : null
         const previous = write === null ? undefined : getField(memory.latest, write.key)
-        const isNew = write !== null && (previous === undefined || compareVersions(write, previous) > 0)
-        if (isNew) setField(memory.latest, write.key, { counter: write.counter, writer: write.writer })
+        const isNew =
+          write !== null && (previous === undefined || compareVersions(write, previous) > 0)
+        if (isNew)
+          setField(memory.latest, write.key, { counter: write.counter, writer: write.writer })
         if (eraChanged) return Object.keys(memory.latest).length > 0 ? checkAllWrites(memory) : null
         return isNew ? (checkWrite(write.key, write) ?? true) : null
       }

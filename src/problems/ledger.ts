@@ -36,7 +36,8 @@ export function ledger(accounts: Readonly<Balances>): TransactionalResource<Bala
     read: (balances, work) =>
       work.f === 'read' ? Object.fromEntries(work.accounts.map((id) => [id, balances[id]!])) : null,
     apply(balances, work) {
-      if (work.f === 'move') for (const [account, gain] of Object.entries(work.by)) balances[account]! += gain
+      if (work.f === 'move')
+        for (const [account, gain] of Object.entries(work.by)) balances[account]! += gain
     },
   }
 }
@@ -53,7 +54,14 @@ export function moneyConserved(
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
   return createMemoryProperty('money conserved', kinds, {
-    memory: (): MoneyTotals => ({ seen: {}, held: {}, expected: 0, total: 0, promised: {}, committed: {} }),
+    memory: (): MoneyTotals => ({
+      seen: {},
+      held: {},
+      expected: 0,
+      total: 0,
+      promised: {},
+      committed: {},
+    }),
     observer(nodes) {
       const read = createCursorStepReader(processes, nodes)
       return (totals, _state, node) => {

@@ -34,9 +34,9 @@ export function withBug<Rules extends object>(
 }
 
 /**
- * Creates a protocol's `selectRules(bug)`, which returns its rules with the named bug planted, or the
- * correct rules for `undefined`. Handlers call it per event, so each variant is built only once.
- * The selector throws a `UsageError` that names `option` if the bug is unknown.
+ * Creates a protocol's `selectRules(bug)`, which returns its rules with the named bug planted, or
+ * the correct rules for `undefined`. Handlers call it per event, so each variant is built only
+ * once. The selector throws a `UsageError` that names `option` if the bug is unknown.
  */
 export function createRuleSelector<Rules extends object>(
   rules: Rules,

@@ -24,7 +24,9 @@ export type LogRequest =
   | { readonly type: 'query'; readonly command: unknown }
 
 /** Converts a request to its log entry, keeping only the fields that replicas need. */
-export function toLoggedCommand(request: Exclude<LogRequest, { readonly type: 'query' }>): LoggedCommand {
+export function toLoggedCommand(
+  request: Exclude<LogRequest, { readonly type: 'query' }>,
+): LoggedCommand {
   if (request.type === 'register') return { type: 'register' }
   const { type, session, sequence, command } = request
   return { type, session, sequence, command }
@@ -45,8 +47,9 @@ export interface AppliedLog<State> {
 }
 
 /**
- * State machine safety: if a server has applied an entry at a given index, no other server ever applies a different
- * entry for it (Ongaro & Ousterhout 2014, Figure 3); Lamport's consistency of every slot.
+ * State machine safety: if a server has applied an entry at a given index, no other server ever
+ * applies a different entry for it (Ongaro & Ousterhout 2014, Figure 3); Lamport's consistency of
+ * every slot.
  */
 export function stateMachineSafety<State>(
   kind: NodeKind<State>,

@@ -69,7 +69,8 @@ export function applyOnce(
     evictOldestSession(sessions, sessionsMax)
     return { type: 'registered', session }
   }
-  if (entry.session === '') return { type: 'result', output: machine.apply(replica.machine, entry.command) }
+  if (entry.session === '')
+    return { type: 'result', output: machine.apply(replica.machine, entry.command) }
   const session = sessions[entry.session]
   if (!session) return { type: 'sessionExpired' }
   session.usedAt = index

@@ -16,7 +16,8 @@ export function defineStepModel<State extends object, Settings>(
   getEnabledSteps: (state: State, settings: Settings) => Steps<State>,
 ): NodeFactory<State, Settings> {
   const scheduleEnabledSteps = (state: State, ctx: Context<never, Settings, 'step'>) => {
-    for (const step of getEnabledSteps(state, ctx.options).keys()) ctx.after([ms(1), ms(100)], 'step', step)
+    for (const step of getEnabledSteps(state, ctx.options).keys())
+      ctx.after([ms(1), ms(100)], 'step', step)
   }
   return defineNode<State, never, Settings, 'step'>(kind, {
     initial,

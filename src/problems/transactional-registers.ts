@@ -24,7 +24,10 @@ export function transactionalRegisters(): TransactionalResource<
 }
 
 /** Executes the micro-operations and returns them with the read values filled in. */
-function execute(database: Record<string, unknown>, work: readonly MicroOperation[]): MicroOperation[] {
+function execute(
+  database: Record<string, unknown>,
+  work: readonly MicroOperation[],
+): MicroOperation[] {
   return work.map((operation): MicroOperation => {
     const key = String(operation[1])
     const before = getField(database, key) ?? null

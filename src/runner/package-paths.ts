@@ -22,14 +22,20 @@ export const publicModules: Readonly<Record<string, string>> = {
 
 /** The entry points that work in a browser: all except those that run Node.js programs. */
 export const browserModules: Readonly<Record<string, string>> = Object.fromEntries(
-  Object.entries(publicModules).filter(([id]) => id !== 'lightcone/host' && id !== 'lightcone/maelstrom'),
+  Object.entries(publicModules).filter(
+    ([id]) => id !== 'lightcone/host' && id !== 'lightcone/maelstrom',
+  ),
 )
 
-// Other modules derive their paths from here: only this file is as deep in src/ as its chunk is in dist/.
+// Other modules derive their paths from here: only this file is as deep in src/ as its chunk is in
+// dist/.
 /** The root folder of lightcone's modules. */
 export const libraryRoot = fileURLToPath(new URL('..', import.meta.url))
 
-/** The file of one of lightcone's modules that are loaded by name, such as `runner/workers/run-worker`, as it is written or as it is built. */
+/**
+ * The file of one of lightcone's modules that are loaded by name, such as
+ * `runner/workers/run-worker`, as it is written or as it is built.
+ */
 export function resolveLibraryModule(name: string): string {
   return fileURLToPath(new URL(`../${name}.${extension}`, import.meta.url))
 }

@@ -9,8 +9,8 @@ import type { Micros } from '../kernel/time.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
 import { restoreHooks } from '../simulation/determinism-guard.ts'
 import type { LaunchConfig } from './launch.ts'
-import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
+import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
 import { createCodedError } from './system-error.ts'
@@ -187,7 +187,11 @@ export class EmulatedProcess implements JobOwner {
   runDueTasks(isSuppressed: boolean): void {
     this.armedKind = undefined
     const now = this.steadyNow
-    for (let task = this.tasks.first; task !== undefined && task.at <= now; task = this.tasks.first) {
+    for (
+      let task = this.tasks.first;
+      task !== undefined && task.at <= now;
+      task = this.tasks.first
+    ) {
       this.tasks.cancel(task)
       if (!isSuppressed) this.jobs.run(task.run, task.context)
       else if (task.period > 0) this.tasks.set(task, now + task.period)
@@ -233,7 +237,10 @@ export class EmulatedProcess implements JobOwner {
     const error =
       reason instanceof Error
         ? reason
-        : createCodedError('ERR_UNHANDLED_REJECTION', `Unhandled promise rejection: ${String(reason)}.`)
+        : createCodedError(
+            'ERR_UNHANDLED_REJECTION',
+            `Unhandled promise rejection: ${String(reason)}.`,
+          )
     this.uncaught(error, 'unhandledRejection')
   }
 
@@ -253,7 +260,10 @@ export class EmulatedProcess implements JobOwner {
   warnVersionDependent(feature: string): void {
     if (this.reportedFeatures.has(feature)) return
     this.reportedFeatures.add(feature)
-    this.host.environment.print?.(this.host, `uses ${feature}, which may differ on another version of Node`)
+    this.host.environment.print?.(
+      this.host,
+      `uses ${feature}, which may differ on another version of Node`,
+    )
   }
 
   /** Returns the node's monotonic clock reading `after` µs of simulation time into this event. */
@@ -287,12 +297,17 @@ export class EmulatedProcess implements JobOwner {
   private armTimer(): void {
     const { armedKind, host } = this
     const first = this.hasExited ? undefined : this.tasks.first
-    if (first === undefined ? armedKind === undefined : first.kind === armedKind && first.at === this.armedAt)
+    if (
+      first === undefined
+        ? armedKind === undefined
+        : first.kind === armedKind && first.at === this.armedAt
+    )
       return
     this.armedKind = first?.kind
     this.armedAt = first?.at ?? 0
     if (armedKind !== undefined) host.ctx.cancel(armedKind)
-    if (first !== undefined) host.ctx.after(Math.max(0, first.at - this.origin - this.elapsed(0)), first.kind)
+    if (first !== undefined)
+      host.ctx.after(Math.max(0, first.at - this.origin - this.elapsed(0)), first.kind)
   }
 }
 

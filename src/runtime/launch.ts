@@ -17,7 +17,9 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
    * Environment variables, or a function from the node's ID to them. The real environment is not
    * inherited. `HOSTNAME` is the node's ID.
    */
-  readonly env?: Readonly<Record<string, string>> | ((self: NodeId) => Readonly<Record<string, string>>)
+  readonly env?:
+    | Readonly<Record<string, string>>
+    | ((self: NodeId) => Readonly<Record<string, string>>)
   /**
    * Initial files on the node's disk, by path. The working directory is `/data`, which is otherwise
    * empty.
@@ -78,7 +80,9 @@ const isString = (value: unknown) => typeof value === 'string'
 const isFunction = (value: unknown) => typeof value === 'function'
 
 export function isSignal(name: unknown): boolean {
-  return /^SIG(HUP|INT|QUIT|ABRT|KILL|USR1|USR2|PIPE|ALRM|TERM|CHLD|CONT|URG|WINCH)$/.test(String(name))
+  return /^SIG(HUP|INT|QUIT|ABRT|KILL|USR1|USR2|PIPE|ALRM|TERM|CHLD|CONT|URG|WINCH)$/.test(
+    String(name),
+  )
 }
 
 const checkOptions = is.options<ProgramOptions>({
@@ -114,7 +118,9 @@ export function createLaunchConfig(
   apiFunction: (...args: never[]) => unknown,
 ): LaunchConfig {
   if (typeof file !== 'string' && !(file instanceof URL))
-    throw new UsageError(`Expected the file of a program, such as './server.ts', got ${typeof file}.`)
+    throw new UsageError(
+      `Expected the file of a program, such as './server.ts', got ${typeof file}.`,
+    )
   checkOptions(options, `the program ${file}`)
   const resolvedPath = resolve(getCallerFolder(apiFunction), asPath(String(file)))
   if (!statSync(resolvedPath, { throwIfNoEntry: false })?.isFile())

@@ -2,14 +2,14 @@ import { deserialize, serialize } from '../data/serialize.ts'
 import type { AnyMessage } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../node/definition.ts'
-import type { NodeInstance } from '../node/instance/node-instance.ts'
 import type { InstanceContext } from '../node/instance/instance-context.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
 import { restoreHooks } from '../simulation/determinism-guard.ts'
 import { getModules } from './builtins/module-registry.ts'
 import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
-import { Volume } from './files/volume.ts'
 import { EmulatedProcess } from './emulated-process.ts'
+import { Volume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
 import { hashProgram } from './loader/program-hash.ts'
 import { taskKinds } from './loop/task-queue.ts'
@@ -49,7 +49,10 @@ function runSuppressed<Result>(handle: () => Result): Result {
 }
 
 /** Creates the node that starts a program, forwards events to it and handles its exit. */
-export function createProgramNode<State>(launch: LaunchConfig, adapter?: MessageAdapter): NodeSpec<State> {
+export function createProgramNode<State>(
+  launch: LaunchConfig,
+  adapter?: MessageAdapter,
+): NodeSpec<State> {
   const { kind, client = false, operations, signals = [] } = launch
   const initial = serialize(launch.state ?? {}, { prefersToJson: true })
 
@@ -80,7 +83,9 @@ export function createProgramNode<State>(launch: LaunchConfig, adapter?: Message
   timeout.set('restart', start)
   timeout.set('signal', (state, ctx, index) => handleSignal(state, signals[Number(index)]!, ctx))
 
-  const on = new Map<string, Handler<[never, RealContext]>>(packetTypes.map((type) => [type, received]))
+  const on = new Map<string, Handler<[never, RealContext]>>(
+    packetTypes.map((type) => [type, received]),
+  )
   on.set('SIGNAL', handleSignal)
   if (adapter !== undefined) {
     const builtInHandlers = new Map(on)
@@ -171,10 +176,13 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   output.close()
   getPorts(proc).close()
   const isSupervised = launch.restartAfter !== undefined
-  if (exitReason.by === 'refusal' || (exitReason.by === 'error' && !isSupervised)) throw exitReason.error
+  if (exitReason.by === 'refusal' || (exitReason.by === 'error' && !isSupervised))
+    throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
   const code = exitReason.by === 'exit' ? exitReason.code : 1
-  host.ctx.note(exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`)
+  host.ctx.note(
+    exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`,
+  )
   if (isSupervised) {
     getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')
@@ -184,8 +192,11 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
       code === 13 && getModules(proc).hasUnsettledAwait
         ? 'it awaits a promise that can never settle'
         : output.lastErrorLine
-    throw Object.assign(new Error(`the program exited with ${code}${reason === '' ? '' : `: ${reason}`}`), {
-      stack: undefined,
-    })
+    throw Object.assign(
+      new Error(`the program exited with ${code}${reason === '' ? '' : `: ${reason}`}`),
+      {
+        stack: undefined,
+      },
+    )
   }
 }

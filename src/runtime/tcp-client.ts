@@ -78,7 +78,9 @@ class ClientConnection implements Line {
     const { ctx } = this
     const deadline = ctx.steadyNow + timeout
     while (!condition()) {
-      const received = this.isOpen ? yield* ctx.receive(Math.max(0, deadline - ctx.steadyNow)) : null
+      const received = this.isOpen
+        ? yield* ctx.receive(Math.max(0, deadline - ctx.steadyNow))
+        : null
       if (received === null) return false
       this.siblings.get(received.caller.node)?.handlePacket(received.message)
     }
@@ -93,7 +95,8 @@ class ClientConnection implements Line {
 
   private handlePacket(packet: Packet): void {
     if (packet.type === 'ACCEPT') this.isAccepted = true
-    if (packet.type === 'FIN' || packet.type === 'RST' || packet.type === 'disconnected') this.isOpen = false
+    if (packet.type === 'FIN' || packet.type === 'RST' || packet.type === 'disconnected')
+      this.isOpen = false
     if (packet.type !== 'DATA') return
     this.buffered += packet.bytes
     this.unacknowledgedBytes += packet.bytes.length
@@ -135,7 +138,12 @@ export interface HttpQuestion {
 }
 
 const validateRequest = is.options<HttpQuestion>(
-  { timeout: is.time(undefined, 0), method: is.name(), headers: is.record(is.string()), body: is.string() },
+  {
+    timeout: is.time(undefined, 0),
+    method: is.name(),
+    headers: is.record(is.string()),
+    body: is.string(),
+  },
   ['timeout'],
 )
 
@@ -173,7 +181,9 @@ export function* httpCall<Message extends AnyMessage>(
     ...headers,
   })
   line.write(
-    [`${method} ${path} HTTP/1.1`, ...fields.map((field) => field.join(': ')), '', body].join('\r\n'),
+    [`${method} ${path} HTTP/1.1`, ...fields.map((field) => field.join(': ')), '', body].join(
+      '\r\n',
+    ),
   )
   const response = yield* readResponse(line, new HttpParser(method), () =>
     Math.max(0, deadline - ctx.steadyNow),

@@ -2,42 +2,42 @@ import { clone } from '../data/clone.ts'
 import { type ConditionalFault, isIntrusion, type States } from '../faults/fault.ts'
 import { mapPacked } from '../kernel/map-packed.ts'
 import { Network } from '../network/network.ts'
-import { NodeClock } from '../node/instance/clock.ts'
 import type { NodeId } from '../node/context.ts'
+import { NodeClock } from '../node/instance/clock.ts'
+import { type ClusterView, createClusterViews } from '../node/instance/cluster-view.ts'
 import { NodeInstance } from '../node/instance/node-instance.ts'
 import { assignMachines, resolveLocations } from '../node/machine.ts'
-import { type ClusterView, createClusterViews } from '../node/instance/cluster-view.ts'
 import { withDeterminismGuard } from './determinism-guard.ts'
+import { FaultCoverageTracker } from './faults/fault-coverage.ts'
+import { Intruder } from './faults/intruder.ts'
+import { MessageDelays } from './faults/message-delays.ts'
+import { InterceptedEnvironment, InterceptedInstance } from './interceptor.ts'
 import { ClusterEvents } from './loop/cluster-events.ts'
-import { Connections } from './transport/connections.ts'
-import { Departures } from './transport/departures.ts'
+import { Colocation } from './loop/colocation.ts'
 import { Durability } from './loop/durability.ts'
 import { EventList, entryKinds } from './loop/event-list.ts'
 import type { LoopComponents } from './loop/event-loop.ts'
-import { Gauges } from './recording/gauges.ts'
-import { InFlight } from './transport/in-flight.ts'
-import { InterceptedEnvironment, InterceptedInstance } from './interceptor.ts'
-import { Intruder } from './faults/intruder.ts'
-import { PropertyChecker } from './properties/property-checker.ts'
-import { MessageDelays } from './faults/message-delays.ts'
+import { Membership } from './loop/membership.ts'
 import { getEventCapacity } from './loop/message-storm.ts'
-import { Colocation } from './loop/colocation.ts'
 import { NodeEvents } from './loop/node-events.ts'
 import { SimulatedEnvironment } from './loop/simulated-environment.ts'
+import { MachineScheduler } from './loop/work-scheduler.ts'
 import { Observer } from './properties/observer.ts'
-import { FaultCoverageTracker } from './faults/fault-coverage.ts'
-import { PinnedDeliveries } from './transport/pinned-network.ts'
-import type { Plan } from './scenario/plan.ts'
-import { Membership } from './loop/membership.ts'
+import { PropertyChecker } from './properties/property-checker.ts'
+import { Gauges } from './recording/gauges.ts'
 import { RunRecorder } from './recording/run-recorder.ts'
+import type { Plan } from './scenario/plan.ts'
 import type { Scenario } from './scenario/scenario.ts'
-import { MessageSender } from './transport/message-sender.ts'
+import { PinnedTimers } from './scenario/timer-pins.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 import { createStatesView } from './states-view.ts'
-import { PinnedTimers } from './scenario/timer-pins.ts'
+import { Connections } from './transport/connections.ts'
+import { Departures } from './transport/departures.ts'
+import { InFlight } from './transport/in-flight.ts'
+import { MessageSender } from './transport/message-sender.ts'
+import { PinnedDeliveries } from './transport/pinned-network.ts'
 import { Traffic } from './transport/traffic.ts'
 import { Transmission } from './transport/transmission.ts'
-import { MachineScheduler } from './loop/work-scheduler.ts'
 
 /** The components of a running simulation. */
 export interface RunComponents extends LoopComponents {
@@ -65,13 +65,21 @@ export function assembleRun(
   const indexes = new Map(nodes.map((id, index) => [id, index]))
   const eventList = new EventList(getEventCapacity(scenario, nodes.length))
   const deliveryPolicy = options.fates ?? createPinnedDeliveries(plan, nodes)
-  const timerOverrides = options.timers ?? (plan.timers ? new PinnedTimers(plan.timers, nodes) : null)
+  const timerOverrides =
+    options.timers ?? (plan.timers ? new PinnedTimers(plan.timers, nodes) : null)
   const topology = scenario.network.topology ?? null
   const hasMachines = Object.keys(scenario.machines).length > 0
   const locations = hasMachines ? resolveLocations(nodes, scenario.machines, topology) : null
   const network = new Network(nodes, scenario.network, plan.seed, locations)
   const recorder = new RunRecorder(eventList, nodes, options)
-  const connections = new Connections(eventList, recorder, network, nodes, plan.network ?? null, plan.seed)
+  const connections = new Connections(
+    eventList,
+    recorder,
+    network,
+    nodes,
+    plan.network ?? null,
+    plan.seed,
+  )
   const transmission = new Transmission(
     eventList,
     recorder,
@@ -120,9 +128,15 @@ export function assembleRun(
     workScheduler.enableMetrics()
     recorder.attachGauges(new Gauges(every, eventList, recorder, instances, workScheduler))
   }
-  const colocation = new Colocation(instances, hasMachines ? assignMachines(nodes, scenario.machines) : null)
+  const colocation = new Colocation(
+    instances,
+    hasMachines ? assignMachines(nodes, scenario.machines) : null,
+  )
   const checker = new PropertyChecker(scenario, instances)
-  const conditions = mapPacked(plan.conditions, (index) => scenario.faults[index] as ConditionalFault)
+  const conditions = mapPacked(
+    plan.conditions,
+    (index) => scenario.faults[index] as ConditionalFault,
+  )
   if ([...plan.faults, ...conditions].some(({ fault }) => isIntrusion(fault)))
     transmission.enableIntruder(intruder)
   const states = conditions.length > 0 ? createStatesView(nodes, instances) : null
@@ -191,7 +205,8 @@ export function assembleRun(
     observer,
     nodeEvents,
     clusterEvents,
-    needsSlowPath: scenario.handling > 0 || options.states === 'immutable' || interceptor !== undefined,
+    needsSlowPath:
+      scenario.handling > 0 || options.states === 'immutable' || interceptor !== undefined,
     transmission,
     traffic,
     departures,
@@ -212,13 +227,9 @@ function createInstance(
 ): NodeInstance {
   const id = environment.nodes[index]!
   const spec = scenario.nodes[id]!
-  const instance = new (environment instanceof InterceptedEnvironment ? InterceptedInstance : NodeInstance)(
-    environment,
-    id,
-    index,
-    spec,
-    view,
-  )
+  const instance = new (
+    environment instanceof InterceptedEnvironment ? InterceptedInstance : NodeInstance
+  )(environment, id, index, spec, view)
   const clock = scenario.clocks[id]
   if (clock) instance.clock = new NodeClock(clock)
   const overrides = plan.initial?.[id]
@@ -229,7 +240,10 @@ function createInstance(
 }
 
 /** Returns the plan's pinned deliveries; `null` if it has none. */
-function createPinnedDeliveries({ network, pins }: Plan, nodes: readonly NodeId[]): PinnedDeliveries | null {
+function createPinnedDeliveries(
+  { network, pins }: Plan,
+  nodes: readonly NodeId[],
+): PinnedDeliveries | null {
   if (!network && !pins) return null
   return new PinnedDeliveries(network?.latency ?? null, network?.pins ?? pins ?? [], nodes)
 }

@@ -1,7 +1,7 @@
 import { describeUnreadable, findUnsupported } from '../data/validate.ts'
-import type { NodeInstance } from '../node/instance/node-instance.ts'
 import type { GeneratorTape } from '../node/generator/generator-tape.ts'
 import { replayGenerator } from '../node/generator/replay-generator.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
 
 /** What checkpoints need of a `Simulation`, which owns them. */
 interface Copyable<Sim> {
@@ -100,7 +100,9 @@ export class Checkpoints<Sim extends Copyable<Sim>> {
   private take(position: number, simulation: Sim): void {
     const checkpoint = Checkpoint.tryCreate(position, simulation, this.checkpoints.at(-1))
     const gapMin =
-      checkpoint === null ? intervalMin : Math.max(intervalMin, checkpoint.objectCount / objectsPerEvent)
+      checkpoint === null
+        ? intervalMin
+        : Math.max(intervalMin, checkpoint.objectCount / objectsPerEvent)
     this.nextDue = position + Math.max(gapMin, position / this.divisor)
     if (checkpoint !== null) this.checkpoints.push(checkpoint)
   }

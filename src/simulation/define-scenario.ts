@@ -3,7 +3,14 @@ import type { States } from '../faults/fault.ts'
 import type { ClockOptions } from '../node/instance/clock.ts'
 import * as is from '../options/checks.ts'
 import { withoutUndefined } from '../options/defaults.ts'
-import type { FaultSource, Nodes, Parameters, Scenario, ScenarioParts, Variable } from './scenario/scenario.ts'
+import type {
+  FaultSource,
+  Nodes,
+  Parameters,
+  Scenario,
+  ScenarioParts,
+  Variable,
+} from './scenario/scenario.ts'
 import { checkSwarm } from './scenario/swarm.ts'
 import { validateParameters, validateParts } from './scenario/validate-scenario.ts'
 import type { VerifyBounds } from './scenario/verify-bounds.ts'
@@ -39,26 +46,36 @@ export function scenario<const N extends Nodes>(
   const parameters = first as Parameters
   validateParameters(parameters, define)
   const build = (values: Parameters): Scenario => {
-    const built: Scenario = buildScenario((define as (parameters: Parameters) => ScenarioParts<N>)(values), {
-      parameters: values,
-      build,
-      get original() {
-        return built
+    const built: Scenario = buildScenario(
+      (define as (parameters: Parameters) => ScenarioParts<N>)(values),
+      {
+        parameters: values,
+        build,
+        get original() {
+          return built
+        },
       },
-    })
+    )
     return built
   }
   return build(parameters)
 }
 
-/** Lets a scenario be spread into another. A `Scenario` has `variable`, and `null` for unset parts. */
+/**
+ * Lets a scenario be spread into another. A `Scenario` has `variable`, and `null` for unset parts.
+ */
 function omitUnset<Parts extends object>(given: Parts): Parts {
   if (!is.isObject(given)) return given
-  const entries = Object.entries(given).filter(([key, value]) => value !== null && key !== 'variable')
+  const entries = Object.entries(given).filter(
+    ([key, value]) => value !== null && key !== 'variable',
+  )
   return Object.fromEntries(entries) as Parts
 }
 
-function buildScenario<const N extends Nodes>(given: ScenarioParts<N>, variable: Variable | null): Scenario {
+function buildScenario<const N extends Nodes>(
+  given: ScenarioParts<N>,
+  variable: Variable | null,
+): Scenario {
   const parts = omitUnset(given)
   validateParts(parts)
   const { healAt, swarm } = parts

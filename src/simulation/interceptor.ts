@@ -9,7 +9,12 @@ import { SimulatedEnvironment } from './loop/simulated-environment.ts'
 
 /** An event that is about to run a node's code. */
 export type InterceptedEvent =
-  | { readonly type: 'deliver'; readonly from: NodeId; readonly name: string; readonly message: AnyMessage }
+  | {
+      readonly type: 'deliver'
+      readonly from: NodeId
+      readonly name: string
+      readonly message: AnyMessage
+    }
   | { readonly type: 'timeout'; readonly name: string }
   /** `message` is `null` for the work of a generator. */
   | { readonly type: 'worked'; readonly message: AnyMessage | null }
@@ -18,7 +23,10 @@ export type InterceptedEvent =
 export type SendArguments = Parameters<SimulatedEnvironment['send']>
 
 export interface Interceptor {
-  /** Called in place of the node's code, which `proceed` runs. A skipped message counts as unhandled. */
+  /**
+   * Called in place of the node's code, which `proceed` runs. A skipped message counts as
+   * unhandled.
+   */
   handle(instance: NodeInstance, event: InterceptedEvent, proceed: () => void): void
   /** Called for each message that a node sends; returns the message that is sent in its place. */
   send(...args: SendArguments): AnyMessage
@@ -27,12 +35,21 @@ export interface Interceptor {
 export class InterceptedEnvironment extends SimulatedEnvironment {
   readonly interceptor: Interceptor
 
-  constructor(interceptor: Interceptor, ...args: ConstructorParameters<typeof SimulatedEnvironment>) {
+  constructor(
+    interceptor: Interceptor,
+    ...args: ConstructorParameters<typeof SimulatedEnvironment>
+  ) {
     super(...args)
     this.interceptor = interceptor
   }
 
-  override send(from: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
+  override send(
+    from: NodeInstance,
+    to: number,
+    name: string,
+    message: AnyMessage,
+    call: number,
+  ): void {
     super.send(from, to, name, this.interceptor.send(from, to, name, message, call), call)
   }
 }
@@ -41,9 +58,12 @@ export class InterceptedEnvironment extends SimulatedEnvironment {
 export class InterceptedInstance extends NodeInstance {
   override deliver(from: number, type: NumberedType, message: AnyMessage, call: number): boolean {
     let isHandled = false
-    this.intercept({ type: 'deliver', from: this.environment.nodes[from]!, name: type.name, message }, () => {
-      isHandled = super.deliver(from, type, message, call)
-    })
+    this.intercept(
+      { type: 'deliver', from: this.environment.nodes[from]!, name: type.name, message },
+      () => {
+        isHandled = super.deliver(from, type, message, call)
+      },
+    )
     return isHandled
   }
 

@@ -2,8 +2,14 @@ import type { Micros } from '../kernel/time.ts'
 import { withDeterminismGuard } from './determinism-guard.ts'
 import { LazyTrace } from './recording/lazy-trace.ts'
 import type { Scenario } from './scenario/scenario.ts'
-import { type Run, rememberScenario, Simulation, type SimulationOptions, type Trace } from './simulation.ts'
 import { selectVariant } from './scenario/swarm.ts'
+import {
+  type Run,
+  rememberScenario,
+  Simulation,
+  type SimulationOptions,
+  type Trace,
+} from './simulation.ts'
 
 /**
  * Runs a scenario to its end. The result is a pure function of the scenario and the seed or plan.
@@ -36,7 +42,8 @@ function runGuarded(scenario: Scenario, options: SimulationOptions): Run {
 export function rewind(trace: Trace, time: Micros): Readonly<Record<string, unknown>> {
   const { scenario, plan, checkpoints, handled } = trace
   const simulation =
-    checkpoints.findLatest(({ now }) => now <= time)?.resume(handled) ?? new Simulation(scenario, { plan })
+    checkpoints.findLatest(({ now }) => now <= time)?.resume(handled) ??
+    new Simulation(scenario, { plan })
   const startEvents = simulation.events
   for (const { afterEvents, at, fault } of trace.injected ?? []) {
     if (at > time) break

@@ -1,13 +1,16 @@
 import type { NodeView, WatchedNodes } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
-import type { MessageMode } from './properties/message-mutation.ts'
 import type { Interceptor } from './interceptor.ts'
-import type { DeliveryPolicy } from './transport/pinned-network.ts'
+import type { MessageMode } from './properties/message-mutation.ts'
 import type { Plan, RandomSource, Seed } from './scenario/plan.ts'
 import type { TimerPolicy } from './scenario/timer-pins.ts'
+import type { DeliveryPolicy } from './transport/pinned-network.ts'
 
-/** Given the nodes of a run, returns a function to call after each of them has run, crashed or started. */
+/**
+ * Given the nodes of a run, returns a function to call after each of them has run, crashed or
+ * started.
+ */
 export type NodeWatcher = (nodes: WatchedNodes) => (node: NodeView, now: Micros) => void
 
 /** Options for `simulate` and `Simulation`. Either `seed` or `plan` is required. */
@@ -70,7 +73,9 @@ export interface SimulationOptions {
   readonly fates?: DeliveryPolicy
   /** A timer policy that replaces the plan's timer pins. */
   readonly timers?: TimerPolicy
-  /** A hook for tools that observe nodes, such as the guided search. It must not change their state. */
+  /**
+   * A hook for tools that observe nodes, such as the guided search. It must not change their state.
+   */
   readonly watch?: NodeWatcher
   /** A hook for tools that alter the effects of events, such as `explain`. */
   readonly interceptor?: Interceptor

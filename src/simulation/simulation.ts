@@ -9,26 +9,26 @@ import type { Measures } from '../metrics/series.ts'
 import type { NodeId } from '../node/context.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
 import type { Journal } from '../trace/journal.ts'
-import { withDeterminismGuard } from './determinism-guard.ts'
+import { abbreviateValue } from './abbreviate-value.ts'
 import { assembleRun, type RunComponents } from './assemble.ts'
-import { type Rerun, withMutationDiagnosis } from './properties/message-mutation.ts'
 import { Checkpoints } from './checkpoints.ts'
+import { withDeterminismGuard } from './determinism-guard.ts'
+import type { Peril } from './faults/fault-coverage.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
-import { noCrash, PropertyChecker, type PropertyReport } from './properties/property-checker.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
-import type { Peril } from './faults/fault-coverage.ts'
-import type { IndexedMessage, SentMessage } from './transport/pinned-network.ts'
+import type { Violation } from './properties/lazy-message.ts'
+import { type Rerun, withMutationDiagnosis } from './properties/message-mutation.ts'
+import { noCrash, PropertyChecker, type PropertyReport } from './properties/property-checker.ts'
+import type { Statistics } from './recording/statistics.ts'
+import { getNodeLocations } from './scenario/node-locations.ts'
 import { type Plan, planOf, validatePlan } from './scenario/plan.ts'
 import { isScenario, type Scenario } from './scenario/scenario.ts'
-import { abbreviateValue } from './abbreviate-value.ts'
+import { selectVariant } from './scenario/swarm.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 import { checkSimulationOptions } from './simulation-options.ts'
 import { createSnapshotsView, createStatesView } from './states-view.ts'
-import type { Statistics } from './recording/statistics.ts'
-import { selectVariant } from './scenario/swarm.ts'
-import type { Violation } from './properties/lazy-message.ts'
-import { getNodeLocations } from './scenario/node-locations.ts'
+import type { IndexedMessage, SentMessage } from './transport/pinned-network.ts'
 
 export type { SimulationOptions }
 
@@ -131,15 +131,21 @@ export class Simulation {
     this.plan = plan
     this.nodes = plan.nodes ?? Object.keys(scenario.nodes)
     this.checkpoints = options.record ? new Checkpoints(2) : null
-    this.until = Math.min(options.until ?? scenario.until, plan.until ?? scenario.until, scenario.until)
+    this.until = Math.min(
+      options.until ?? scenario.until,
+      plan.until ?? scenario.until,
+      scenario.until,
+    )
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
-    this.rerunOptions = messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
+    this.rerunOptions =
+      messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
 
     this.eventsMax = scenario.events
     this.components = assembleRun(scenario, plan, this.nodes, options)
     this.hosts = this.components.instances
     this.statesView = this.components.states
-    this.snapshots = options.states === 'immutable' ? createSnapshotsView(this.nodes, this.hosts) : null
+    this.snapshots =
+      options.states === 'immutable' ? createSnapshotsView(this.nodes, this.hosts) : null
   }
 
   /** The true time, µs. */
@@ -189,7 +195,8 @@ export class Simulation {
         this.advance(this.until, Math.min(before + 1, this.eventsMax))
         if (this.events === before) break
       }
-      this.isExhausted = taken < count && !this.components.checker.stopped && this.events < this.eventsMax
+      this.isExhausted =
+        taken < count && !this.components.checker.stopped && this.events < this.eventsMax
       return taken
     })
   }
@@ -221,7 +228,9 @@ export class Simulation {
       Object.values(getNodeLocations(scenario)),
     )
     if (this.isFinished)
-      throw new UsageError('Expected faults to be injected before the run is finished, got one after it.')
+      throw new UsageError(
+        'Expected faults to be injected before the run is finished, got one after it.',
+      )
     withDeterminismGuard(() => {
       this.start()
       this.isExhausted = false
@@ -251,8 +260,11 @@ export class Simulation {
     const { scenario, plan, checkpoints, hosts } = this
     const { recorder, checker } = this.components
     const copied: NodeInstance[] = []
-    const replacements = new Map<object, unknown>([[checker, new PropertyChecker(noProperties, [])]])
-    if (this.statesView !== null) replacements.set(this.statesView, createStatesView(this.nodes, copied))
+    const replacements = new Map<object, unknown>([
+      [checker, new PropertyChecker(noProperties, [])],
+    ])
+    if (this.statesView !== null)
+      replacements.set(this.statesView, createStatesView(this.nodes, copied))
     if (this.snapshots !== null) replacements.set(this.snapshots, null)
     const specs = [...hosts.map(({ spec }) => spec), ...Object.values(scenario.versions)]
     const workloads = Object.values(plan.operations)
@@ -302,7 +314,8 @@ export class Simulation {
     if (this.started) return !this.isFinished
     this.started = true
     for (const instance of this.hosts)
-      if (instance.isMember && !this.components.checker.stopped) this.components.nodeEvents.boot(instance, -1)
+      if (instance.isMember && !this.components.checker.stopped)
+        this.components.nodeEvents.boot(instance, -1)
     this.components.checker.onStart()
     if (this.scenario.healAt === null) this.components.observer.onHeal()
     return true
@@ -342,7 +355,12 @@ export class Simulation {
           )
     const { journal, sent } = recorder
     return {
-      verdict: violations.length > 0 ? 'violated' : isComplete && !checker.undecided ? 'passed' : 'undecided',
+      verdict:
+        violations.length > 0
+          ? 'violated'
+          : isComplete && !checker.undecided
+            ? 'passed'
+            : 'undecided',
       violations,
       properties: checker.report(recorder.events),
       events: recorder.events,

@@ -22,7 +22,10 @@ const stateGetters: ((this: StatesView) => unknown)[] = []
  * create hidden classes, which V8 allocates in the old generation, where they would keep the whole
  * run alive through minor collections.
  */
-export function createStatesView(nodes: readonly NodeId[], holders: readonly StateHolder[]): States {
+export function createStatesView(
+  nodes: readonly NodeId[],
+  holders: readonly StateHolder[],
+): States {
   const view = {}
   Object.defineProperty(view, holdersKey, { value: holders })
   for (const [index, id] of nodes.entries()) {
@@ -35,7 +38,10 @@ export function createStatesView(nodes: readonly NodeId[], holders: readonly Sta
 }
 
 /** Like {@link createStatesView}, but each state is read as an immutable snapshot. */
-export function createSnapshotsView(nodes: readonly NodeId[], holders: readonly StateHolder[]): States {
+export function createSnapshotsView(
+  nodes: readonly NodeId[],
+  holders: readonly StateHolder[],
+): States {
   return createStatesView(
     nodes,
     holders.map((holder) => new LatestSnapshot(holder)),

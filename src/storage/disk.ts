@@ -7,7 +7,10 @@ export const diskFaultKinds = [
   'torn-write',
   /** Reading a file permanently flips one of its bits. */
   'bit-rot',
-  /** fsync reports an error, and what it should have written is dropped (Rebello et al., USENIX ATC 2020). */
+  /**
+   * fsync reports an error, and what it should have written is dropped (Rebello et al., USENIX ATC
+   * 2020).
+   */
   'fsync-fails',
   /** fsync reports success and writes nothing. */
   'fsync-lies',
@@ -101,8 +104,9 @@ class File {
 }
 
 /**
- * The files of one node. Writes go to the page cache and are seen by reads at once; fsync makes those before it
- * durable; a crash keeps what is durable and, with torn writes, a cut-off prefix of the rest.
+ * The files of one node. Writes go to the page cache and are seen by reads at once; fsync makes
+ * those before it durable; a crash keeps what is durable and, with torn writes, a cut-off prefix of
+ * the rest.
  */
 export class DiskImage {
   private readonly files = new Map<string, File>()
@@ -123,7 +127,10 @@ export class DiskImage {
     return this.write(file, this.files.get(file)?.size ?? 0, bytes)
   }
 
-  /** False when the disk is full, and nothing was written. Writing beyond the end fills the gap with zeros. */
+  /**
+   * False when the disk is full, and nothing was written. Writing beyond the end fills the gap with
+   * zeros.
+   */
   write(file: string, offset: number, bytes: Uint8Array): boolean {
     if (this.faults.has('full')) {
       this.environment.recordDiskFault('full')

@@ -48,7 +48,9 @@ export class LongLogs {
   /** Runs `read` with each watched log replaced by its current version. */
   withVersions<Result>(state: Fields, paths: readonly Path[], read: () => Result): Result {
     if (++this.snapshotCount % searchInterval === 0) this.search(state, paths)
-    return this.hasWatchedLogs ? this.withReplacements(state, (log) => log.getVersion(), read) : read()
+    return this.hasWatchedLogs
+      ? this.withReplacements(state, (log) => log.getVersion(), read)
+      : read()
   }
 
   private withReplacements<Result>(
@@ -102,7 +104,8 @@ function isInPlace(state: Fields, { path, log }: LogBinding): boolean {
 
 function getParent(state: Fields, path: Path): Fields | undefined {
   let parent: Fields | undefined = state
-  for (let index = 0; index < path.length - 1; index++) parent = parent?.[path[index]!] as Fields | undefined
+  for (let index = 0; index < path.length - 1; index++)
+    parent = parent?.[path[index]!] as Fields | undefined
   return parent
 }
 

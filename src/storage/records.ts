@@ -52,7 +52,8 @@ export function decodeRecords<Value = unknown>(bytes: Uint8Array): ReadRecords<V
     const end = start + view.getUint32(offset)
     if (end > bytes.length) return { records, damage: 'torn', end: offset }
     const body = bytes.subarray(start, end)
-    if (crc32(body) !== view.getUint32(offset + 8)) return { records, damage: 'corrupt', end: offset }
+    if (crc32(body) !== view.getUint32(offset + 8))
+      return { records, damage: 'corrupt', end: offset }
     let text = ''
     for (const byte of body) text += String.fromCharCode(byte)
     records.push(deserialize(text) as Value)

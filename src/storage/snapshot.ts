@@ -110,7 +110,11 @@ export function restoreSnapshot(
   return restoreValue(snapshot, new Map(), substitute) as Fields
 }
 
-function restoreValue(part: unknown, restored: Map<object, unknown>, substitute: Substitute): unknown {
+function restoreValue(
+  part: unknown,
+  restored: Map<object, unknown>,
+  substitute: Substitute,
+): unknown {
   if (!isObject(part)) return part
   const snapshot = expand(part)
   const { kind, source, names, values } = snapshot
@@ -135,7 +139,8 @@ function restoreValue(part: unknown, restored: Map<object, unknown>, substitute:
     else if (kind === 'set') Set.prototype.add.call(object, parts[index])
     else if (index in parts) (object as unknown[])[index] = parts[index]
   if (kind === 'array') (object as unknown[]).length = count
-  for (const [index, name] of names?.entries() ?? []) setField(object as Fields, name, parts[count + index])
+  for (const [index, name] of names?.entries() ?? [])
+    setField(object as Fields, name, parts[count + index])
   if (describeUnreadable(object, kind) !== null)
     restored.set(source, substitute(source, readPublicContents(object)))
   return restored.get(source)
@@ -154,7 +159,9 @@ const noValues: readonly unknown[] = Object.freeze([])
 function getChildEntryPaths(entryPaths: EntryPaths, name: string | number): EntryPaths {
   if (entryPaths === 'entry' || entryPaths.length === 0) return noPaths
   if (entryPaths.some((path) => path.length === 0)) return 'entry'
-  return entryPaths.filter(([first]) => first === '*' || first === `${name}`).map((path) => path.slice(1))
+  return entryPaths
+    .filter(([first]) => first === '*' || first === `${name}`)
+    .map((path) => path.slice(1))
 }
 
 const expanded = new WeakMap<LogVersion, Snapshot>()
@@ -197,7 +204,12 @@ function takeSnapshot(
     for (let index = 0; index < parts.length; index++)
       if (index in parts)
         values.push(
-          takeSnapshot(getChildEntryPaths(entryPaths, index), parts[index], previous[index], ancestors),
+          takeSnapshot(
+            getChildEntryPaths(entryPaths, index),
+            parts[index],
+            previous[index],
+            ancestors,
+          ),
         )
       else values.length++
   }
@@ -207,9 +219,15 @@ function takeSnapshot(
     // Names mostly keep their order, so the search continues where the last one was found.
     const index = before?.names?.indexOf(name, next) ?? -1
     if (index >= 0) next = index + 1
-    const previousValue = index < 0 ? undefined : previous[previous.length - before!.names!.length + index]
+    const previousValue =
+      index < 0 ? undefined : previous[previous.length - before!.names!.length + index]
     values.push(
-      takeSnapshot(getChildEntryPaths(entryPaths, name), (value as Fields)[name], previousValue, ancestors),
+      takeSnapshot(
+        getChildEntryPaths(entryPaths, name),
+        (value as Fields)[name],
+        previousValue,
+        ancestors,
+      ),
     )
   }
   ancestors.pop()
@@ -217,7 +235,9 @@ function takeSnapshot(
 }
 
 function hasParts(kind: SnapshotKind): boolean {
-  return kind === 'record' || kind === 'array' || kind === 'map' || kind === 'set' || kind === 'instance'
+  return (
+    kind === 'record' || kind === 'array' || kind === 'map' || kind === 'set' || kind === 'instance'
+  )
 }
 
 function areFieldsUnchanged(
@@ -229,7 +249,8 @@ function areFieldsUnchanged(
   for (const field of fields) {
     const part = record[field]
     if (part === undefined && !(field in record)) continue
-    if (index === names!.length || field !== names![index] || !isUnchanged(part, values[index])) return false
+    if (index === names!.length || field !== names![index] || !isUnchanged(part, values[index]))
+      return false
     index++
   }
   return index === names!.length
@@ -245,7 +266,10 @@ function isUnchanged(value: unknown, earlier: unknown): boolean {
     case 'entry':
       return true
     case 'array':
-      return (value as unknown[]).length === values.length && arePartsUnchanged(value as unknown[], values)
+      return (
+        (value as unknown[]).length === values.length &&
+        arePartsUnchanged(value as unknown[], values)
+      )
     case 'record':
     case 'instance':
       return areOwnFieldsUnchanged(value as Fields, earlier, 0)
@@ -272,13 +296,20 @@ function isUnchanged(value: unknown, earlier: unknown): boolean {
 function arePartsUnchanged(parts: readonly unknown[], values: readonly unknown[]): boolean {
   for (let index = 0; index < parts.length; index++) {
     const part = parts[index]
-    if (!isUnchanged(part, values[index]) || (part === undefined && index in parts !== index in values))
+    if (
+      !isUnchanged(part, values[index]) ||
+      (part === undefined && index in parts !== index in values)
+    )
       return false
   }
   return true
 }
 
-function areOwnFieldsUnchanged(fields: Fields, { names, values }: Snapshot, offset: number): boolean {
+function areOwnFieldsUnchanged(
+  fields: Fields,
+  { names, values }: Snapshot,
+  offset: number,
+): boolean {
   let index = 0
   for (const name in fields) {
     if (
@@ -331,7 +362,9 @@ function withoutUndefinedFields(snapshot: Snapshot): Pick<Snapshot, 'names' | 'v
 /** Compares the current version of a log by its writes, and entry by entry only if it has to. */
 function isSameLog({ log, size }: LogVersion, earlier: object): boolean {
   const sizeBefore =
-    earlier instanceof LogVersion ? earlier.size : withoutUndefinedFields(earlier as Snapshot).values.length
+    earlier instanceof LogVersion
+      ? earlier.size
+      : withoutUndefinedFields(earlier as Snapshot).values.length
   if (size !== sizeBefore) return false
   return log.isSameAs(earlier, () =>
     haveSameContents(takeSnapshot(entryContainer, log.entries, earlier, []), earlier),

@@ -5,14 +5,22 @@
  */
 import { type Fields, readOpaqueContents } from '../data/kind.ts'
 
-/** The result of an object's `toJSON`, or else its public fields without functions. Not a deep copy. */
+/**
+ * The result of an object's `toJSON`, or else its public fields without functions. Not a deep copy.
+ */
 export function readPublicContents(value: object): unknown {
   const fields = () => Object.entries(value).filter(([, field]) => typeof field !== 'function')
   return readOpaqueContents(value) ?? Object.fromEntries(fields())
 }
 
-/** The public fields of `source`, in an object that calls `refuse` when any other member is read. */
-export function guardLostMembers(source: object, fields: Fields, refuse: (member: string) => never): object {
+/**
+ * The public fields of `source`, in an object that calls `refuse` when any other member is read.
+ */
+export function guardLostMembers(
+  source: object,
+  fields: Fields,
+  refuse: (member: string) => never,
+): object {
   const guard = {}
   for (let owner: object = source; !isRoot(owner); owner = Object.getPrototypeOf(owner) as object)
     for (const name of Object.getOwnPropertyNames(owner)) {
@@ -20,7 +28,12 @@ export function guardLostMembers(source: object, fields: Fields, refuse: (member
       Object.defineProperty(guard, name, {
         get: () => refuse(name),
         set(value: unknown) {
-          Object.defineProperty(this, name, { value, enumerable: true, configurable: true, writable: true })
+          Object.defineProperty(this, name, {
+            value,
+            enumerable: true,
+            configurable: true,
+            writable: true,
+          })
         },
       })
     }

@@ -73,7 +73,9 @@ export class WatchedLog {
       },
       deleteProperty: (_, key) => {
         const before = this.getEntry(key)
-        return Reflect.deleteProperty(entries, key) && this.recordWrite(key, before, undefined, true)
+        return (
+          Reflect.deleteProperty(entries, key) && this.recordWrite(key, before, undefined, true)
+        )
       },
     })
   }
@@ -130,12 +132,18 @@ export class WatchedLog {
     return Object.hasOwn(this.entries, key) ? this.entries[key as string] : undefined
   }
 
-  private recordWrite(key: string | symbol, before: unknown, after: unknown, deletes: boolean): true {
+  private recordWrite(
+    key: string | symbol,
+    before: unknown,
+    after: unknown,
+    deletes: boolean,
+  ): true {
     if (this.isExpired || typeof key === 'symbol') return true
     if (Array.isArray(this.entries)) this.size = this.entries.length
     else this.size += Number(after !== undefined) - Number(before !== undefined)
     // Skip no-op writes, such as `push` setting `length` to its current value.
-    if (deletes || before !== after || after === undefined) this.writes.push({ key, before, after, deletes })
+    if (deletes || before !== after || after === undefined)
+      this.writes.push({ key, before, after, deletes })
     this.isExpired = this.writes.length > 16 * this.size
     return true
   }
@@ -143,5 +151,8 @@ export class WatchedLog {
 
 function shallowCopy(entries: Entries): Entries {
   if (Array.isArray(entries)) return entries.slice() as never
-  return Object.setPrototypeOf({ ...entries }, Object.getPrototypeOf(entries) as object | null) as Entries
+  return Object.setPrototypeOf(
+    { ...entries },
+    Object.getPrototypeOf(entries) as object | null,
+  ) as Entries
 }

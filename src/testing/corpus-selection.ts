@@ -8,7 +8,12 @@
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
-import { corpusSubfolder, readCorpus, type SavedFailure, type UnreadableFile } from '../corpus/corpus.ts'
+import {
+  corpusSubfolder,
+  readCorpus,
+  type SavedFailure,
+  type UnreadableFile,
+} from '../corpus/corpus.ts'
 import { findScenarioFile, isFolder, projectFolder } from '../corpus/project.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
@@ -42,14 +47,19 @@ export function selectSavedFailures(
   const loaded = findExportedScenarios()
   const { file: fileOption } = location
   const givenPaths =
-    fileOption === undefined ? [] : allRoots.flatMap((root) => findScenarioFile(root, fileOption) ?? [])
+    fileOption === undefined
+      ? []
+      : allRoots.flatMap((root) => findScenarioFile(root, fileOption) ?? [])
   const ownPaths = [...location.paths, ...givenPaths]
 
   const isForeign = (path: string): boolean => {
     const exported = loaded.get(path)
     // A copy under another title, `{ ...scenario, title }`, still has the same `nodes` object.
     if (exported !== undefined)
-      return ownPaths.length > 0 || (exported.title !== scenario.title && exported.nodes !== scenario.nodes)
+      return (
+        ownPaths.length > 0 ||
+        (exported.title !== scenario.title && exported.nodes !== scenario.nodes)
+      )
     const { isInline = false, title = null } = readDefinition(path) ?? {}
     return isInline && (ownPaths.length > 0 || (title !== null && title !== scenario.title))
   }
@@ -71,8 +81,11 @@ export function selectSavedFailures(
     // An unreadable file can be attributed only by its folder, and may not be a saved failure at
     // all.
     for (const entry of contents.unreadable) {
-      const { path, isSelected } = classify(relative(folder, dirname(entry.path)).split(sep).join('/'))
-      const isInOwnFolder = ownName !== null && dirname(entry.path) === corpusSubfolder(folder, ownName)
+      const { path, isSelected } = classify(
+        relative(folder, dirname(entry.path)).split(sep).join('/'),
+      )
+      const isInOwnFolder =
+        ownName !== null && dirname(entry.path) === corpusSubfolder(folder, ownName)
       if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(entry)
     }
   }

@@ -55,7 +55,10 @@ const tokenLengthMax = 4_000
  * Shrinks a failing plan and explains it.
  * @param budget time limit for shrinking, in µs of real time; 5 s by default.
  */
-export function explainFailure(failing: FailingPlan, budget: Micros = seconds(5)): ExplainedFailure {
+export function explainFailure(
+  failing: FailingPlan,
+  budget: Micros = seconds(5),
+): ExplainedFailure {
   const { scenario, plan, property, found, file, others } = failing
   const startedAt = Date.now()
   const explanation = explain(scenario, plan, property, {
@@ -70,7 +73,8 @@ export function explainFailure(failing: FailingPlan, budget: Micros = seconds(5)
     record,
     text(palette = plainPalette, saved) {
       const [headline, ...rest] = explanationText(explanation).trimEnd().split('\n\n')
-      if (!explanation.minimal) rest.push('With more time it may get smaller: { budget: seconds(30) }.')
+      if (!explanation.minimal)
+        rest.push('With more time it may get smaller: { budget: seconds(30) }.')
       if (saved?.isNew) rest.push(`Saved as ${saved.path}, which is replayed first from now on.`)
       const replayHints = saved
         ? [
@@ -88,7 +92,10 @@ export function explainFailure(failing: FailingPlan, budget: Micros = seconds(5)
   }
 }
 
-function formatReplayHints({ isOfSeed, isDeclared, file }: FailingPlan, record: FailureRecord): string[] {
+function formatReplayHints(
+  { isOfSeed, isDeclared, file }: FailingPlan,
+  record: FailureRecord,
+): string[] {
   const { property, plan } = record
   const token = encodeToken(record)
   // Strip the `~` suffix that shrinking may have added to the original seed.
@@ -116,7 +123,8 @@ export const placeholderFileName = 'my-scenario.ts'
 
 /** Formats the paragraph with the `replay` command for the given arguments. */
 export function formatReplayCommand(args: readonly string[], file: string | null): string {
-  const condition = file === null ? `, with the scenario exported by default from ${placeholderFileName}` : ''
+  const condition =
+    file === null ? `, with the scenario exported by default from ${placeholderFileName}` : ''
   return `To see it again, event by event, or with --report run.html as a page${condition}:\n  ${formatCommand('replay', ...args)}`
 }
 

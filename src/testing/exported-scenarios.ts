@@ -5,7 +5,10 @@ import { isScenario, type Scenario } from '../simulation/scenario/scenario.ts'
 /** The part of vitest's `WorkerGlobalState` that is read here; `check` must work without vitest. */
 interface VitestWorker {
   readonly evaluatedModules?: {
-    readonly idToModuleMap: ReadonlyMap<string, { readonly file: string; readonly exports?: object }>
+    readonly idToModuleMap: ReadonlyMap<
+      string,
+      { readonly file: string; readonly exports?: object }
+    >
   }
 }
 

@@ -43,7 +43,9 @@ export function declaresProperty({ holds, violates }: Scenario, { name }: Proper
  * unless the scenario expects that.
  */
 export function withOnlyProperty(scenario: Scenario, property: Property): Scenario {
-  const crashes = scenario.violates.filter(({ name }) => name === noCrash.name && name !== property.name)
+  const crashes = scenario.violates.filter(
+    ({ name }) => name === noCrash.name && name !== property.name,
+  )
   return { ...scenario, holds: [property], violates: crashes, reaches: [] }
 }
 

@@ -7,8 +7,8 @@ import { faultLabel } from '../faults/label.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
-import type { Run } from '../simulation/simulation.ts'
 import { contradictsFixedParameters } from '../simulation/scenario/swarm.ts'
+import type { Run } from '../simulation/simulation.ts'
 import { type SelectedFailure, selectSavedFailures } from './corpus-selection.ts'
 import type { SavedFile } from './explained-failure.ts'
 import { getPropertyOutcome, type PropertyOutcome } from './property-under-test.ts'
@@ -62,7 +62,9 @@ export function findFailingSavedFailure(
       if (!(error instanceof UsageError)) throw error
       if (!isCertain) continue
       const advice = `To remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`
-      return { message: `The saved failure ${path} cannot be replayed: ${error.message}\n${advice}` }
+      return {
+        message: `The saved failure ${path} cannot be replayed: ${error.message}\n${advice}`,
+      }
     }
     if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
     if (replayed.finding === 'undecided')
@@ -71,7 +73,11 @@ export function findFailingSavedFailure(
       ? ''
       : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
     const found = `It is a failure that was saved before, as ${path}.${caveat}`
-    return { ...replayed, found, saved: { path, isNew: false, ...nameScenarioFile(failure, location) } }
+    return {
+      ...replayed,
+      found,
+      saved: { path, isNew: false, ...nameScenarioFile(failure, location) },
+    }
   }
   const [broken] = unreadable
   if (broken === undefined) return null
@@ -80,13 +86,18 @@ export function findFailingSavedFailure(
 }
 
 /** @throws UsageError if the plan does not fit, or if its property was renamed or removed. */
-function replayOwn(scenario: Scenario, { failure, exported }: SelectedFailure): ReplayedPlan | null {
+function replayOwn(
+  scenario: Scenario,
+  { failure, exported }: SelectedFailure,
+): ReplayedPlan | null {
   if (isUnderTest(scenario, failure.property)) return replaySavedFailure(scenario, failure)
   if (exported !== undefined) restrictToFailure(exported, failure)
   return null
 }
 
-/** A plan that may be another scenario's counts only if it is possible here and fails the same way. */
+/**
+ * A plan that may be another scenario's counts only if it is possible here and fails the same way.
+ */
 function replayTentatively(scenario: Scenario, failure: FailureRecord): ReplayedPlan | null {
   if (!isUnderTest(scenario, failure.property)) return null
   const allowed = allowedFaults(scenario)
@@ -104,7 +115,9 @@ function isUnderTest({ holds, violates }: Scenario, property: string): boolean {
 
 /** The replay command needs the scenario's file if the saved name does not resolve from here. */
 function nameScenarioFile({ scenario }: FailureRecord, { name, paths: [path] }: ScenarioLocation) {
-  return scenario === name || path === undefined ? {} : { scenarioFile: relative(process.cwd(), path) }
+  return scenario === name || path === undefined
+    ? {}
+    : { scenarioFile: relative(process.cwd(), path) }
 }
 
 /** Explains why a run is inconclusive for a property. */
@@ -128,7 +141,9 @@ export function requireCorpus(
 ): void {
   const { title } = scenario
   if (corpus === false)
-    throw new UsageError('Expected a corpus to save failures in, got corpus: false with save: true.')
+    throw new UsageError(
+      'Expected a corpus to save failures in, got corpus: false with save: true.',
+    )
   if (name === null)
     throw new UsageError(
       `Expected the name of a file that exports '${title}' by default, so that its failures can be saved: { file: 'my-scenario.ts', save: true }.`,

@@ -30,11 +30,14 @@ export function locateScenario(scenario: Scenario, hints: ScenarioHints): Scenar
   const loaded = searchLoadedModules(scenario)
   if (file !== undefined) return { ...hints, name: getScenarioName(file), paths: loaded }
   const paths = loaded.length > 0 ? loaded : searchSourceText(scenario, test)
-  const path = paths.find((candidate) => nameWithin(scenarioFolder(), candidate) !== null) ?? paths[0]
+  const path =
+    paths.find((candidate) => nameWithin(scenarioFolder(), candidate) !== null) ?? paths[0]
   return { ...hints, name: path === undefined ? null : getScenarioName(path), paths }
 }
 
-/** Copies (`{ ...scenario }`) keep their `nodes`; variants (`withParameters`) keep only the title. */
+/**
+ * Copies (`{ ...scenario }`) keep their `nodes`; variants (`withParameters`) keep only the title.
+ */
 function searchLoadedModules({ title, nodes }: Scenario): string[] {
   const sameTitle = [...findExportedScenarios()].filter(([, exported]) => exported.title === title)
   const sameNodes = sameTitle.filter(([, exported]) => exported.nodes === nodes)
@@ -66,7 +69,10 @@ function listProjectScenarios(): string[] {
   const folder = scenarioFolder()
   if (!isFolder(folder)) return []
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /\.m?[jt]s$/.test(path) && !path.endsWith('.d.ts') && !path.includes('node_modules'))
+    .filter(
+      (path) =>
+        /\.m?[jt]s$/.test(path) && !path.endsWith('.d.ts') && !path.includes('node_modules'),
+    )
     .map((path) => resolve(folder, path))
 }
 

@@ -1,5 +1,11 @@
 import { Worker } from 'node:worker_threads'
-import type { PoolOptions, PoolRunnerInitializer, PoolWorker, TestProject, WorkerRequest } from 'vitest/node'
+import type {
+  PoolOptions,
+  PoolRunnerInitializer,
+  PoolWorker,
+  TestProject,
+  WorkerRequest,
+} from 'vitest/node'
 
 const name = 'lightcone'
 
@@ -89,7 +95,10 @@ class WarmThread implements PoolWorker {
 
   private createThread(): Worker {
     const { env, execArgv } = this.options
-    const thread = new Worker(new URL('../testing/vitest-worker.js', import.meta.url), { env, execArgv })
+    const thread = new Worker(new URL('../testing/vitest-worker.js', import.meta.url), {
+      env,
+      execArgv,
+    })
     // Work left running by a test may terminate an idle thread.
     for (const event of ['error', 'exit']) thread.on(event, () => this.idle.delete(thread))
     return thread

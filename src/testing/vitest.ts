@@ -9,7 +9,9 @@ import { type ExplainedOptions, toUphold, type UpholdOptions } from './vitest/up
 expect.extend({ toUphold, toBeLinearizable, toHaveExercised, toReplayIdentically })
 
 /** What vitest's own matchers return on this assertion: a promise after `.resolves` in vitest 5. */
-type MatcherResult<Assertion> = Assertion extends { toBeDefined: () => infer Result } ? Result : Asymmetric
+type MatcherResult<Assertion> = Assertion extends { toBeDefined: () => infer Result }
+  ? Result
+  : Asymmetric
 
 /** As an asymmetric matcher, the result stands for any value that is compared. */
 type Asymmetric = ReturnType<ExpectStatic['anything']>
@@ -35,7 +37,10 @@ interface LightconeMatchers {
    * Asserts that a run, a batch or some seed of a scenario reached a `sometimes`, exercised a
    * property or injected a kind of fault.
    */
-  toHaveExercised: (what: Property | string, options?: { readonly seeds?: number }) => MatcherResult<this>
+  toHaveExercised: (
+    what: Property | string,
+    options?: { readonly seeds?: number },
+  ) => MatcherResult<this>
   /**
    * Asserts determinism: a run, or a scenario with a seed, has the same trace hash when repeated in
    * plain, immutable and recorded mode.

@@ -26,10 +26,9 @@ export const eventKinds = [
 export type EventKind = (typeof eventKinds)[number]
 
 /** Each kind's index in {@link eventKinds}. */
-export const kindNumbers = Object.fromEntries(eventKinds.map((kind, index) => [kind, index])) as Record<
-  EventKind,
-  number
->
+export const kindNumbers = Object.fromEntries(
+  eventKinds.map((kind, index) => [kind, index]),
+) as Record<EventKind, number>
 
 /** One entry of the journal. */
 export interface TraceEvent {
@@ -96,12 +95,26 @@ export class Journal {
   }
 
   /** Adds an entry and returns its index. Pass −1 for no node, peer or cause. */
-  add(kind: EventKind, time: Micros, node: number, peer: number, cause: number, detail: unknown): number {
+  add(
+    kind: EventKind,
+    time: Micros,
+    node: number,
+    peer: number,
+    cause: number,
+    detail: unknown,
+  ): number {
     return this.write(kindNumbers[kind], time, node, peer, cause, detail)
   }
 
   /** Like `add`, but takes the kind's number, for the hot path. */
-  write(kind: number, time: Micros, node: number, peer: number, cause: number, detail: unknown): number {
+  write(
+    kind: number,
+    time: Micros,
+    node: number,
+    peer: number,
+    cause: number,
+    detail: unknown,
+  ): number {
     const index = this.length++
     const offset = index & chunkMask
     if (offset === 0 && index > 0) this.currentChunk = this.addChunk(time)

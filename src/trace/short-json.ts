@@ -20,7 +20,10 @@ function formatCompact(
 ): string {
   // Escape C1 control characters: JSON does not, and terminals would interpret them.
   if (typeof value === 'string')
-    return JSON.stringify(value).replace(/[\x7f-\x9f]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`)
+    return JSON.stringify(value).replace(
+      /[\x7f-\x9f]/g,
+      (char) => `\\u00${char.charCodeAt(0).toString(16)}`,
+    )
   if (!isObject(value)) return formatValue(value)
   if (ancestors.includes(value)) return '(cycle)'
   const inside = [...ancestors, value]

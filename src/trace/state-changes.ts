@@ -11,9 +11,15 @@ const bytesListedMax = 32
  * Describes the differences between two states: `votedFor: null → "n1"`, `log + {term: 2}`.
  * Subtrees that the states share, as snapshots do, are skipped.
  */
-export function describeStateChanges(before: unknown, after: unknown, path = '', depth = 0): string[] {
+export function describeStateChanges(
+  before: unknown,
+  after: unknown,
+  path = '',
+  depth = 0,
+): string[] {
   if (before === after) return []
-  if (Array.isArray(before) && Array.isArray(after)) return describeArrayChanges(before, after, path, depth)
+  if (Array.isArray(before) && Array.isArray(after))
+    return describeArrayChanges(before, after, path, depth)
   // Short byte arrays of one length would otherwise read `<2 bytes> → <2 bytes>`.
   if (isShortByteArray(before) && isShortByteArray(after) && before.length === after.length)
     return describeArrayChanges([...before], [...after], path, depth)
@@ -30,7 +36,12 @@ export function describeStateChanges(before: unknown, after: unknown, path = '',
     return keys.flatMap((key) =>
       depth === 0 && key === 'parts' && isNestedProtocolState(after[key])
         ? describeNestedChanges(before[key] as ParentState['parts'], after[key], path)
-        : describeStateChanges(before[key], after[key], path === '' ? key : `${path}.${key}`, depth + 1),
+        : describeStateChanges(
+            before[key],
+            after[key],
+            path === '' ? key : `${path}.${key}`,
+            depth + 1,
+          ),
     )
   }
   return equal(before, after) ? [] : [describeReplacement(before, after, path)]
@@ -51,7 +62,8 @@ function describeSetChanges(
 ): string[] {
   if (equal(before, after)) return []
   const members = [...after]
-  if (!equal([...before], members.slice(0, before.size))) return [describeReplacement(before, after, path)]
+  if (!equal([...before], members.slice(0, before.size)))
+    return [describeReplacement(before, after, path)]
   return members.slice(before.size).map((member) => `${path} + ${shortJson(member, 60)}`)
 }
 
@@ -63,11 +75,17 @@ export function getChangePath(change: string): string {
   return change.split(/: | \+ /)[0]!
 }
 
-function describeArrayChanges(before: unknown[], after: unknown[], path: string, depth: number): string[] {
+function describeArrayChanges(
+  before: unknown[],
+  after: unknown[],
+  path: string,
+  depth: number,
+): string[] {
   const same = (index: number) => equal(before[index], after[index])
   let common = 0
   while (common < before.length && common < after.length && same(common)) common++
-  if (common === before.length) return after.slice(common).map((item) => `${path} + ${shortJson(item, 60)}`)
+  if (common === before.length)
+    return after.slice(common).map((item) => `${path} + ${shortJson(item, 60)}`)
   if (common === after.length)
     return [`${path}: the last ${before.length - common} of ${before.length} removed`]
   if (before.length === after.length && depth < depthMax)

@@ -24,19 +24,21 @@ export class ConnectionPins {
   private readonly streams = new Map<string, Stream>()
 
   get pins(): Pin[] {
-    return [...this.streams.values()].flatMap(({ openedAt, sent, arrived, failure, ...endpoints }) => [
-      ...sent.map((at, index) => ({
-        ...endpoints,
-        nth: index + 1,
-        arrivals: index < arrived.length ? [arrived[index]! - at] : [],
-      })),
-      {
-        ...endpoints,
-        nth: 1,
-        fails: failure?.reason ?? 'timed out',
-        arrivals: failure ? [failure.at - openedAt] : [],
-      },
-    ])
+    return [...this.streams.values()].flatMap(
+      ({ openedAt, sent, arrived, failure, ...endpoints }) => [
+        ...sent.map((at, index) => ({
+          ...endpoints,
+          nth: index + 1,
+          arrivals: index < arrived.length ? [arrived[index]! - at] : [],
+        })),
+        {
+          ...endpoints,
+          nth: 1,
+          fails: failure?.reason ?? 'timed out',
+          arrivals: failure ? [failure.at - openedAt] : [],
+        },
+      ],
+    )
   }
 
   send(from: NodeId, to: NodeId, over: Connection, now: Micros): void {

@@ -105,6 +105,8 @@ export function isConfirmed(
 
 /** Returns the scenario with all properties expected to fail, so that no violation ends a run. */
 function expectAllViolations(scenario: Scenario): Scenario {
-  const properties = [...scenario.holds, ...scenario.violates].filter(({ name }) => name !== noCrash.name)
+  const properties = [...scenario.holds, ...scenario.violates].filter(
+    ({ name }) => name !== noCrash.name,
+  )
   return { ...scenario, holds: [], violates: [...properties, noCrash] }
 }

@@ -3,11 +3,11 @@ import type { TimedFault } from '../faults/fault.ts'
 import { crash, restart, writeBack } from '../faults/fault.ts'
 import { type Micros, ms } from '../kernel/time.ts'
 import type { NodeId } from '../node/context.ts'
-import type { Pin } from '../simulation/transport/pinned-network.ts'
 import type { Plan } from '../simulation/scenario/plan.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { TimerPin } from '../simulation/scenario/timer-pins.ts'
 import { fsyncTimer } from '../simulation/scenario/timer-pins.ts'
+import type { Pin } from '../simulation/transport/pinned-network.ts'
 import { describeLayout } from './audit/layouts.ts'
 import { ConnectionPins } from './connection-pins.ts'
 import type { Step } from './step.ts'
@@ -55,16 +55,23 @@ export function createPlanForPath(
     else if (step.type !== 'begin') now += stepInterval
     if (step.type !== 'tick') script.add(step, now)
   }
-  const initial = steps.flatMap(({ node, initial: fields }) => (fields === undefined ? [] : [[node, fields]]))
+  const initial = steps.flatMap(({ node, initial: fields }) =>
+    fields === undefined ? [] : [[node, fields]],
+  )
   return {
     seed,
-    ...(initial.length > 0 && { initial: Object.fromEntries(initial) as NonNullable<Plan['initial']> }),
+    ...(initial.length > 0 && {
+      initial: Object.fromEntries(initial) as NonNullable<Plan['initial']>,
+    }),
     faults: script.faults,
     conditions: [],
     operations,
     // Liveness is checked only at the end of the full scenario.
     ...(!isEndless && { until: now }),
-    network: { latency: ms(1), pins: [...script.messages.map(({ pin }) => pin), ...script.connections.pins] },
+    network: {
+      latency: ms(1),
+      pins: [...script.messages.map(({ pin }) => pin), ...script.connections.pins],
+    },
     timers: script.timers(isEndless ? scenario.until + 1 : now + stepInterval),
   }
 }
@@ -107,7 +114,8 @@ class PinScript {
       // Setting a timer again replaces it, but the fsyncs of a file queue up and complete in order.
       const label = `${fsyncTimer}\n${step.file}`
       const setting = this.settings.find(
-        (candidate) => candidate.node === node && candidate.label === label && candidate.firesAt === null,
+        (candidate) =>
+          candidate.node === node && candidate.label === label && candidate.firesAt === null,
       )
       if (setting) setting.firesAt = now
     } else if (type !== 'begin') {
@@ -123,7 +131,12 @@ class PinScript {
       }
       const nth = this.increment(`${node}>${to}`)
       const text = toMessageKey(node, to, message)
-      this.messages.push({ text, at: now, pin: { from: node, to, nth, arrivals: [] }, isConsumed: false })
+      this.messages.push({
+        text,
+        at: now,
+        pin: { from: node, to, nth, arrivals: [] },
+        isConsumed: false,
+      })
     }
     for (const label of step.settings) {
       const nth = this.increment(`${node}\n${label}`)

@@ -20,7 +20,11 @@ export interface Path {
 }
 
 /** Reconstructs the trace through `states` whose last step violates or reaches `property`. */
-export function reconstructPath(model: CheckedModel, states: readonly Fingerprint[], property: string): Path {
+export function reconstructPath(
+  model: CheckedModel,
+  states: readonly Fingerprint[],
+  property: string,
+): Path {
   const finder = new PathFinder(model)
   finder.follow(states, property)
   return finder
@@ -142,14 +146,27 @@ class PathFinder implements SuccessorVisitor {
       const { type, node, detail } = system.action
       if (type !== wanted.type || node !== wanted.node || detail !== wanted.detail) return
     } else if (model.high !== target.high || model.low !== target.low) return
-    if (property !== null && system.violations.every((violation) => violation.property !== property)) return
+    if (
+      property !== null &&
+      system.violations.every((violation) => violation.property !== property)
+    )
+      return
     const { action, transition, overrides } = system
     const sortKey = this.createSortKey(action)
     if (chosen !== null && chosen.sortKey <= sortKey) return
     const { high, low } = next
     const vector = next.vector.slice()
     const violations = [...system.violations]
-    this.chosen = { sortKey, violations, action: { ...action }, transition, overrides, vector, high, low }
+    this.chosen = {
+      sortKey,
+      violations,
+      action: { ...action },
+      transition,
+      overrides,
+      vector,
+      high,
+      low,
+    }
   }
 
   private createSortKey({ type, node, detail }: Action): string {

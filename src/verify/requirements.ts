@@ -89,7 +89,11 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
   const { title, holds, violates, healAt, until } = scenario
   const livenessProperty = [...holds, ...violates].find(({ type }) => type === 'eventually')
   const subject =
-    livenessProperty === undefined ? (mayEnd === undefined ? null : 'mayEnd') : `'${livenessProperty.name}'`
+    livenessProperty === undefined
+      ? mayEnd === undefined
+        ? null
+        : 'mayEnd'
+      : `'${livenessProperty.name}'`
   if (subject !== null)
     throw new UsageError(
       `Expected no ${subject} where '${title}' is verified with a clock, because the clock cuts runs short; leave one of them out.`,

@@ -1,6 +1,5 @@
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
-import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from './termination.ts'
 import { blockedBy, StepGraph } from './liveness/step-graph.ts'
 import { type Fingerprint, FingerprintSet } from './order/fingerprints.ts'
 import { GrowingInts } from './order/growing-ints.ts'
@@ -10,6 +9,7 @@ import { CheckedModel, deadlock } from './states/checked-model.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
 import type { StateProperty } from './states/properties/state-properties.ts'
 import type { SearchReductions, TransitionSystem } from './states/transition-system.ts'
+import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from './termination.ts'
 
 /**
  * A violation or a reached `sometimes` target, with the fingerprint of the state where it was
@@ -77,7 +77,8 @@ export class Search implements SuccessorVisitor {
     this.model = new CheckedModel(scenario, bounds, operations, reductions)
     this.system = this.model.system
     const { goals } = this.model
-    this.graph = goals.length > 0 ? new StepGraph(this.system, goals, bounds.synchronous ?? false) : null
+    this.graph =
+      goals.length > 0 ? new StepGraph(this.system, goals, bounds.synchronous ?? false) : null
     this.expected = new Set(scenario.violates.map(({ name }) => name))
     this.reachTargets = [...this.model.reachTargets]
     this.labels = new Set(this.model.labels)
@@ -219,7 +220,14 @@ export class Search implements SuccessorVisitor {
     const { current, depth } = this.order
     const message = this.model.checkDeadlock(current.chunk, current.start, current.length)
     if (message === null) return
-    this.violations.push({ property: deadlock, message, depth, parent: this.parent, high: 0, low: 0 })
+    this.violations.push({
+      property: deadlock,
+      message,
+      depth,
+      parent: this.parent,
+      high: 0,
+      low: 0,
+    })
     this.violatedNames.add(deadlock)
   }
 
@@ -247,7 +255,8 @@ export class Search implements SuccessorVisitor {
   }
 
   private checkLabels(): void {
-    for (const label of this.labels) if (this.system.local.noted.has(label)) this.recordReached(label)
+    for (const label of this.labels)
+      if (this.system.local.noted.has(label)) this.recordReached(label)
   }
 
   private checkBounds(): void {

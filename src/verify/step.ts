@@ -60,7 +60,11 @@ export interface Step extends Happening {
   readonly isLost?: true
   readonly before: unknown
   readonly after: unknown
-  readonly sent: readonly { readonly to: NodeId; readonly message: AnyMessage; readonly over?: Connection }[]
+  readonly sent: readonly {
+    readonly to: NodeId
+    readonly message: AnyMessage
+    readonly over?: Connection
+  }[]
   /** The timers that the handler set, in order. */
   readonly settings: readonly string[]
 }
@@ -75,7 +79,8 @@ export function decodeAction(
     const [timerName, file] = timers.values[detail]!.split('\n') as [string, string]
     return { type: timerName === fsyncTimer ? 'synced' : 'writeBack', node: to, file }
   }
-  if (type === actions.break) return { type: 'break', node: to, over: timers.values[detail]!.split('\n')[1]! }
+  if (type === actions.break)
+    return { type: 'break', node: to, over: timers.values[detail]!.split('\n')[1]! }
   const name = stepTypes[type]!
   if (isMessageStep(type)) {
     const { from, message, over, brings } = envelopes.values[detail]!

@@ -81,7 +81,8 @@ export class Stepper implements SuccessorVisitor {
     const { system } = this
     const { local, configurations, action, transition, violations: stepViolations } = system
     const { node } = action
-    const view = (stateVector: Int32Array) => local.locals.toView(configurations.getLocal(stateVector[node]!))
+    const view = (stateVector: Int32Array) =>
+      local.locals.toView(configurations.getLocal(stateVector[node]!))
     const before = node < 0 || transition < 0 ? null : view(this.current.vector)
     const after = before === null ? null : view(vector)
     const found: StepViolation[] = [...stepViolations]

@@ -16,6 +16,9 @@ export function isVerdictCertain(
 }
 
 /** Whether a search has exceeded its memory bound. */
-export function isOutOfMemory({ memory = defaultMemoryMegabytes }: VerifyBounds, bytes: number): boolean {
+export function isOutOfMemory(
+  { memory = defaultMemoryMegabytes }: VerifyBounds,
+  bytes: number,
+): boolean {
   return bytes > memory * 1_000_000
 }

@@ -1,11 +1,11 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { Counterexample } from './counterexample.ts'
-import type { ExhaustedBound } from './termination.ts'
 import type { BlockingBound } from './liveness/fair-components.ts'
 import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/checked-model.ts'
 import type { Reductions } from './states/transition-system.ts'
+import type { ExhaustedBound } from './termination.ts'
 import type { Witness } from './witness.ts'
 
 /** The result of model checking a scenario. */
@@ -19,7 +19,10 @@ export interface Verification extends VerifyProgress {
    * - `undecided`: a search limit was reached first.
    */
   readonly verdict: 'verified' | 'violated' | 'shown' | 'undecided'
-  /** The properties that were checked. If there are none, `verified` only means that no handler throws. */
+  /**
+   * The properties that were checked. If there are none, `verified` only means that no handler
+   * throws.
+   */
   readonly properties: readonly string[]
   /** The limit that was reached, if any. */
   readonly exhausted: ExhaustedBound | BlockingBound | null

@@ -57,12 +57,19 @@ const checkFields = is.options<VerifyOptions>({
   visit: is.callback(),
 })
 
-/** @throws UsageError for arguments of `verify` that are unknown, wrong or in conflict with the scenario. */
+/**
+ * @throws UsageError for arguments of `verify` that are unknown, wrong or in conflict with the
+ *   scenario.
+ */
 export function checkVerifyOptions(options: VerifyOptions, scenario: Scenario): VerifyOptions {
   if (!isScenario(scenario))
     throw invalidValue('the first argument of verify(…)', 'made by scenario({ … })', scenario)
   const { bounds } = checkFields(options, 'verify()')
   if (bounds !== undefined)
-    validateVerifyBounds({ ...scenario.verify, ...bounds }, Object.keys(scenario.nodes), 'verify({ bounds })')
+    validateVerifyBounds(
+      { ...scenario.verify, ...bounds },
+      Object.keys(scenario.nodes),
+      'verify({ bounds })',
+    )
   return options
 }

@@ -44,7 +44,9 @@ export function verify(scenario: Scenario, options: VerifyOptions = {}): Verific
   return runSearch(scenario, options)
 }
 
-/** `verify` without the validation of its options, so that internal reductions can be turned off. */
+/**
+ * `verify` without the validation of its options, so that internal reductions can be turned off.
+ */
 export function runSearch(scenario: Scenario, options: SearchOptions): Verification {
   const { order = 'breadth' } = options
   return isShardable(order, scenario)
@@ -96,7 +98,11 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     )
   const { scenario, bounds, seed, operations } = prepareSearch(original, options)
   const shard = new Shard(scenario, bounds, operations, options.reductions)
-  const levels = new LevelCoordinator(bounds, new Set(scenario.violates.map(({ name }) => name)), shard)
+  const levels = new LevelCoordinator(
+    bounds,
+    new Set(scenario.violates.map(({ name }) => name)),
+    shard,
+  )
   shard.visit = attachObservers(shard.system, options)
   const conclude = () => {
     if (levels.unsound !== null) return repeatWithout(levels.unsound, scenario, options)
@@ -108,8 +114,20 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
     const witnesses = levels.reached.map(({ property, states }) =>
       createWitness(scenario, shard.model, property, states, seed, operations),
     )
-    const verification = createVerification(scenario, levels, shard.reductions, violations, witnesses, seed)
-    return closeGaps(confirmCounterexamples(verification, scenario, options), levels.gaps, scenario, options)
+    const verification = createVerification(
+      scenario,
+      levels,
+      shard.reductions,
+      violations,
+      witnesses,
+      seed,
+    )
+    return closeGaps(
+      confirmCounterexamples(verification, scenario, options),
+      levels.gaps,
+      scenario,
+      options,
+    )
   }
   return { levels, shard, conclude }
 }
@@ -131,7 +149,14 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
   const unsound = audit.run()
   if (unsound !== null) return repeatWithout(unsound, scenario, options)
   const violations = search.violations.map((finding) =>
-    createCounterexample(scenario, search.model, finding, search.traceToFinding(finding), seed, operations),
+    createCounterexample(
+      scenario,
+      search.model,
+      finding,
+      search.traceToFinding(finding),
+      seed,
+      operations,
+    ),
   )
   const { endless: livenessViolations, unsettled } = findLivenessViolations(
     scenario,
@@ -141,7 +166,14 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
     () => heartbeat(options),
   )
   const witnesses = search.reached.map((finding) =>
-    createWitness(scenario, search.model, finding.property, search.traceToFinding(finding), seed, operations),
+    createWitness(
+      scenario,
+      search.model,
+      finding.property,
+      search.traceToFinding(finding),
+      seed,
+      operations,
+    ),
   )
   const verification = createVerification(
     scenario,
@@ -191,7 +223,8 @@ function repeatWithout(
   options: SearchOptions,
 ): Verification {
   const reductions = { ...options.reductions, [reduction]: false }
-  const method = reduction === 'layout' ? 'keeping apart states that differ only in that' : 'without symmetry'
+  const method =
+    reduction === 'layout' ? 'keeping apart states that differ only in that' : 'without symmetry'
   const verification = runSearch(scenario, { ...options, reductions })
   return { repeated: `${reason}, so the search was repeated ${method}`, ...verification }
 }
@@ -226,7 +259,10 @@ function prepareSearch(scenario: Scenario, options: VerifyOptions) {
 }
 
 /** Attaches the progress counters, and returns an adapter for the `visit` callback. */
-function attachObservers(system: TransitionSystem, { visit, vitals }: VerifyOptions): Shard['visit'] {
+function attachObservers(
+  system: TransitionSystem,
+  { visit, vitals }: VerifyOptions,
+): Shard['visit'] {
   system.local.runner.progressCounters = vitals ?? null
   return visit === undefined ? null : (vector) => visit(decodeState(system, vector))
 }
@@ -239,7 +275,10 @@ function heartbeat({ vitals }: { readonly vitals?: Int32Array | undefined }): vo
 }
 
 /** Reports progress and polls `stop`. */
-function poll({ vitals, progress, stop }: VerifyOptions, current: VerifyProgress): 'time' | 'stopped' | null {
+function poll(
+  { vitals, progress, stop }: VerifyOptions,
+  current: VerifyProgress,
+): 'time' | 'stopped' | null {
   heartbeat({ vitals })
   progress?.(current)
   return stop?.() ?? null

@@ -7,7 +7,11 @@ export type NodeStates = Readonly<Record<string, { readonly up: boolean; readonl
 export interface VisitedState {
   readonly nodes: NodeStates
   /** The messages in flight. */
-  readonly messages: readonly { readonly from: string; readonly to: string; readonly message: unknown }[]
+  readonly messages: readonly {
+    readonly from: string
+    readonly to: string
+    readonly message: unknown
+  }[]
 }
 
 /** Decodes a state vector. */
@@ -34,7 +38,10 @@ export function decodeNodeStates(
 }
 
 /** Returns the ids of the in-flight messages of a state vector, in exploration order. */
-export function listInFlight({ local, configurations }: TransitionSystem, vector: Int32Array): number[] {
+export function listInFlight(
+  { local, configurations }: TransitionSystem,
+  vector: Int32Array,
+): number[] {
   return local.ids
     .flatMap((_, node) => [...configurations.getMessages(vector[node]!)])
     .sort((a, b) => configurations.compare(a, b))

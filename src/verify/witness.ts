@@ -29,6 +29,8 @@ export function createWitness(
 ): Witness {
   const { steps } = reconstructPath(model, states, situation)
   const isReached = (plan: Plan) =>
-    simulate(scenario, { plan }).properties.some(({ name, exercised }) => name === situation && exercised > 0)
+    simulate(scenario, { plan }).properties.some(
+      ({ name, exercised }) => name === situation && exercised > 0,
+    )
   return { situation, steps, ...createReplay(scenario, seed, operations, steps, isReached) }
 }

@@ -7,13 +7,17 @@ import type { ShownRun } from './model/shown-run.ts'
 import type { RunSelection } from './run-selection.ts'
 import { getNodeStatus } from './views/shared/node-status.ts'
 
-/** The colours of lanes and messages: by role and message type, or by the value of a followed field. */
+/**
+ * The colours of lanes and messages: by role and message type, or by the value of a followed field.
+ */
 export class Colouring {
   private readonly runs: RunSelection
   /** The state field whose values colour the lanes. */
   readonly watchedField = signal<Field | null>(null)
   readonly watchedFieldChanges = computed(() =>
-    this.watchedField.value === null ? [] : listFieldChanges(this.runs.run.value, this.watchedField.value),
+    this.watchedField.value === null
+      ? []
+      : listFieldChanges(this.runs.run.value, this.watchedField.value),
   )
   /** Each node's roles over time, for the runs analysed so far. */
   readonly marks = signal<ReadonlyMap<ShownRun, readonly (readonly LaneMark[])[]>>(new Map())
@@ -38,7 +42,10 @@ export class Colouring {
       getFlightHue: () => 0,
     }
   })
-  private readonly fieldMarksCache = new WeakMap<ShownRun, { field: Field; marks: readonly LaneMark[][] }>()
+  private readonly fieldMarksCache = new WeakMap<
+    ShownRun,
+    { field: Field; marks: readonly LaneMark[][] }
+  >()
 
   constructor(runs: RunSelection) {
     this.runs = runs
@@ -51,7 +58,9 @@ export class Colouring {
       whenIdle(() => {
         const cached = this.marks.peek()
         this.marks.value = new Map(
-          runs.map((run) => [run, cached.get(run) ?? computeLaneMarks(run, getNodeStatus)] as const),
+          runs.map(
+            (run) => [run, cached.get(run) ?? computeLaneMarks(run, getNodeStatus)] as const,
+          ),
         )
       })
     })
@@ -60,7 +69,9 @@ export class Colouring {
   /** The lane marks of a run: values of the watched field if there is one, otherwise roles. */
   getLaneMarks(run: ShownRun): readonly (readonly LaneMark[])[] | null {
     const watchedField = this.watchedField.value
-    return watchedField === null ? (this.marks.value.get(run) ?? null) : this.getFieldMarks(run, watchedField)
+    return watchedField === null
+      ? (this.marks.value.get(run) ?? null)
+      : this.getFieldMarks(run, watchedField)
   }
 
   private getFieldMarks(run: ShownRun, field: Field): readonly (readonly LaneMark[])[] {

@@ -1,7 +1,7 @@
 import { deserialize } from '../data/serialize.ts'
 import type { LiveScenario } from '../explore/recording/live-scenario.ts'
-import type { ReportOrigin } from '../explore/recording/report-origin.ts'
 import type { Recording } from '../explore/recording/recording.ts'
+import type { ReportOrigin } from '../explore/recording/report-origin.ts'
 
 export interface EmbeddedData {
   readonly origin: ReportOrigin
@@ -31,7 +31,8 @@ export async function readEmbeddedData(): Promise<EmbeddedData> {
 
 function readElementText(id: string): string {
   const text = document.getElementById(id)?.textContent
-  if (!text) throw new Error(`Expected the page to carry ${id}, but it is missing; was the file cut off?`)
+  if (!text)
+    throw new Error(`Expected the page to carry ${id}, but it is missing; was the file cut off?`)
   return text
 }
 

@@ -33,7 +33,9 @@ const goToFieldChange =
     const cursor = viewer.cursor.value
     const entries = viewer.colours.watchedFieldChanges.value.map(({ entry }) => entry)
     const next =
-      direction > 0 ? entries.find((entry) => entry > cursor) : entries.findLast((entry) => entry < cursor)
+      direction > 0
+        ? entries.find((entry) => entry > cursor)
+        : entries.findLast((entry) => entry < cursor)
     if (next !== undefined) viewer.select(next)
   }
 
@@ -79,10 +81,25 @@ export const keyBindings: readonly KeyBinding[] = [
   { keys: ['f'], label: 'F', description: 'next fault', run: goToStop('fault', 1) },
   { keys: ['F'], label: 'Shift+F', description: 'previous fault', run: goToStop('fault', -1) },
   { keys: ['v'], label: 'V', description: 'next violation', run: goToStop('violation', 1) },
-  { keys: ['V'], label: 'Shift+V', description: 'previous violation', run: goToStop('violation', -1) },
+  {
+    keys: ['V'],
+    label: 'Shift+V',
+    description: 'previous violation',
+    run: goToStop('violation', -1),
+  },
   { keys: ['s'], label: 'S', description: 'next step of the story', run: goToTraceStep(1) },
-  { keys: ['S'], label: 'Shift+S', description: 'previous step of the story', run: goToTraceStep(-1) },
-  { keys: ['x'], label: 'X', description: 'next change of the followed field', run: goToFieldChange(1) },
+  {
+    keys: ['S'],
+    label: 'Shift+S',
+    description: 'previous step of the story',
+    run: goToTraceStep(-1),
+  },
+  {
+    keys: ['x'],
+    label: 'X',
+    description: 'next change of the followed field',
+    run: goToFieldChange(1),
+  },
   {
     keys: ['X'],
     label: 'Shift+X',
@@ -98,7 +115,12 @@ export const keyBindings: readonly KeyBinding[] = [
       if (cause >= 0) viewer.select(cause)
     },
   },
-  { keys: ['Home'], label: 'Home', description: 'the first event', run: (viewer) => viewer.select(0) },
+  {
+    keys: ['Home'],
+    label: 'Home',
+    description: 'the first event',
+    run: (viewer) => viewer.select(0),
+  },
   {
     keys: ['End'],
     label: 'End',
@@ -139,9 +161,24 @@ export const keyBindings: readonly KeyBinding[] = [
       viewer.display.panel.value = 'state'
     },
   },
-  { keys: ['+', '='], label: '+', description: 'zoom in', run: (viewer) => viewer.viewport.zoomBy(2) },
-  { keys: ['-'], label: '−', description: 'zoom out', run: (viewer) => viewer.viewport.zoomBy(0.5) },
-  { keys: ['0'], label: '0', description: 'show the whole run', run: (viewer) => viewer.viewport.fit() },
+  {
+    keys: ['+', '='],
+    label: '+',
+    description: 'zoom in',
+    run: (viewer) => viewer.viewport.zoomBy(2),
+  },
+  {
+    keys: ['-'],
+    label: '−',
+    description: 'zoom out',
+    run: (viewer) => viewer.viewport.zoomBy(0.5),
+  },
+  {
+    keys: ['0'],
+    label: '0',
+    description: 'show the whole run',
+    run: (viewer) => viewer.viewport.fit(),
+  },
   { keys: ['['], label: '[', description: 'move the view to the left', run: pan(-0.4) },
   { keys: [']'], label: ']', description: 'move the view to the right', run: pan(0.4) },
   {
@@ -203,7 +240,8 @@ export const keyBindings: readonly KeyBinding[] = [
   {
     keys: ['/'],
     label: '/',
-    description: 'search the events; Enter or ↓ leads to the next, Shift+Enter or ↑ to the one before',
+    description:
+      'search the events; Enter or ↓ leads to the next, Shift+Enter or ↑ to the one before',
     run: (viewer) => {
       viewer.display.panel.value = 'events'
       viewer.isSearching.value = true

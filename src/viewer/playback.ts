@@ -30,7 +30,9 @@ export function startPlayback(viewer: Viewer): () => void {
       batch(() => {
         if (elapsed >= transitionMs && cursor !== next) viewer.cursor.value = next
         viewer.playhead.value =
-          cursor === next ? to : Math.round(from + (to - from) * progress * progress * (3 - 2 * progress))
+          cursor === next
+            ? to
+            : Math.round(from + (to - from) * progress * progress * (3 - 2 * progress))
         followPlayhead(viewer)
         if (elapsed < stepMs) return
         startedAt = now

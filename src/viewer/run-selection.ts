@@ -4,10 +4,10 @@ import type { LiveScenario } from '../explore/recording/live-scenario.ts'
 import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
 import type { Plan } from '../simulation/scenario/plan.ts'
 import type { EmbeddedData } from './embedded-data.ts'
-import { applyChanges, type Change, selectBasePlan } from './model/what-if/changes.ts'
 import type { Flight } from './model/flights.ts'
-import { findDivergence } from './model/what-if/divergence.ts'
 import { createShownRun, type ShownRun } from './model/shown-run.ts'
+import { applyChanges, type Change, selectBasePlan } from './model/what-if/changes.ts'
+import { findDivergence } from './model/what-if/divergence.ts'
 
 /** The run with the what-if changes applied, or the error that prevented it. */
 type Branch = { readonly run: ShownRun } | { readonly problem: string }
@@ -37,7 +37,9 @@ export class RunSelection {
   /** The displayed run. */
   readonly run = computed(() => {
     const branch = this.branch.value
-    return this.showsBranch.value && branch !== null && 'run' in branch ? branch.run : this.baseline.value
+    return this.showsBranch.value && branch !== null && 'run' in branch
+      ? branch.run
+      : this.baseline.value
   })
   /** The run that is not selected; `null` without a branch. */
   readonly otherRun = computed(() => {
@@ -87,7 +89,8 @@ export class RunSelection {
     const cached = this.branches.get(key) ?? this.createBranch(changes, live)
     this.branches.delete(key)
     this.branches.set(key, cached)
-    if (this.branches.size > maxCachedBranches) this.branches.delete(this.branches.keys().next().value!)
+    if (this.branches.size > maxCachedBranches)
+      this.branches.delete(this.branches.keys().next().value!)
     return cached
   }
 

@@ -64,7 +64,9 @@ export function isSameLocation(first: string, second: string): boolean {
 export function parseUrlState(hash: string): UrlState {
   const parameters = new URLSearchParams(hash.replace(/^#/, ''))
   const event = Number(parameters.get('event'))
-  const [from = Number.NaN, to = Number.NaN] = (parameters.get('view') ?? '').split('..').map(Number)
+  const [from = Number.NaN, to = Number.NaN] = (parameters.get('view') ?? '')
+    .split('..')
+    .map(Number)
   const panel = parameters.get('panel')
   const find = parameters.get('find')
   const changes = parameters.getAll('change').flatMap(parseChange)
@@ -101,7 +103,9 @@ function isChange(value: unknown): value is Change {
     (change.type === 'inject' && typeof change.timed === 'object' && change.timed !== null) ||
     (change.type === 'without' && Number.isSafeInteger(change.fault)) ||
     (change.type === 'pin' && typeof change.pin === 'object' && change.pin !== null) ||
-    (change.type === 'chances' && Number.isSafeInteger(change.at) && typeof change.seed === 'string') ||
+    (change.type === 'chances' &&
+      Number.isSafeInteger(change.at) &&
+      typeof change.seed === 'string') ||
     (change.type === 'seed' && typeof change.seed === 'string' && change.seed !== '')
   )
 }

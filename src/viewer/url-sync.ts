@@ -1,7 +1,7 @@
 import { effect } from '@preact/signals'
 import { equal } from '../data/equal.ts'
-import { formatUrlState, isSameLocation, parseUrlState } from './url-state.ts'
 import { type Panel, panels } from './display-options.ts'
+import { formatUrlState, isSameLocation, parseUrlState } from './url-state.ts'
 import type { Viewer } from './viewer.ts'
 
 /** How long the state must be unchanged before the URL is updated. */
@@ -69,7 +69,16 @@ export function syncUrl(viewer: Viewer): () => void {
   function applyFragment(hash: string): void {
     if (hash === '') return
     const urlState = parseUrlState(hash)
-    const { event, panel, axis = 'time', view, cone = false, changes = [], run, find = '' } = urlState
+    const {
+      event,
+      panel,
+      axis = 'time',
+      view,
+      cone = false,
+      changes = [],
+      run,
+      find = '',
+    } = urlState
     const isSame = equal(changes, viewer.runs.changes.value)
     if (!isSame || (run === 'branch') !== viewer.runs.showsBranch.value)
       viewer.setChanges(changes, run === 'branch')
@@ -79,7 +88,10 @@ export function syncUrl(viewer: Viewer): () => void {
     viewer.display.panel.value = isPanel(panel) ? panel : 'cluster'
     viewer.display.showsCone.value = cone
     viewer.query.value = find
-    viewer.display.arrangement.value = { first: urlState.lanes ?? [], hidden: new Set(urlState.hidden) }
+    viewer.display.arrangement.value = {
+      first: urlState.lanes ?? [],
+      hidden: new Set(urlState.hidden),
+    }
     viewer.display.isLarge.value = urlState.isLarge ?? false
   }
 }

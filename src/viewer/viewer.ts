@@ -1,15 +1,15 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals'
 import type { CausalTraceLine } from '../explore/recording/report-origin.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { EmbeddedData } from './embedded-data.ts'
 import { Colouring, whenIdle } from './colouring.ts'
 import { DisplayOptions } from './display-options.ts'
+import type { EmbeddedData } from './embedded-data.ts'
 import { Forecaster } from './forecast/forecaster.ts'
-import type { Change } from './model/what-if/changes.ts'
 import { computeCone } from './model/cone.ts'
-import type { MenuTarget } from './model/what-if/change-options.ts'
 import { searchEntries } from './model/search.ts'
 import type { ShownRun } from './model/shown-run.ts'
+import type { MenuTarget } from './model/what-if/change-options.ts'
+import type { Change } from './model/what-if/changes.ts'
 import { RunSelection } from './run-selection.ts'
 import { Viewport } from './viewport.ts'
 
@@ -49,7 +49,9 @@ export class Viewer {
   readonly isSearching = signal(false)
   /** Entries that match the query; `null` without a query. */
   readonly matches = computed(() =>
-    this.query.value.trim() === '' ? null : searchEntries(this.run.value.timeline, this.query.value),
+    this.query.value.trim() === ''
+      ? null
+      : searchEntries(this.run.value.timeline, this.query.value),
   )
   /** The target and position of the open what-if menu. */
   readonly menuAnchor = signal<MenuAnchor | null>(null)
@@ -82,7 +84,9 @@ export class Viewer {
     const { property, part } = this.display.historySelection.value
     const { pictures } = this.run.value.recording
     const picture = this.display.panel.value === 'history' ? pictures[property]?.picture : undefined
-    return picture ? { linearization: picture.linearizations[part], cycle: picture.cycles[part] } : null
+    return picture
+      ? { linearization: picture.linearizations[part], cycle: picture.cycles[part] }
+      : null
   })
   /** The causal trace of the failure, in the shrunk run. */
   readonly traceSteps: readonly CausalTraceLine[]
@@ -116,7 +120,8 @@ export class Viewer {
     if (timeline.length > 300) this.viewport.showAround(this.cursor.value, 120)
     if (embedded.origin.told?.plan === null) this.showTraceStep(this.violationStep)
     effect(() => {
-      if (!this.isPlaying.value) this.playhead.value = this.run.value.timeline.times[this.cursor.value] ?? 0
+      if (!this.isPlaying.value)
+        this.playhead.value = this.run.value.timeline.times[this.cursor.value] ?? 0
     })
     const { live, recording } = embedded
     if (live !== null)
@@ -142,7 +147,9 @@ export class Viewer {
     const matches = this.matches.value ?? []
     const cursor = this.cursor.value
     const next =
-      direction > 0 ? matches.find((entry) => entry > cursor) : matches.findLast((entry) => entry < cursor)
+      direction > 0
+        ? matches.find((entry) => entry > cursor)
+        : matches.findLast((entry) => entry < cursor)
     const wrapped = next ?? matches.at(direction > 0 ? 0 : -1)
     if (wrapped !== undefined) this.select(wrapped)
   }
@@ -151,7 +158,8 @@ export class Viewer {
   get violationStep(): number {
     const { timeline } = this.runs.original
     const violation = this.traceSteps.at(-1)
-    const occursAtNode = violation !== undefined && (timeline.entryNodes[violation.entry] ?? -1) >= 0
+    const occursAtNode =
+      violation !== undefined && (timeline.entryNodes[violation.entry] ?? -1) >= 0
     return this.traceSteps.length - (occursAtNode ? 1 : 2)
   }
 
@@ -165,7 +173,10 @@ export class Viewer {
   /** Selects a step of the causal trace and highlights its causal past. */
   showTraceStep(step: number): void {
     const traceStep = this.traceSteps[step]
-    if (traceStep === undefined || (this.embedded.live === null && this.embedded.origin.told?.plan !== null))
+    if (
+      traceStep === undefined ||
+      (this.embedded.live === null && this.embedded.origin.told?.plan !== null)
+    )
       return
     batch(() => {
       this.showExplainedRun()
@@ -178,7 +189,7 @@ export class Viewer {
 
   /** Adds a change and shows the resulting branch at the same simulated time. */
   addChange(newChange: Change): void {
-    this.setChanges([...this.runs.changes.value, addChange], true)
+    this.setChanges([...this.runs.changes.value, newChange], true)
   }
 
   /** Replaces the changes and shows either the branch or the baseline. */

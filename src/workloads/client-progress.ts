@@ -24,7 +24,10 @@ export function createOperationsReturnProperty<State extends ClientProgress>(
       const waiting = nodes.filter((_, index) => clients[index]!.over < clients[index]!.planned)
       if (waiting.length === 0) return true
       return waiting
-        .map(({ id, state }) => `${id} waits for ${state.favourite} with ${state.planned - state.over} to go`)
+        .map(
+          ({ id, state }) =>
+            `${id} waits for ${state.favourite} with ${state.planned - state.over} to go`,
+        )
         .join(', ')
     },
     options,

@@ -57,36 +57,39 @@ type Ctx = ProgramContext<Message, KeyValueClientOptions>
 
 const defaultWorkload: Workload<RegisterInput> = registerWorkload()
 
-const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>('key-value-client', {
-  client: true,
-  persistent: ['counter'],
-  initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
-  operations(options, random, { self }) {
-    const { workload = defaultWorkload } = options
-    const drawThinkTime = createThinkTimeSampler(options)
-    return Array.from(
-      { length: options.operations ?? 10 },
-      (_, index): KeyValueClientOperation => ({
-        after: drawThinkTime(random),
-        input: workload.next(random, self, index + 1),
-      }),
-    )
+const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>(
+  'key-value-client',
+  {
+    client: true,
+    persistent: ['counter'],
+    initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
+    operations(options, random, { self }) {
+      const { workload = defaultWorkload } = options
+      const drawThinkTime = createThinkTimeSampler(options)
+      return Array.from(
+        { length: options.operations ?? 10 },
+        (_, index): KeyValueClientOperation => ({
+          after: drawThinkTime(random),
+          input: workload.next(random, self, index + 1),
+        }),
+      )
+    },
+    *run(state, ctx) {
+      const operations = ctx.operations as readonly KeyValueClientOperation[]
+      const { giveUpAfter = Number.POSITIVE_INFINITY, servers } = ctx.options
+      state.planned = operations.length
+      // Clients begin at different servers, as behind a load balancer.
+      state.favourite = ctx.random.pick(servers)
+      for (const { after, input } of operations) {
+        yield* ctx.sleep(after)
+        const operation = ctx.invoke(input)
+        const output = yield* executeOperation(state, ctx, input, ctx.now + giveUpAfter)
+        state.over++
+        if (output !== null) ctx.complete(operation, output.value)
+      }
+    },
   },
-  *run(state, ctx) {
-    const operations = ctx.operations as readonly KeyValueClientOperation[]
-    const { giveUpAfter = Number.POSITIVE_INFINITY, servers } = ctx.options
-    state.planned = operations.length
-    // Clients begin at different servers, as behind a load balancer.
-    state.favourite = ctx.random.pick(servers)
-    for (const { after, input } of operations) {
-      yield* ctx.sleep(after)
-      const operation = ctx.invoke(input)
-      const output = yield* executeOperation(state, ctx, input, ctx.now + giveUpAfter)
-      state.over++
-      if (output !== null) ctx.complete(operation, output.value)
-    }
-  },
-})
+)
 
 const checkOptions = is.options<KeyValueClientOptions>(
   {
@@ -123,7 +126,13 @@ function* executeOperation(
   const latest = yield* callWithRetries(state, ctx, { type: 'version', key }, deadline)
   if (latest?.type !== 'versionRead') return null
   state.counter = Math.max(state.counter, latest.counter) + 1
-  const put = { type: 'put', key, counter: state.counter, writer: ctx.self, value: input.value } as const
+  const put = {
+    type: 'put',
+    key,
+    counter: state.counter,
+    writer: ctx.self,
+    value: input.value,
+  } as const
   const written = yield* callWithRetries(state, ctx, put, deadline)
   return written === null ? null : { value: null }
 }
@@ -149,6 +158,8 @@ function* callWithRetries(
 }
 
 /** After healing, every operation of a key-value client returns. */
-export function everyKeyValueOperationReturns(options: { readonly within?: Micros } = {}): Property {
+export function everyKeyValueOperationReturns(
+  options: { readonly within?: Micros } = {},
+): Property {
   return createOperationsReturnProperty(keyValueClient, options)
 }

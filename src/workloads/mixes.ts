@@ -19,7 +19,9 @@ export function registerWorkload(options: KeyOptions = {}): Workload<RegisterInp
     name: 'register',
     next(random, client, number) {
       const key = chooseKey(random)
-      return random.chance(1, 2) ? { f: 'read', key } : { f: 'write', key, value: `${client}.${number}` }
+      return random.chance(1, 2)
+        ? { f: 'read', key }
+        : { f: 'write', key, value: `${client}.${number}` }
     },
     isRead: ({ f }) => f === 'read',
   }
@@ -84,7 +86,9 @@ export function queueWorkload(options: KeyOptions = {}): Workload<QueueInput> {
     name: 'queue',
     next(random, client, number) {
       const key = chooseKey(random)
-      return random.chance(1, 2) ? { f: 'enqueue', key, value: `${client}.${number}` } : { f: 'dequeue', key }
+      return random.chance(1, 2)
+        ? { f: 'enqueue', key, value: `${client}.${number}` }
+        : { f: 'dequeue', key }
     },
     isRead: () => false,
   }
@@ -108,7 +112,9 @@ export function lockWorkload(options: KeyOptions = {}): Workload<MutexInput> {
 }
 
 /** Adds, removes and membership tests, with occasional reads of the whole set. */
-export function setWorkload(options: KeyOptions & { readonly values?: number } = {}): Workload<SetInput> {
+export function setWorkload(
+  options: KeyOptions & { readonly values?: number } = {},
+): Workload<SetInput> {
   is.options({ ...keysShape, values: is.integer() })(options, 'setWorkload()')
   const { values = 8 } = options
   const chooseKey = createKeyChooser({ keys: 1, ...options })
@@ -127,7 +133,10 @@ export function setWorkload(options: KeyOptions & { readonly values?: number } =
   }
 }
 
-/** Transactions of one to four reads and appends, each value appended only once, as in Jepsen's list-append. */
+/**
+ * Transactions of one to four reads and appends, each value appended only once, as in Jepsen's
+ * list-append.
+ */
 export function listAppendWorkload(
   options: KeyOptions & { readonly length?: number } = {},
 ): Workload<Transaction<ListAppend>> {
@@ -139,7 +148,9 @@ export function listAppendWorkload(
     next(random, client, number) {
       const value = Array.from({ length: random.int(1, length) }, (_, step): ListAppend => {
         const key = chooseKey(random)
-        return random.chance(1, 2) ? ['r', key, null] : ['append', key, `${client}.${number}.${step}`]
+        return random.chance(1, 2)
+          ? ['r', key, null]
+          : ['append', key, `${client}.${number}.${step}`]
       })
       return { f: 'txn', value }
     },
@@ -147,7 +158,10 @@ export function listAppendWorkload(
   }
 }
 
-/** Transfers of up to `most` between accounts, and reads of all balances. @throws UsageError for fewer than two accounts. */
+/**
+ * Transfers of up to `most` between accounts, and reads of all balances. @throws UsageError for
+ * fewer than two accounts.
+ */
 export function bankWorkload(accounts: readonly string[], most = 20): Workload<BankInput> {
   is.list(is.name(), { min: 2 })(accounts, 'accounts of bankWorkload(…)')
   is.integer()(most, 'most of bankWorkload(…)')

@@ -74,7 +74,10 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
     const plannedOperations: LogClientOperation[] = []
     // A plain loop is faster than `Array.from({ length })`, which looks up each missing element.
     for (let number = 1; number <= (options.operations ?? 10); number++)
-      plannedOperations.push({ after: drawThinkTime(random), input: workload.next(random, self, number) })
+      plannedOperations.push({
+        after: drawThinkTime(random),
+        input: workload.next(random, self, number),
+      })
     return plannedOperations
   },
   *run(state, ctx) {
@@ -136,7 +139,12 @@ export const logClient = withParsedOptions(definition, (options: LogClientOption
 )
 
 function* openSession(state: LogClient, ctx: Ctx): Wait<void> {
-  const response = yield* callWithRetries(state, ctx, { type: 'register' }, Number.POSITIVE_INFINITY)
+  const response = yield* callWithRetries(
+    state,
+    ctx,
+    { type: 'register' },
+    Number.POSITIVE_INFINITY,
+  )
   if (response?.type !== 'registered') return
   state.session = response.session
   state.sequence = 0

@@ -52,49 +52,54 @@ export interface TransactionClient {
   open: number
 }
 
-const definition = defineProgram<TransactionClient, CommitRequest | CommitResponse, TransactionClientOptions>(
-  'transaction-client',
-  {
-    client: true,
-    persistent: ['request'],
-    initial: () => ({ request: 0, committed: 0, aborted: 0, open: 0 }),
-    operations(options, random, { self }) {
-      const { workload, coordinators, operations = 10 } = options
-      const drawThinkTime = createThinkTimeSampler(
-        options.rate === undefined ? { thinkTime: [0, ms(100)], ...options } : options,
-      )
-      return Array.from(
-        { length: operations },
-        (_, index): TransactionClientOperation => ({
-          after: drawThinkTime(random),
-          coordinator: random.pick(coordinators),
-          input: workload.next(random, self, index + 1),
-        }),
-      )
-    },
-    *run(state, ctx) {
-      const { workload, timeout = seconds(1) } = ctx.options
-      for (const { after, coordinator, input } of ctx.operations as readonly TransactionClientOperation[]) {
-        yield* ctx.sleep(after)
-        const operation = ctx.invoke(input)
-        const request = ++state.request
-        const response = yield* ctx.call(
-          coordinator,
-          { type: 'begin', request, work: workload.work(input) },
-          timeout,
-        )
-        if (response?.type !== 'outcome') state.open++
-        else if (response.decision === 'abort') {
-          state.aborted++
-          ctx.fail(operation, 'aborted')
-        } else {
-          state.committed++
-          ctx.complete(operation, workload.output(input, response.results))
-        }
-      }
-    },
+const definition = defineProgram<
+  TransactionClient,
+  CommitRequest | CommitResponse,
+  TransactionClientOptions
+>('transaction-client', {
+  client: true,
+  persistent: ['request'],
+  initial: () => ({ request: 0, committed: 0, aborted: 0, open: 0 }),
+  operations(options, random, { self }) {
+    const { workload, coordinators, operations = 10 } = options
+    const drawThinkTime = createThinkTimeSampler(
+      options.rate === undefined ? { thinkTime: [0, ms(100)], ...options } : options,
+    )
+    return Array.from(
+      { length: operations },
+      (_, index): TransactionClientOperation => ({
+        after: drawThinkTime(random),
+        coordinator: random.pick(coordinators),
+        input: workload.next(random, self, index + 1),
+      }),
+    )
   },
-)
+  *run(state, ctx) {
+    const { workload, timeout = seconds(1) } = ctx.options
+    for (const {
+      after,
+      coordinator,
+      input,
+    } of ctx.operations as readonly TransactionClientOperation[]) {
+      yield* ctx.sleep(after)
+      const operation = ctx.invoke(input)
+      const request = ++state.request
+      const response = yield* ctx.call(
+        coordinator,
+        { type: 'begin', request, work: workload.work(input) },
+        timeout,
+      )
+      if (response?.type !== 'outcome') state.open++
+      else if (response.decision === 'abort') {
+        state.aborted++
+        ctx.fail(operation, 'aborted')
+      } else {
+        state.committed++
+        ctx.complete(operation, workload.output(input, response.results))
+      }
+    }
+  },
+})
 
 const checkOptions = is.options<TransactionClientOptions>(
   {
@@ -111,6 +116,7 @@ const checkOptions = is.options<TransactionClientOptions>(
  * A client that runs transactions one at a time, without retries. An abort is recorded as a failed
  * operation.
  */
-export const transactionClient = withParsedOptions(definition, (options: TransactionClientOptions) =>
-  checkOptions(options, 'transactionClient()'),
+export const transactionClient = withParsedOptions(
+  definition,
+  (options: TransactionClientOptions) => checkOptions(options, 'transactionClient()'),
 )

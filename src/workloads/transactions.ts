@@ -23,7 +23,9 @@ export function transfers(
   is.record(is.list(is.name()))(accountsOf, 'accounts of transferTransactions(…)')
   is.integer()(most, 'most of transferTransactions(…)')
   const participantByAccount = new Map(
-    Object.entries(accountsOf).flatMap(([node, accounts]) => accounts.map((id) => [id, node] as const)),
+    Object.entries(accountsOf).flatMap(([node, accounts]) =>
+      accounts.map((id) => [id, node] as const),
+    ),
   )
   const accounts = [...participantByAccount.keys()]
   if (accounts.length < 2)
@@ -42,13 +44,15 @@ export function transfers(
         )
       const { from, to, amount } = input
       const [source, target] = [participantByAccount.get(from)!, participantByAccount.get(to)!]
-      if (source === target) return { [source]: { f: 'move', by: { [from]: -amount, [to]: amount } } }
+      if (source === target)
+        return { [source]: { f: 'move', by: { [from]: -amount, [to]: amount } } }
       return {
         [source]: { f: 'move', by: { [from]: -amount } },
         [target]: { f: 'move', by: { [to]: amount } },
       }
     },
-    output: ({ f }, results) => (f === 'read' ? Object.assign({}, ...Object.values(results)) : true),
+    output: ({ f }, results) =>
+      f === 'read' ? Object.assign({}, ...Object.values(results)) : true,
   }
 }
 
@@ -85,7 +89,8 @@ export function listAppendTransactions(
         Object.entries(results).map(([id, list]) => [id, [...(list as ListAppend[])]]),
       )
       return value.map(
-        (operation) => remainingResults.get(getParticipant(Number(String(operation[1]).slice(1))))!.shift()!,
+        (operation) =>
+          remainingResults.get(getParticipant(Number(String(operation[1]).slice(1))))!.shift()!,
       )
     },
   }

@@ -13,7 +13,8 @@ export function computeKernelSamples(): Record<string, string | number[]> {
   const random = new Random('hello./browser')
   const fractions = Array.from({ length: count }, () => (random.bits() + 0.5) / 4_294_967_296)
   const hash = new TraceHash()
-  for (const fraction of fractions) hash.add(Math.floor(fraction * 1e15), fraction * 4_294_967_296, 1, -1)
+  for (const fraction of fractions)
+    hash.add(Math.floor(fraction * 1e15), fraction * 4_294_967_296, 1, -1)
   hash.addText('Ω ≤ 𝛌')
   return {
     fractions,

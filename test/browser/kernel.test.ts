@@ -10,7 +10,10 @@ beforeAll(async () => {
 })
 
 test('random streams, samplers and the trace hash are the same in Chromium and in Node, to the last bit', async () => {
-  const page = await openPage(browser, `export { kernelSamples } from './test/browser/kernel-samples.ts'`)
+  const page = await openPage(
+    browser,
+    `export { kernelSamples } from './test/browser/kernel-samples.ts'`,
+  )
   const inChromium = await page.evaluate('bundled.kernelSamples()')
   expect(inChromium).toEqual(computeKernelSamples())
 })

@@ -14,8 +14,8 @@ export async function openChromium(): Promise<Browser> {
 }
 
 /**
- * One classic script for the browser, made of an ES module and all it imports; its exports become properties of
- * the global `bundled`.
+ * One classic script for the browser, made of an ES module and all it imports; its exports become
+ * properties of the global `bundled`.
  *
  * @param module source text in TypeScript; relative imports start from the root of the project
  * @throws Error when something imported is not there, or is a module of Node's.
@@ -33,7 +33,8 @@ export async function bundle(module: string): Promise<string> {
           if (id === 'lightcone') return `${process.cwd()}/src/lightcone.ts`
           if (id.startsWith('lightcone/'))
             return `${process.cwd()}/src/entries/${id.slice('lightcone/'.length)}.ts`
-          if (id.startsWith('node:')) throw new Error(`Expected nothing of Node's in the browser, got ${id}.`)
+          if (id.startsWith('node:'))
+            throw new Error(`Expected nothing of Node's in the browser, got ${id}.`)
           return null
         },
         load: (id) => (id === entry ? { code: module, moduleType: 'ts' } : null),

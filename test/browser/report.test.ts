@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { liveScenario } from '../../src/explore/recording/live-scenario.ts'
 import { planOf } from '../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
-import { parseUrlState } from '../../src/viewer/url-state.ts'
 import { applyChanges } from '../../src/viewer/model/what-if/changes.ts'
+import { parseUrlState } from '../../src/viewer/url-state.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { openReport } from './opened-report.ts'
 import { openChromium } from './page.ts'
@@ -33,17 +33,25 @@ test.each([
   ['three-phase-commit/partition-splits-the-decision', '1', 'AC1 agreement'],
   ['paxos/leader-dies-and-gaps-become-no-ops', '1', 'passed'],
   ['consistent-hashing/a-node-joins', '1', 'passed'],
-])('a report of %s opens from disk without errors or network requests', async (name, seed, verdict) => {
-  const { page, problems, out } = await openReport(browser, command, ['replay', name, '--seed', seed])
-  expect(await page.locator('header code').textContent()).toBe(extractHash(out))
-  expect(await page.locator('.verdict').textContent()).toContain(verdict)
-  expect(await page.locator('.lane-names li').count()).toBeGreaterThan(1)
-  expect(await page.locator('.member').count()).toBeGreaterThan(1)
-  expect(await page.evaluate('lightconeViews.length')).toBe(1)
-  expect(await page.locator('.protocol').count()).toBe(1)
-  expect(problems).toEqual([])
-  await page.close()
-})
+])(
+  'a report of %s opens from disk without errors or network requests',
+  async (name, seed, verdict) => {
+    const { page, problems, out } = await openReport(browser, command, [
+      'replay',
+      name,
+      '--seed',
+      seed,
+    ])
+    expect(await page.locator('header code').textContent()).toBe(extractHash(out))
+    expect(await page.locator('.verdict').textContent()).toContain(verdict)
+    expect(await page.locator('.lane-names li').count()).toBeGreaterThan(1)
+    expect(await page.locator('.member').count()).toBeGreaterThan(1)
+    expect(await page.evaluate('lightconeViews.length')).toBe(1)
+    expect(await page.locator('.protocol').count()).toBe(1)
+    expect(problems).toEqual([])
+    await page.close()
+  },
+)
 
 test('the scrubber steps through events by keyboard and mouse, and the states follow', async () => {
   const args = ['replay', 'raft/leader-crashes', '--seed', '1']
@@ -71,7 +79,14 @@ test('the scrubber steps through events by keyboard and mouse, and the states fo
 })
 
 test('metrics are charted, and clicking a chart seeks to that time', async () => {
-  const args = ['replay', 'queues/a-retry-storm-outlives-its-cause', '--seed', '1', '--until', '20s']
+  const args = [
+    'replay',
+    'queues/a-retry-storm-outlives-its-cause',
+    '--seed',
+    '1',
+    '--until',
+    '20s',
+  ]
   const { page, problems } = await openReport(browser, command, args)
   const chart = page.getByRole('button', { name: 'latency of patient over time' })
   const width = await chart
@@ -99,7 +114,8 @@ test('a report opens at the violation, and its light cones exclude concurrent ev
   expect(past).toBeGreaterThan(10)
   expect(outside).toBeGreaterThan(0)
   await page.getByRole('tab', { name: 'Events' }).click()
-  const rows = async () => Number((await page.locator('.search output').textContent())!.replaceAll(',', ''))
+  const rows = async () =>
+    Number((await page.locator('.search output').textContent())!.replaceAll(',', ''))
   const all = await rows()
   await page.locator('#tab-events').press('h')
   expect(await rows()).toBe(all - outside!)
@@ -181,7 +197,9 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
   await page.reload()
   await page.waitForSelector('.branch-hash')
   expect(await page.locator('.branch-hash').textContent()).toBe(hash)
-  expect(await page.getByRole('slider', { name: 'Event' }).getAttribute('aria-valuetext')).toBe(event)
+  expect(await page.getByRole('slider', { name: 'Event' }).getAttribute('aria-valuetext')).toBe(
+    event,
+  )
 
   await page.getByRole('button', { name: 'Back to the original' }).click()
   expect(await page.locator('header code').textContent()).toBe(original)

@@ -8,7 +8,9 @@ import { rumourWorld } from './rumour-world.ts'
 
 const seeds = [1, 2]
 // Real programs need Node.
-const scenarios = scenarioPaths.filter((path) => !/^\.\/scenarios\/(programs|maelstrom)\//.test(path))
+const scenarios = scenarioPaths.filter(
+  (path) => !/^\.\/scenarios\/(programs|maelstrom)\//.test(path),
+)
 
 let page: Page
 beforeAll(async () => {

@@ -88,8 +88,12 @@ test('a course opens from disk and grades answers in the page', async () => {
   await page.getByRole('link', { name: 'Begin: Two ways' }).click()
   expect(await submitAnswer('export const takes: number = 3')).toContain('takes is not 3')
   expect(await page.getByText('round trip').count()).toBe(0)
-  expect(await submitAnswer('export const takes = ')).toContain('Unexpected token (line 1, column 22)')
-  expect(await submitAnswer("import 'node:fs'")).toContain("an answer imports 'lightcone', and nothing else")
+  expect(await submitAnswer('export const takes = ')).toContain(
+    'Unexpected token (line 1, column 22)',
+  )
+  expect(await submitAnswer("import 'node:fs'")).toContain(
+    "an answer imports 'lightcone', and nothing else",
+  )
   expect(await submitAnswer('export const takes: number = 6')).toContain('So it happens')
   await page.getByRole('button', { name: 'Inspect this run' }).click()
   await page.frameLocator('iframe').getByRole('heading', { name: 'A question' }).waitFor()
@@ -112,6 +116,12 @@ test("the editor completes lightcone's names and shows their documentation", asy
 test('a site overwrites an older site, but no other files', async () => {
   const write = (folder: string) => command.run(['learn', '--course', 'course', '--site', folder])
   expect(await write('site')).toMatchObject({ code: 0 })
-  expect(await write('course')).toMatchObject({ code: 64, err: expect.stringContaining('has other files') })
-  expect(await write('course/course.md')).toMatchObject({ code: 64, err: expect.stringContaining('--site') })
+  expect(await write('course')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('has other files'),
+  })
+  expect(await write('course/course.md')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('--site'),
+  })
 })

@@ -23,9 +23,13 @@ it('always evaluates all nodes of its kind after each change', () => {
 
 it('always over several kinds receives the states under the given keys', () => {
   const nodes = views(1, 2)
-  const property = always('x', { counters: counter, others: { kind: 'other' } }, ({ counters, others }) => {
-    return counters.length === 2 && others.length === 1
-  })
+  const property = always(
+    'x',
+    { counters: counter, others: { kind: 'other' } },
+    ({ counters, others }) => {
+      return counters.length === 2 && others.length === 1
+    },
+  )
   expect(property.kinds).toEqual(['counter', 'other'])
   expect(property.monitor([...nodes, other]).changed!(other, 0)).toBeNull()
   expect(property.monitor(nodes).changed!(nodes[0]!, 0)).toBe('')

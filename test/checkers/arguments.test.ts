@@ -47,11 +47,14 @@ describe.each([
   })
 })
 
-it.each([undefined, null])('a goal that returns %s is not met, and the violation says so', (result) => {
-  const model = createScenario(eventually('done', counter, () => result))
-  expect(simulate(model, { seed: 1 }).violations[0].message).toContain('the predicate returned')
-  expect(verify(model).verdict).toBe('violated')
-})
+it.each([undefined, null])(
+  'a goal that returns %s is not met, and the violation says so',
+  (result) => {
+    const model = createScenario(eventually('done', counter, () => result))
+    expect(simulate(model, { seed: 1 }).violations[0].message).toContain('the predicate returned')
+    expect(verify(model).verdict).toBe('violated')
+  },
+)
 
 it.each([
   ['a kind', () => always('safe', () => true)],

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { mean, ms, percent, percentile } from '../../src/index.ts'
 
-const check = (property: ReturnType<typeof mean>, values: readonly number[]) => property.judge!(values, 'µs')
+const check = (property: ReturnType<typeof mean>, values: readonly number[]) =>
+  property.judge!(values, 'µs')
 const near = mean('as the formula says', 'latency', { near: ms(20), within: percent(5) })
 
 it('holds where the whole confidence interval is within the bound, and is violated where all of it is outside', () => {
@@ -31,7 +32,9 @@ it('supports one-sided bounds', () => {
   const values = [40_000, 41_000, 39_000]
   expect(check(below, values)).toMatchObject({
     answer: 'holds',
-    sentence: expect.stringMatching(/^the 99th percentile of 'latency' is .*, expected below 50 ms$/),
+    sentence: expect.stringMatching(
+      /^the 99th percentile of 'latency' is .*, expected below 50 ms$/,
+    ),
   })
   expect(check(above, values)).toMatchObject({
     answer: 'violated',
@@ -44,7 +47,10 @@ it.each([
   [() => mean('m', 'x', { below: 1, above: 2 } as never), 'to have one bound'],
   [() => mean('m', 'x', { below: Number.NaN }), 'to be a number, got NaN'],
   [() => mean('m', 'x', { near: 0 }), 'to be near a value other than 0'],
-  [() => percentile('p', 'x', 0, { below: 1 }), "Expected percentile('p', 'x', percent, …) with one above 0"],
+  [
+    () => percentile('p', 'x', 0, { below: 1 }),
+    "Expected percentile('p', 'x', percent, …) with one above 0",
+  ],
 ])('rejects an invalid argument: %s', (make, message) => {
   expect(make).toThrow(message)
 })

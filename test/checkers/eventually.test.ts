@@ -35,7 +35,8 @@ function runThrough(counts: number[], property: Property, healAt?: number) {
   const node = defineNode<{ count: number }, never, object, 'next'>('counter', {
     initial: () => ({ count: counts[0]! }),
     boot(_state, ctx) {
-      for (let index = 1; index < counts.length; index++) ctx.after(ms(10 * index), 'next', `${index}`)
+      for (let index = 1; index < counts.length; index++)
+        ctx.after(ms(10 * index), 'next', `${index}`)
     },
     timeout: {
       next(state, _ctx, key) {
@@ -43,7 +44,12 @@ function runThrough(counts: number[], property: Property, healAt?: number) {
       },
     },
   })
-  const parts = { nodes: { n1: node() }, holds: [property], until: ms(100), ...(healAt && { healAt }) }
+  const parts = {
+    nodes: { n1: node() },
+    holds: [property],
+    until: ms(100),
+    ...(healAt && { healAt }),
+  }
   return simulate(scenario({ title: 'Counts', ...parts }), { seed: 1 })
 }
 
@@ -84,7 +90,11 @@ describe('a goal of eventually that holds in the initial state', () => {
   })
 
   it('may be undefined before healAt', () => {
-    const partial = eventually('is one', counter, (all) => all.find(({ count }) => count > 0)!.count === 1)
+    const partial = eventually(
+      'is one',
+      counter,
+      (all) => all.find(({ count }) => count > 0)!.count === 1,
+    )
     expect(runThrough([0, 1], partial, ms(50)).verdict).toBe('passed')
   })
 })
@@ -115,18 +125,26 @@ describe('eventuallyAlways', () => {
     expect(runThrough([0, 1], property).verdict).toBe('undecided')
   })
 
-  it.each([{}, { within: ms(20) }])('is not exercised by a run in which nothing happens (%j)', (options) => {
-    const exercised = (counts: number[]) =>
-      runThrough(counts, eventuallyAlways('is one', counter, isOne, options)).properties[0]!.exercised
-    expect([exercised([1]), exercised([0, 1])]).toEqual([0, 1])
-  })
+  it.each([{}, { within: ms(20) }])(
+    'is not exercised by a run in which nothing happens (%j)',
+    (options) => {
+      const exercised = (counts: number[]) =>
+        runThrough(counts, eventuallyAlways('is one', counter, isOne, options)).properties[0]!
+          .exercised
+      expect([exercised([1]), exercised([0, 1])]).toEqual([0, 1])
+    },
+  )
 })
 
 describe('eventually', () => {
   it('holds if it is true at some moment after healing, regardless of what follows', () => {
     const run = startMonitor()
     run.heal(ms(10))
-    expect([run.count(3, ms(20)), run.count(0, ms(30)), run.end(ms(40))]).toEqual([null, null, null])
+    expect([run.count(3, ms(20)), run.count(0, ms(30)), run.end(ms(40))]).toEqual([
+      null,
+      null,
+      null,
+    ])
   })
 
   it('holds if it is true at the moment of healing', () => {
@@ -142,14 +160,18 @@ describe('eventually', () => {
     run.count(3, ms(5))
     run.count(1, ms(6))
     run.heal(ms(10))
-    expect(run.end(ms(40))).toBe('not so in the 30 ms after healAt (10 ms): n1 waits for three, has 1')
+    expect(run.end(ms(40))).toBe(
+      'not so in the 30 ms after healAt (10 ms): n1 waits for three, has 1',
+    )
   })
 
   it('with a deadline is violated if it becomes true too late', () => {
     const run = startMonitor(ms(20))
     run.heal(ms(10))
     expect(run.count(2, ms(25))).toBeNull()
-    expect(run.count(3, ms(31))).toBe('not so in the 20 ms after healAt (10 ms): n1 waits for three, has 2')
+    expect(run.count(3, ms(31))).toBe(
+      'not so in the 20 ms after healAt (10 ms): n1 waits for three, has 2',
+    )
     const atLast = startMonitor(ms(20))
     atLast.heal(ms(10))
     expect([atLast.count(3, ms(30)), atLast.end(ms(50))]).toEqual([null, null])
@@ -158,7 +180,9 @@ describe('eventually', () => {
   it('with a deadline that no change follows is checked at the end', () => {
     const run = startMonitor(ms(20))
     run.heal(ms(10))
-    expect(run.end(ms(50))).toBe('not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0')
+    expect(run.end(ms(50))).toBe(
+      'not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0',
+    )
   })
 
   it('with a deadline after the end of the run is undecided', () => {
@@ -167,7 +191,9 @@ describe('eventually', () => {
     expect(run.end(ms(29))).toBe(undecided)
     const full = startMonitor(ms(20))
     full.heal(ms(10))
-    expect(full.end(ms(30))).toBe('not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0')
+    expect(full.end(ms(30))).toBe(
+      'not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0',
+    )
   })
 
   it('counts from the start without healAt, and is not checked in a run that is cut short', () => {
@@ -186,7 +212,13 @@ describe('eventually', () => {
     const run = (count: number, options: { until?: number; healAt?: number } = {}) => {
       const { until, ...parts } = options
       const holds = [property(count)]
-      const world = scenario({ title: 'Counting', nodes: { n1: ticker() }, holds, until: ms(100), ...parts })
+      const world = scenario({
+        title: 'Counting',
+        nodes: { n1: ticker() },
+        holds,
+        until: ms(100),
+        ...parts,
+      })
       return simulate(world, { seed: 1, ...(until !== undefined && { until }) })
     }
     expect(run(10).verdict).toBe('passed')

@@ -56,7 +56,11 @@ describe('Herlihy & Wing (1990), Fig. 1: queue histories', () => {
   })
 
   test('H2: a value enqueued later is dequeued first', () => {
-    const history = [op('A', 0, 1, enqueue('x')), op('B', 2, 3, enqueue('y')), op('A', 4, 5, dequeue, 'y')]
+    const history = [
+      op('A', 0, 1, enqueue('x')),
+      op('B', 2, 3, enqueue('y')),
+      op('A', 4, 5, dequeue, 'y'),
+    ]
     const result = checkLinearizability(history, queue())
     expect(result).toMatchObject({ verdict: 'not-linearizable', violation: { stuck: history[2] } })
   })
@@ -114,7 +118,10 @@ describe('registers', () => {
       violation: { stuck: history[3] },
     })
     expect(
-      checkVerdict([history[0]!, history[1]!, { ...history[3]!, invoked: 3, returned: 4 }], register()),
+      checkVerdict(
+        [history[0]!, history[1]!, { ...history[3]!, invoked: 3, returned: 4 }],
+        register(),
+      ),
     ).toBe('linearizable')
   })
 
@@ -166,20 +173,28 @@ describe('model options and conventions', () => {
 
   test('a lock with a named owner can be released only by that owner', () => {
     const acquire = op('p', 0, 1, { f: 'acquire' as const, owner: 'alice' })
-    expect(checkVerdict([acquire, op('q', 2, 3, { f: 'release' as const, owner: 'bob' })], mutex())).toBe(
-      'not-linearizable',
+    expect(
+      checkVerdict([acquire, op('q', 2, 3, { f: 'release' as const, owner: 'bob' })], mutex()),
+    ).toBe('not-linearizable')
+    expect(checkVerdict([acquire, op('q', 2, 3, { f: 'release' as const })], mutex())).toBe(
+      'linearizable',
     )
-    expect(checkVerdict([acquire, op('q', 2, 3, { f: 'release' as const })], mutex())).toBe('linearizable')
   })
 
   test('a set is checked per element unless it is read as a whole', () => {
-    const add = (value: number, at: number) => op('p', at, at + 1, { f: 'add' as const, value }, true)
-    expect(checkVerdict([add(1, 0), add(2, 2), op('q', 4, 5, read, [2, 1])], set())).toBe('linearizable')
-    expect(checkVerdict([add(1, 0), add(2, 2), op('q', 4, 5, read, [2])], set())).toBe('not-linearizable')
+    const add = (value: number, at: number) =>
+      op('p', at, at + 1, { f: 'add' as const, value }, true)
+    expect(checkVerdict([add(1, 0), add(2, 2), op('q', 4, 5, read, [2, 1])], set())).toBe(
+      'linearizable',
+    )
+    expect(checkVerdict([add(1, 0), add(2, 2), op('q', 4, 5, read, [2])], set())).toBe(
+      'not-linearizable',
+    )
   })
 
   test('strings are appended to as well as lists', () => {
-    const append = (value: string, at: number) => op('p', at, at + 1, { f: 'append' as const, value })
+    const append = (value: string, at: number) =>
+      op('p', at, at + 1, { f: 'append' as const, value })
     const texts = [append('a', 0), append('b', 2), op('q', 4, 5, read, 'ab')]
     expect(checkVerdict(texts, keyValue({ initial: '' }))).toBe('linearizable')
     expect(checkVerdict([...texts, op('q', 6, 7, read, 'ba')], keyValue({ initial: '' }))).toBe(
@@ -188,29 +203,36 @@ describe('model options and conventions', () => {
   })
 
   test('an increment may return the sum', () => {
-    const add = (at: number, sum: number) => op('p', at, at + 1, { f: 'add' as const, value: 1 }, sum)
+    const add = (at: number, sum: number) =>
+      op('p', at, at + 1, { f: 'add' as const, value: 1 }, sum)
     expect(checkVerdict([add(0, 1), add(2, 2)], counter())).toBe('linearizable')
     expect(checkVerdict([add(0, 1), add(2, 1)], counter())).toBe('not-linearizable')
   })
 
   test('multi-register transactions are atomic', () => {
-    const txn = (process: string, at: number, to: number, ...value: ['r' | 'w', string, number | null][]) =>
-      op(process, at, to, { f: 'txn' as const, value }, value)
+    const txn = (
+      process: string,
+      at: number,
+      to: number,
+      ...value: ['r' | 'w', string, number | null][]
+    ) => op(process, at, to, { f: 'txn' as const, value }, value)
     const torn = [
       txn('p', 0, 5, ['w', 'x', 1], ['w', 'y', 1]),
       txn('q', 1, 2, ['r', 'x', 1], ['r', 'y', null]),
     ]
     expect(checkVerdict(torn, multiRegister())).toBe('not-linearizable')
-    expect(checkVerdict([torn[0]!, txn('q', 1, 2, ['r', 'x', 1], ['r', 'y', 1])], multiRegister())).toBe(
-      'linearizable',
-    )
+    expect(
+      checkVerdict([torn[0]!, txn('q', 1, 2, ['r', 'x', 1], ['r', 'y', 1])], multiRegister()),
+    ).toBe('linearizable')
   })
 })
 
 describe('limits and invalid input', () => {
   // All orders of the adds are equivalent, and none gives the sum that was read.
   const hard: Operation<{ f: 'add'; value: number } | { f: 'read' }, number>[] = [
-    ...Array.from({ length: 20 }, (_, i) => op(`p${i}`, i, 42 + i, { f: 'add' as const, value: 2 ** i + 1 })),
+    ...Array.from({ length: 20 }, (_, i) =>
+      op(`p${i}`, i, 42 + i, { f: 'add' as const, value: 2 ** i + 1 }),
+    ),
     op('reader', 40, 41, read, 3.5) as never,
   ]
 
@@ -261,14 +283,18 @@ describe('limits and invalid input', () => {
       step: (sum) => sum + 1,
       isRead: () => true,
     }
-    expect(() => checkVerdict([op('p', 0, 1, { f: 'add' as const })], inconsistentModel)).toThrow(/isRead/)
+    expect(() => checkVerdict([op('p', 0, 1, { f: 'add' as const })], inconsistentModel)).toThrow(
+      /isRead/,
+    )
     const overwriter: Model<number, { f: 'add' }, number> = {
       name: 'liar',
       initial: () => 0,
       step: () => impossible,
       overwrites: () => true,
     }
-    expect(() => checkVerdict([op('p', 0, 1, { f: 'add' as const })], overwriter)).toThrow(/overwrites/)
+    expect(() => checkVerdict([op('p', 0, 1, { f: 'add' as const })], overwriter)).toThrow(
+      /overwrites/,
+    )
   })
 
   test('a custom model needs only name, initial and step', () => {

@@ -89,7 +89,8 @@ describe('a predicate among many nodes', () => {
             eventually('x', counter, holds),
             sometimes('x', counter, holds as () => boolean),
           ]
-          const monitors = (holds: Holds) => properties(holds).map((property) => property.monitor(all))
+          const monitors = (holds: Holds) =>
+            properties(holds).map((property) => property.monitor(all))
           const [quick, slow] = [monitors(holds), monitors(inFull(holds))]
           for (const [at, { node, to, unseen }] of changes.entries()) {
             all[node]!.state = { count: to }

@@ -11,7 +11,14 @@ type Micro = readonly [f: string, key: string, value: unknown]
 /** A transaction of its own process from `invoked` to `returned`. */
 function transaction(invoked: number, returned: number, ...output: Micro[]): Operation {
   const value = output.map(([f, key, read]) => [f, key, f === 'r' ? null : read])
-  return { process: `p${invoked}`, input: { f: 'txn', value }, output, outcome: 'ok', invoked, returned }
+  return {
+    process: `p${invoked}`,
+    input: { f: 'txn', value },
+    output,
+    outcome: 'ok',
+    invoked,
+    returned,
+  }
 }
 
 function runMonitor(property: ReturnType<typeof serializable>, history: Operation[]) {
@@ -57,9 +64,15 @@ describe('serializable', () => {
 
   it('holds for a serial history, and is not exercised by disjoint transactions', () => {
     const serial = [transaction(0, 1, ['append', 'x', 1]), transaction(2, 3, ['r', 'x', [1]])]
-    expect(runMonitor(serializable('list-append'), serial)).toEqual({ sentence: null, exercised: 2 })
+    expect(runMonitor(serializable('list-append'), serial)).toEqual({
+      sentence: null,
+      exercised: 2,
+    })
     const disjoint = [transaction(0, 1, ['append', 'x', 1]), transaction(2, 3, ['append', 'y', 1])]
-    expect(runMonitor(serializable('list-append'), disjoint)).toEqual({ sentence: null, exercised: 0 })
+    expect(runMonitor(serializable('list-append'), disjoint)).toEqual({
+      sentence: null,
+      exercised: 0,
+    })
   })
 })
 
@@ -181,7 +194,9 @@ describe('serializable under model checking', () => {
           const history = runDatabase(plan, data, 'snapshot isolation', 'stale read')
           const another = reorderEvents(history, swaps)
           for (const level of levels) {
-            const { rule } = serializable(data === 'lists' ? 'list-append' : 'rw-register', { level })
+            const { rule } = serializable(data === 'lists' ? 'list-append' : 'rw-register', {
+              level,
+            })
             if (rule?.type !== 'history') throw new Error('a history decides')
             const first = (one: readonly Operation[]) => String(rule.judge(one)).split('\n')[0]!
             expect(first(another)).toBe(first(history))

@@ -63,9 +63,14 @@ export class BuiltCommand {
    */
   run(args: readonly string[], options: RunOptions & ProcessOptions = {}): Promise<CommandResult> {
     const { head, closesStdout, closesStderr, coverage, maxFileBlocks, onStderr } = options
-    const needsOwnProcess = [head, closesStdout, closesStderr, coverage, maxFileBlocks, onStderr].some(
-      (option) => option !== undefined,
-    )
+    const needsOwnProcess = [
+      head,
+      closesStdout,
+      closesStderr,
+      coverage,
+      maxFileBlocks,
+      onStderr,
+    ].some((option) => option !== undefined)
     if (needsOwnProcess) return this.runInNewProcess(args, options)
     sharedProcess ??= new ReusableProcess(this.main)
     return sharedProcess.run(this.folder, args, options)
@@ -88,10 +93,16 @@ export class BuiltCommand {
   ): Promise<CommandResult> {
     const node = [process.execPath, this.main, ...args]
     const [program, ...rest] =
-      maxFileBlocks === undefined ? node : ['sh', '-c', `ulimit -f ${maxFileBlocks}; exec "$0" "$@"`, ...node]
+      maxFileBlocks === undefined
+        ? node
+        : ['sh', '-c', `ulimit -f ${maxFileBlocks}; exec "$0" "$@"`, ...node]
     const child = spawn(program!, rest, {
       cwd: join(this.folder, from),
-      env: { ...process.env, ...env, ...(coverage !== undefined && { NODE_V8_COVERAGE: coverage }) },
+      env: {
+        ...process.env,
+        ...env,
+        ...(coverage !== undefined && { NODE_V8_COVERAGE: coverage }),
+      },
     })
     let [out, err] = ['', '']
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -132,8 +143,13 @@ export class BuiltCommand {
 function readSourcePaths(module: string): string[] {
   if (module.endsWith('.cjs')) return []
   // The bundler's runtime and pure re-export modules have no source map.
-  if (module.includes('rolldown-runtime') || /^((im|ex)port .*\n?)+$/.test(readFileSync(module, 'utf8')))
+  if (
+    module.includes('rolldown-runtime') ||
+    /^((im|ex)port .*\n?)+$/.test(readFileSync(module, 'utf8'))
+  )
     return []
-  const { sources } = JSON.parse(readFileSync(`${module}.map`, 'utf8')) as { readonly sources: string[] }
+  const { sources } = JSON.parse(readFileSync(`${module}.map`, 'utf8')) as {
+    readonly sources: string[]
+  }
   return sources.map((source) => source.replace(/^.*\/src\//, ''))
 }

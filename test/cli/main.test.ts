@@ -49,7 +49,8 @@ beforeAll(() => {
       "console.log('loaded')\nlet total",
     ),
     'mixed/it-prints.test.ts': "import { it } from 'vitest'\nit('is no scenario', () => {})\n",
-    'mixed/names.ts': "throw new Error('A file without a scenario was run.')\nexport const names = ['n1']\n",
+    'mixed/names.ts':
+      "throw new Error('A file without a scenario was run.')\nexport const names = ['n1']\n",
     'mixed/page.ts': "import page from 'no-such-package'\nexport default page\n",
     'mixed/vitest.config.ts': 'export default { test: {} }\n',
     'broken/it-has-a-typo.ts': ticking('').replace('export default', 'export defualt'),
@@ -61,7 +62,8 @@ beforeAll(() => {
       '{:process 1, :type :invoke, :f :read, :value nil}',
       '{:process 1, :type :ok, :f :read, :value 0}',
     ].join('\n'),
-    'histories/bad.json': '{"process": 0, "type": "invoke", "f": "read"}\n{"process": 0, "type": "gone"}\n',
+    'histories/bad.json':
+      '{"process": 0, "type": "invoke", "f": "read"}\n{"process": 0, "type": "gone"}\n',
   }
   for (const [path, text] of Object.entries(files)) command.write(path, text)
 })
@@ -125,7 +127,8 @@ describe('lightcone run', () => {
   it('produces the same hash for any number of threads and on every run', async () => {
     const outs = await Promise.all(
       ['1', '3', '1'].map(async (jobs) => {
-        return (await command.run(['run', 'scenarios', '--seeds', '30', '--jobs', jobs, '--json'])).out
+        return (await command.run(['run', 'scenarios', '--seeds', '30', '--jobs', jobs, '--json']))
+          .out
       }),
     )
     expect(outs[0]).toContain('"hash"')
@@ -136,16 +139,31 @@ describe('lightcone run', () => {
     const differing = ['run', 'odd/leaks.ts', '--seeds', '40', '--jobs', '3', '--check-determinism']
     const { code, out } = await command.run(differing)
     expect(code).toBe(3)
-    expect(out).toMatch(/seed 1 is nondeterministic: event \d+ is .* in one run and .* in the other/)
+    expect(out).toMatch(
+      /seed 1 is nondeterministic: event \d+ is .* in one run and .* in the other/,
+    )
   })
 
   it('--check-determinism passes a deterministic scenario', async () => {
-    const { code } = await command.run(['run', 'clock/it-draws', '--seeds', '3', '--check-determinism'])
+    const { code } = await command.run([
+      'run',
+      'clock/it-draws',
+      '--seeds',
+      '3',
+      '--check-determinism',
+    ])
     expect(code).toBe(0)
   })
 
   it('names scenario, seed and node of a handler that never returns', async () => {
-    const { code, out } = await command.run(['run', 'odd/loops.ts', '--seeds', '4', '--stall', '500ms'])
+    const { code, out } = await command.run([
+      'run',
+      'odd/loops.ts',
+      '--seeds',
+      '4',
+      '--stall',
+      '500ms',
+    ])
     expect(code).toBe(1)
     expect(out).toMatch(/odd\/loops .*seed 1: n1 has been busy with one event for 0.5 s/)
   })
@@ -171,7 +189,14 @@ describe('lightcone run', () => {
 
 describe('a folder that also contains other files', () => {
   it('runs the scenarios and lists the skipped files', async () => {
-    const { code, err } = await command.run(['run', 'mixed', '--seeds', '1', '--json', '--no-corpus'])
+    const { code, err } = await command.run([
+      'run',
+      'mixed',
+      '--seeds',
+      '1',
+      '--json',
+      '--no-corpus',
+    ])
     expect(code).toBe(1)
     expect(err).toContain(
       'Skipped 4 files without a scenario: mixed/it-prints.test.ts, mixed/names.ts, mixed/page.ts, mixed/vitest.config.ts\n',
@@ -219,8 +244,12 @@ describe('a project', () => {
     project.write('package.json', '{}')
     project.write('clocks/fast.ts', ticking('', 'holds: [few(5)]'))
     project.write('clocks/deep/down.txt', '')
-    const { out } = await project.run(['run', '../fast.ts', '--seeds', '1'], { from: 'clocks/deep' })
-    expect(out).toMatch(/^✗ clocks\/fast .*Saved as \.\.\/\.\.\/corpus\/clocks\/fast\/few-ticks-\w+\.json/s)
+    const { out } = await project.run(['run', '../fast.ts', '--seeds', '1'], {
+      from: 'clocks/deep',
+    })
+    expect(out).toMatch(
+      /^✗ clocks\/fast .*Saved as \.\.\/\.\.\/corpus\/clocks\/fast\/few-ticks-\w+\.json/s,
+    )
     expect((await project.run(['run', 'clocks/fast.ts', '--seeds', '1'])).out).toContain(
       '✗ corpus/clocks/fast/few-ticks-',
     )
@@ -243,7 +272,9 @@ describe('a project', () => {
     ])
     project.write('scenarios/clock.ts', ticking(''))
     const list = (await project.run(['list'])).out
-    expect(list).toMatch(/^clock {2}A clock ticks\n\nBuilt-in scenarios:\n.*^raft\/leader-crashes /ms)
+    expect(list).toMatch(
+      /^clock {2}A clock ticks\n\nBuilt-in scenarios:\n.*^raft\/leader-crashes /ms,
+    )
     project.remove()
   })
 })
@@ -274,7 +305,11 @@ describe('a closed pipe', () => {
 
   it.each([
     ['still reports the failures of a campaign', 1, ['run', 'clock/it-ticks-too-often', '--json']],
-    ['stops a campaign, which is then undecided', 2, ['run', 'clock/it-draws', 'odd/loops.ts', '--json']],
+    [
+      'stops a campaign, which is then undecided',
+      2,
+      ['run', 'clock/it-draws', 'odd/loops.ts', '--json'],
+    ],
   ])('on standard output %s (exit code %i)', async (_what, code, args) => {
     const ended = await command.run([...args, '--seeds', '2', '--stall', '10m', '--no-corpus'], {
       closesStdout: true,
@@ -332,8 +367,14 @@ describe('bad input', () => {
     [['run', 'odd/missing-import.ts'], 'odd/missing-import.ts'],
     [['replay', 'clock/it-ticks'], 'Expected --seed'],
     [['replay', 'scenarios', '--seed', '1'], 'Expected one scenario'],
-    [['check-history', 'histories/stale.edn', '--model', 'cas-registr'], "Did you mean 'cas-register'?"],
-    [['check-history', 'histories/none.edn', '--model', 'set'], "at 'histories/none.edn', but there is none"],
+    [
+      ['check-history', 'histories/stale.edn', '--model', 'cas-registr'],
+      "Did you mean 'cas-register'?",
+    ],
+    [
+      ['check-history', 'histories/none.edn', '--model', 'set'],
+      "at 'histories/none.edn', but there is none",
+    ],
     [
       ['check-history', 'histories/bad.json', '--model', 'register'],
       'histories/bad.json: line 2: expected `type`',
@@ -355,14 +396,23 @@ describe('lightcone list', () => {
 
   it('gives the planted bugs with what they violate', async () => {
     const bugs = lines((await command.run(['list', '--bugs', '--json'])).out)
-    const forgets = bugs.filter(({ protocol, name }) => protocol === 'raft' && name === 'forgets-its-vote')
+    const forgets = bugs.filter(
+      ({ protocol, name }) => protocol === 'raft' && name === 'forgets-its-vote',
+    )
     expect(forgets).toMatchObject([{ violates: 'election safety' }])
   })
 })
 
 describe('lightcone check-history', () => {
   it('exits with 1 for a stale read and identifies it', async () => {
-    const args = ['check-history', 'histories/stale.edn', '--model', 'cas-register', '--initial', '0']
+    const args = [
+      'check-history',
+      'histories/stale.edn',
+      '--model',
+      'cas-register',
+      '--initial',
+      '0',
+    ]
     const { code, out } = await command.run(args)
     expect(code).toBe(1)
     expect(out).toContain('no order of the operations explains "read → 0"')
@@ -391,9 +441,12 @@ describe('lightcone check-history', () => {
       ':read, :value 0',
       ':read, :value 1',
     )
-    const { code, out } = await command.run(['check-history', '-', '--model', 'register', '--json'], {
-      input,
-    })
+    const { code, out } = await command.run(
+      ['check-history', '-', '--model', 'register', '--json'],
+      {
+        input,
+      },
+    )
     expect(code).toBe(0)
     expect(lines(out)).toMatchObject([{ type: 'history', verdict: 'valid', operations: 2 }])
   })

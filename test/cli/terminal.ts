@@ -16,7 +16,13 @@ export interface TerminalOptions {
 
 /** Returns the environment of an interactive session, without CI and colour overrides. */
 function terminalEnvironment(): NodeJS.ProcessEnv {
-  const { CI: _, NO_COLOR: __, FORCE_COLOR: ___, NODE_DISABLE_COLORS: ____, ...inherited } = process.env
+  const {
+    CI: _,
+    NO_COLOR: __,
+    FORCE_COLOR: ___,
+    NODE_DISABLE_COLORS: ____,
+    ...inherited
+  } = process.env
   return { ...inherited, TERM: 'xterm', SHELL: '/bin/sh' }
 }
 
@@ -29,10 +35,14 @@ export function inTerminal(
   args: readonly string[],
   { columns = 100, env = {}, onScreen }: TerminalOptions = {},
 ): Promise<TerminalSession> {
-  const words = [process.execPath, main, ...args].map((word) => `'${word.replaceAll("'", "'\\''")}'`)
+  const words = [process.execPath, main, ...args].map(
+    (word) => `'${word.replaceAll("'", "'\\''")}'`,
+  )
   const line = `stty cols ${columns}; exec ${words.join(' ')}`
   const script =
-    process.platform === 'darwin' ? ['-q', '/dev/null', 'sh', '-c', line] : ['-qefc', line, '/dev/null']
+    process.platform === 'darwin'
+      ? ['-q', '/dev/null', 'sh', '-c', line]
+      : ['-qefc', line, '/dev/null']
   const child = spawn('script', script, { cwd: folder, env: { ...terminalEnvironment(), ...env } })
   let screen = ''
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

@@ -13,7 +13,12 @@ function write(files: Files, options: object = {}): string {
   return writeProject({
     'package.json': { type: 'module' },
     'tsconfig.json': {
-      compilerOptions: { module: 'nodenext', target: 'es2022', resolveJsonModule: true, ...options },
+      compilerOptions: {
+        module: 'nodenext',
+        target: 'es2022',
+        resolveJsonModule: true,
+        ...options,
+      },
     },
     'print.ts': `import { result } from './main.js'; console.log(JSON.stringify(result))`,
     ...files,
@@ -27,7 +32,9 @@ const load = (folder: string, file = 'main.ts') => new ModuleLoader().importFile
 /** Loads a project as a scenario module and as a program, and asserts that the results match. */
 async function run(folder: string): Promise<unknown> {
   const { result } = await load(folder)
-  expect(runAndGetOutput(singleNodeScenario(join(folder, 'print.ts')))).toEqual([JSON.stringify(result)])
+  expect(runAndGetOutput(singleNodeScenario(join(folder, 'print.ts')))).toEqual([
+    JSON.stringify(result),
+  ])
   return result
 }
 
@@ -38,8 +45,16 @@ describe.each(Object.entries(projects))('%s', (_name, { files, options, result }
 
   it('behave the same under tsc and Node.js', { tags: 'long' }, () => {
     const cwd = write(files, options)
-    const node = (...args: string[]) => execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })
-    node(resolve('node_modules/typescript/bin/tsc'), '--noCheck', '--outDir', 'out', '--rootDir', '.')
+    const node = (...args: string[]) =>
+      execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })
+    node(
+      resolve('node_modules/typescript/bin/tsc'),
+      '--noCheck',
+      '--outDir',
+      'out',
+      '--rootDir',
+      '.',
+    )
     expect(JSON.parse(node('out/print.js'))).toEqual(result)
   })
 })
@@ -73,7 +88,10 @@ describe('the configuration', () => {
   it('is that of the referenced project which includes the file', async () => {
     const folder = write({
       ...fields,
-      'tsconfig.json': { files: [], references: [{ path: './other.json' }, { path: './app.json' }] },
+      'tsconfig.json': {
+        files: [],
+        references: [{ path: './other.json' }, { path: './app.json' }],
+      },
       'other.json': { files: ['print.ts'] },
       'app.json': { include: ['main.ts'], compilerOptions: { target: 'es2020' } },
     })
@@ -81,7 +99,10 @@ describe('the configuration', () => {
   })
 
   it('has the defaults of the installed TypeScript', async () => {
-    const old = { 'tsconfig.json': {}, 'node_modules/typescript/package.json': { version: '5.9.3' } }
+    const old = {
+      'tsconfig.json': {},
+      'node_modules/typescript/package.json': { version: '5.9.3' },
+    }
     expect(await run(write({ ...fields, ...old }))).toEqual(['a', 3])
     expect(await run(write({ ...fields, 'tsconfig.json': {} }))).toEqual(['reset', 1])
   })
@@ -99,7 +120,9 @@ describe('the configuration', () => {
     [aliased, [3, 2, 2]],
     [projects['standard decorators']!.files, projects['standard decorators']!.result],
   ])('applies to bundles, such as reports', async (files, result) => {
-    const code = await bundleUserCode(join(write(files), 'main.ts'), { plugins: [createCompilerPlugin()] })
+    const code = await bundleUserCode(join(write(files), 'main.ts'), {
+      plugins: [createCompilerPlugin()],
+    })
     expect((await load(writeProject({ 'bundle.mjs': code }), 'bundle.mjs')).result).toEqual(result)
   })
 })
@@ -146,7 +169,10 @@ describe('nothing stale is run', () => {
     })
     expect(await run(folder)).toBe(1)
     expect(await run(writeProject({ 'value.js': 'export const result = 2' }, folder))).toBe(2)
-    expect(await run(writeProject({ 'value.ts': fields['main.ts']! }, folder))).toEqual(['reset', 1])
+    expect(await run(writeProject({ 'value.ts': fields['main.ts']! }, folder))).toEqual([
+      'reset',
+      1,
+    ])
     const tsconfig = { compilerOptions: { target: 'es2021' } }
     expect(await run(writeProject({ 'tsconfig.json': tsconfig }, folder))).toEqual(['a', 3])
   })
@@ -181,9 +207,12 @@ console.log(
   })
 
   it('in the stack of a program', () => {
-    const { violations } = simulate(singleNodeScenario(join(write({ 'main.ts': throwing }), 'main.ts')), {
-      seed: 1,
-    })
+    const { violations } = simulate(
+      singleNodeScenario(join(write({ 'main.ts': throwing }), 'main.ts')),
+      {
+        seed: 1,
+      },
+    )
     expect(violations[0]!.stack).toMatch(frames)
   })
 
@@ -192,7 +221,10 @@ console.log(
     ['a duplicate declaration', 'type A = 1\nlet a\nlet a'],
   ])('for %s', async (_what, text) => {
     const folder = write({ 'main.ts': text })
-    await expect(load(folder)).rejects.toHaveProperty('stack', expect.stringContaining('main.ts:3:'))
+    await expect(load(folder)).rejects.toHaveProperty(
+      'stack',
+      expect.stringContaining('main.ts:3:'),
+    )
     expect(() => program(join(folder, 'main.ts'))).toThrow('main.ts:3')
   })
 

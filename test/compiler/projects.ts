@@ -156,7 +156,10 @@ export const projects: Readonly<Record<string, Project>> = {
     },
     result: ['.b', 'here', 1],
   },
-  'packages seen from an ES module': { files: { ...dual, 'main.ts': interop }, result: ['import', 'object'] },
+  'packages seen from an ES module': {
+    files: { ...dual, 'main.ts': interop },
+    result: ['import', 'object'],
+  },
   'packages seen from CommonJS': {
     files: { ...dual, ...commonJs, 'main.ts': interop },
     result: ['require', 'string'],

@@ -25,7 +25,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 const old = Buffer.from('as it was')
-const chunks = (count: number, length: number) => Array.from({ length: count }, () => new Uint8Array(length))
+const chunks = (count: number, length: number) =>
+  Array.from({ length: count }, () => new Uint8Array(length))
 
 /**
  * Returns Node.js arguments that run `code` in another process, with these functions and `path` in
@@ -55,7 +56,12 @@ describe('writeFileAtomically', () => {
       `writeFileAtomically(path, [new Uint8Array(3000), new Uint8Array(900_000)], 'the search')`,
     )
     // The block size is 512 or 1,024 bytes, depending on the shell.
-    const { stdout } = spawnSync('sh', ['-c', 'ulimit -f 64; exec "$0" "$@"', process.execPath, ...node])
+    const { stdout } = spawnSync('sh', [
+      '-c',
+      'ulimit -f 64; exec "$0" "$@"',
+      process.execPath,
+      ...node,
+    ])
     const told = stdout.toString()
     expect(told).toMatch(
       /^UsageError: Expected to save the search in '.*kept', but the file size limit was reached after \d+ bytes \(EFBIG: .*\); the previous file is unchanged\. Free enough space /,
@@ -73,7 +79,9 @@ describe('writeFileAtomically', () => {
     )
     writeFileSync(path, old)
     full()
-    expect(() => writeFileAtomically(path, chunks(1, 9), 'it')).toThrow(/; the previous file is unchanged\./)
+    expect(() => writeFileAtomically(path, chunks(1, 9), 'it')).toThrow(
+      /; the previous file is unchanged\./,
+    )
     expect(readFileSync(path)).toEqual(old)
     expect(readdirSync(folder)).toEqual(['kept'])
   })
@@ -140,7 +148,9 @@ describe('requireWritable', () => {
     expect(() => requireWritable(join(path, 'deeper'), '--checkpoint')).toThrow(
       /Expected --checkpoint to name a file in a folder that exists, got '.*deeper'; make the folder/,
     )
-    expect(() => requireWritable(folder, '--checkpoint')).toThrow(/got '.*', which is a folder or a device/)
+    expect(() => requireWritable(folder, '--checkpoint')).toThrow(
+      /got '.*', which is a folder or a device/,
+    )
   })
 
   it('rejects a read-only folder', () => {

@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import fc from 'fast-check'
@@ -26,14 +34,19 @@ describe('the corpus', () => {
   it('round-trips a failure under a path of scenario, property and hash', () => {
     const { path, isNew } = saveFailure(folder, failure)
     expect(isNew).toBe(true)
-    expect(relative(folder, path)).toBe(join('raft', 'votes-forgotten', 'election-safety-5-2-01234567.json'))
+    expect(relative(folder, path)).toBe(
+      join('raft', 'votes-forgotten', 'election-safety-5-2-01234567.json'),
+    )
     expect(readCorpus(folder)).toEqual({ saved: [{ path, failure }], unreadable: [] })
   })
 
   it('saves the same failure once, and leaves the file as it is', () => {
     const { path } = saveFailure(folder, failure)
     const text = readFileSync(path, 'utf8')
-    expect(saveFailure(folder, { ...failure, message: 'in other words' })).toEqual({ path, isNew: false })
+    expect(saveFailure(folder, { ...failure, message: 'in other words' })).toEqual({
+      path,
+      isNew: false,
+    })
     expect(readFileSync(path, 'utf8')).toBe(text)
     expect(readdirSync(folder, { recursive: true })).toHaveLength(3)
   })
@@ -45,7 +58,10 @@ describe('the corpus', () => {
     writeFileSync(join(folder, 'notes.txt'), 'no failure')
     const { saved, unreadable } = readCorpus(folder)
     expect(saved).toHaveLength(1)
-    expect(unreadable.map(({ path }) => relative(folder, path))).toEqual(['broken.json', 'newer.json'])
+    expect(unreadable.map(({ path }) => relative(folder, path))).toEqual([
+      'broken.json',
+      'newer.json',
+    ])
     expect(unreadable[1]!.reason).toMatch(/needs a newer lightcone, and is left as it is/)
     expect(existsSync(join(folder, 'newer.json'))).toBe(true)
   })
@@ -64,7 +80,9 @@ describe('the corpus', () => {
   it('points to a merge conflict', () => {
     const { path } = saveFailure(folder, failure)
     writeFileSync(path, readFileSync(path, 'utf8').replace('\n', '\n<<<<<<< HEAD\n'))
-    expect(readCorpus(folder).unreadable[0]!.reason).toMatch(/marker in line 2\. Resolve the conflict/)
+    expect(readCorpus(folder).unreadable[0]!.reason).toMatch(
+      /marker in line 2\. Resolve the conflict/,
+    )
   })
 
   it('does not use a temporary file that another thread of this process may hold', () => {
@@ -73,7 +91,9 @@ describe('the corpus', () => {
   })
 
   it('has a path that Windows can create for a scenario on another drive', () => {
-    expect(corpusPath('corpus', { ...failure, scenario: 'D:/a/lock' })).toMatch(/^corpus.D_.a.lock.election/)
+    expect(corpusPath('corpus', { ...failure, scenario: 'D:/a/lock' })).toMatch(
+      /^corpus.D_.a.lock.election/,
+    )
   })
 
   it('is empty where there is no folder, and refuses a file in its place', () => {

@@ -14,7 +14,12 @@ const held = { ...forgetfulVoters, holds: [oneLeaderATerm], violates: [] }
 describe('a saved failure', () => {
   it('of an expected violation has the expected outcome while it fails', () => {
     const outcome = replaySaved(forgetfulVoters, saved)
-    expect(outcome).toMatchObject({ path: saved.path, property, outcome: 'reproduced', declared: true })
+    expect(outcome).toMatchObject({
+      path: saved.path,
+      property,
+      outcome: 'reproduced',
+      declared: true,
+    })
     expect(hasExpectedOutcome(outcome)).toBe(true)
   })
 
@@ -34,7 +39,9 @@ describe('a saved failure', () => {
     const without = replaySaved({ ...held, holds: [] }, saved)
     expect(without).toMatchObject({
       outcome: 'unfit',
-      message: expect.stringContaining(`to have the property '${property}' that the failure violates`),
+      message: expect.stringContaining(
+        `to have the property '${property}' that the failure violates`,
+      ),
     })
     const strangers = { ...saved, failure: { ...failure, plan: { ...plan, nodes: ['x1'] } } }
     expect(replaySaved(held, strangers)).toMatchObject({

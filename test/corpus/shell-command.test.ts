@@ -32,7 +32,10 @@ it.each([
   ['part-*.jsonl', '"part-*.jsonl"'],
   ['a & b', '"a & b"'],
 ])('%s is quoted in the one way that sh, cmd.exe and PowerShell share', (word, quoted) => {
-  expect([quoteShellArgument(word, 'linux'), quoteShellArgument(word, 'win32')]).toEqual([quoted, quoted])
+  expect([quoteShellArgument(word, 'linux'), quoteShellArgument(word, 'win32')]).toEqual([
+    quoted,
+    quoted,
+  ])
 })
 
 it.each([

@@ -17,8 +17,11 @@ export class Edition {
 
   /** Loads its scenario with `right` replaced by `wrong` within a region. */
   async mutate(region: string, right: string, wrong: string): Promise<Scenario> {
-    const [before, inside, after] = this.text.split(new RegExp(`^ *// </?${region}>\n`, 'm')) as string[]
-    if (!inside?.includes(right)) throw new Error(`${this.name} has no ${right} in its region ${region}`)
+    const [before, inside, after] = this.text.split(
+      new RegExp(`^ *// </?${region}>\n`, 'm'),
+    ) as string[]
+    if (!inside?.includes(right))
+      throw new Error(`${this.name} has no ${right} in its region ${region}`)
     const folder = mkdtempSync(join(tmpdir(), 'lightcone-edition-'))
     const path = join(folder, `${this.name}.ts`)
     writeFileSync(path, `${before}${inside.replace(right, wrong)}${after}`)

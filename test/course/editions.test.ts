@@ -33,14 +33,18 @@ const twoPhaseCommitMutations: Mutations = {
   'decide-once': [['if (hasDecided(coordinator)) return', '', 'AC2 no reversal']],
   'dt-log': [["persistent: ['log']", 'persistent: []', 'AC5 all decide after repair']],
   'help-others': [['length === 0', "at(-1) !== 'commit'", 'AC1 agreement']],
-  uncertain: [["if (participant.log.at(-1) !== 'yes') return", 'return', 'AC5 all decide after repair']],
+  uncertain: [
+    ["if (participant.log.at(-1) !== 'yes') return", 'return', 'AC5 all decide after repair'],
+  ],
 }
 
 const ringMutations: Mutations = {
   points: [['copy = 1', 'copy = nodes.indexOf(node)', 'a node that joins only takes keys']],
   'preference-list': [[' && !list.includes(node)', '', 'each key is on N nodes']],
   quorums: [['R = 2', 'R = 1', 'linearizability']],
-  'newest-wins': [['if (compareVersions(cell, cells[key] ?? neverWritten) > 0)', '', 'linearizability']],
+  'newest-wins': [
+    ['if (compareVersions(cell, cells[key] ?? neverWritten) > 0)', '', 'linearizability'],
+  ],
   'newest-of-answers': [[' && compareVersions(message.cell, newest) > 0', '', 'linearizability']],
 }
 

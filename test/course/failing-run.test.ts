@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { always } from '../../src/checkers/always.ts'
 import { eventually } from '../../src/checkers/eventually.ts'
-import { explainFailure } from '../../src/learn/exercises/failing-run.ts'
 import { at, crash } from '../../src/faults/fault.ts'
 import { ms } from '../../src/kernel/time.ts'
+import { explainFailure } from '../../src/learn/exercises/failing-run.ts'
 import { constant } from '../../src/network/latency.ts'
 import { defineNode, defineProgram } from '../../src/node/define-node.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
@@ -40,7 +40,11 @@ const explain = (world: Scenario, property: string) =>
 
 describe('a failing run, as shown to a student,', () => {
   it('is shown in full when short, without references to the fault script', () => {
-    const patient = always('nobody knocks twice', host, ([state]) => state!.knocks < 2 || 'there it is again')
+    const patient = always(
+      'nobody knocks twice',
+      host,
+      ([state]) => state!.knocks < 2 || 'there it is again',
+    )
     const { run, reason } = explain(party(ms(50), [patient]), patient.name)
     expect(reason).toBe("'nobody knocks twice' does not hold: there it is again.")
     expect(run.story).toEqual([

@@ -14,7 +14,10 @@ function countFailures(scenario: Scenario): number {
 it.each(readdirSync(folder))(
   '%s: many runs violate the naive version, and none the fixed one',
   async (file) => {
-    const program = (await import(new URL(file, folder).href)) as { default: Scenario; mended: Scenario }
+    const program = (await import(new URL(file, folder).href)) as {
+      default: Scenario
+      mended: Scenario
+    }
     expect(countFailures(program.default)).toBeGreaterThan(10)
     expect(countFailures(program.mended)).toBe(0)
   },

@@ -71,7 +71,11 @@ describe('cloneGraph', () => {
   })
 
   it('shares unchanged data with an earlier copy', () => {
-    const root = { log: [{ term: 1 }, { term: 2 }], votes: { a: true, b: false }, random: new Random('x') }
+    const root = {
+      log: [{ term: 1 }, { term: 2 }],
+      votes: { a: true, b: false },
+      random: new Random('x'),
+    }
     const { copy: before } = cloneGraph(root)
     root.log.push({ term: 3 })
     const { copy: after } = cloneGraph(root, undefined, before)

@@ -37,7 +37,11 @@ describe('equal', () => {
     ['NaN and NaN', [Number.NaN], [Number.NaN]],
     ['0 and -0', [0], [-0]],
     ['sets in another order', new Set([1, { a: 1 }, { a: 2 }]), new Set([{ a: 2 }, { a: 1 }, 1])],
-    ['maps in another order', new Map().set('a', [1]).set([2], 2n), new Map().set([2], 2n).set('a', [1])],
+    [
+      'maps in another order',
+      new Map().set('a', [1]).set([2], 2n),
+      new Map().set([2], 2n).set('a', [1]),
+    ],
     ['a Buffer and its bytes', Buffer.from([1, 2]), Uint8Array.of(1, 2)],
     ['dates of one time', new Date(5), new Date(5)],
     ['errors with one message', new Error('a'), new Error('a')],

@@ -12,11 +12,15 @@ describe('fingerprints', () => {
       c: undefined,
       d: { e: null },
     }
-    expect(stateFingerprint(value, where)).toBe('{"a":bytes[1,2],"b":[-0,undefined,NaN,"x"],"d":{"e":null}}')
+    expect(stateFingerprint(value, where)).toBe(
+      '{"a":bytes[1,2],"b":[-0,undefined,NaN,"x"],"d":{"e":null}}',
+    )
   })
 
   it('of states keep the order of sets and maps, which a handler can observe', () => {
-    expect(stateFingerprint(new Set([1, 2]), where)).not.toBe(stateFingerprint(new Set([2, 1]), where))
+    expect(stateFingerprint(new Set([1, 2]), where)).not.toBe(
+      stateFingerprint(new Set([2, 1]), where),
+    )
     expect(fingerprint(new Set([1, 2]))).toBe(fingerprint(new Set([2, 1])))
   })
 
@@ -24,13 +28,19 @@ describe('fingerprints', () => {
     class Point {
       x = 1
     }
-    expect(() => stateFingerprint({ at: [new Point()] }, where)).toThrow('an instance of Point at at[0]')
+    expect(() => stateFingerprint({ at: [new Point()] }, where)).toThrow(
+      'an instance of Point at at[0]',
+    )
     expect(fingerprint(new Point())).not.toBe(fingerprint({ x: 1 }))
   })
 
   it('refuse what cannot be compared, with its path', () => {
-    expect(() => fingerprint({ deep: [() => 1] }, where)).toThrow('in a test, got a function at deep[0]')
-    expect(() => fingerprint({ cache: new WeakMap() }, where)).toThrow('an instance of WeakMap at cache')
+    expect(() => fingerprint({ deep: [() => 1] }, where)).toThrow(
+      'in a test, got a function at deep[0]',
+    )
+    expect(() => fingerprint({ cache: new WeakMap() }, where)).toThrow(
+      'an instance of WeakMap at cache',
+    )
   })
 
   it.each([() => () => 1, () => Symbol('a'), () => new WeakMap()])(

@@ -32,7 +32,12 @@ import { queueStore } from '../../src/problems/machines/queue-store.ts'
 import { registerStore } from '../../src/problems/machines/register-store.ts'
 import { setStore } from '../../src/problems/machines/set-store.ts'
 import { applyToData, emptyData } from '../../src/systems/ranges/data.ts'
-import { cell, createStoreSimulation, getResponses, getStore } from '../protocols/consistent-hashing/store-simulation.ts'
+import {
+  cell,
+  createStoreSimulation,
+  getResponses,
+  getStore,
+} from '../protocols/consistent-hashing/store-simulation.ts'
 
 const three = ['n1', 'n2', 'n3']
 
@@ -64,7 +69,9 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
   })
 
   it('is not an account of a bank or a ledger', () => {
-    expect(bank({}).apply({ alice: 1 }, { f: 'transfer', from: key, to: 'alice', amount: 5 })).toBe(false)
+    expect(bank({}).apply({ alice: 1 }, { f: 'transfer', from: key, to: 'alice', amount: 5 })).toBe(
+      false,
+    )
     expect(ledger({}).canPromise({}, { f: 'read', accounts: [key] })).toBe(false)
   })
 
@@ -74,13 +81,18 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
       others: ['n4'],
       script: [put, { after: seconds(2), to: 'n2', message: { type: 'get', key } }],
       changes: [{ after: ms(200), join: { id: 'n4' } }],
-      faults: [at(ms(500), wipe('n2', { lasts: ms(10) })), at(ms(900), crash('n1', { lasts: ms(10) }))],
+      faults: [
+        at(ms(500), wipe('n2', { lasts: ms(10) })),
+        at(ms(900), crash('n1', { lasts: ms(10) })),
+      ],
       holds: [...storeSafety, ...storeInvariants],
     })
     simulation.runUntil(seconds(3))
     expect(simulation.violations).toEqual([])
     expect(getResponses(simulation)).toEqual([{ type: 'written' }, { type: 'got', value: 'v1' }])
-    const holders = [...three, 'n4'].filter((id) => Object.hasOwn(getStore(simulation, id).cells, key))
+    const holders = [...three, 'n4'].filter((id) =>
+      Object.hasOwn(getStore(simulation, id).cells, key),
+    )
     expect(holders).toHaveLength(3)
   })
 
@@ -127,18 +139,29 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
       operations: 2,
       thinkTime: [ms(100), ms(100)],
     })
-    const subject = scenario({ title: 'Two appends', nodes: { first, site, client }, until: seconds(1) })
+    const subject = scenario({
+      title: 'Two appends',
+      nodes: { first, site, client },
+      until: seconds(1),
+    })
     const simulation = new Simulation(subject, { seed: 1 })
     simulation.runUntil(seconds(1))
     expect(Object.entries(simulation.states.site.database)).toEqual([[key, [1, 2]]])
   })
 
   it('names a Redlock lock that is released', () => {
-    const worker = lockWorker(redlock)({ service: { instances: ['n1'] }, store: 'store', lock: key })
-    const nodes = { ...cluster(1, redlockInstance()), store: guardedStore(), worker }
-    const simulation = new Simulation(scenario({ title: 'Three turns', nodes, until: seconds(3) }), {
-      seed: 1,
+    const worker = lockWorker(redlock)({
+      service: { instances: ['n1'] },
+      store: 'store',
+      lock: key,
     })
+    const nodes = { ...cluster(1, redlockInstance()), store: guardedStore(), worker }
+    const simulation = new Simulation(
+      scenario({ title: 'Three turns', nodes, until: seconds(3) }),
+      {
+        seed: 1,
+      },
+    )
     simulation.runUntil(seconds(3))
     expect(simulation.states.worker).toMatchObject({ over: 3 })
   })

@@ -6,8 +6,8 @@ import { annotateRun } from '../../src/explore/explain/causal-trace.ts'
 import { recordRun } from '../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../src/explore/recording/rewinder.ts'
 import { failureFormat, parseFailure } from '../../src/explore/replay/failure-record.ts'
-import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
 import { computeTrail } from '../../src/explore/replay/prefix-hashes.ts'
+import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
 import * as lightcone from '../../src/index.ts'
 import { sizeInJson } from '../../src/network/link.ts'
 import { corruptedCopy } from '../../src/simulation/faults/corruption.ts'
@@ -16,8 +16,19 @@ import { traceJsonLines } from '../../src/trace/exporters/json-lines.ts'
 import { formatTranscript } from '../../src/trace/transcript.ts'
 import { verify } from '../../src/verify/verify.ts'
 
-const { always, at, constant, crash, defineNode, diskFault, ms, planOf, Simulation, scenario, simulate } =
-  lightcone
+const {
+  always,
+  at,
+  constant,
+  crash,
+  defineNode,
+  diskFault,
+  ms,
+  planOf,
+  Simulation,
+  scenario,
+  simulate,
+} = lightcone
 
 function cycle(label: number) {
   const node: Record<string, unknown> = { label }
@@ -47,7 +58,8 @@ function createScenario(make: (second: boolean) => unknown, overrides: object = 
   const writer = defineNode<object, Put>('writer', {
     initial: () => ({}),
     operations: () => [{ value: make(true) }],
-    boot: (_, ctx) => ctx.send('keeper', { type: 'put', ...(ctx.operations[0] as { value: unknown }) }),
+    boot: (_, ctx) =>
+      ctx.send('keeper', { type: 'put', ...(ctx.operations[0] as { value: unknown }) }),
   })
   const keeper = defineNode<{ value: unknown; puts: number }, Put>('keeper', {
     initial: () => ({ value: make(false), puts: 0 }),
@@ -99,7 +111,10 @@ describe.each(Object.entries(samples))('%s in messages and persistent fields', (
   })
 
   it('is rolled back after a lying fsync', () => {
-    const faults = [at(0, diskFault('keeper', 'fsync-lies')), at(ms(10), crash('keeper', { lasts: ms(5) }))]
+    const faults = [
+      at(0, diskFault('keeper', 'fsync-lies')),
+      at(ms(10), crash('keeper', { lasts: ms(5) })),
+    ]
     const simulation = new Simulation(createScenario(make, { faults }), { seed: 1 })
     simulation.run()
     expect(identical(simulation.states.keeper, { value: make(false), puts: 0 })).toBe(true)
@@ -124,7 +139,9 @@ describe.each(Object.entries(samples))('%s in messages and persistent fields', (
     expect([...traceJsonLines(run.trace!.events)].map(deserialize)).toContainEqual(
       expect.objectContaining({ detail: message }),
     )
-    expect([...chromeTrace(run.trace!.events, ['writer', 'keeper'])].join()).toContain(serialize(message))
+    expect([...chromeTrace(run.trace!.events, ['writer', 'keeper'])].join()).toContain(
+      serialize(message),
+    )
     expect([...formatTranscript(run.trace!.events)].join()).toContain('put {value: ')
   })
 
@@ -171,13 +188,15 @@ describe('class instances', () => {
   const counter = (second: boolean) => new Counter(Number(second))
 
   it('come back from the disk as instances', () => {
-    expect(simulate(createScenario(counter, { storage: { persist: ms(1) } }), { seed: 1 }).verdict).toBe(
-      'passed',
-    )
+    expect(
+      simulate(createScenario(counter, { storage: { persist: ms(1) } }), { seed: 1 }).verdict,
+    ).toBe('passed')
   })
 
   it('are refused by verify, with the node and the path', () => {
-    expect(() => verify(createScenario(counter))).toThrow(/keeper, got an instance of Counter at value/)
+    expect(() => verify(createScenario(counter))).toThrow(
+      /keeper, got an instance of Counter at value/,
+    )
   })
 
   class Bound {
@@ -258,7 +277,13 @@ it.each([0, ms(1)])(
     })
     const faults = [at(ms(10), crash('n1', { lasts: ms(5) }))]
     const simulation = new Simulation(
-      scenario({ title: 'A queue', nodes: { n1: queue() }, storage: { persist }, faults, until: ms(20) }),
+      scenario({
+        title: 'A queue',
+        nodes: { n1: queue() },
+        storage: { persist },
+        faults,
+        until: ms(20),
+      }),
       { seed: 1 },
     )
     simulation.run()

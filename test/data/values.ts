@@ -45,7 +45,11 @@ export function reverse(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(reverse)
   if (value instanceof Set) return new Set([...value].map(reverse).reverse())
   if (value instanceof Map) return new Map(reverse([...value].reverse()) as [unknown, unknown][])
-  if (value === null || typeof value !== 'object' || Object.getPrototypeOf(value) !== Object.prototype)
+  if (
+    value === null ||
+    typeof value !== 'object' ||
+    Object.getPrototypeOf(value) !== Object.prototype
+  )
     return value
   return Object.fromEntries(reverse(Object.entries(value).reverse()) as [string, unknown][])
 }

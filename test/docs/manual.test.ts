@@ -43,9 +43,9 @@ it('has examples that compile', () => {
   )
   const tsc = resolve('node_modules/typescript/bin/tsc')
   expect(files.length).toBeGreaterThan(5)
-  expect(captureOutput(() => execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' }))).toBe(
-    '',
-  )
+  expect(
+    captureOutput(() => execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' })),
+  ).toBe('')
 })
 
 function captureOutput(run: () => string): string {

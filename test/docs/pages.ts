@@ -22,7 +22,11 @@ export function readManual(): Page[] {
   return ['README.md', ...docs.sort()].map((path) => {
     const text = readFileSync(path, 'utf8')
     const blocks = [...text.matchAll(/^(`{3,})([^\n]*)\n(.*?)^\1$/gms)]
-    return { path, text, blocks: blocks.map(([, , info, inner]) => ({ info: info!, text: inner! })) }
+    return {
+      path,
+      text,
+      blocks: blocks.map(([, , info, inner]) => ({ info: info!, text: inner! })),
+    }
   })
 }
 
@@ -46,7 +50,10 @@ export function extractSessions({ blocks }: Page): Session[] {
     .flatMap(({ text }) =>
       text.split(/^(?=\$ )/m).map((session) => {
         const [command = '', ...lines] = session.split('\n')
-        return { args: command.replace(/^\$ npx lightcone /, '').split(' '), shown: lines.join('\n') }
+        return {
+          args: command.replace(/^\$ npx lightcone /, '').split(' '),
+          shown: lines.join('\n'),
+        }
       }),
     )
 }

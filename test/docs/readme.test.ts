@@ -14,7 +14,10 @@ test('the test in the README passes in a project that has the package', { tags: 
   for (const { name, text } of extractFiles(readme)) project.write(name, text)
 
   const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json']
-  const { stdout, stderr } = spawnSync(process.execPath, vitest, { cwd: project.folder, encoding: 'utf8' })
+  const { stdout, stderr } = spawnSync(process.execPath, vitest, {
+    cwd: project.folder,
+    encoding: 'utf8',
+  })
   project.remove()
   expect(JSON.parse(stdout), stderr).toMatchObject({ success: true, numPassedTests: 1 })
 })

@@ -1,6 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { at, crash, gigabits, megabytes, scenario, seconds, simulate } from 'lightcone'
-import { everyJobSucceeds, mapReduceCluster, mapReduceSafety, teraGen, teraSort } from 'lightcone/mapreduce'
+import {
+  everyJobSucceeds,
+  mapReduceCluster,
+  mapReduceSafety,
+  teraGen,
+  teraSort,
+} from 'lightcone/mapreduce'
 import { kMeans, type Point, type SparkDriver, sparkCluster } from 'lightcone/spark'
 import { expect, it } from 'vitest'
 import { defaultSetting, formatTable, runEngines } from '../../bench/big-data/comparison.ts'
@@ -15,7 +21,8 @@ it('the manual has the table and the chart that the comparison generates', () =>
   )
 })
 
-// The paper on RDDs has 58 s, 80 s and 58 s. The costs here are chosen to match; what is tested is the shape.
+// The paper on RDDs has 58 s, 80 s and 58 s. The costs here are chosen to match; what is tested is
+// the shape.
 it('k-means on 75 machines with 400 tasks is slower in the iteration that loses one, and only in that', () => {
   const { nodes, machines } = sparkCluster({
     racks: 5,
@@ -42,7 +49,11 @@ it('k-means on 75 machines with 400 tasks is slower in the iteration that loses 
     scenario({ title: 'k-means', nodes, machines, faults, until: seconds(700) }),
     { seed: 1 },
   )
-  const [fifth, sixth, seventh] = [...measures['action time']!.values].slice(4) as [number, number, number]
+  const [fifth, sixth, seventh] = [...measures['action time']!.values].slice(4) as [
+    number,
+    number,
+    number,
+  ]
   expect(sixth / fifth).toBeGreaterThan(1.2)
   expect(sixth / fifth).toBeLessThan(1.6)
   expect(seventh / fifth).toBeCloseTo(1, 1)
@@ -68,7 +79,9 @@ it("a 1 % scale run of the MapReduce paper's sort takes the times given in the m
       machines: hadoop.machines,
       hardware: { card: gigabits(1), uplink: gigabits(0.5), disk: megabytes(30) },
       faults: killAt
-        ? (['w1', 'w7'] as const).map((worker) => at(seconds(killAt), crash(worker, { lasts: seconds(1) })))
+        ? (['w1', 'w7'] as const).map((worker) =>
+            at(seconds(killAt), crash(worker, { lasts: seconds(1) })),
+          )
         : [],
       until: seconds(400),
       holds: [...mapReduceSafety(hadoop), everyJobSucceeds],

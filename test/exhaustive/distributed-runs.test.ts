@@ -99,7 +99,9 @@ describe('a queue', { timeout: 300_000 }, () => {
       }
       await server.kill()
       await server.start()
-      await expect.poll(() => run.err.split('open jobs to the queue').length).toBeGreaterThan(index + 1)
+      await expect
+        .poll(() => run.err.split('open jobs to the queue').length)
+        .toBeGreaterThan(index + 1)
       await expect.poll(() => redis.status).toBe('ready')
     }
     for (let killed = 0; killed < 2; killed++)
@@ -206,7 +208,9 @@ it('resumes with new seeds after being killed, and logs exactly the runs that we
   const stopped = queued('run often --for 8h --strategy random')
   await expect.poll(async () => (await read()).length).toBeGreaterThan(before)
   expect((await stopped.signal('SIGTERM').ended).code).toBe(130)
-  const { code, out } = await cli('run often --for 1s --strategy random --jobs 1 --report ledger.html')
+  const { code, out } = await cli(
+    'run often --for 1s --strategy random --jobs 1 --report ledger.html',
+  )
   expect([code, out]).toEqual([
     1,
     expect.stringContaining('New failures:\n  often: few starts does not hold in'),

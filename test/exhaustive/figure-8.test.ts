@@ -10,7 +10,9 @@ it('R1 commits-older-term-by-count violates leader completeness after 21 steps: 
   const { verdict, violations } = verify(figure8)
   expect(verdict).toBe('shown')
   expect(violations).toMatchObject([{ property: 'leader completeness', depth: 21, replays: true }])
-  expect(simulate(figure8, { seed: 1 }).violations).toMatchObject([{ property: 'leader completeness' }])
+  expect(simulate(figure8, { seed: 1 }).violations).toMatchObject([
+    { property: 'leader completeness' },
+  ])
 })
 
 it('without the bug, the Figure 8 scenario is safe in all 1,270,309 states (§5.4.2)', () => {

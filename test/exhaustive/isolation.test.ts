@@ -6,7 +6,10 @@ describe('the isolation checker', () => {
   it('handles 100,000 transactions', () => {
     const lists = new Map<string, number[]>()
     const history = Array.from({ length: 100_000 }, (_, i) => {
-      const [key, other] = [`k${Math.trunc(i / 600)}-${i % 5}`, `k${Math.trunc(i / 600)}-${(i * 7) % 5}`]
+      const [key, other] = [
+        `k${Math.trunc(i / 600)}-${i % 5}`,
+        `k${Math.trunc(i / 600)}-${(i * 7) % 5}`,
+      ]
       const list = lists.get(key) ?? []
       lists.set(key, [...list, i])
       const output = [
@@ -45,7 +48,14 @@ describe('the isolation checker', () => {
         ['r', (i + 1) % count, [1]],
       ]
       const input = { f: 'txn', value: output }
-      return { process: `p${i}`, input, output, outcome: 'ok' as const, invoked: i, returned: count + i }
+      return {
+        process: `p${i}`,
+        input,
+        output,
+        outcome: 'ok' as const,
+        invoked: i,
+        returned: count + i,
+      }
     })
     const result = checkListAppend(history, { level: 'read-committed' })
     expect(result).toMatchObject({ verdict: 'invalid', counts: { G1c: 1 } })

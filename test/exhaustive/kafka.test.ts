@@ -20,9 +20,15 @@ it.each([
   ['kip-101', 9_045, []],
   ['kip-279', 9_027, [strongIsr]],
   ['kip-320', 5_973, [weakIsr, strongIsr]],
-] as const)('two replicas by %s have the %i states of the TLA+ module', (replication, states, holds) => {
-  expect(search({ replicas: 2, replication }, holds)).toMatchObject({ verdict: 'verified', states })
-})
+] as const)(
+  'two replicas by %s have the %i states of the TLA+ module',
+  (replication, states, holds) => {
+    expect(search({ replicas: 2, replication }, holds)).toMatchObject({
+      verdict: 'verified',
+      states,
+    })
+  },
+)
 
 it.each<[IsrModelOptions, number]>([
   [{ replicas: 2, maxLeaderEpoch: 3 }, 28_939],
@@ -45,7 +51,9 @@ it.each<[IsrModelOptions, number]>([
 })
 
 it('KIP-101 breaks WeakIsr too', () => {
-  expect(search({ replicas: 2, replication: 'kip-101', symmetry: true }, [weakIsr]).verdict).toBe('violated')
+  expect(search({ replicas: 2, replication: 'kip-101', symmetry: true }, [weakIsr]).verdict).toBe(
+    'violated',
+  )
 })
 
 it.each(Object.entries(chaosScenarios))('%s holds under chaos', (_name, world) => {

@@ -35,7 +35,13 @@ const latency = (measures: Measures) => settled(measures, 'latency').mean
 const four = mmc({ rate: 280, work, servers: 4 })
 
 test.each<[string, number, Record<string, NodeSpec>, (measures: Measures) => number, number]>([
-  ['M/M/1, behind a random choice', 240, balanced(4, 'random'), latency, mmc({ rate: 60, work }).mean],
+  [
+    'M/M/1, behind a random choice',
+    240,
+    balanced(4, 'random'),
+    latency,
+    mmc({ rate: 60, work }).mean,
+  ],
   ['M/M/4', 280, { service: backend({ slots: 4 }) }, latency, four.mean],
   [
     'the 99th percentile of M/M/4',
@@ -59,15 +65,20 @@ test.each<[string, number, Record<string, NodeSpec>, (measures: Measures) => num
     latency,
     twoChoicesMean({ rate: 14_000, work, servers: 200 }),
   ],
-])('%s is within the confidence interval of twenty runs', (title, rate, service, figure, formula) => {
-  const nodes = { users: traffic({ to: ['service'], arrivals: poisson(rate) }), ...service }
-  const world = scenario({ title, nodes, network, until: Math.round(seconds(20_000) / rate) })
-  const estimate = estimateMean(
-    Array.from({ length: 20 }, (_, index) => figure(simulate(world, { seed: index + 1 }).measures)),
-  )
-  expect(Math.abs(estimate.mean - formula)).toBeLessThan(estimate.error!)
-  expect(estimate.error).toBeLessThan(0.04 * formula)
-})
+])(
+  '%s is within the confidence interval of twenty runs',
+  (title, rate, service, figure, formula) => {
+    const nodes = { users: traffic({ to: ['service'], arrivals: poisson(rate) }), ...service }
+    const world = scenario({ title, nodes, network, until: Math.round(seconds(20_000) / rate) })
+    const estimate = estimateMean(
+      Array.from({ length: 20 }, (_, index) =>
+        figure(simulate(world, { seed: index + 1 }).measures),
+      ),
+    )
+    expect(Math.abs(estimate.mean - formula)).toBeLessThan(estimate.error!)
+    expect(estimate.error).toBeLessThan(0.04 * formula)
+  },
+)
 
 test.each([
   [280, false, 0],
@@ -93,6 +104,9 @@ test.each([
       faults: [at(seconds(1), pause('db', { lasts: seconds(10) }))],
       until: minutes(3),
     })
-    expect(simulate(world, { seed: 1 }).measures.goodput!.between(seconds(170)).mean).toBeCloseTo(goodput, 0)
+    expect(simulate(world, { seed: 1 }).measures.goodput!.between(seconds(170)).mean).toBeCloseTo(
+      goodput,
+      0,
+    )
   },
 )

@@ -25,7 +25,12 @@ function listScenarios(folder: string, isLog: boolean): string[] {
 const few = ['--seeds', '3', '--strategy', 'random']
 
 it.each([
-  { protocol: 'Two-phase commit', folder: 'two-phase-commit', column: 4, options: ['--seeds', '15'] },
+  {
+    protocol: 'Two-phase commit',
+    folder: 'two-phase-commit',
+    column: 4,
+    options: ['--seeds', '15'],
+  },
   { protocol: 'Multi-Paxos', folder: 'paxos', column: 3, options: few },
 ])(
   'the properties of $protocol kill as many mutants as the manual says',

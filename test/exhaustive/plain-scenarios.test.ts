@@ -30,13 +30,16 @@ describe('in a scenario that is not tuned to the bug', { timeout: 900_000 }, () 
     expect(
       succeedsMostly(
         (first) =>
-          searchForViolation(world, 'adversary', { first, seeds: 1_000, stop: () => false }).found !== null,
+          searchForViolation(world, 'adversary', { first, seeds: 1_000, stop: () => false })
+            .found !== null,
       ),
     ).toBe(true)
   })
 
   // Each failure is also explained, which takes longer than finding most bugs.
-  const rarest = scenarios.filter(([title]) => /(promise|older-terms|confirming) among 5/.test(title))
+  const rarest = scenarios.filter(([title]) =>
+    /(promise|older-terms|confirming) among 5/.test(title),
+  )
   it.each(rarest)('%s is found within 500 plans in the median', (_title, world) => {
     const fails = (seed: number) => {
       try {

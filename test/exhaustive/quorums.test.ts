@@ -11,5 +11,7 @@ it('Flexible Paxos has the states of MCFPaxosTwoAcc: 3 values and 3 ballots, whe
 it('two of three promise and one accepts: the specification disagrees after 10 steps', () => {
   const acceptors = ['a1', 'a2', 'a3']
   const quorums = flexible({ servers: acceptors, phase1: 2, phase2: 1 })
-  expect(searchStates({ quorums, acceptors, values: 2, ballots: 2 })).toEqual({ disagreesAfter: 10 })
+  expect(searchStates({ quorums, acceptors, values: 2, ballots: 2 })).toEqual({
+    disagreesAfter: 10,
+  })
 })

@@ -9,7 +9,10 @@ it('fencing tokens give two workers mutual exclusion in all 37,262 states', () =
 })
 
 it('a store that ignores fencing tokens accepts a late write after 14 steps', () => {
-  const careless = { ...world, nodes: { ...world.nodes, store: guardedStore({ checksTokens: false }) } }
+  const careless = {
+    ...world,
+    nodes: { ...world.nodes, store: guardedStore({ checksTokens: false }) },
+  }
   const { verdict, violations } = verify(careless)
   expect(verdict).toBe('violated')
   expect(violations).toMatchObject([{ property: 'mutual exclusion at the store', depth: 14 }])

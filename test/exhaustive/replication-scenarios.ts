@@ -33,7 +33,13 @@ import {
   streamManager,
   streamTask,
 } from 'lightcone/checkpointing'
-import { kafka, kafkaAdmin, kafkaInvariants, kafkaProducer, partitionsRecover } from 'lightcone/kafka'
+import {
+  kafka,
+  kafkaAdmin,
+  kafkaInvariants,
+  kafkaProducer,
+  partitionsRecover,
+} from 'lightcone/kafka'
 import {
   allServersServe,
   primaryBackup,
@@ -90,34 +96,37 @@ const chain = scenario(
 )
 
 // Progress is promised only if a server with the data survives: here, if none crashes.
-const primary = scenario({ size: 3, persist: 0, serversCrash: false }, ({ size, persist, serversCrash }) => ({
-  title: 'Primary–backup',
-  swarm: { size: [2, 3, 4], persist: [0, ms(2), ms(40)], serversCrash: [false, true] },
-  nodes: {
-    ...cluster(size, primaryBackup({ master: 'master' })),
-    master: primaryBackupMaster({ servers: names(size) }),
-    ...clients(names(size)),
-  },
-  network,
-  storage: { persist },
-  faults: [
-    chaos({ exclude: ['crash'], every: ms(500), lastFor: [ms(50), ms(600)] }),
-    crashes({
-      nodes: serversCrash ? [...names(size), 'master'] : ['master'],
-      every: ms(600),
-      downFor: [ms(1), ms(300)],
-      atMost: 1,
-    }),
-    lateMessages({ every: ms(100) }),
-  ],
-  healAt: seconds(3),
-  until: seconds(5),
-  holds: [
-    ...primaryBackupInvariants,
-    oneCopy,
-    ...(serversCrash ? [] : [allServersServe({ within: seconds(2) })]),
-  ],
-}))
+const primary = scenario(
+  { size: 3, persist: 0, serversCrash: false },
+  ({ size, persist, serversCrash }) => ({
+    title: 'Primary–backup',
+    swarm: { size: [2, 3, 4], persist: [0, ms(2), ms(40)], serversCrash: [false, true] },
+    nodes: {
+      ...cluster(size, primaryBackup({ master: 'master' })),
+      master: primaryBackupMaster({ servers: names(size) }),
+      ...clients(names(size)),
+    },
+    network,
+    storage: { persist },
+    faults: [
+      chaos({ exclude: ['crash'], every: ms(500), lastFor: [ms(50), ms(600)] }),
+      crashes({
+        nodes: serversCrash ? [...names(size), 'master'] : ['master'],
+        every: ms(600),
+        downFor: [ms(1), ms(300)],
+        atMost: 1,
+      }),
+      lateMessages({ every: ms(100) }),
+    ],
+    healAt: seconds(3),
+    until: seconds(5),
+    holds: [
+      ...primaryBackupInvariants,
+      oneCopy,
+      ...(serversCrash ? [] : [allServersServe({ within: seconds(2) })]),
+    ],
+  }),
+)
 
 // Progress is promised only while a majority keeps its state: here, if only n1 crashes.
 const viewstamped = scenario(
@@ -130,7 +139,10 @@ const viewstamped = scenario(
       checkpointEvery: [1, 3, 100],
       anyCrashes: [false, true],
     },
-    nodes: { ...cluster(size, viewstampedReplication({ checkpointEvery })), ...clients(names(size)) },
+    nodes: {
+      ...cluster(size, viewstampedReplication({ checkpointEvery })),
+      ...clients(names(size)),
+    },
     network,
     storage: { persist },
     faults: [
@@ -153,29 +165,32 @@ const viewstamped = scenario(
   }),
 )
 
-const broadcast = scenario({ size: 3, persist: 0, snapCount: 3 }, ({ size, persist, snapCount }) => ({
-  title: 'Zab',
-  swarm: { size: [2, 3, 4, 5], persist: [0, ms(2), ms(10)], snapCount: [1, 3, 1_000] },
-  nodes: {
-    ...cluster(size, zab({ tick: ms(100), finalizeWait: ms(30), snapCount })),
-    ...clients(names(size)),
-  },
-  network,
-  storage: { persist },
-  faults: [
-    chaos({ exclude: ['crash'], every: ms(700), lastFor: [ms(50), ms(600)] }),
-    crashes({ every: ms(300), downFor: [ms(1), ms(400)], atMost: size }),
-    lateMessages({ every: ms(200) }),
-  ],
-  healAt: seconds(4),
-  until: seconds(12),
-  holds: [
-    ...zabInvariants,
-    oneCopy,
-    everyOperationReturns(),
-    everyServerIsSynchronized({ within: seconds(8) }),
-  ],
-}))
+const broadcast = scenario(
+  { size: 3, persist: 0, snapCount: 3 },
+  ({ size, persist, snapCount }) => ({
+    title: 'Zab',
+    swarm: { size: [2, 3, 4, 5], persist: [0, ms(2), ms(10)], snapCount: [1, 3, 1_000] },
+    nodes: {
+      ...cluster(size, zab({ tick: ms(100), finalizeWait: ms(30), snapCount })),
+      ...clients(names(size)),
+    },
+    network,
+    storage: { persist },
+    faults: [
+      chaos({ exclude: ['crash'], every: ms(700), lastFor: [ms(50), ms(600)] }),
+      crashes({ every: ms(300), downFor: [ms(1), ms(400)], atMost: size }),
+      lateMessages({ every: ms(200) }),
+    ],
+    healAt: seconds(4),
+    until: seconds(12),
+    holds: [
+      ...zabInvariants,
+      oneCopy,
+      everyOperationReturns(),
+      everyServerIsSynchronized({ within: seconds(8) }),
+    ],
+  }),
+)
 
 // Either all brokers flush every write and may crash, or only b2 crashes and loses its tails.
 const partitions = scenario(
@@ -264,7 +279,8 @@ const recovery = scenario(
 )
 
 const stream = scenario({ barriers: 'aligned', persist: 0 }, ({ barriers, persist }) => {
-  const task = (options: object) => streamTask({ manager: 'manager', barriers, cost: ms(10), ...options })
+  const task = (options: object) =>
+    streamTask({ manager: 'manager', barriers, cost: ms(10), ...options })
   return {
     title: 'A stream',
     swarm: { barriers: ['aligned', 'unaligned'], persist: [0, ms(3)] },

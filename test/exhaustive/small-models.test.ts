@@ -34,7 +34,9 @@ it.each<[string, Scenario, ((bug: string) => object) | undefined]>([
   const planted = selectRules ? { rules: selectRules(bug) } : { bug }
   const nodes = Object.entries(world.nodes).map(([id, spec]) => [
     id,
-    spec.definition.client ? spec : { ...spec, options: { ...(spec.options as object), ...planted } },
+    spec.definition.client
+      ? spec
+      : { ...spec, options: { ...(spec.options as object), ...planted } },
   ])
   expect(verify({ ...world, nodes: Object.fromEntries(nodes) }).verdict).toBe('violated')
 })

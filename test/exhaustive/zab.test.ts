@@ -15,9 +15,13 @@ it.each<[string, number, number, Scenario]>([
   ['three servers, a break', 775_114, 67, world(3, { synchronous: true, breaks: 1 })],
   ['three servers, a leader that dies', 42_123, 53, dies],
   ['three servers, snapshots', 2_578, 46, joins],
-])('Zab is safe with %s: %i states, %i steps deep', { timeout: 600_000 }, (_, states, depth, small) => {
-  expect(verify(small)).toMatchObject({ verdict: 'verified', states, depth })
-})
+])(
+  'Zab is safe with %s: %i states, %i steps deep',
+  { timeout: 600_000 },
+  (_, states, depth, small) => {
+    expect(verify(small)).toMatchObject({ verdict: 'verified', states, depth })
+  },
+)
 
 it('the model checker reaches a SNAP synchronization', () => {
   const { witnesses } = verify({ ...joins, reaches: [sometimes('a follower is sent a snapshot')] })
@@ -25,8 +29,14 @@ it('the model checker reaches a SNAP synchronization', () => {
 })
 
 it.each<[string, Scenario]>([
-  ['proposes-to-who-acknowledged', world(3, { synchronous: true }, { bug: 'proposes-to-who-acknowledged' })],
+  [
+    'proposes-to-who-acknowledged',
+    world(3, { synchronous: true }, { bug: 'proposes-to-who-acknowledged' }),
+  ],
   ['tells-what-it-applied', world(2, { breaks: 1 }, { bug: 'tells-what-it-applied' })],
 ])('the model checker finds %s, and the simulator replays it', (_, small) => {
-  expect(verify(small).violations[0]).toMatchObject({ property: 'process consistency', replays: true })
+  expect(verify(small).violations[0]).toMatchObject({
+    property: 'process consistency',
+    replays: true,
+  })
 })

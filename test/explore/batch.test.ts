@@ -35,7 +35,9 @@ const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>
   },
 })
 
-const table = defineNode<{ rolls: number }, { type: 'roll' }>('table', { initial: () => ({ rolls: 0 }) })
+const table = defineNode<{ rolls: number }, { type: 'roll' }>('table', {
+  initial: () => ({ rolls: 0 }),
+})
 
 const gambler = defineNode('gambler', { client: true, initial: () => ({}) })
 
@@ -54,7 +56,9 @@ const rolled = scenario({
   reaches: [sometimes('a six'), sometimes('a seven')],
 })
 
-const batches = Array.from({ length: 60 }, (_, seed) => batchFromRun(rolled, simulate(rolled, { seed })))
+const batches = Array.from({ length: 60 }, (_, seed) =>
+  batchFromRun(rolled, simulate(rolled, { seed })),
+)
 
 function mergeAll(batchList: readonly Batch[]): Batch {
   return mergeBatches(emptyBatch(rolled), ...batchList)
@@ -95,7 +99,11 @@ it('distinguishes allowed fault kinds that were never injected from injected one
 it.each([
   [1, undefined, []],
   [2, undefined, ['clog', 'partition', 'partition-isolate', 'partition-oneWay']],
-  [3, undefined, ['clog', 'partition', 'partition-bridge', 'partition-isolate', 'partition-oneWay']],
+  [
+    3,
+    undefined,
+    ['clog', 'partition', 'partition-bridge', 'partition-isolate', 'partition-oneWay'],
+  ],
   [5, ['n1', 'n2'], ['clog', 'partition', 'partition-isolate', 'partition-oneWay']],
 ])(
   'with %i servers and chaos targeting %j, allows only the feasible link faults',

@@ -45,9 +45,13 @@ function votersUntil(healAt: number, nodes: Scenario['nodes'] = cluster(3, voter
 }
 
 function getWarnings(testScenario: Scenario, seeds = 12) {
-  const runs = Array.from({ length: seeds }, (_, seed) => simulate(testScenario, { seed, perils: true }))
-  return evaluateBatch(testScenario, mergeBatches(...runs.map((run) => batchFromRun(testScenario, run))))
-    .neverMet
+  const runs = Array.from({ length: seeds }, (_, seed) =>
+    simulate(testScenario, { seed, perils: true }),
+  )
+  return evaluateBatch(
+    testScenario,
+    mergeBatches(...runs.map((run) => batchFromRun(testScenario, run))),
+  ).neverMet
 }
 
 it('warns about a used persistent field that was empty at every restart', () => {
@@ -71,13 +75,18 @@ it('expects crashes during a write only for nodes with persistent fields', () =>
     boot: (_, ctx) => ctx.broadcast({ type: 'hello' }),
     on: { hello() {} },
   })
-  const testScenario = votersUntil(ms(1_500), { ...cluster(2, voter()), ...cluster(2, cache(), 'c') })
+  const testScenario = votersUntil(ms(1_500), {
+    ...cluster(2, voter()),
+    ...cluster(2, cache(), 'c'),
+  })
   const { perils } = simulate(
     { ...testScenario, storage: { ...testScenario.storage, persist: 1 } },
     { seed: 1, perils: true },
   )
   expect(perils!.map(({ kind }) => kind)).toContain('cache')
-  expect(perils!.filter(({ danger }) => danger === 'write lost').map(({ kind }) => kind)).toEqual(['voter'])
+  expect(perils!.filter(({ danger }) => danger === 'write lost').map(({ kind }) => kind)).toEqual([
+    'voter',
+  ])
 })
 
 it('covers the fields of nested protocols', () => {
@@ -104,17 +113,20 @@ it('warns if clients finished before the faults ended', () => {
 })
 
 it('counts messages in flight on connections', () => {
-  const talker = defineNode<{ to: string | null }, { type: 'word' }, Record<never, never>, 'talk'>('talker', {
-    initial: () => ({ to: null }),
-    boot: (_state, ctx) => ctx.after(ms(1), 'talk'),
-    on: { word() {} },
-    timeout: {
-      talk(state, ctx) {
-        state.to ??= ctx.connect(ctx.peers[0]!)
-        ctx.send(state.to, { type: 'word' })
-        ctx.after(ms(1), 'talk')
+  const talker = defineNode<{ to: string | null }, { type: 'word' }, Record<never, never>, 'talk'>(
+    'talker',
+    {
+      initial: () => ({ to: null }),
+      boot: (_state, ctx) => ctx.after(ms(1), 'talk'),
+      on: { word() {} },
+      timeout: {
+        talk(state, ctx) {
+          state.to ??= ctx.connect(ctx.peers[0]!)
+          ctx.send(state.to, { type: 'word' })
+          ctx.after(ms(1), 'talk')
+        },
       },
     },
-  })
+  )
   expect(getWarnings(votersUntil(ms(450), cluster(3, talker())))).toEqual([])
 })

@@ -5,7 +5,14 @@ import { simulate } from '../../src/simulation/simulate.ts'
 import { type EventKind, Journal } from '../../src/trace/journal.ts'
 import { forgetfulVoters } from './shrink/forgetful-voters.ts'
 
-type Entry = [kind: EventKind, time: number, node: number, peer: number, cause: number, detail: unknown]
+type Entry = [
+  kind: EventKind,
+  time: number,
+  node: number,
+  peer: number,
+  cause: number,
+  detail: unknown,
+]
 
 const boot: Entry = ['boot', 0, 0, -1, -1, null]
 const deliver: Entry = ['deliver', ms(5), 1, 0, 0, { type: 'ask', term: 3, log: [{ at: 1 }] }]

@@ -19,10 +19,9 @@ const cut = at(ms(5), isolate('n1', { lasts: ms(50) }))
 
 describe('filterByGeneratorBudgets', () => {
   it('applies the budget of the generator of each fault kind', () => {
-    expect(filterByGeneratorBudgets([crashing, pausing], [first, second, paused], context)).toEqual([
-      first,
-      paused,
-    ])
+    expect(filterByGeneratorBudgets([crashing, pausing], [first, second, paused], context)).toEqual(
+      [first, paused],
+    )
   })
 
   it('also applies a shared budget', () => {
@@ -31,7 +30,10 @@ describe('filterByGeneratorBudgets', () => {
   })
 
   it('returns faults in time order, including those without a budget', () => {
-    expect(filterByGeneratorBudgets([crashing, cutting], [first, cut], context)).toEqual([cut, first])
+    expect(filterByGeneratorBudgets([crashing, cutting], [first, cut], context)).toEqual([
+      cut,
+      first,
+    ])
   })
 
   it('drops faults of kinds that no generator produces', () => {

@@ -26,7 +26,11 @@ import { countMaxDown } from './generators/count-down-nodes.ts'
 const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 /** Describes the faults that the budget admits, such as `crash n1`. */
-function admit(schedule: readonly TimedFault[], budget: Budget, nodes: readonly string[] = five): string[] {
+function admit(
+  schedule: readonly TimedFault[],
+  budget: Budget,
+  nodes: readonly string[] = five,
+): string[] {
   return filterByBudget(schedule, nodes, budget).map(({ fault }) =>
     'node' in fault ? `${fault.type} ${fault.node}` : fault.type,
   )
@@ -76,7 +80,8 @@ describe('a budget', () => {
         const within = filterByBudget(schedule, five, { atMost })
         expect(within).toEqual([...within].sort((a, b) => a.at - b.at))
         for (const timed of within) expect(schedule).toContain(timed)
-        const slows = (of: readonly TimedFault[]) => of.filter(({ fault }) => fault.type === 'slow').length
+        const slows = (of: readonly TimedFault[]) =>
+          of.filter(({ fault }) => fault.type === 'slow').length
         expect(slows(within)).toBe(slows(schedule))
         expect(filterByBudget(within, five, { atMost })).toEqual(within)
       }),
@@ -97,7 +102,10 @@ describe('a budget', () => {
           const isDown = countMaxDown([
             ...before.filter((other) => getEnd(other) >= timed.at && getNode(other) === node),
           ])
-          const alone = countMaxDown([...before.filter((other) => getEnd(other) >= timed.at), timed])
+          const alone = countMaxDown([
+            ...before.filter((other) => getEnd(other) >= timed.at),
+            timed,
+          ])
           expect(isDown === 1 || alone > atMost).toBe(true)
         }
       }),
@@ -158,7 +166,11 @@ describe('a budget', () => {
   })
 
   it('counts an upgrade without downtime as down for an instant', () => {
-    const schedule = [at(0, upgrade('n1', 'v2')), at(0, upgrade('n2', 'v2')), at(1, upgrade('n3', 'v2'))]
+    const schedule = [
+      at(0, upgrade('n1', 'v2')),
+      at(0, upgrade('n2', 'v2')),
+      at(1, upgrade('n3', 'v2')),
+    ]
     expect(admit(schedule, { atMost: 1 })).toEqual(['upgrade n1', 'upgrade n3'])
   })
 

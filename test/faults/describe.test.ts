@@ -32,7 +32,11 @@ import { percent } from '../../src/kernel/probability.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { bimodal, constant, exponential, logNormal, uniform } from '../../src/network/latency.ts'
 
-const tail = bimodal({ usual: constant(ms(1)), tail: exponential({ mean: ms(50) }), rarely: percent(0.5) })
+const tail = bimodal({
+  usual: constant(ms(1)),
+  tail: exponential({ mean: ms(50) }),
+  rarely: percent(0.5),
+})
 
 test.each<[Fault, string]>([
   [crash('n1', { lasts: ms(300) }), 'crash n1 for 300 ms'],
@@ -60,7 +64,10 @@ test.each<[Fault, string]>([
     'n1 → all: duplication 1 %, order fifo',
   ],
   [
-    degrade({ corruption: percent(0.1), corruptionIs: 'silent' }, { to: ['n1', 'n2'], lasts: ms(9) }),
+    degrade(
+      { corruption: percent(0.1), corruptionIs: 'silent' },
+      { to: ['n1', 'n2'], lasts: ms(9) },
+    ),
     'all → n1 n2: corruption 0.1 %, corruption is silent for 9 ms',
   ],
   [
@@ -81,12 +88,18 @@ test.each<[Fault, string]>([
   [clockJump('n1', ms(5)), 'set the clock of n1 5 ms forward'],
   [writeBack('n1', 'my log'), 'write my log of n1 back'],
   [clockJump('n1', -ms(5)), 'set the clock of n1 5 ms back'],
-  [clockDrift('n1', 200, { lasts: seconds(3) }), 'clock of n1 runs 200 millionths too fast for 3 s'],
+  [
+    clockDrift('n1', 200, { lasts: seconds(3) }),
+    'clock of n1 runs 200 millionths too fast for 3 s',
+  ],
   [clockDrift('n1', -200), 'clock of n1 runs 200 millionths too slow'],
   [clockDrift('n1', 0), 'clock of n1 runs true'],
   [replayMessage(), 'replay the last message'],
   [replayMessage({ to: 'n2', back: 2 }), 'replay the last message but 2 all → n2'],
-  [alterMessage({ amount: 9 }, { from: 'n1', to: 'n2' }), 'alter the next message n1 → n2: {"amount":9}'],
+  [
+    alterMessage({ amount: 9 }, { from: 'n1', to: 'n2' }),
+    'alter the next message n1 → n2: {"amount":9}',
+  ],
   [{ type: 'alter', change: 7 }, 'alter the next message: by chance 7'],
   [
     forgeMessage({ type: 'pay', amount: 9 }, { from: 'n1', to: 'n2' }),

@@ -47,9 +47,12 @@ describe('a partition', () => {
     const createScenario = (time: number) => {
       const nodes = { a: recorder({ timers: [time], reportsTo: 'b' }), b: recorder() }
       const faults = [at(ms(5), isolate('b' as const, { lasts: ms(20) }))]
-      const simulation = new Simulation(scenario({ title: 'A cut', nodes, faults, until: seconds(1) }), {
-        seed: 1,
-      })
+      const simulation = new Simulation(
+        scenario({ title: 'A cut', nodes, faults, until: seconds(1) }),
+        {
+          seed: 1,
+        },
+      )
       return [simulation.run().stats.dropped.partition, recorded(simulation.states, 'b').kept]
     }
     expect(createScenario(ms(24))).toEqual([1, []])
@@ -104,9 +107,12 @@ describe('a link', () => {
     const deaf = defineNode<object, never>('deaf', { initial: () => ({}) })
     const nodes = { a: recorder({ sends: [{ to: 'b', numbers }] }), b: deaf() }
     const network = { corruption: percent(100) }
-    const { stats: unseen } = simulate(scenario({ title: 'Noise', nodes, network, until: seconds(1) }), {
-      seed: 1,
-    })
+    const { stats: unseen } = simulate(
+      scenario({ title: 'Noise', nodes, network, until: seconds(1) }),
+      {
+        seed: 1,
+      },
+    )
     expect(unseen.dropped.corrupted).toBe(50)
     expect(unseen.faults).toEqual({ corruption: 50 })
   })
@@ -118,11 +124,17 @@ describe('a link', () => {
   })
 
   it('returns to normal when a degradation ends', () => {
-    const nodes = { a: recorder({ timers: [ms(10), ms(30), ms(50)], reportsTo: 'b' }), b: recorder() }
+    const nodes = {
+      a: recorder({ timers: [ms(10), ms(30), ms(50)], reportsTo: 'b' }),
+      b: recorder(),
+    }
     const faults = [at(ms(20), degrade<'a'>({ loss: percent(100) }, { lasts: ms(20) }))]
-    const simulation = new Simulation(scenario({ title: 'Loss', nodes, faults, until: seconds(1) }), {
-      seed: 1,
-    })
+    const simulation = new Simulation(
+      scenario({ title: 'Loss', nodes, faults, until: seconds(1) }),
+      {
+        seed: 1,
+      },
+    )
     simulation.run()
     expect(recorded(simulation.states, 'b').kept).toEqual([ms(10), ms(50)])
   })
@@ -158,7 +170,9 @@ describe('a conditional fault', () => {
   })
 
   it('whose condition throws is named', () => {
-    const faults = [{ when: () => (undefined as unknown as { x: boolean }).x, fault: crash('b' as const) }]
+    const faults = [
+      { when: () => (undefined as unknown as { x: boolean }).x, fault: crash('b' as const) },
+    ]
     const broken = scenario({ title: 'Broken', nodes, faults, until: 1 })
     expect(() => simulate(broken, { seed: 1 })).toThrow(
       /^Expected when of faults\[0\] of the scenario 'Broken' to return a result for every state, but it threw TypeError/,

@@ -45,7 +45,12 @@ describe('substreams', () => {
 
 describe('sortByTime', () => {
   it('keeps the order of simultaneous faults', () => {
-    const schedule = [at(5, crash('n1')), at(3, crash('n2')), at(5, crash('n3')), at(3, crash('n4'))]
+    const schedule = [
+      at(5, crash('n1')),
+      at(3, crash('n2')),
+      at(5, crash('n3')),
+      at(3, crash('n4')),
+    ]
     expect(sortByTime(schedule).map(({ fault }) => 'node' in fault && fault.node)).toEqual([
       'n2',
       'n4',

@@ -39,9 +39,13 @@ const generators: readonly [name: string, make: (targets: Targets) => FaultGener
   ['clockSkews', (targets) => clockSkews({ ...often, ...targets })],
   [
     'diskFaults',
-    (targets) => diskFaults({ ...often, kinds: diskFaultKinds, crashFor: [ms(1), ms(100)], ...targets }),
+    (targets) =>
+      diskFaults({ ...often, kinds: diskFaultKinds, crashFor: [ms(1), ms(100)], ...targets }),
   ],
-  ['together', (targets) => together([crashes({ ...down, ...targets }), pauses({ ...often, ...targets })])],
+  [
+    'together',
+    (targets) => together([crashes({ ...down, ...targets }), pauses({ ...often, ...targets })]),
+  ],
   ['chaos', (targets) => chaos(targets)],
   [
     'chaos of everything',
@@ -93,7 +97,9 @@ describe.each(generators)('%s', (_name, make) => {
         const times = drawn.map(({ at }) => at)
         expect(times).toEqual([...times].sort((a, b) => a - b))
         const ends = drawn.map(({ at, fault }) => at + ('lasts' in fault ? fault.lasts! : 0))
-        expect([...times, ...ends].filter((time) => !Number.isSafeInteger(time) || time < 0)).toEqual([])
+        expect(
+          [...times, ...ends].filter((time) => !Number.isSafeInteger(time) || time < 0),
+        ).toEqual([])
         expect(Math.max(0, ...ends)).toBeLessThan(until)
       }
   })

@@ -71,7 +71,9 @@ describe('an outage', () => {
       expect(validate).toThrow(UsageError)
       expect(validate).toThrow(message)
     }
-    expect(() => validateFault(crash({ rack: 'r3' }), nodes, [], 'faults[0]', locations)).not.toThrow()
+    expect(() =>
+      validateFault(crash({ rack: 'r3' }), nodes, [], 'faults[0]', locations),
+    ).not.toThrow()
     refused(crash({ rack: 'r9' }), "the rack of an outage to be one of r1, r2, r3, got 'r9'")
     refused(
       { ...crash({ rack: 'r1' }), place: {} },
@@ -94,7 +96,10 @@ describe('an outage', () => {
         locate,
       ).map(({ fault }) => describeFault(fault))
     expect(within(1, crash({ rack: 'r1' }), crash('n1'))).toEqual(['crash n1'])
-    expect(within(2, crash('n1'), crash({ rack: 'r1' }), crash('n3'))).toEqual(['crash n1', 'crash rack r1'])
+    expect(within(2, crash('n1'), crash({ rack: 'r1' }), crash('n3'))).toEqual([
+      'crash n1',
+      'crash rack r1',
+    ])
     expect(within(2, pause({ rack: 'r1' }), pause({ rack: 'r1' }))).toEqual(['pause rack r1'])
   })
 })
@@ -124,7 +129,8 @@ describe('generators that target whole locations', () => {
     for (const { fault } of drawn) {
       if (fault.type !== 'partition') throw new Error(fault.type)
       const { cut } = fault
-      const sides = cut.shape === 'groups' ? cut.groups : cut.shape === 'oneWay' ? [cut.from, cut.to] : []
+      const sides =
+        cut.shape === 'groups' ? cut.groups : cut.shape === 'oneWay' ? [cut.from, cut.to] : []
       expect(sides.flat().toSorted()).toEqual(nodes)
       const racksOf = sides.map((side) => new Set(side.map((node) => locate(node).rack)))
       expect(racksOf.reduce((sum, { size }) => sum + size, 0)).toBe(3)
@@ -134,7 +140,9 @@ describe('generators that target whole locations', () => {
 
   it('include chaos', () => {
     const generator = chaos({ by: 'rack', include: ['wipe'] })
-    const seeds = Array.from({ length: 40 }, (_, seed) => generator.generate(new Random(`${seed}`), context))
+    const seeds = Array.from({ length: 40 }, (_, seed) =>
+      generator.generate(new Random(`${seed}`), context),
+    )
     const labels = new Set(seeds.flat().map(({ fault }) => faultLabel(fault)))
     expect([...labels].toSorted()).toEqual(generator.possible!(context).toSorted())
     expect(labels).toContain('rack-wipe')

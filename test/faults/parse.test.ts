@@ -22,7 +22,10 @@ const node = fc
 const nodes = fc.uniqueArray(node, { minLength: 1, maxLength: 4 })
 const groups = fc.array(nodes, { minLength: 2, maxLength: 3 })
 const perMillion = fc.integer({ min: 0, max: 1_000_000 })
-const positive = fc.oneof(fc.integer({ min: 1, max: 1_000 }), fc.double({ min: 1, max: 1e30, noNaN: true }))
+const positive = fc.oneof(
+  fc.integer({ min: 1, max: 1_000 }),
+  fc.double({ min: 1, max: 1e30, noNaN: true }),
+)
 
 const latency = fc.letrec<{ any: Latency; one: Latency }>((tie) => ({
   one: fc.oneof(
@@ -88,7 +91,10 @@ const some = <Parts extends object>(parts: { [Name in keyof Parts]: fc.Arbitrary
 const fault = fc.oneof(
   some({ type: fc.constantFrom('crash', 'pause', 'wipe'), node }),
   fc.record({ type: fc.constantFrom('restart', 'resume', 'add'), node }),
-  fc.record({ type: of('remove'), node, keepsDisk: fc.constant(true) }, { requiredKeys: ['type', 'node'] }),
+  fc.record(
+    { type: of('remove'), node, keepsDisk: fc.constant(true) },
+    { requiredKeys: ['type', 'node'] },
+  ),
   some({ type: of('slow'), node, factor: positive }),
   some({ type: of('upgrade'), node, to: version }),
   some({ type: of('partition'), cut }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { extendsAnyFault } from '../../src/faults/recovery.ts'
 import { at, crash, heal, isolate, restart } from '../../src/faults/fault.ts'
+import { extendsAnyFault } from '../../src/faults/recovery.ts'
 
 const outage = [at(10, crash('n1')), at(20, restart('n1'))]
 
@@ -9,7 +9,9 @@ describe('a fault is extended', () => {
     expect(extendsAnyFault(outage, outage.slice(0, 1))).toBe(true)
     expect(extendsAnyFault(outage, [outage[0]!, at(21, restart('n1'))])).toBe(true)
     expect(extendsAnyFault(outage, [outage[0]!, at(20, restart('n2'))])).toBe(true)
-    expect(extendsAnyFault([at(1, isolate('n1')), at(2, heal())], [at(1, isolate('n1'))])).toBe(true)
+    expect(extendsAnyFault([at(1, isolate('n1')), at(2, heal())], [at(1, isolate('n1'))])).toBe(
+      true,
+    )
   })
 
   it('but not if it is itself removed, expires or ends earlier', () => {

@@ -111,7 +111,11 @@ describe('an invalid fault is rejected:', () => {
     ['an unknown version', upgrade('n1', 'v3x'), "upgrade.to to be one of v1, v2, got 'v3x'."],
     ['a mistyped version', upgrade('n1', 'v22'), "Did you mean 'v2'?"],
     ['a partition without a cut', { type: 'partition' }, 'partition.cut to be an object'],
-    ['an unknown shape', { type: 'partition', cut: { shape: 'rings' } }, "got 'rings'. Did you mean 'ring'?"],
+    [
+      'an unknown shape',
+      { type: 'partition', cut: { shape: 'rings' } },
+      "got 'rings'. Did you mean 'ring'?",
+    ],
     [
       'a field of another shape',
       { type: 'partition', cut: { shape: 'ring', groups: [] } },
@@ -122,7 +126,11 @@ describe('an invalid fault is rejected:', () => {
       { type: 'partition', cut: { shape: 'groups', groups: ['n1', 'n2'] } },
       'lists of nodes',
     ],
-    ['a ring that is no list', { type: 'partition', cut: { shape: 'ring', ring: 'n1' } }, 'a list of nodes'],
+    [
+      'a ring that is no list',
+      { type: 'partition', cut: { shape: 'ring', ring: 'n1' } },
+      'a list of nodes',
+    ],
     [
       'an unknown node in a group',
       partition([['n1'], ['n22']]),
@@ -147,7 +155,11 @@ describe('an invalid fault is rejected:', () => {
       replayMessage({ from: 'n33' }),
       "replay.from to be the name of a node (n1, n2, n3, n4, leader), got 'n33'. Did you mean 'n3'?",
     ],
-    ['another type of message', alterMessage({ type: 'pay' }), 'other than its type (forge one instead)'],
+    [
+      'another type of message',
+      alterMessage({ type: 'pay' }),
+      'other than its type (forge one instead)',
+    ],
     [
       'a change of nothing',
       alterMessage({}),
@@ -178,7 +190,11 @@ describe('an invalid fault is rejected:', () => {
       clog(['n1'], ['n2', 'n2']),
       "clog.to to be a list of different names, such as ['n1', 'n2'], got ['n2', 'n2'].",
     ],
-    ['a degradation without a change', { type: 'degrade' }, 'degrade.change to be given, got nothing.'],
+    [
+      'a degradation without a change',
+      { type: 'degrade' },
+      'degrade.change to be given, got nothing.',
+    ],
     [
       'a mistyped change',
       degrade({ los: 5 } as never),
@@ -220,7 +236,9 @@ describe('an invalid fault is rejected:', () => {
   })
 
   it('a duration in place of the options', () => {
-    expect(() => crash('n1', 300 as never)).toThrow('the options of crash() to be an object, got 300.')
+    expect(() => crash('n1', 300 as never)).toThrow(
+      'the options of crash() to be an object, got 300.',
+    )
   })
 
   it('an upgrade where the scenario has no versions', () => {

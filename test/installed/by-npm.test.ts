@@ -36,7 +36,9 @@ beforeAll(() => {
 
 function expectCommandAndImport(consumer: Consumer): void {
   consumer.write('lock.ts', fixed)
-  expect(consumer.run('npx', 'lightcone', 'run', 'lock.ts', '--seeds', '3')).toContain('1 of 1 scenarios')
+  expect(consumer.run('npx', 'lightcone', 'run', 'lock.ts', '--seeds', '3')).toContain(
+    '1 of 1 scenarios',
+  )
   const code = `import { simulate } from 'lightcone'; console.log(typeof simulate)`
   expect(consumer.run('node', '--input-type=module', '--eval', code)).toBe('function\n')
 }
@@ -44,9 +46,15 @@ function expectCommandAndImport(consumer: Consumer): void {
 function expectMatchers(consumer: Consumer): void {
   consumer.write('lock.ts', lock)
   consumer.write('lock.test.ts', tests)
-  expect(consumer.vitestReport('lock.test.ts')).toMatchObject({ numPassedTests: 1, numFailedTests: 2 })
+  expect(consumer.vitestReport('lock.test.ts')).toMatchObject({
+    numPassedTests: 1,
+    numFailedTests: 2,
+  })
   consumer.write('lock.ts', fixed)
-  expect(consumer.vitestReport('lock.test.ts')).toMatchObject({ numPassedTests: 3, numFailedTests: 0 })
+  expect(consumer.vitestReport('lock.test.ts')).toMatchObject({
+    numPassedTests: 3,
+    numFailedTests: 0,
+  })
   expect(consumer.runWatchMode()).toEqual({ seen: 'aabbccc', areKept: true })
   const options = {
     module: 'nodenext',
@@ -71,12 +79,13 @@ beforeAll(async () => {
 })
 
 function expectSameHashes(consumer: Consumer, node = 'node'): void {
-  for (const folder of ['scenarios', 'examples/maelstrom', 'examples/store']) consumer.copy(folder, folder)
+  for (const folder of ['scenarios', 'examples/maelstrom', 'examples/store'])
+    consumer.copy(folder, folder)
   consumer.copy('test/installed/hashes.mjs', 'hashes.mjs')
   const loader = pathToFileURL('node_modules/jiti/lib/jiti.mjs').href
-  expect(JSON.parse(consumer.run(node, 'hashes.mjs', loader, `${seeds.length}`, ...scenarioPaths))).toEqual(
-    hashes,
-  )
+  expect(
+    JSON.parse(consumer.run(node, 'hashes.mjs', loader, `${seeds.length}`, ...scenarioPaths)),
+  ).toEqual(hashes)
 }
 
 describe('installed from a git URL', () => {
@@ -89,7 +98,15 @@ describe('installed from a git URL', () => {
     const git = (...args: string[]) => execFileSync('git', args, { cwd: repository, stdio: 'pipe' })
     git('init')
     git('add', '.')
-    git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--message', 'The package')
+    git(
+      '-c',
+      'user.name=test',
+      '-c',
+      'user.email=test@localhost',
+      'commit',
+      '--message',
+      'The package',
+    )
     const consumer = newConsumer()
     // From version 12, npm rejects git dependencies by default.
     consumer.run('npm', 'install', '--allow-git=all', `git+${pathToFileURL(repository)}`)
@@ -100,7 +117,8 @@ describe('installed from a git URL', () => {
 describe('installed from its tarball with the latest dependencies', () => {
   const versions = ['20', '22', '24', '26']
   let consumer: Consumer
-  const getBinFolder = (version: string) => join(consumer.folder, `node_modules/node-${version}/bin`)
+  const getBinFolder = (version: string) =>
+    join(consumer.folder, `node_modules/node-${version}/bin`)
 
   beforeAll(() => {
     consumer = newConsumer()
@@ -128,7 +146,15 @@ describe('installed from its tarball with the latest dependencies', () => {
       `export const later: Promise<void> = expect(Promise.resolve(1)).resolves.toUphold('safety')`,
     ]
     consumer.write('own-matcher.ts', source.join('\n'))
-    const options = ['--ignoreConfig', '--noEmit', '--strict', '--module', 'nodenext', '--types', 'node']
+    const options = [
+      '--ignoreConfig',
+      '--noEmit',
+      '--strict',
+      '--module',
+      'nodenext',
+      '--types',
+      'node',
+    ]
     consumer.run('node', resolve('node_modules/typescript/bin/tsc'), ...options, 'own-matcher.ts')
   })
 
@@ -146,9 +172,9 @@ describe('installed with third-party packages', () => {
     consumer.run('npm', 'install', tarball)
     consumer.run('npm', 'ci', '--prefix', 'examples/packages', '--ignore-scripts')
     const options = ['--seeds', '20', '--strategy', 'random', '--check-determinism']
-    expect(consumer.run('npx', 'lightcone', 'run', 'examples/packages/scenarios', ...options)).toMatch(
-      /^(\d+) of \1 scenarios/m,
-    )
+    expect(
+      consumer.run('npx', 'lightcone', 'run', 'examples/packages/scenarios', ...options),
+    ).toMatch(/^(\d+) of \1 scenarios/m)
   })
 })
 
@@ -156,7 +182,10 @@ describe('installed with the lowest versions that it allows', () => {
   let consumer: Consumer
 
   beforeAll(() => {
-    const ranges = Object.entries<string>({ ...manifest.dependencies, ...manifest.peerDependencies })
+    const ranges = Object.entries<string>({
+      ...manifest.dependencies,
+      ...manifest.peerDependencies,
+    })
     const lowest = ranges.map(([name, range]) => [name, minVersion(range)!.version])
     // The first vitest 4 allows later releases of vite 7 than it works with.
     consumer = newConsumer({ ...Object.fromEntries(lowest), vite: '7.1.12', '@types/node': '20' })
@@ -166,7 +195,9 @@ describe('installed with the lowest versions that it allows', () => {
       return [name, JSON.parse(readFileSync(file, 'utf8')).version]
     })
     expect(installed).toEqual(lowest)
-    expect(readdirSync(join(consumer.folder, 'node_modules/lightcone'))).not.toContain('node_modules')
+    expect(readdirSync(join(consumer.folder, 'node_modules/lightcone'))).not.toContain(
+      'node_modules',
+    )
   })
 
   it('has its command and its modules', () => expectCommandAndImport(consumer))

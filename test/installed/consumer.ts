@@ -1,5 +1,13 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { extractFiles, readManual } from '../docs/pages.ts'
@@ -37,7 +45,12 @@ export class Consumer {
 
   /** Returns the command's standard output. Throws with its full output if it fails. */
   run(command: string, ...args: string[]): string {
-    const options = { cwd: this.folder, env: this.environment, encoding: 'utf8', stdio: 'pipe' } as const
+    const options = {
+      cwd: this.folder,
+      env: this.environment,
+      encoding: 'utf8',
+      stdio: 'pipe',
+    } as const
     return execFileSync(command, args, options)
   }
 
@@ -49,7 +62,8 @@ export class Consumer {
     const args = ['run', file, '--reporter=json', `--outputFile=${report}`, '--root', this.folder]
     const options = { cwd: this.folder, env: this.environment, encoding: 'utf8' } as const
     const { stdout, stderr } = spawnSync('node', [vitest, ...args, '--testTimeout=600000'], options)
-    if (!existsSync(report)) throw new Error(`Expected a report of vitest's, got: ${stdout}${stderr}`)
+    if (!existsSync(report))
+      throw new Error(`Expected a report of vitest's, got: ${stdout}${stderr}`)
     return JSON.parse(readFileSync(report, 'utf8'))
   }
 
@@ -65,7 +79,13 @@ export class Consumer {
   /** Type-checks a module with this repository's compiler and returns its output. */
   compile(code: string, options: Record<string, unknown>): string {
     this.write('consumer.ts', code)
-    const compilerOptions = { strict: true, noEmit: true, skipLibCheck: false, target: 'es2023', ...options }
+    const compilerOptions = {
+      strict: true,
+      noEmit: true,
+      skipLibCheck: false,
+      target: 'es2023',
+      ...options,
+    }
     this.write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['consumer.ts'] }))
     try {
       return this.run('node', resolve('node_modules/typescript/bin/tsc'), '-p', 'tsconfig.json')
@@ -80,9 +100,16 @@ export class Consumer {
 }
 
 /** Returns the guide's lock server, its tests, and the server with the guide's fix applied. */
-export function readGuideLock(): { readonly lock: string; readonly tests: string; readonly fixed: string } {
+export function readGuideLock(): {
+  readonly lock: string
+  readonly tests: string
+  readonly fixed: string
+} {
   const guide = readManual().find(({ path }) => path === 'docs/guide.md')!
   const [lock, tests] = extractFiles(guide).map(({ text }) => text) as [string, string]
-  const fixed = lock.replace('({ holder: null }),', "({ holder: null }),\n  persistent: ['holder'],")
+  const fixed = lock.replace(
+    '({ holder: null }),',
+    "({ holder: null }),\n  persistent: ['holder'],",
+  )
   return { lock, tests, fixed }
 }

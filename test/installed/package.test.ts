@@ -57,7 +57,9 @@ function modules(): { readonly file: string; readonly needs: readonly string[] }
     .filter((path) => path.endsWith('.js'))
     .map((path) => {
       const file = join(installed, 'dist', path)
-      const imported = readFileSync(file, 'utf8').matchAll(/^(?:im|ex)port (?:.*from )?['"](\.[^'"]+)['"]/gm)
+      const imported = readFileSync(file, 'utf8').matchAll(
+        /^(?:im|ex)port (?:.*from )?['"](\.[^'"]+)['"]/gm,
+      )
       return { file, needs: [...imported].map(([, specifier]) => specifier!) }
     })
 }
@@ -67,7 +69,9 @@ const entries: [string, string][] = Object.entries(manifest.exports)
 describe('the package', () => {
   it('has every file that its manifest names', () => {
     const named = [...entries.map(([, file]) => file), ...Object.values<string>(manifest.bin)]
-    expect(named.filter((file) => !existsSync(join(installed, file.replace('*', 'raft'))))).toEqual([])
+    expect(named.filter((file) => !existsSync(join(installed, file.replace('*', 'raft'))))).toEqual(
+      [],
+    )
   })
 
   it('has the licence notices of the TypeScript that it includes', () => {
@@ -77,7 +81,9 @@ describe('the package', () => {
   })
 
   it('has a command that Node runs', () => {
-    expect(readFileSync(join(installed, manifest.bin.lightcone), 'utf8')).toMatch(/^#!\/usr\/bin\/env node\n/)
+    expect(readFileSync(join(installed, manifest.bin.lightcone), 'utf8')).toMatch(
+      /^#!\/usr\/bin\/env node\n/,
+    )
   })
 
   it('holds nothing but its build, its course, examples, scenarios and templates, its manifest, its licence and its README', () => {
@@ -158,7 +164,9 @@ describe('the package', () => {
     consumer.write('lock.test.ts', tests)
     const failed = consumer.vitestReport('lock.test.ts')
     expect(failed).toMatchObject({ numPassedTests: 1, numFailedTests: 2 })
-    const [text] = failed.testResults[0]!.assertionResults.flatMap((result) => result.failureMessages)
+    const [text] = failed.testResults[0]!.assertionResults.flatMap(
+      (result) => result.failureMessages,
+    )
     expect(text).toContain('✗ mutual exclusion is violated')
     expect(text).toMatch(/! fault#1: at .* crash server/)
     expect(text).toMatch(/npx lightcone replay corpus\/lock\/mutual-exclusion-\w+\.json/)
@@ -167,7 +175,10 @@ describe('the package', () => {
       consumer.vitestReport('lock.test.ts').testResults[0]!.assertionResults[0]!.failureMessages[0],
     ).toContain('It is a failure that was saved before, as corpus/lock/')
     consumer.write('lock.ts', fixed)
-    expect(consumer.vitestReport('lock.test.ts')).toMatchObject({ numPassedTests: 3, numFailedTests: 0 })
+    expect(consumer.vitestReport('lock.test.ts')).toMatchObject({
+      numPassedTests: 3,
+      numFailedTests: 0,
+    })
   })
 
   it('has a vitest pool that reuses threads and sees every save', () => {
@@ -202,12 +213,17 @@ describe('the package', () => {
       const matchers = `import { expect } from 'vitest'; import { check } from 'lightcone/fast-check'; import 'lightcone/vitest'`
       const used = `check; expect(1).toUphold('p', { seeds: 9 }); expect(1).toUphold('p', { seed: 9 })`
       const withHost = { types: ['node'], skipLibCheck: true }
-      expect(mistakes(`${matchers}; ${used}`, withHost)).toEqual([expect.stringContaining("'seed'")])
+      expect(mistakes(`${matchers}; ${used}`, withHost)).toEqual([
+        expect.stringContaining("'seed'"),
+      ])
     },
   )
 
   it('declares dependency ranges that include the locked versions', () => {
-    const ranges = Object.entries<string>({ ...manifest.dependencies, ...manifest.peerDependencies })
+    const ranges = Object.entries<string>({
+      ...manifest.dependencies,
+      ...manifest.peerDependencies,
+    })
     expect(ranges.length).toBeGreaterThan(5)
     const locked = ([name]: [string, string]) => packages[`node_modules/${name}`]!.version
     expect(ranges.filter((entry) => !satisfies(locked(entry), entry[1]))).toEqual([])
@@ -217,7 +233,9 @@ describe('the package', () => {
 
   it('declares Node.js versions that its dependencies support, and the README names the lowest', () => {
     const promised = manifest.engines.node
-    const needed = Object.entries(packages).filter(([path, { optional }]) => path !== '' && !optional)
+    const needed = Object.entries(packages).filter(
+      ([path, { optional }]) => path !== '' && !optional,
+    )
     const excluding = needed.filter(([, { engines }]) => !subset(promised, engines?.node ?? '*'))
     expect(excluding.map(([path, { engines }]) => `${path} needs ${engines?.node}`)).toEqual([])
     const { major, minor } = minVersion(promised)!
@@ -225,7 +243,9 @@ describe('the package', () => {
   })
 
   it('needs no install script, of its own or of a dependency', () => {
-    const installedHere = Object.keys(packages).filter((path) => existsSync(join(path, 'package.json')))
+    const installedHere = Object.keys(packages).filter((path) =>
+      existsSync(join(path, 'package.json')),
+    )
     expect(installedHere.length).toBeGreaterThan(30)
     const scripted = installedHere.filter((path) => {
       const { scripts = {} } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
@@ -242,7 +262,8 @@ describe('the package', () => {
   it('has a lockfile with every platform of its native tools, so that `npm ci` works on each', () => {
     const lacking = Object.entries(packages).flatMap(([path, { optionalDependencies = {} }]) =>
       Object.keys(optionalDependencies).filter(
-        (name) => !(`${path}/node_modules/${name}` in packages || `node_modules/${name}` in packages),
+        (name) =>
+          !(`${path}/node_modules/${name}` in packages || `node_modules/${name}` in packages),
       ),
     )
     expect(lacking).toEqual([])
@@ -253,7 +274,9 @@ describe('the package', () => {
 function listLoadedModules(entry: string): string[] {
   const loaded = new Set([entry])
   for (const file of loaded)
-    for (const [, specifier = ''] of readFileSync(file, 'utf8').matchAll(/^(?:im|ex)port .*"(\.[^"]+)";$/gm))
+    for (const [, specifier = ''] of readFileSync(file, 'utf8').matchAll(
+      /^(?:im|ex)port .*"(\.[^"]+)";$/gm,
+    ))
       loaded.add(join(dirname(file), specifier))
   return [...loaded]
 }

@@ -32,7 +32,11 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   { weight: 1, arbitrary: wait.map((popWithin) => ({ popWithin })) },
   {
     weight: 2,
-    arbitrary: fc.constantFrom({ look: 'next time' } as const, { look: 'pending' }, { look: 'size' }),
+    arbitrary: fc.constantFrom(
+      { look: 'next time' } as const,
+      { look: 'pending' },
+      { look: 'size' },
+    ),
   },
 )
 
@@ -160,7 +164,11 @@ describe.each([
       queue.push(Math.floor(pushes / 5), pushes)
     }
     expect(wrong).toBe(0)
-    expect(queue.pending().map(({ number }) => number)).toEqual([expected, expected + 1, expected + 2])
+    expect(queue.pending().map(({ number }) => number)).toEqual([
+      expected,
+      expected + 1,
+      expected + 2,
+    ])
   })
 
   it('keeps the order of ties across wheel levels, in full and sparse buckets', () => {

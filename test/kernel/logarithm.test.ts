@@ -21,7 +21,12 @@ test('ln agrees with Math.log to a relative error of 1e-14 over all positive dou
 test('ln keeps its relative precision next to 1, where the result vanishes', () => {
   let worst = 0
   for (let k = 1; k <= 50_000; k++) {
-    for (const x of [1 + k * 2e-6, 1 - k * 2e-6, 1 + k * Number.EPSILON, 1 - (k * Number.EPSILON) / 2]) {
+    for (const x of [
+      1 + k * 2e-6,
+      1 - k * 2e-6,
+      1 + k * Number.EPSILON,
+      1 - (k * Number.EPSILON) / 2,
+    ]) {
       if (x > 0) worst = Math.max(worst, Math.abs(ln(x) / Math.log(x) - 1))
     }
   }
@@ -49,7 +54,10 @@ test('ln never decreases', () => {
 test('ln has the same bits in every engine', () => {
   expect(
     Object.fromEntries(
-      [0.1, 0.75, 1.5, Math.PI, 1e-310, 5e-324, 1.7976931348623157e308].map((x) => [x, bitsOf(ln(x))]),
+      [0.1, 0.75, 1.5, Math.PI, 1e-310, 5e-324, 1.7976931348623157e308].map((x) => [
+        x,
+        bitsOf(ln(x)),
+      ]),
     ),
   ).toEqual({
     '0.1': 'c0026bb1bbb55515',

@@ -46,7 +46,9 @@ describe('the nearest name', () => {
   })
 
   it('is formatted as a suggestion', () => {
-    expect(`No fault 'crsh'.${didYouMean('crsh', ['crash'])}`).toBe("No fault 'crsh'. Did you mean 'crash'?")
+    expect(`No fault 'crsh'.${didYouMean('crsh', ['crash'])}`).toBe(
+      "No fault 'crsh'. Did you mean 'crash'?",
+    )
     expect(didYouMean('zebra', ['crash'])).toBe('')
   })
 })

@@ -4,7 +4,9 @@ import { oneIn, percent } from '../../src/kernel/probability.ts'
 
 describe('probabilities', () => {
   it('are whole millionths', () => {
-    expect([percent(0), percent(0.5), percent(33.3333), percent(100)]).toEqual([0, 5_000, 333_333, 1_000_000])
+    expect([percent(0), percent(0.5), percent(33.3333), percent(100)]).toEqual([
+      0, 5_000, 333_333, 1_000_000,
+    ])
     expect([oneIn(1), oneIn(3), oneIn(1_000)]).toEqual([1_000_000, 333_333, 1_000])
   })
 

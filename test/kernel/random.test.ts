@@ -54,14 +54,19 @@ describe('a random stream', () => {
       const counts = new Array<number>(16).fill(0)
       for (const bits of firsts) counts[Math.floor(bits / 2 ** 28)]!++
       expect(chiSquare(counts)).toBeLessThan(chiSquareLimit16)
-      expect(Math.abs(correlation(firsts.slice(1), firsts.slice(0, -1)))).toBeLessThan(5 / Math.sqrt(8_000))
+      expect(Math.abs(correlation(firsts.slice(1), firsts.slice(0, -1)))).toBeLessThan(
+        5 / Math.sqrt(8_000),
+      )
     }
   })
 })
 
 describe('int', () => {
   it('stays within its bounds, both included, for any span', () => {
-    const bound = fc.oneof(fc.integer({ min: -10, max: 10 }), fc.integer({ min: -(2 ** 51), max: 2 ** 51 }))
+    const bound = fc.oneof(
+      fc.integer({ min: -10, max: 10 }),
+      fc.integer({ min: -(2 ** 51), max: 2 ** 51 }),
+    )
     fc.assert(
       fc.property(label, bound, bound, (text, a, b) => {
         const [min, max] = [Math.min(a, b), Math.max(a, b)]
@@ -164,7 +169,10 @@ describe('deriveDraw', () => {
   it('is uniform for every index, and independent of the draw and of other indexes', () => {
     const bits = draws('spread', 8_000)
     const purposes = [1, 2, 3, 4, 11, 12, 13, 14]
-    const columns = [bits, ...purposes.map((purpose) => bits.map((draw) => deriveDraw(draw, purpose) >>> 0))]
+    const columns = [
+      bits,
+      ...purposes.map((purpose) => bits.map((draw) => deriveDraw(draw, purpose) >>> 0)),
+    ]
     for (const [i, column] of columns.entries()) {
       const counts = new Array<number>(16).fill(0)
       for (const n of column) counts[Math.floor(n / 2 ** 28)]!++

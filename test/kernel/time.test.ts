@@ -66,11 +66,20 @@ describe('times as text', () => {
     )
   })
 
-  it.each(['', '5', 'ms', '-5ms', '5 parsecs', '1e3ms', '5ms5', '.5s', '1.5us', '0.0001ms', '9999999999h'])(
-    '%j is refused',
-    (text) => {
-      expect(() => parseTime(text)).toThrow(UsageError)
-      expect(() => parseTime(text)).toThrow(JSON.stringify(text))
-    },
-  )
+  it.each([
+    '',
+    '5',
+    'ms',
+    '-5ms',
+    '5 parsecs',
+    '1e3ms',
+    '5ms5',
+    '.5s',
+    '1.5us',
+    '0.0001ms',
+    '9999999999h',
+  ])('%j is refused', (text) => {
+    expect(() => parseTime(text)).toThrow(UsageError)
+    expect(() => parseTime(text)).toThrow(JSON.stringify(text))
+  })
 })

@@ -8,7 +8,12 @@ import { cases } from '../cases.ts'
 type Header = [time: number, a: number, b: number, c: number]
 
 const word = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
-const header: fc.Arbitrary<Header> = fc.tuple(fc.nat({ max: Number.MAX_SAFE_INTEGER }), word, word, word)
+const header: fc.Arbitrary<Header> = fc.tuple(
+  fc.nat({ max: Number.MAX_SAFE_INTEGER }),
+  word,
+  word,
+  word,
+)
 
 function digestOf(headers: readonly Header[]): string {
   const hash = new TraceHash()
@@ -48,8 +53,27 @@ describe('the trace hash', () => {
       hash.addValueHash(new ValueHash().hash(value))
       return hash.digest()
     }
-    const values = [undefined, Number.NaN, -0, 0, 1, 0.1, 2 ** 40, '', 'a', '1', true, null, [], [0], {}]
-    const data = fc.oneof(fc.jsonValue(), fc.object({ values: [fc.constantFrom(...values)], maxDepth: 2 }))
+    const values = [
+      undefined,
+      Number.NaN,
+      -0,
+      0,
+      1,
+      0.1,
+      2 ** 40,
+      '',
+      'a',
+      '1',
+      true,
+      null,
+      [],
+      [0],
+      {},
+    ]
+    const data = fc.oneof(
+      fc.jsonValue(),
+      fc.object({ values: [fc.constantFrom(...values)], maxDepth: 2 }),
+    )
     fc.assert(
       fc.property(data, data, (one, other) => {
         expect(digest(JSON.parse(JSON.stringify(one)))).toBe(digest(one))
@@ -71,7 +95,9 @@ describe('the trace hash', () => {
       BigInt(n),
       ring(`${n}`),
     ])
-    expect(new Set(values.map((value) => new ValueHash(true).hash({ value }))).size).toBe(values.length)
+    expect(new Set(values.map((value) => new ValueHash(true).hash({ value }))).size).toBe(
+      values.length,
+    )
   })
 
   it('matches its pinned digests of data', () => {
@@ -136,7 +162,8 @@ describe('the trace hash', () => {
   })
 
   it('distinguishes all-zero traces of different lengths', () => {
-    const zeros = (count: number) => digestOf(Array.from({ length: count }, (): Header => [0, 0, 0, 0]))
+    const zeros = (count: number) =>
+      digestOf(Array.from({ length: count }, (): Header => [0, 0, 0, 0]))
     expect(new Set([0, 1, 2, 3, 4].map(zeros)).size).toBe(5)
   })
 })
@@ -187,6 +214,8 @@ describe('the sum of digests', () => {
   })
 
   it('matches its pinned digest', () => {
-    expect(sumOf([{ key: 'seed 1', digest: '0123456789abcdef' }])).toMatchInlineSnapshot(`"538b0758fe7ca341"`)
+    expect(sumOf([{ key: 'seed 1', digest: '0123456789abcdef' }])).toMatchInlineSnapshot(
+      `"538b0758fe7ca341"`,
+    )
   })
 })

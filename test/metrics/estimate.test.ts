@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { estimateMean } from '../../src/metrics/estimate.ts'
 
-// Half-widths of the values ±1 around 0 are t · s / √n; t from the tables of Student's distribution.
+// Half-widths of the values ±1 around 0 are t · s / √n; t from the tables of Student's
+// distribution.
 it.each([
   [2, 12.706],
   [3, 4.303],
@@ -13,7 +14,9 @@ it.each([
 ])('computes the confidence interval for %i seeds', (seeds, t) => {
   const values = Array.from({ length: seeds }, (_, index) => index)
   const mean = (seeds - 1) / 2
-  const deviation = Math.sqrt(values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (seeds - 1))
+  const deviation = Math.sqrt(
+    values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (seeds - 1),
+  )
   const estimate = estimateMean(values)
   expect(estimate.mean).toBe(mean)
   expect(estimate.error! / ((t * deviation) / Math.sqrt(seeds))).toBeCloseTo(1, 2)

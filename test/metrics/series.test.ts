@@ -3,7 +3,8 @@ import { MetricRecorder } from '../../src/simulation/recording/metric-recorder.t
 
 function series(values: readonly number[]) {
   const recorder = new MetricRecorder(['n1', 'n2'])
-  for (const [index, value] of values.entries()) recorder.add(10 * index, index % 2, 'latency', value, 'µs')
+  for (const [index, value] of values.entries())
+    recorder.add(10 * index, index % 2, 'latency', value, 'µs')
   return recorder.toMetrics().latency!
 }
 
@@ -46,7 +47,9 @@ it('stores a million values compactly', () => {
   const recorder = new MetricRecorder(['n1'])
   for (let index = 0; index < 1_000_000; index++) recorder.add(index, 0, 'latency', index, '')
   const million = recorder.toMetrics().latency!
-  const bytes = [million.times, million.values, million.places].map(({ buffer }) => buffer.byteLength)
+  const bytes = [million.times, million.values, million.places].map(
+    ({ buffer }) => buffer.byteLength,
+  )
   expect(bytes.reduce((sum, size) => sum + size)).toBeLessThan(25_000_000)
   expect(million.count).toBe(1_000_000)
 })

@@ -1,5 +1,11 @@
 import { defineNode, seconds } from 'lightcone'
-import { type Container, type Instruction, type Program, type Protocol, values } from './protocol.ts'
+import {
+  type Container,
+  type Instruction,
+  type Program,
+  type Protocol,
+  values,
+} from './protocol.ts'
 import { renderLayout } from './render.ts'
 
 /**
@@ -38,9 +44,11 @@ const createContainer: Record<Container, () => object> = {
   value: () => ({ value: null }),
 }
 
-const instructions = ({ programs }: Protocol) => programs.flatMap((program) => Object.values(program).flat())
+const instructions = ({ programs }: Protocol) =>
+  programs.flatMap((program) => Object.values(program).flat())
 
-const listFields = (container: Container) => (container === 'pair' ? ['left', 'right'] : [container])
+const listFields = (container: Container) =>
+  container === 'pair' ? ['left', 'right'] : [container]
 
 const usedContainers = new WeakMap<Protocol, Container[]>()
 
@@ -82,7 +90,11 @@ export const renderStored = (protocol: Protocol, state): string =>
 
 /** The record that `put` and `remove` write to, in the containers that have one. */
 const findRecord = (state, container: Container) =>
-  container === 'nested' ? state.nested.levels[0].record : container === 'pair' ? state.left : state.record
+  container === 'nested'
+    ? state.nested.levels[0].record
+    : container === 'pair'
+      ? state.left
+      : state.record
 
 function put(state, container: Container, key: string, value: unknown): void {
   if (container === 'value') state.value = value
@@ -106,7 +118,12 @@ function readFirst(state, container: Container): string {
   return Object.keys(container === 'pair' ? state.right : findRecord(state, container))[0] ?? ''
 }
 
-function send(state, { to, type, value }: Extract<Instruction, { op: 'send' }>, sender: string, ctx): void {
+function send(
+  state,
+  { to, type, value }: Extract<Instruction, { op: 'send' }>,
+  sender: string,
+  ctx,
+): void {
   const payload = value === 'value field' ? structuredClone(state.value) : values[value]()
   const recipient = to === 'sender' ? sender : to === 'self' ? ctx.self : null
   if (recipient === null) ctx.broadcast({ type, payload })
@@ -120,7 +137,8 @@ function execute(steps: readonly Instruction[], state, message, ctx): void {
   for (const step of steps)
     switch (step.op) {
       case 'put': {
-        const value = step.value === 'payload' ? structuredClone(message?.payload) : values[step.value]()
+        const value =
+          step.value === 'payload' ? structuredClone(message?.payload) : values[step.value]()
         put(state, step.into, step.key === 'sender' ? sender : step.key, value)
         break
       }
@@ -198,5 +216,7 @@ export function createNodes(protocol: Protocol, log: Options['log']) {
     (program.b.length === 0 ? interpreterWithoutB : interpreter)({ program, protocol, log }),
   )
   const names = Array.from({ length: protocol.nodes }, (_, index) => nodeName(index))
-  return Object.fromEntries(names.map((name, index) => [name, specs[Math.min(index, specs.length - 1)]]))
+  return Object.fromEntries(
+    names.map((name, index) => [name, specs[Math.min(index, specs.length - 1)]]),
+  )
 }

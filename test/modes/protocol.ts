@@ -135,7 +135,9 @@ const template = fc.oneof(
   },
   {
     weight: 4,
-    arbitrary: fc.record({ op: among('share', 'setTimer', 'setTimer', 'cancelTimer', 'stopIfSeen') }),
+    arbitrary: fc.record({
+      op: among('share', 'setTimer', 'setTimer', 'cancelTimer', 'stopIfSeen'),
+    }),
   },
 )
 
@@ -150,7 +152,12 @@ const program = fc.record({
 const freeCluster = fc.record({
   programs: fc.oneof(fc.tuple(program), fc.tuple(program, program), fc.tuple(program, program)),
   // A third node multiplies the states, so there each node sends once.
-  size: among({ nodes: 2, fuel: 1 }, { nodes: 2, fuel: 2 }, { nodes: 2, fuel: 2 }, { nodes: 3, fuel: 1 }),
+  size: among(
+    { nodes: 2, fuel: 1 },
+    { nodes: 2, fuel: 2 },
+    { nodes: 2, fuel: 2 },
+    { nodes: 3, fuel: 1 },
+  ),
 })
 
 const put = (into, key: string) => ({ op: 'put', into, key, value: 0 })
@@ -198,7 +205,10 @@ export function protocols(features: Features = allFeatures): fc.Arbitrary<Protoc
     .record({
       containers: fc.tuple(container, container),
       values: fc.tuple(value, value),
-      cluster: fc.oneof({ weight: 2, arbitrary: freeCluster }, { weight: 1, arbitrary: racingCluster }),
+      cluster: fc.oneof(
+        { weight: 2, arbitrary: freeCluster },
+        { weight: 1, arbitrary: racingCluster },
+      ),
       persists: fc.tuple(flag, flag),
       faults: fc.oneof(fc.constant([]), fc.noBias(fc.array(fault, { minLength: 1, maxLength: 3 }))),
       heals: flag,
@@ -220,7 +230,10 @@ export function protocols(features: Features = allFeatures): fc.Arbitrary<Protoc
     })
     .map(({ containers: own, values: constants, cluster, persists, ...rest }) => {
       const resolve = ([name, operand]) =>
-        [name, typeof operand === 'number' ? (name === 'value' ? constants : own)[operand] : operand] as const
+        [
+          name,
+          typeof operand === 'number' ? (name === 'value' ? constants : own)[operand] : operand,
+        ] as const
       const instantiate = (handlers) =>
         Object.fromEntries(
           Object.entries(handlers).map(([name, steps]) => [

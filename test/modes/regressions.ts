@@ -42,7 +42,10 @@ export const regressions: Protocol[] = [
   ).map((decisions) => ({
     ...plain,
     goal: { type: 'always', reads: 'seen', isAsymmetric: false, forbids: 0 },
-    programs: decisions.map((value) => ({ ...idle, boot: [{ op: 'put', into: 'value', key: 'x', value }] })),
+    programs: decisions.map((value) => ({
+      ...idle,
+      boot: [{ op: 'put', into: 'value', key: 'x', value }],
+    })),
   })),
   // A node ignores a message, which a property with a memory must not see as a step.
   {
@@ -52,7 +55,12 @@ export const regressions: Protocol[] = [
     network: 'ordered',
     faults: [{ type: 'crash', node: 0, at: 1, lasts: 1 }],
     bounds: { crashes: 0, drops: 1, duplicates: 1 },
-    goal: { type: 'alwaysWithMemory', reads: 'seen', isAsymmetric: false, forbids: 'the end of the run' },
+    goal: {
+      type: 'alwaysWithMemory',
+      reads: 'seen',
+      isAsymmetric: false,
+      forbids: 'the end of the run',
+    },
     programs: [
       { ...idle, boot: [{ op: 'setTimer' }], b: [{ op: 'look', at: 'record' }] },
       { ...idle, boot: [{ op: 'send', to: 'peers', type: 'b', value: 'zero' }] },

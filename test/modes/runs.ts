@@ -1,4 +1,6 @@
-/** Checks that every way to run a protocol gives the same run, and that this run obeys its faults. */
+/**
+ * Checks that every way to run a protocol gives the same run, and that this run obeys its faults.
+ */
 import { deepStrictEqual, strictEqual } from 'node:assert'
 import { Simulation } from 'lightcone'
 import { type Call, createState, nodeName, renderStored } from './interpreter.ts'
@@ -85,7 +87,10 @@ export const runChecks: Record<string, (protocol: Protocol, plain: Observation) 
           strictEqual(call.input, 'boot', `${node} did not crash before ${call.at}`)
         if (call.input !== 'boot') continue
         const isEmpty = previous === undefined || faultsSince.some(({ type }) => type === 'wipe')
-        strictEqual(call.recovered, isEmpty ? renderStored(protocol, createState(protocol)) : previous.stored)
+        strictEqual(
+          call.recovered,
+          isEmpty ? renderStored(protocol, createState(protocol)) : previous.stored,
+        )
       }
     }
   },

@@ -24,7 +24,9 @@ const healAt = 10 * tick
 /** Later than every execution ends. */
 const until = 100 * tick
 
-/** The faults in µs. Each is shifted a little, so that none starts or ends together with another. */
+/**
+ * The faults in µs. Each is shifted a little, so that none starts or ends together with another.
+ */
 export const scheduleFaults = ({ faults }: Protocol) =>
   faults.map(({ type, node, at: start, lasts }, index) => ({
     type,
@@ -58,12 +60,16 @@ const readers = { seen: ({ seen }) => seen, contents: renderContents, layout: re
 
 function findBucket(text: string): number {
   let hash = 0
-  for (let index = 0; index < text.length; index++) hash = (hash * 31 + text.charCodeAt(index)) % 65_521
+  for (let index = 0; index < text.length; index++)
+    hash = (hash * 31 + text.charCodeAt(index)) % 65_521
   return hash % buckets
 }
 
 /** Builds the property `goal` of a protocol. `finalStates` are the states at the end of its run. */
-export function createGoal({ type, reads, isAsymmetric, forbids }: Goal, finalStates: readonly unknown[]) {
+export function createGoal(
+  { type, reads, isAsymmetric, forbids }: Goal,
+  finalStates: readonly unknown[],
+) {
   const read = readers[reads]
   const readAll = (states) => (isAsymmetric ? states.map(read) : states.map(read).sort()).join(' ')
   const isAllowed = (text: string, last: string) =>

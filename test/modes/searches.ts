@@ -1,4 +1,6 @@
-/** Checks that `verify` agrees with a run, and with itself under other reductions and on two shards. */
+/**
+ * Checks that `verify` agrees with a run, and with itself under other reductions and on two shards.
+ */
 import { deepStrictEqual, ok, strictEqual } from 'node:assert'
 import { simulate } from 'lightcone'
 import { runSearch } from '../../src/verify/verify.ts'
@@ -21,7 +23,10 @@ function createBounds(protocol: Protocol, { stats }: Observation['run']) {
   // `verify` refuses symmetry together with liveness.
   const isSymmetric = programs.length === 1 && !hasLivenessGoal(protocol)
   const { loss, partition, 'cut in flight': cut } = stats.dropped
-  const duplicated = Object.values(stats.messages).reduce((sum, counts) => sum + counts.duplicated, 0)
+  const duplicated = Object.values(stats.messages).reduce(
+    (sum, counts) => sum + counts.duplicated,
+    0,
+  )
   const redelivers = network === 'set' || network === 'duplicating'
   return {
     network,
@@ -67,16 +72,26 @@ export function checkSearches(protocol: Protocol, plain: Observation): string[] 
   for (const { property } of violated) strictEqual(property, 'goal')
 
   for (const [name, { verdict, violations }] of searches) {
-    if (violated.length > 0) ok(verdict !== 'verified', `the ${name} search verifies what a run violates`)
+    if (violated.length > 0)
+      ok(verdict !== 'verified', `the ${name} search verifies what a run violates`)
     for (const { property, plan, replays } of violations) {
       strictEqual(property, 'goal', `the ${name} search violates ${property}`)
       const replayed = simulate(model, { plan }).violations.map((violation) => violation.property)
-      strictEqual(replays, replayed.includes('goal'), `the ${name} search is wrong about its replay`)
+      strictEqual(
+        replays,
+        replayed.includes('goal'),
+        `the ${name} search is wrong about its replay`,
+      )
       // A run cannot go on redelivering for ever.
-      if (!(isLiveness && redelivers)) ok(replays, `the counterexample of the ${name} search does not replay`)
+      if (!(isLiveness && redelivers))
+        ok(replays, `the counterexample of the ${name} search does not replay`)
     }
     if (verdict !== 'undecided' && full.verdict !== 'undecided')
-      strictEqual(verdict, full.verdict, `the ${name} search is ${verdict}, the full one ${full.verdict}`)
+      strictEqual(
+        verdict,
+        full.verdict,
+        `the ${name} search is ${verdict}, the full one ${full.verdict}`,
+      )
   }
   if (full.verdict === 'verified') {
     if (!reduced.reductions.includes('symmetry')) deepStrictEqual(reduced.sights, full.sights)

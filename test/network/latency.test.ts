@@ -23,11 +23,15 @@ function samples(latency: Latency): number[] {
   return Array.from({ length: count }, () => sample(random.bits())).sort((a, b) => a - b)
 }
 
-const mean = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0) / values.length
+const mean = (values: readonly number[]) =>
+  values.reduce((sum, value) => sum + value, 0) / values.length
 const share = (values: readonly number[], test: (value: number) => boolean) =>
   values.filter(test).length / values.length
 
-/** Five standard deviations of the share of `count` trials that have the chance `p`: 0.25 % … 1.25 %. */
+/**
+ * Five standard deviations of the share of `count` trials that have the chance `p`: 0.25 % … 1.25
+ * %.
+ */
 const near = (p: number) => 5 * Math.sqrt((p * (1 - p)) / count)
 
 const bits = fc.integer({ min: 0, max: 2 ** 32 - 1 })
@@ -125,16 +129,32 @@ describe('latencies', () => {
     [() => constant(0.5), 'constant.latency', '0.5'],
     [() => uniform(ms(10), ms(1)), 'uniform.max to be at least min (10000 µs)', '1000'],
     [() => exponential({ min: 10, mean: 5 }), 'exponential.mean to be at least min', '5'],
-    [() => logNormal({ median: 10, sigma: 9 }), 'logNormal({ sigma }) to be between 0 and 5, got 9.', '9'],
+    [
+      () => logNormal({ median: 10, sigma: 9 }),
+      'logNormal({ sigma }) to be between 0 and 5, got 9.',
+      '9',
+    ],
     [() => logNormal({ median: ms(10), sigma: 5 }), 'centuries', '5'],
     [
       () => bimodal({ usual: constant(1), tail: constant(2), rarely: 2_000_000 }),
       'bimodal({ rarely }) to be a probability in millionths (write percent(1) or oneIn(100)), got 2000000.',
       '2000000',
     ],
-    [() => checkLatency({ type: 'pareto' } as never, 'network.latency'), 'network.latency.type', 'pareto'],
-    [() => checkLatency(ms(5) as never, 'network.latency'), 'network.latency to be a distribution', '5000'],
-    [() => checkLatency(null as never, 'network.latency'), 'network.latency to be a distribution', 'null'],
+    [
+      () => checkLatency({ type: 'pareto' } as never, 'network.latency'),
+      'network.latency.type',
+      'pareto',
+    ],
+    [
+      () => checkLatency(ms(5) as never, 'network.latency'),
+      'network.latency to be a distribution',
+      '5000',
+    ],
+    [
+      () => checkLatency(null as never, 'network.latency'),
+      'network.latency to be a distribution',
+      'null',
+    ],
   ])('reject invalid parameters, %#', (make, where, got) => {
     expect(make).toThrow(UsageError)
     expect(make).toThrow(where)

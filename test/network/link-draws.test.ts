@@ -42,7 +42,13 @@ describe('the draws of a link', () => {
   })
 
   it('are independent of the reverse direction, other links and other seeds', () => {
-    for (const other of [drawLink(1, 0), drawLink(0, 2), drawLink(2, 1), drawLink(0, 0), drawLink(0, 1, '8')])
+    for (const other of [
+      drawLink(1, 0),
+      drawLink(0, 2),
+      drawLink(2, 1),
+      drawLink(0, 0),
+      drawLink(0, 1, '8'),
+    ])
       expectIndependent(link, other)
   })
 

@@ -67,7 +67,9 @@ describe('a link', () => {
     expect(Math.abs(number((f) => f.corrupted) - 1_000)).toBeLessThan(near(0.05, count))
     expect(Math.abs(number((f) => f.lost && f.duplicated) - 400)).toBeLessThan(near(0.02, count))
     expect(Math.abs(number((f) => f.lost && f.corrupted) - 200)).toBeLessThan(near(0.01, count))
-    expect(Math.abs(number((f) => f.lost && f.arrival % 2 === 0) - 2_000)).toBeLessThan(near(0.1, count))
+    expect(Math.abs(number((f) => f.lost && f.arrival % 2 === 0) - 2_000)).toBeLessThan(
+      near(0.1, count),
+    )
   })
 
   it('has no faults by default, and always has them at 100 %', () => {
@@ -90,7 +92,12 @@ describe('a link', () => {
         fc.boolean(),
         (label, gap, limited) => {
           const bandwidth = limited ? 100_000 : null
-          const options = { order: 'fifo', latency: wide, duplication: percent(30), bandwidth } as const
+          const options = {
+            order: 'fifo',
+            latency: wide,
+            duplication: percent(30),
+            bandwidth,
+          } as const
           let last = 0
           for (const { arrival, second } of sampleDeliveries(options, 200, gap, label)) {
             expect(arrival).toBeGreaterThanOrEqual(last)
@@ -109,7 +116,12 @@ describe('a link', () => {
   })
 
   it('takes the fast path only for messages without faults', () => {
-    const half = { latency: wide, loss: percent(20), duplication: percent(20), corruption: percent(20) }
+    const half = {
+      latency: wide,
+      loss: percent(20),
+      duplication: percent(20),
+      corruption: percent(20),
+    }
     const behaviour = behaviourOf(half)
     for (const { draw, lost, duplicated, corrupted, arrival } of sampleDeliveries(half, 2_000, 0))
       expect(behaviour.fastPathLatency(draw)).toBe(lost || duplicated || corrupted ? -1 : arrival)
@@ -128,7 +140,12 @@ describe('a link', () => {
   })
 
   it('leaves other decisions unchanged when one feature is disabled', () => {
-    const full = { latency: wide, loss: percent(20), duplication: percent(10), corruption: percent(5) }
+    const full = {
+      latency: wide,
+      loss: percent(20),
+      duplication: percent(10),
+      corruption: percent(5),
+    }
     const all = sampleDeliveries(full)
     const without = (change: Partial<LinkOptions>) => sampleDeliveries({ ...full, ...change })
     const columns = (drawn: readonly Delivery[], ...names: (keyof Delivery)[]) =>

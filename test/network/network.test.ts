@@ -13,7 +13,9 @@ const network = (options: NetworkOptions = {}) => new Network(nodes, options, 's
 
 /** The pairs that are cut, or held, as `from>to`. */
 function pairs(of: 'isBlocked' | 'isClogged', net: Network): string[] {
-  return nodes.flatMap((from, i) => nodes.flatMap((to, j) => (net[of](i, j) ? [`${from}>${to}`] : [])))
+  return nodes.flatMap((from, i) =>
+    nodes.flatMap((to, j) => (net[of](i, j) ? [`${from}>${to}`] : [])),
+  )
 }
 
 /** How long a message takes over a link now, if the latency is constant. */
@@ -189,7 +191,10 @@ describe('the options of a network', () => {
 
   it('may be omitted, or name links and node placements', () => {
     expect(() => validateNetwork({}, nodes)).not.toThrow()
-    const options = { topology: threeZones({ n4: 'zone-b' }), links: { 'n1>n2': { loss: percent(5) } } }
+    const options = {
+      topology: threeZones({ n4: 'zone-b' }),
+      links: { 'n1>n2': { loss: percent(5) } },
+    }
     expect(() => validateNetwork(options, nodes)).not.toThrow()
   })
 })

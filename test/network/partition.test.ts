@@ -67,7 +67,9 @@ describe('a partition', () => {
   })
 
   it('into a ring of five leaves each node its two neighbours', () => {
-    expect(cut({ shape: 'ring', ring: five })).toEqual(bothWays('n1-n3', 'n1-n4', 'n2-n4', 'n2-n5', 'n3-n5'))
+    expect(cut({ shape: 'ring', ring: five })).toEqual(
+      bothWays('n1-n3', 'n1-n4', 'n2-n4', 'n2-n5', 'n3-n5'),
+    )
   })
 
   it('into a ring lets everyone see a majority, and no two the same', () => {
@@ -84,13 +86,19 @@ describe('a partition', () => {
   })
 
   it('never cuts a node that it does not name, nor a node from itself', () => {
-    const groups = fc.shuffledSubarray(five, { minLength: 4 }).map(([a, b, ...rest]) => [[a!, b!], rest])
+    const groups = fc
+      .shuffledSubarray(five, { minLength: 4 })
+      .map(([a, b, ...rest]) => [[a!, b!], rest])
     const shape: fc.Arbitrary<PartitionShape> = fc.oneof(
       groups.map((parts) => ({ shape: 'groups' as const, groups: parts })),
       groups.map(([from, to]) => ({ shape: 'oneWay' as const, from: from!, to: to! })),
       fc
         .shuffledSubarray(five, { minLength: 4 })
-        .map(([bridge, a, ...rest]) => ({ shape: 'bridge' as const, bridge: bridge!, sides: [[a!], rest] })),
+        .map(([bridge, a, ...rest]) => ({
+          shape: 'bridge' as const,
+          bridge: bridge!,
+          sides: [[a!], rest],
+        })),
       fc.shuffledSubarray(five, { minLength: 4 }).map((ring) => ({ shape: 'ring' as const, ring })),
     )
     fc.assert(

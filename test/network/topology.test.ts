@@ -38,7 +38,9 @@ describe('a topology', () => {
 
   it('assigns unplaced nodes to regions round-robin in declaration order', () => {
     const topology = threeZones({ n2: 'zone-a' })
-    const regions = ['n1', 'n2', 'n3', 'n4'].map((node, index) => getNodeRegion(topology, node, index))
+    const regions = ['n1', 'n2', 'n3', 'n4'].map((node, index) =>
+      getNodeRegion(topology, node, index),
+    )
     expect(regions).toEqual(['zone-a', 'zone-a', 'zone-c', 'zone-a'])
   })
 
@@ -51,7 +53,13 @@ describe('a topology', () => {
     refused(threeZones({ n9: 'zone-a' }), "got 'n9'")
     refused(threeZones({ n1: 'zone-d' }), "got 'zone-d'")
     refused({ ...threeZones(), between: { 'zone-a~zone-b': constant(1) } }, "'zone-a~zone-c'")
-    refused({ ...lan(), regions: [] }, 'network.topology.regions to be a list of 1 or more, got [].')
-    refused({ ...lan(), within: { type: 'constant', latency: -1 } }, 'network.topology.within.latency')
+    refused(
+      { ...lan(), regions: [] },
+      'network.topology.regions to be a list of 1 or more, got [].',
+    )
+    refused(
+      { ...lan(), within: { type: 'constant', latency: -1 } },
+      'network.topology.within.latency',
+    )
   })
 })

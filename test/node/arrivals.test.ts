@@ -18,7 +18,11 @@ import { type Arrivals, nextArrival } from '../../src/node/arrivals.ts'
 function timesOf(arrivals: Arrivals, until: number): number[] {
   const random = new Random('arrivals')
   const times: number[] = []
-  for (let at = nextArrival(arrivals, 0, random); at <= until; at = nextArrival(arrivals, at, random))
+  for (
+    let at = nextArrival(arrivals, 0, random);
+    at <= until;
+    at = nextArrival(arrivals, at, random)
+  )
     times.push(at)
   return times
 }
@@ -27,7 +31,8 @@ it('even arrivals keep their rate when the interval is not a whole number of µs
   expect(timesOf(evenly(3), seconds(2))).toEqual([
     333_333, 666_667, 1_000_000, 1_333_333, 1_666_667, 2_000_000,
   ])
-  for (const rate of [7, 0.5, 300]) expect(timesOf(evenly(rate), seconds(20))).toHaveLength(20 * rate)
+  for (const rate of [7, 0.5, 300])
+    expect(timesOf(evenly(rate), seconds(20))).toHaveLength(20 * rate)
   for (const rate of [300_000, 999_000, 1_000_000])
     expect(timesOf(evenly(rate), ms(10))).toHaveLength(rate / 100)
 })
@@ -42,14 +47,19 @@ it('Poisson arrivals have the rate as their mean, and as the variance of their n
 })
 
 it('bursts occur only in their part of the period', () => {
-  const times = timesOf(bursts({ rate: 1_000, lasting: ms(100), every: seconds(1) }), seconds(20) - 1)
+  const times = timesOf(
+    bursts({ rate: 1_000, lasting: ms(100), every: seconds(1) }),
+    seconds(20) - 1,
+  )
   expect(times.every((at) => at % seconds(1) <= ms(100))).toBe(true)
   expect(times.length / 2_000).toBeCloseTo(1, 1)
 })
 
 it('daily arrivals interpolate linearly between the given rates', () => {
   const times = timesOf(daily([0, 300, 300, 0], seconds(4)), seconds(400) - 1)
-  const inPhase = [0, 1, 2, 3].map((hour) => times.filter((at) => Math.floor(at / seconds(1)) % 4 === hour))
+  const inPhase = [0, 1, 2, 3].map((hour) =>
+    times.filter((at) => Math.floor(at / seconds(1)) % 4 === hour),
+  )
   for (const [hour, expected] of [150, 300, 150, 0].entries())
     expect(inPhase[hour]!.length / 100 - expected).toBeCloseTo(0, -1)
   // Where a line rises from 0, three quarters come in its second half.
@@ -80,9 +90,9 @@ it('an arrival timer keeps its rate while the node is busy or paused', () => {
   const { sent } = simulate(testScenario, { seed: 1 }).measures
   const after = (time: number) => sent!.between(0, time + 1).count
   // Arrivals missed during the pause are handled afterwards, 5 ms each.
-  expect([after(ms(200)), after(ms(690)), after(ms(1_300))].map((count) => Math.round(count / 10))).toEqual([
-    2, 2, 13,
-  ])
+  expect(
+    [after(ms(200)), after(ms(690)), after(ms(1_300))].map((count) => Math.round(count / 10)),
+  ).toEqual([2, 2, 13])
 })
 
 it('generator nodes can sleep until an arrival', () => {

@@ -13,7 +13,10 @@ describe('a definition', () => {
   it.each([
     [{ initial: 5 }, "initial of the node 'voter' to be a function, such as () => ({ … }), got 5."],
     [{ initial, on: { ask: 'no' } }, "on.ask of the node 'voter' to be a function, got 'no'."],
-    [{ initial, timeout: { late: 1 } }, "timeout.late of the node 'voter' to be a function, got 1."],
+    [
+      { initial, timeout: { late: 1 } },
+      "timeout.late of the node 'voter' to be a function, got 1.",
+    ],
     [{ initial, disk: { done: {} } }, "disk.done of the node 'voter' to be a function, got {}."],
     [{ initial, boot: 1 }, "boot of the node 'voter' to be a function, got 1."],
     [{ initial, corrupted: 1 }, "corrupted of the node 'voter' to be a function, got 1."],

@@ -27,7 +27,10 @@ describe('hmac', () => {
     const tag = hmac('key', { to: 'alice', amount: 10 })
     expect(hmac('key', { amount: 10, to: 'alice' })).toBe(tag)
     expect(hmac('k', { x: -0 })).toMatch(/^8e514e73/)
-    const others = [hmac('other', { to: 'alice', amount: 10 }), hmac('key', { to: 'alice', amount: 11 })]
+    const others = [
+      hmac('other', { to: 'alice', amount: 10 }),
+      hmac('key', { to: 'alice', amount: 11 }),
+    ]
     expect(others).not.toContain(tag)
   })
 

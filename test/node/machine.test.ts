@@ -34,7 +34,11 @@ describe('machines', () => {
   it('are validated', () => {
     const refused = (machines: Record<string, unknown>, message: string) => {
       const validate = () =>
-        validateMachines(machines as Record<string, MachineOptions>, nodes, 'machines of the scenario')
+        validateMachines(
+          machines as Record<string, MachineOptions>,
+          nodes,
+          'machines of the scenario',
+        )
       expect(validate).toThrow(UsageError)
       expect(validate).toThrow(message)
     }
@@ -60,9 +64,15 @@ describe('machines', () => {
       { 7: { nodes: ['n1'] } },
       "each key of machines of the scenario to be a name such as 'r1', without spaces and without any of > ~ | { }, and no plain number, got '7'.",
     )
-    refused({ n2: { nodes: ['n1'] } }, "named as a node that runs elsewhere, got 'n2'; write 'machine-n2'")
     refused(
-      { m1: { nodes: ['n1'], rack: 'r1', site: 'east' }, m2: { nodes: ['n2'], rack: 'r1', site: 'west' } },
+      { n2: { nodes: ['n1'] } },
+      "named as a node that runs elsewhere, got 'n2'; write 'machine-n2'",
+    )
+    refused(
+      {
+        m1: { nodes: ['n1'], rack: 'r1', site: 'east' },
+        m2: { nodes: ['n2'], rack: 'r1', site: 'west' },
+      },
       "the rack 'r1' to be at one site, got east and, for machines.m2 of the scenario, west; give each site racks of its own, such as 'west-r1'.",
     )
   })

@@ -28,7 +28,13 @@ const passThrough = {
  * path, through `step` and in the model checker.
  */
 function refusal(nodes, kind) {
-  const subject = scenario({ title: 'A step', nodes, until: seconds(1), holds: [anything(kind)], verify: {} })
+  const subject = scenario({
+    title: 'A step',
+    nodes,
+    until: seconds(1),
+    holds: [anything(kind)],
+    verify: {},
+  })
   const messages = [
     simulate(subject, { seed: 1 }),
     simulate(subject, { seed: 1, interceptor: passThrough }),
@@ -123,7 +129,12 @@ describe('a broadcast without peers', () => {
   })
 
   const run = (nodes) => {
-    const subject = scenario({ title: 'A step', nodes, until: seconds(1), holds: [anything(participant)] })
+    const subject = scenario({
+      title: 'A step',
+      nodes,
+      until: seconds(1),
+      holds: [anything(participant)],
+    })
     return simulate(subject, { seed: 1 }).verdict
   }
 
@@ -134,7 +145,10 @@ describe('a broadcast without peers', () => {
 
   it('is reported if a generator of another kind may be waiting for it', () => {
     const program = defineProgram('program', { initial: () => ({}), *run() {} })
-    const nodes = { n1: coordinator((ctx) => ctx.broadcast({ type: 'hello' }))(), p1: participant() }
+    const nodes = {
+      n1: coordinator((ctx) => ctx.broadcast({ type: 'hello' }))(),
+      p1: participant(),
+    }
     expect(run(nodes)).toBe('passed')
     expect(run({ ...nodes, g1: program() })).toBe('violated')
   })
@@ -155,7 +169,10 @@ describe('a broadcast without peers', () => {
 
 describe('a nested part', () => {
   const createParent = (add, ask) => {
-    const counter = part('counter', defineNode('counter', { initial: () => ({ count: 0 }), on: { add } }))
+    const counter = part(
+      'counter',
+      defineNode('counter', { initial: () => ({ count: 0 }), on: { add } }),
+    )
     return defineNode('holder', {
       initial: () => ({}),
       parts: [counter],
@@ -178,7 +195,12 @@ describe('a nested part', () => {
       (ask) => [ask(), ask()].length,
     )
     const counts = always('counts to one', kind, ([{ parts }]) => parts.counter[''].state.count < 2)
-    const subject = scenario({ title: 'A part', nodes: { n1: kind() }, until: seconds(1), holds: [counts] })
+    const subject = scenario({
+      title: 'A part',
+      nodes: { n1: kind() },
+      until: seconds(1),
+      holds: [counts],
+    })
     expect(simulate(subject, { seed: 1 }).verdict).toBe('violated')
   })
 })
@@ -189,7 +211,8 @@ it('the inlined delivery of a message behaves like step', () => {
     reply: (_state, { fuel }, ctx) => ctx.reply({ type: 'work', fuel: fuel - 1 }),
     broadcast: (_state, { fuel }, ctx) => ctx.broadcast({ type: 'work', fuel: fuel - 1 }),
     unhandled: (_state, _message, ctx) => ctx.broadcast({ type: 'noise' }),
-    remember: (state, _message, ctx) => (state.last = { ...ctx.caller, at: ctx.now, over: ctx.connection }),
+    remember: (state, _message, ctx) =>
+      (state.last = { ...ctx.caller, at: ctx.now, over: ctx.connection }),
     timer: (_state, _message, ctx) => ctx.after([1, ms(2)], 'tick'),
     throw: () => JSON.parse('{'),
     reduce: (state) => ({ ...state, count: -1 }),
@@ -206,7 +229,9 @@ it('the inlined delivery of a message behaves like step', () => {
     },
     timeout: { tick: (state) => state.count++ },
   })
-  const script = fc.array(fc.constantFrom(...Object.keys(acts), 'reply', 'broadcast'), { minLength: 1 })
+  const script = fc.array(fc.constantFrom(...Object.keys(acts), 'reply', 'broadcast'), {
+    minLength: 1,
+  })
   let deliveries = 0
   fc.assert(
     fc.property(script, fc.nat(), (steps, seed) => {

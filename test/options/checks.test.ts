@@ -52,9 +52,14 @@ describe('an options object', () => {
     expect(refusal(is.options({ value: is.anything }, ['value']), {})).toMatch(/^missing-option/)
   })
 
-  it.each([null, 3, 'fast', [], new Map(), () => {}, Promise.resolve()])('refuses %s as options', (given) => {
-    expect(refusal(check, given)).toMatch(/^invalid-value: Expected the options of f\(\) to be an object/)
-  })
+  it.each([null, 3, 'fast', [], new Map(), () => {}, Promise.resolve()])(
+    'refuses %s as options',
+    (given) => {
+      expect(refusal(check, given)).toMatch(
+        /^invalid-value: Expected the options of f\(\) to be an object/,
+      )
+    },
+  )
 
   it.each([
     ['f()', 'f({ retry.delays[1] })'],
@@ -66,7 +71,11 @@ describe('an options object', () => {
 })
 
 describe('settings', () => {
-  const parse = is.settings({ count: is.integer(3), limit: is.nullable(is.integer()), to: is.name() })
+  const parse = is.settings({
+    count: is.integer(3),
+    limit: is.nullable(is.integer()),
+    to: is.name(),
+  })
 
   it('have their defaults filled in', () => {
     expect(parse({ to: 'a' }, 'f()')).toEqual({ count: 3, limit: null, to: 'a' })
@@ -100,12 +109,17 @@ describe('a check', () => {
     ['either', is.either(Array.isArray, is.range(), is.integer()), [1, [1, 2]], [0, [2, 1]]],
   ])('%s accepts valid values and refuses the others', (_name, check, valid, wrong) => {
     for (const value of valid) expect(check(value, 'x')).toEqual(value)
-    for (const value of [...wrong, null]) expect(refusal(check, value, 'x')).toMatch(/^invalid-value/)
+    for (const value of [...wrong, null])
+      expect(refusal(check, value, 'x')).toMatch(/^invalid-value/)
   })
 })
 
 it('a UsageError without a code has the general one, and keeps its cause', () => {
-  expect(new UsageError('a', { cause: 1 })).toMatchObject({ code: 'invalid-usage', cause: 1, message: 'a' })
+  expect(new UsageError('a', { cause: 1 })).toMatchObject({
+    code: 'invalid-usage',
+    cause: 1,
+    message: 'a',
+  })
 })
 
 describe('valid options', () => {
@@ -134,14 +148,18 @@ describe('valid options', () => {
     const loss = percent(100)
     const { hash } = run({ network: { loss } })
     expect(run({ network: { loss, links: { 'a>b': { loss: undefined } } } }).hash).toBe(hash)
-    expect(run({ network: { loss }, faults: [at(0, degrade({ loss: undefined }))] }).stats).toMatchObject({
+    expect(
+      run({ network: { loss }, faults: [at(0, degrade({ loss: undefined }))] }).stats,
+    ).toMatchObject({
       dropped: { loss: 2 },
     })
   })
 
   it('include Infinity for limits that are only compared', () => {
     const worker = lightcone.lockWorker(sender)
-    expect(() => worker({ store: 's', service: {}, turns: Infinity, writes: Infinity })).not.toThrow()
+    expect(() =>
+      worker({ store: 's', service: {}, turns: Infinity, writes: Infinity }),
+    ).not.toThrow()
     const goal = lightcone.eventually('never', sender, () => false, { within: Infinity })
     expect(run({ holds: [goal] }).verdict).toBe('undecided')
   })

@@ -46,7 +46,10 @@ function checkSteps(property: Property, ...steps: [who: 'alice' | 'bob', step: C
 
 describe('the properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3)', () => {
   it('AC1 finds two processes that decide differently, and names them', () => {
-    expect(checkSteps(commitAgreement(processes), ['alice', commit], ['bob', commit])).toEqual([null, null])
+    expect(checkSteps(commitAgreement(processes), ['alice', commit], ['bob', commit])).toEqual([
+      null,
+      null,
+    ])
     expect(checkSteps(commitAgreement(processes), ['alice', commit], ['bob', abort])).toEqual([
       null,
       'bob decided to abort t, alice to commit it',
@@ -54,7 +57,10 @@ describe('the properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1
   })
 
   it('AC2 finds a process that reverses its decision, not one that repeats it', () => {
-    expect(checkSteps(noReversal(processes), ['alice', abort], ['alice', abort])).toEqual([null, null])
+    expect(checkSteps(noReversal(processes), ['alice', abort], ['alice', abort])).toEqual([
+      null,
+      null,
+    ])
     expect(checkSteps(noReversal(processes), ['alice', abort], ['alice', commit])).toEqual([
       null,
       'alice decided to abort t, and later to commit it',
@@ -63,7 +69,11 @@ describe('the properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1
 
   it('AC3 finds a commit without every yes, and says whose is missing', () => {
     const property = commitOnlyIfAllVotedYes(processes)
-    expect(checkSteps(property, ['alice', yes], ['bob', yes], ['bob', commit])).toEqual([null, null, null])
+    expect(checkSteps(property, ['alice', yes], ['bob', yes], ['bob', commit])).toEqual([
+      null,
+      null,
+      null,
+    ])
     expect(checkSteps(property, ['alice', yes], ['alice', commit])).toEqual([
       null,
       'alice decided to commit t without a yes of bob',
@@ -76,8 +86,16 @@ describe('the properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1
   it('AC4 finds an abort after unanimous yes votes, in either order', () => {
     const property = commitIfAllVotedYes(processes)
     const message = 'bob decided to abort t, for which all voted yes'
-    expect(checkSteps(property, ['alice', yes], ['bob', yes], ['bob', abort])).toEqual([null, null, message])
-    expect(checkSteps(property, ['bob', abort], ['alice', yes], ['bob', yes])).toEqual([null, null, message])
+    expect(checkSteps(property, ['alice', yes], ['bob', yes], ['bob', abort])).toEqual([
+      null,
+      null,
+      message,
+    ])
+    expect(checkSteps(property, ['bob', abort], ['alice', yes], ['bob', yes])).toEqual([
+      null,
+      null,
+      message,
+    ])
     expect(checkSteps(property, ['alice', yes], ['bob', abort])).toEqual([null, null])
   })
 })

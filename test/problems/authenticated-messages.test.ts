@@ -1,5 +1,12 @@
 import { expect, it } from 'vitest'
-import { acceptedOnce, defineNode, ms, onlySentIsAccepted, scenario, simulate } from '../../src/index.ts'
+import {
+  acceptedOnce,
+  defineNode,
+  ms,
+  onlySentIsAccepted,
+  scenario,
+  simulate,
+} from '../../src/index.ts'
 
 type Lists = { sent: unknown[]; accepted: unknown[] }
 
@@ -20,16 +27,34 @@ function findViolations(steps: readonly ((lists: Lists) => unknown)[]) {
     onlySentIsAccepted(node, ({ sent }) => sent, node, acceptedBy),
     acceptedOnce(node, acceptedBy),
   ]
-  const world = scenario({ title: 'Lists', nodes: { n1: node() }, until: ms(steps.length + 5), holds })
-  return simulate(world, { seed: 1 }).violations.map(({ at, message }) => `${at / ms(1)}: ${message}`)
+  const world = scenario({
+    title: 'Lists',
+    nodes: { n1: node() },
+    until: ms(steps.length + 5),
+    holds,
+  })
+  return simulate(world, { seed: 1 }).violations.map(
+    ({ at, message }) => `${at / ms(1)}: ${message}`,
+  )
 }
 
-const pass = (message: unknown) => (lists: Lists) => [lists.sent.push(message), lists.accepted.push(message)]
+const pass = (message: unknown) => (lists: Lists) => [
+  lists.sent.push(message),
+  lists.accepted.push(message),
+]
 
 it.each<[string, (lists: Lists) => unknown, string[]]>([
-  ['a forgery at once', ({ accepted }) => accepted.push(3), ['3: 3 was accepted, and nobody has sent it']],
+  [
+    'a forgery at once',
+    ({ accepted }) => accepted.push(3),
+    ['3: 3 was accepted, and nobody has sent it'],
+  ],
   ['a replay at once', ({ accepted }) => accepted.unshift(1), ['3: 1 was accepted twice']],
-  ['a sender that forgets at once', ({ sent }) => sent.pop(), ['3: 2 was accepted, and nobody has sent it']],
+  [
+    'a sender that forgets at once',
+    ({ sent }) => sent.pop(),
+    ['3: 2 was accepted, and nobody has sent it'],
+  ],
   ['a changed item at the end', ({ accepted }) => accepted.fill(2), ['8: 2 was accepted twice']],
   ['nothing in a list that is only reordered', ({ accepted }) => accepted.reverse(), []],
 ])('the properties find %s', (_, step, found) => {

@@ -74,7 +74,11 @@ describe('non-blocking', () => {
 
   it('passes a timely decision, and stays undecided about a vote whose deadline has not passed', () => {
     const decided = monitorProperty(nonBlocking(processes, { within: 100 }))
-    expect([decided.take(10, yes), decided.take(110, commit), decided.ended(500)]).toEqual([null, null, null])
+    expect([decided.take(10, yes), decided.take(110, commit), decided.ended(500)]).toEqual([
+      null,
+      null,
+      null,
+    ])
     const young = monitorProperty(nonBlocking(processes, { within: 100 }))
     young.take(10, yes)
     expect(young.ended(50)).toBe(undecided)
@@ -95,9 +99,13 @@ describe('non-blocking', () => {
 describe('AC5', () => {
   it('counts from the repair of all failures', () => {
     const run = monitorProperty(allDecideAfterRepair(processes, { within: 100 }))
-    expect([run.take(10, yes), run.take(5_000), run.healed(6_000), run.take(6_100), run.take(6_101)]).toEqual(
-      [null, null, null, null, message],
-    )
+    expect([
+      run.take(10, yes),
+      run.take(5_000),
+      run.healed(6_000),
+      run.take(6_100),
+      run.take(6_101),
+    ]).toEqual([null, null, null, null, message])
   })
 })
 
@@ -166,13 +174,15 @@ describe('non-blocking, in the model checker', () => {
 
   it('holds for two-phase commit if nothing fails, or only a participant', () => {
     expect(verify(twoPhaseCommit(twoPhaseProperty, {})).verdict).toBe('verified')
-    expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['alice'] })).verdict).toBe(
-      'verified',
-    )
+    expect(
+      verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['alice'] })).verdict,
+    ).toBe('verified')
   })
 
   it('holds for three-phase commit in a synchronous system as long as one site does not fail (Skeen 1981)', () => {
-    expect(verify(threeSites(threePhaseProperty, { crashes: 2, restarts: 0 })).verdict).toBe('verified')
+    expect(verify(threeSites(threePhaseProperty, { crashes: 2, restarts: 0 })).verdict).toBe(
+      'verified',
+    )
     expect(verify(threeSites(threePhaseProperty, { crashes: 2 })).verdict).toBe('verified')
   })
 
@@ -200,7 +210,8 @@ const chair = defineNode<{ hasBegun: boolean; hasCommitted: boolean }, Ballot>('
       state.hasCommitted = true
       ctx.reply({ type: 'commit' })
     },
-    ask: ({ hasCommitted }, _message, ctx) => ctx.reply({ type: hasCommitted ? 'commit' : 'abort' }),
+    ask: ({ hasCommitted }, _message, ctx) =>
+      ctx.reply({ type: hasCommitted ? 'commit' : 'abort' }),
   },
 })
 
@@ -211,7 +222,13 @@ const voter = defineNode<Steps, Ballot, { readonly asks: boolean }, 'ask'>('vote
   on: {
     vote({ steps }, _message, ctx) {
       if (steps.length > 0) return
-      steps.push({ type: 'yes', transaction: 't', coordinator: 'chair', participants: ['voter'], work: null })
+      steps.push({
+        type: 'yes',
+        transaction: 't',
+        coordinator: 'chair',
+        participants: ['voter'],
+        work: null,
+      })
       ctx.reply({ type: 'yes' })
       if (ctx.options.asks) ctx.after(ms(10), 'ask')
     },
@@ -226,7 +243,11 @@ const voter = defineNode<Steps, Ballot, { readonly asks: boolean }, 'ask'>('vote
   },
 })
 
-function decide({ steps }: Steps, type: 'commit' | 'abort', ctx: { cancel(name: 'ask'): void }): void {
+function decide(
+  { steps }: Steps,
+  type: 'commit' | 'abort',
+  ctx: { cancel(name: 'ask'): void },
+): void {
   ctx.cancel('ask')
   if (steps.length === 1) steps.push({ type, transaction: 't' })
 }
@@ -236,7 +257,9 @@ describe('AC5, in the model checker', () => {
 
   it('holds for two-phase commit whichever node fails, because it requires nothing while a node is down', () => {
     expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1 })).verdict).toBe('verified')
-    expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, restarts: 0 })).verdict).toBe('verified')
+    expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, restarts: 0 })).verdict).toBe(
+      'verified',
+    )
   })
 
   const vote = (asks: boolean, bounds: Failures) =>
@@ -267,7 +290,8 @@ describe('AC5, in the model checker', () => {
       expect(vote(false, bounds).violations).toMatchObject([
         {
           property: 'AC5 all decide after repair',
-          message: 'never again so, as nothing more has to happen: voter is blocked on t, waiting for chair',
+          message:
+            'never again so, as nothing more has to happen: voter is blocked on t, waiting for chair',
           cycle: null,
           replays: true,
         },

@@ -69,15 +69,18 @@ const shelf = defineNode<Shelf, Message, { readonly copyTo?: string }, 'write'>(
 interface Catalogue {
   holders: string[]
 }
-const catalogue = defineNode<Catalogue, never, { readonly then?: readonly string[] }, 'move'>('catalogue', {
-  initial: () => ({ holders: ['s1'] }),
-  boot: (_state, ctx) => ctx.after(ms(500), 'move'),
-  timeout: {
-    move(state, ctx) {
-      state.holders = [...(ctx.options.then ?? ['s1'])]
+const catalogue = defineNode<Catalogue, never, { readonly then?: readonly string[] }, 'move'>(
+  'catalogue',
+  {
+    initial: () => ({ holders: ['s1'] }),
+    boot: (_state, ctx) => ctx.after(ms(500), 'move'),
+    timeout: {
+      move(state, ctx) {
+        state.holders = [...(ctx.options.then ?? ['s1'])]
+      },
     },
   },
-})
+)
 
 const durability = noAcknowledgedWriteLost<Shelf, Catalogue>({
   store: shelf,

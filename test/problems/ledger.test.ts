@@ -83,23 +83,27 @@ describe('money conserved', () => {
     step('north', yes(move('north', -20)))
     step('south', yes(move('south', 20)))
     step('north', { type: 'commit', transaction: 't' }, -20)
-    expect(step('south', { type: 'abort', transaction: 't' })).toBe('the total balance is 80, expected 100')
+    expect(step('south', { type: 'abort', transaction: 't' })).toBe(
+      'the total balance is 80, expected 100',
+    )
   })
 
   it('finds a balance below 0', () => {
-    expect(banks()('north', { type: 'abort', transaction: 'u' }, -60)).toBe('north of north holds -10')
+    expect(banks()('north', { type: 'abort', transaction: 'u' }, -60)).toBe(
+      'north of north holds -10',
+    )
   })
 
   it('is checked by the model checker too: a unilateral abort loses money that another participant committed', () => {
     const work = { alice: move('a', -5), bob: move('b', 5) }
-    const asker = defineNode<Record<never, never>, { type: 'begin'; request: number; work: typeof work }>(
-      'asker',
-      {
-        client: true,
-        initial: () => ({}),
-        boot: (_state, ctx) => ctx.send('coordinator', { type: 'begin', request: 1, work }),
-      },
-    )
+    const asker = defineNode<
+      Record<never, never>,
+      { type: 'begin'; request: number; work: typeof work }
+    >('asker', {
+      client: true,
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.send('coordinator', { type: 'begin', request: 1, work }),
+    })
     const transfer = (bug?: 'aborts-when-uncertain') =>
       scenario({
         title: 'Five move from alice to bob',

@@ -2,7 +2,11 @@ import { expect, test } from 'vitest'
 import { createRuleSelector } from '../../src/problems/planted-bug.ts'
 
 const rules = { quorum: 2, retries: 3 }
-const selectRules = createRuleSelector(rules, { 'small-quorum': { rules: { quorum: 1 } } }, 'demo({ bug })')
+const selectRules = createRuleSelector(
+  rules,
+  { 'small-quorum': { rules: { quorum: 1 } } },
+  'demo({ bug })',
+)
 
 test('a selector returns the correct rules when no bug is named', () => {
   expect(selectRules(undefined)).toBe(rules)
@@ -13,6 +17,9 @@ test('a planted bug replaces only its own rules, and its variant is built once',
   expect(selectRules('small-quorum')).toBe(selectRules('small-quorum'))
 })
 
-test.each(['small-quorom', 'toString'])('the unknown bug %s is refused, naming the option', (bug) => {
-  expect(() => selectRules(bug)).toThrow('demo({ bug })')
-})
+test.each(['small-quorom', 'toString'])(
+  'the unknown bug %s is refused, naming the option',
+  (bug) => {
+    expect(() => selectRules(bug)).toThrow('demo({ bug })')
+  },
+)

@@ -81,7 +81,9 @@ function serve(
 }
 
 /** Every replicated log protocol, with the number of servers to test it with. */
-const protocols: Readonly<Record<string, [servers: number, make: (machine: StateMachine) => NodeSpec]>> = {
+const protocols: Readonly<
+  Record<string, [servers: number, make: (machine: StateMachine) => NodeSpec]>
+> = {
   raft: [3, (machine) => raft({ machine })],
   multiPaxos: [3, (machine) => multiPaxos({ machine })],
   "a user's own": [1, (machine) => solo({ machine })],
@@ -120,7 +122,9 @@ function createScenario(
 
 describe.each(Object.keys(protocols))('the replicated log of %s', (protocol) => {
   it.each(
-    types.map(([machine, workload, property]) => [workload.name, machine, workload, property] as const),
+    types.map(
+      ([machine, workload, property]) => [workload.name, machine, workload, property] as const,
+    ),
   )('serves the workload %s linearizably under chaos', (_name, machine, workload, property) => {
     const subject = createScenario(protocol, machine, workload, [property])
     for (let seed = 1; seed <= cases(15); seed++) {

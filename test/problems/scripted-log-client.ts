@@ -18,7 +18,8 @@ export const scriptedClient = defineNode<
   client: true,
   initial: () => ({ answers: [] }),
   boot(_state, ctx) {
-    for (const [index, [time]] of ctx.options.requests.entries()) ctx.after(time, 'ask', String(index))
+    for (const [index, [time]] of ctx.options.requests.entries())
+      ctx.after(time, 'ask', String(index))
   },
   timeout: {
     ask(_state, ctx, index) {
@@ -34,7 +35,8 @@ export const scriptedClient = defineNode<
 })
 
 /** Returns the responses that a `scriptedClient` has received. */
-export const getResponses = (state: unknown): readonly LogResponse[] => (state as ScriptedClient).answers
+export const getResponses = (state: unknown): readonly LogResponse[] =>
+  (state as ScriptedClient).answers
 
 /** The n-th command of the first session: it appends n. */
 export const append = (sequence: number): LogRequest => ({

@@ -40,7 +40,12 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
   })
 
   it('apply a command once however often it is logged, and give a retry the original output', () => {
-    const { replica, answers } = applyEntries([register, add('s1', 1, 5), add('s1', 1, 5), add('s1', 2, 3)])
+    const { replica, answers } = applyEntries([
+      register,
+      add('s1', 1, 5),
+      add('s1', 1, 5),
+      add('s1', 2, 3),
+    ])
     expect(answers.slice(1)).toEqual([
       { type: 'result', output: 5 },
       { type: 'result', output: 5 },
@@ -61,7 +66,14 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
   })
 
   it('are evicted in least-recently-used order', () => {
-    const entries = [register, register, add('s1', 1, 5), register, add('s2', 1, 1), add('s1', 2, 1)]
+    const entries = [
+      register,
+      register,
+      add('s1', 1, 5),
+      register,
+      add('s2', 1, 1),
+      add('s1', 2, 1),
+    ]
     const { answers } = applyEntries(entries, 2)
     expect(answers.slice(3)).toEqual([
       { type: 'registered', session: 's4' },
@@ -95,7 +107,8 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
             if (command.type !== 'command' || answers[i]!.type !== 'result') continue
             const seen = effects.get(command.session) ?? new Set()
             effects.set(command.session, seen)
-            if ([...seen].every((sequence) => sequence < command.sequence)) sum += command.command as number
+            if ([...seen].every((sequence) => sequence < command.sequence))
+              sum += command.command as number
             seen.add(command.sequence)
           }
           expect(replica.machine).toEqual({ sum })

@@ -27,7 +27,13 @@ import {
   wipe,
 } from '../../src/lightcone.ts'
 import { cases } from '../cases.ts'
-import { cell, createStoreSimulation, getService, getStore, getView } from './consistent-hashing/store-simulation.ts'
+import {
+  cell,
+  createStoreSimulation,
+  getService,
+  getStore,
+  getView,
+} from './consistent-hashing/store-simulation.ts'
 
 const three = ['n1', 'n2', 'n3']
 const four = [...three, 'n4']
@@ -39,7 +45,10 @@ const script = keys.map((key, index) => ({
   message: { type: 'put', key, ...cell(1) } as const,
 }))
 
-/** The node loses its disk twice, and the `hello` of the incarnation in between arrives at `arrival`. */
+/**
+ * The node loses its disk twice, and the `hello` of the incarnation in between arrives at
+ * `arrival`.
+ */
 function lateHello(node: string, arrival: number) {
   const latency = constant(arrival - ms(510))
   return [
@@ -143,7 +152,8 @@ describe('a store with R < W survives fewer than W lost disks', () => {
       until: seconds(20),
       holds: [...holds, everyKeyValueOperationReturns(), ...storeLiveness()],
     })
-    for (let seed = 1; seed <= cases(20); seed++) expect(simulate(subject, { seed }).verdict).toBe('passed')
+    for (let seed = 1; seed <= cases(20); seed++)
+      expect(simulate(subject, { seed }).verdict).toBe('passed')
   })
 
   it.each([
@@ -152,7 +162,10 @@ describe('a store with R < W survives fewer than W lost disks', () => {
     ['rendezvous hashing', three, { ...store, placement: 'rendezvous' as const }],
   ])('rebuilds two nodes at once: %s', (_, members, options) => {
     const faults = ['n1', 'n2'].map((id) => at(ms(500), wipe(id, { lasts: ms(10) })))
-    expectRecovery(createStoreSimulation({ members, store: options, script, holds, faults }), members)
+    expectRecovery(
+      createStoreSimulation({ members, store: options, script, holds, faults }),
+      members,
+    )
   })
 
   it.each([
@@ -188,11 +201,17 @@ describe('a store with R < W survives fewer than W lost disks', () => {
       )
     const receivers = (ids: string[]) => {
       const ranges = rangeTransfers(ring(ids), ring(ids.slice(1)), 2)
-      return [...new Set(ranges.flatMap(({ before, after }) => after.filter((id) => !before.includes(id))))]
+      return [
+        ...new Set(
+          ranges.flatMap(({ before, after }) => after.filter((id) => !before.includes(id))),
+        ),
+      ]
     }
-    const members = Array.from({ length: 100 }, (_, index) => [`a${index}`, `b${index}`, `c${index}`]).find(
-      (ids) => receivers(ids).length === 1,
-    )!
+    const members = Array.from({ length: 100 }, (_, index) => [
+      `a${index}`,
+      `b${index}`,
+      `c${index}`,
+    ]).find((ids) => receivers(ids).length === 1)!
     const [leaver, receiver] = [members[0]!, receivers(members)[0]!]
     const simulation = createStoreSimulation({
       members,

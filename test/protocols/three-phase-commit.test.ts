@@ -93,7 +93,9 @@ describe('three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5)', () 
     for (let seed = 1; seed <= cases(100); seed++) {
       const run = new Simulation(subject, { seed })
       while (run.step()) {
-        const standings = ['c', 'n1', 'n2', 'n3'].map((id) => getSite(run, id).transactions['c.1.1'])
+        const standings = ['c', 'n1', 'n2', 'n3'].map(
+          (id) => getSite(run, id).transactions['c.1.1'],
+        )
         if (!standings.some((one) => one?.status === 'commit')) continue
         commits++
         for (const one of standings)
@@ -155,7 +157,12 @@ describe('the termination protocol', () => {
     run.runUntil(ms(70))
     expect(getStatuses(run)).toEqual([null, 'commit', 'commit', 'commit'])
     for (const id of ['bob', 'carol'])
-      expect(getSite(run, id).log.map(({ type }) => type)).toEqual(['yes', 'up', 'committable', 'commit'])
+      expect(getSite(run, id).log.map(({ type }) => type)).toEqual([
+        'yes',
+        'up',
+        'committable',
+        'commit',
+      ])
   })
 
   it('adopts the decision of any site that has one (TR1, TR2)', () => {
@@ -210,9 +217,14 @@ describe('the termination protocol', () => {
 
 describe('recovery', () => {
   it('asks the others for the decision, and takes no part until it arrives', () => {
-    const run = simulation({ faults: [at(us(1_500), crash('c')), at(ms(2), crash('bob', { lasts: ms(1) }))] })
+    const run = simulation({
+      faults: [at(us(1_500), crash('c')), at(ms(2), crash('bob', { lasts: ms(1) }))],
+    })
     run.runUntil(ms(40))
-    expect(getSite(run, 'bob').transactions['c.1.1']).toMatchObject({ status: 'uncertain', recovered: {} })
+    expect(getSite(run, 'bob').transactions['c.1.1']).toMatchObject({
+      status: 'uncertain',
+      recovered: {},
+    })
     // bob has recovered, but alice still drops him from her UP set after two more bounds.
     run.runUntil(ms(60))
     expect(getStatuses(run)).toEqual([null, 'uncertain', 'uncertain', 'uncertain'])
@@ -237,7 +249,8 @@ describe('recovery', () => {
   })
 
   it('waits after a total failure for the last to fail', () => {
-    const restartAt = (time: Micros, id: Id): TimedFault<Id> => at(time, { type: 'restart', node: id })
+    const restartAt = (time: Micros, id: Id): TimedFault<Id> =>
+      at(time, { type: 'restart', node: id })
     const run = simulation({
       faults: [
         at(us(1_500), crash('c')),
@@ -306,7 +319,9 @@ describe('the last to fail', () => {
   it('cannot be determined from differing UP sets until all sites have recovered', () => {
     const two = { alice: report('c', 'alice', 'bob'), bob: report('alice', 'bob') }
     expect(rules.lastToFail(two, processes)).toBeNull()
-    expect(rules.lastToFail({ ...two, c: report('c', 'alice', 'bob') }, processes)).toEqual(processes)
+    expect(rules.lastToFail({ ...two, c: report('c', 'alice', 'bob') }, processes)).toEqual(
+      processes,
+    )
   })
 })
 
@@ -328,7 +343,10 @@ describe('beyond its assumptions (§7.5: no communication failures)', () => {
   })
 })
 
-/** Transfers between three banks that coordinate for each other, all of which crash until they heal after 2 s. */
+/**
+ * Transfers between three banks that coordinate for each other, all of which crash until they heal
+ * after 2 s.
+ */
 function createBankScenario() {
   const bank = (name: string) =>
     threePhaseCommit({
@@ -343,7 +361,11 @@ function createBankScenario() {
       north: bank('n'),
       south: bank('s'),
       west: bank('w'),
-      ...cluster(3, transactionClient({ coordinators: ['north', 'south', 'west'], workload }), 'client'),
+      ...cluster(
+        3,
+        transactionClient({ coordinators: ['north', 'south', 'west'], workload }),
+        'client',
+      ),
     },
     faults: [crashes({ atMost: 3, every: ms(50), downFor: [ms(1), ms(300)] })],
     healAt: seconds(2),

@@ -61,7 +61,9 @@ describe('two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4)', () =>
   })
 
   it('sends 4n messages for n participants that commit', () => {
-    expect(Object.values(simulation().run().stats.messages).reduce((sum, { sent }) => sum + sent, 0)).toBe(8)
+    expect(
+      Object.values(simulation().run().stats.messages).reduce((sum, { sent }) => sum + sent, 0),
+    ).toBe(8)
   })
 
   it('lets a no voter abort at once, without waiting for anyone', () => {

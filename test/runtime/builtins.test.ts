@@ -26,5 +26,6 @@ it.each(files)('%s prints the same in the simulator as in Node, run after run', 
     nodes: { n1: program(path, { args, env, stdin }) },
     until: minutes(1),
   })
-  for (const seed of [1, 2]) expect(runAndGetOutput(world, seed)).toEqual(real.trimEnd().split('\n'))
+  for (const seed of [1, 2])
+    expect(runAndGetOutput(world, seed)).toEqual(real.trimEnd().split('\n'))
 })

@@ -36,7 +36,9 @@ function possibleContents(
     faults: [...timed, at(when, last)],
     until: when + ms(9),
   })
-  return [...new Set(Array.from({ length: 30 }, (_, seed) => runAndGetOutput(world, seed).join()))].sort()
+  return [
+    ...new Set(Array.from({ length: 30 }, (_, seed) => runAndGetOutput(world, seed).join())),
+  ].sort()
 }
 
 describe('a crash leaves', () => {
@@ -59,7 +61,9 @@ describe('a crash leaves', () => {
   it('all data that was synced or written back', () => {
     expect(possibleContents(synced)).toEqual(['old12'])
     expect(possibleContents(`fs.writeFileSync('a', 'new')`, [], seconds(31))).toEqual(['new'])
-    expect(possibleContents(`fs.writeFileSync('a', 'new')`, [writeBack('n1', 'a')])).toEqual(['new'])
+    expect(possibleContents(`fs.writeFileSync('a', 'new')`, [writeBack('n1', 'a')])).toEqual([
+      'new',
+    ])
   })
 
   it('an empty file where one was renamed before it was synced', () => {
@@ -71,9 +75,17 @@ describe('a crash leaves', () => {
   })
 
   it('no effects of code after a synchronous fsync that it interrupts', () => {
-    expect(possibleContents(`${synced}; fs.appendFileSync('a', '3')`, [], ms(5))).toEqual(['old', 'old12'])
+    expect(possibleContents(`${synced}; fs.appendFileSync('a', '3')`, [], ms(5))).toEqual([
+      'old',
+      'old12',
+    ])
     const n1 = inlineProgram(`const call = probe.invoke('save'); ${synced}; call.complete()`)
-    const world = scenario({ title: 'A crash', nodes: { n1 }, faults: [at(500, powerCut)], until: ms(50) })
+    const world = scenario({
+      title: 'A crash',
+      nodes: { n1 },
+      faults: [at(500, powerCut)],
+      until: ms(50),
+    })
     expect(simulate(world, { seed: 1 }).history.map(({ outcome }) => outcome)).toEqual([
       'indeterminate',
       'ok',
@@ -81,11 +93,9 @@ describe('a crash leaves', () => {
   })
 
   it('the effects of disk faults', () => {
-    expect(possibleContents(`fs.appendFileSync('a', '12')`, [diskFault('n1', 'torn-write')])).toEqual([
-      'old',
-      'old1',
-      'old12',
-    ])
+    expect(
+      possibleContents(`fs.appendFileSync('a', '12')`, [diskFault('n1', 'torn-write')]),
+    ).toEqual(['old', 'old1', 'old12'])
     expect(possibleContents(synced, [diskFault('n1', 'fsync-lies')])).toEqual(['old', 'old12'])
     expect(possibleContents(synced, [diskFault('n1', 'fsync-fails')])).toEqual(['EIO,old'])
     expect(possibleContents(synced, [diskFault('n1', 'full')])).toEqual(['ENOSPC,old'])
@@ -98,8 +108,8 @@ it('a program that removes its own file removes a copy', () => {
   const file = writeTempFile(
     `const fs = require('fs'); fs.rmSync(__filename); console.log(__filename, fs.existsSync(__filename))`,
   )
-  expect(runAndGetOutput(scenario({ title: 'Gone', nodes: { n1: program(file) }, until: ms(1) }))).toEqual([
-    '/app/main.js false',
-  ])
+  expect(
+    runAndGetOutput(scenario({ title: 'Gone', nodes: { n1: program(file) }, until: ms(1) })),
+  ).toEqual(['/app/main.js false'])
   expect(existsSync(file)).toBe(true)
 })

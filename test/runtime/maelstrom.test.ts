@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { type MaelstromOptions, maelstrom } from '../../src/entries/maelstrom.ts'
 import { explain, type Scenario, scenario, simulate } from '../../src/index.ts'
-import { createScenario, solutions } from './solutions.ts'
 import { runAndGetOutput, writeTempFile } from './inline-programs.ts'
+import { createScenario, solutions } from './solutions.ts'
 
 const seeds = [1, 2, 3]
 
@@ -11,13 +11,16 @@ describe.each(solutions)('the workload $workload', (solution) => {
     for (const seed of [1, 2]) {
       const { violations, properties } = simulate(createScenario(solution), { seed })
       expect(violations).toEqual([])
-      expect(properties.find(({ name }) => name === solution.property)!.exercised).toBeGreaterThan(5)
+      expect(properties.find(({ name }) => name === solution.property)!.exercised).toBeGreaterThan(
+        5,
+      )
     }
   })
 
   it.each(solution.bugs)('catches %j', (bug) => {
     const isCaught = (seed: number) =>
-      simulate(createScenario(solution, bug), { seed }).violations[0]?.property === solution.property
+      simulate(createScenario(solution, bug), { seed }).violations[0]?.property ===
+      solution.property
     expect(seeds.some(isCaught)).toBe(true)
   })
 })
@@ -25,7 +28,9 @@ describe.each(solutions)('the workload $workload', (solution) => {
 it('a lost broadcast shrinks to one operation and one fault', () => {
   const solution = solutions.find(({ workload }) => workload === 'broadcast')!
   const world = createScenario(solution, solution.bugs[0], 4)
-  const failed = seeds.map((seed) => simulate(world, { seed })).find(({ verdict }) => verdict === 'violated')!
+  const failed = seeds
+    .map((seed) => simulate(world, { seed }))
+    .find(({ verdict }) => verdict === 'violated')!
   const { plan } = explain(world, failed.plan, solution.property)
   expect(Object.values(plan.operations).flat()).toHaveLength(1)
   expect(plan.faults.length).toBeLessThan(2)
@@ -37,7 +42,10 @@ it.each([
   [`reply({ type: 'error', code: 10 })`, 'nothing that n1 was asked at the end succeeded'],
   [`console.log('hello')`, 'got hello; print all else with console.error'],
   [`src === 'c1' ? send('n1', { untyped: 1 }) : console.log(body)`, 'got { untyped: 1 }'],
-  [`body.ts === 2 ? console.log(src, body.ts) : send('lin-tso', { type: 'ts', msg_id: 1 })`, 'got lin-tso 2'],
+  [
+    `body.ts === 2 ? console.log(src, body.ts) : send('lin-tso', { type: 'ts', msg_id: 1 })`,
+    'got lin-tso 2',
+  ],
 ])('a node that runs %s fails with a specific message', (code, message) => {
   const file =
     writeTempFile(`const send = (dest, body) => process.stdout.write(JSON.stringify({ dest, body }) + '\\n')
@@ -46,7 +54,9 @@ it.each([
       if (body.type === 'init') setTimeout(reply, 300, { type: 'init_ok' }); else ${code}
     }`)
   expect(
-    runAndGetOutput(scenario({ title: 'Echo', ...maelstrom(file, { workload: 'echo', nodes: 1 }) })),
+    runAndGetOutput(
+      scenario({ title: 'Echo', ...maelstrom(file, { workload: 'echo', nodes: 1 }) }),
+    ),
   ).toEqual([expect.stringContaining(message)])
 })
 
@@ -68,7 +78,10 @@ function createSingleNode(options: MaelstromOptions, answer: string): Scenario {
       const answer = body.type === 'init' ? {} : (${answer})
       console.log(JSON.stringify({ dest: src, body: { type: body.type + '_ok', ...answer, in_reply_to: body.msg_id } }))
     }`)
-  return scenario({ title: 'One node', ...maelstrom(file, { nodes: 1, operations: 60, ...options }) })
+  return scenario({
+    title: 'One node',
+    ...maelstrom(file, { nodes: 1, operations: 60, ...options }),
+  })
 }
 
 const listViolations = (world: Scenario, seed = 1) =>
@@ -107,7 +120,9 @@ describe('a store', () => {
       .map((seed) => simulate(createStore('nothing', 0, 20), { seed }))
       .find(
         (run) =>
-          !run.history.some(({ input, outcome }) => outcome === 'ok' && (input as { f: string }).f === 'cas'),
+          !run.history.some(
+            ({ input, outcome }) => outcome === 'ok' && (input as { f: string }).f === 'cas',
+          ),
       )!
     expect([history.some(({ outcome }) => outcome === 'failed'), verdict]).toEqual([true, 'passed'])
   })

@@ -61,7 +61,10 @@ describe('a Node.js program', () => {
     const node = inlineProgram(
       `const begun = Date.now(); for (const delay of [100, 300]) setTimeout(() => log(performance.now(), Date.now() - begun), delay)`,
     )
-    const faults = [at(ms(50), clockJump('n1', seconds(9))), at(ms(200), pause('n1', { lasts: ms(500) }))]
+    const faults = [
+      at(ms(50), clockJump('n1', seconds(9))),
+      at(ms(200), pause('n1', { lasts: ms(500) })),
+    ]
     expect(runAndGetOutput(singleNodeScenario(node, { faults }))).toEqual(['100 9100', '700 9700'])
   })
 
@@ -95,7 +98,10 @@ describe('a Node.js program', () => {
   it('imports by the paths of its tsconfig.json', () => {
     const file = writeTempFile(`import '@/other'`, 'main.ts')
     writeFileSync(resolve(file, '../other.ts'), `console.log('found')`)
-    writeFileSync(resolve(file, '../tsconfig.json'), `{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }`)
+    writeFileSync(
+      resolve(file, '../tsconfig.json'),
+      `{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }`,
+    )
     expect(runAndGetOutput(singleNodeScenario(program(file)))).toEqual(['found'])
   })
 
@@ -138,7 +144,9 @@ describe('the end of a process', () => {
       boot: (_, ctx) => ctx.send('n1', signal('SIGTERM')),
     })
     expect(
-      runAndGetOutput(scenario({ title: 'Signals', nodes: { n1, operator: operator() }, until: seconds(5) })),
+      runAndGetOutput(
+        scenario({ title: 'Signals', nodes: { n1, operator: operator() }, until: seconds(5) }),
+      ),
     ).toEqual(['SIGTERM', 'alive'])
     expect(getOutput(code, { signals: [{ at: 1, signal: 'SIGINT' }] })).toEqual([])
   })
@@ -193,12 +201,19 @@ describe('the tools of the simulator', () => {
   })
 
   it('shrink its operations', () => {
-    const node = inlineProgram(`for (const n of probe.operations()) setTimeout(probe.expose, n, { n })`, {
-      state: { n: 0 },
-      operations: () => [1, 5, 13, 20],
+    const node = inlineProgram(
+      `for (const n of probe.operations()) setTimeout(probe.expose, n, { n })`,
+      {
+        state: { n: 0 },
+        operations: () => [1, 5, 13, 20],
+      },
+    )
+    const world = singleNodeScenario(node, {
+      holds: [always('lucky', node, ([state]) => state!.n !== 13)],
     })
-    const world = singleNodeScenario(node, { holds: [always('lucky', node, ([state]) => state!.n !== 13)] })
-    expect(explain(world, simulate(world, { seed: 1 }).plan, 'lucky').plan.operations).toEqual({ n1: [13] })
+    expect(explain(world, simulate(world, { seed: 1 }).plan, 'lucky').plan.operations).toEqual({
+      n1: [13],
+    })
   })
 
   it('explain only the events that its failure needs', () => {

@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { portableMath, power } from '../../src/runtime/realm/math.ts'
 import { at, cluster, crash, ms, type NodeSpec, scenario, simulate } from '../../src/index.ts'
 import { Random } from '../../src/kernel/random.ts'
+import { portableMath, power } from '../../src/runtime/realm/math.ts'
 import { inlineProgram, runAndGetOutput, writeTempFile } from './inline-programs.ts'
 
-const singleNodeScenario = (n1: NodeSpec) => scenario({ title: 'A program', nodes: { n1 }, until: ms(9) })
+const singleNodeScenario = (n1: NodeSpec) =>
+  scenario({ title: 'A program', nodes: { n1 }, until: ms(9) })
 const getOutput = (code: string) => runAndGetOutput(singleNodeScenario(inlineProgram(code)))
 
 describe("a process's change to a shared object", () => {
@@ -38,7 +39,8 @@ describe("a process's change to a shared object", () => {
       faults: [at(ms(3), crash('n1', { lasts: 1 }))],
       until: ms(9),
     })
-    for (const seed of [1, 2]) expect(runAndGetOutput(world, seed)).toEqual(Array(3).fill('false true'))
+    for (const seed of [1, 2])
+      expect(runAndGetOutput(world, seed)).toEqual(Array(3).fill('false true'))
   })
 
   it('is rejected if it cannot be reverted', () => {
@@ -51,9 +53,9 @@ describe("a process's change to a shared object", () => {
 
 describe('a program sees nothing of this machine', () => {
   it('in stacks', () => {
-    expect(getOutput(`\nfunction inner() { return new Error('a').stack }\nlog(inner())`).join()).toMatch(
-      /^Error: a, {4}at inner \(\/app\/main.js:2:\d+\), {4}at \/app\/main.js:3:\d+$/,
-    )
+    expect(
+      getOutput(`\nfunction inner() { return new Error('a').stack }\nlog(inner())`).join(),
+    ).toMatch(/^Error: a, {4}at inner \(\/app\/main.js:2:\d+\), {4}at \/app\/main.js:3:\d+$/)
   })
 
   it('in its time zone and its locale', { tags: 'long' }, () => {
@@ -74,9 +76,9 @@ describe('a program sees nothing of this machine', () => {
     const node = inlineProgram(
       `for (const n of [1, 2]) require('zlib').gzipSync(new Intl.NumberFormat().format(n))`,
     )
-    const details = [...simulate(singleNodeScenario(node), { seed: 1, record: true }).trace!.events].map(
-      ({ detail }) => `${detail}`,
-    )
+    const details = [
+      ...simulate(singleNodeScenario(node), { seed: 1, record: true }).trace!.events,
+    ].map(({ detail }) => `${detail}`)
     expect(details.flatMap((detail) => /^uses (.*),/.exec(detail)?.[1] ?? [])).toEqual([
       'the data of Intl',
       'compressed bytes',
@@ -113,32 +115,38 @@ describe('Math', () => {
   const casesOf = (name: string) =>
     pairs.filter(([x]) => !(/^(sin|cos|tan)$/.test(name) && Math.abs(x!) > 1e15))
 
-  it.each(Object.keys(portableMath))('%s differs from that of Node in the last digit at most', (name) => {
-    const wrong = casesOf(name).filter((pair) => {
-      const [ours, theirs] = [portableMath[name]!(...pair), Reflect.get(Math, name)(...pair)]
-      return (
-        !Object.is(ours, theirs) &&
-        !(Math.abs(ours - theirs) <= Math.abs(theirs) * 2 * Number.EPSILON + Number.MIN_VALUE)
-      )
-    })
-    expect(wrong).toEqual([])
-  })
+  it.each(Object.keys(portableMath))(
+    '%s differs from that of Node in the last digit at most',
+    (name) => {
+      const wrong = casesOf(name).filter((pair) => {
+        const [ours, theirs] = [portableMath[name]!(...pair), Reflect.get(Math, name)(...pair)]
+        return (
+          !Object.is(ours, theirs) &&
+          !(Math.abs(ours - theirs) <= Math.abs(theirs) * 2 * Number.EPSILON + Number.MIN_VALUE)
+        )
+      })
+      expect(wrong).toEqual([])
+    },
+  )
 
   it('gives the same bits on every Node', () => {
     const results = Object.entries(portableMath).map(([name, call]) =>
       casesOf(name).map((pair) => call(...pair)),
     )
-    expect(createHash('sha256').update(results.join()).digest('hex').slice(0, 16)).toMatchInlineSnapshot(
-      `"06e8c79bfbe0f0c5"`,
-    )
+    expect(
+      createHash('sha256').update(results.join()).digest('hex').slice(0, 16),
+    ).toMatchInlineSnapshot(`"06e8c79bfbe0f0c5"`)
   })
 
   it('is exact if the result is representable', () => {
     for (let n = -300; n <= 300; n++) {
       const [ten, two] = [power(10, n), power(2, n)]
-      expect([ten, portableMath.log10!(ten), portableMath.log2!(two), portableMath.cbrt!(n * n * n)]).toEqual(
-        [Number(`1e${n}`), n, n, n],
-      )
+      expect([
+        ten,
+        portableMath.log10!(ten),
+        portableMath.log2!(two),
+        portableMath.cbrt!(n * n * n),
+      ]).toEqual([Number(`1e${n}`), n, n, n])
     }
     expect(getOutput(`let a = 10; a **= -5; log(10 ** -4, Math.pow(10, 23), a)`)).toEqual([
       '0.0001 1e+23 0.00001',

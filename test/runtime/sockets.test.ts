@@ -36,8 +36,15 @@ describe('a connection between nodes', () => {
   it('delivers all bytes in order despite loss and duplication', () => {
     const client = `${connected} const sent = Array.from({ length: 1e5 }, (_, n) => n).join()
       require('stream/consumers').text(socket.end(sent)).then((back) => log(back === sent))`
-    const network = { loss: percent(10), duplication: percent(10), connections: { timeout: minutes(1) } }
-    expect(runAndGetOutput(clientServerScenario(echo, client, { network }))).toEqual(['end', 'true'])
+    const network = {
+      loss: percent(10),
+      duplication: percent(10),
+      connections: { timeout: minutes(1) },
+    }
+    expect(runAndGetOutput(clientServerScenario(echo, client, { network }))).toEqual([
+      'end',
+      'true',
+    ])
   })
 
   it('delivers data written before it was closed, even if more connections follow', () => {
@@ -65,7 +72,9 @@ describe('a connection between nodes', () => {
 
   it('times out across a partition', () => {
     expect(
-      runAndGetOutput(clientServerScenario(echo, connected, { faults: [at(0, isolate('server'))] })),
+      runAndGetOutput(
+        clientServerScenario(echo, connected, { faults: [at(0, isolate('server'))] }),
+      ),
     ).toEqual(['connect ETIMEDOUT 10.0.0.1:7'])
   })
 
@@ -80,7 +89,10 @@ describe('a connection between nodes', () => {
   it('outlives a crash of the other end until it is written to, or kept alive', () => {
     const faults = [at(seconds(1), crash('server', { lasts: ms(10) }))]
     expect(runAndGetOutput(clientServerScenario(echo, connected, { faults }))).toEqual([])
-    for (const trigger of [`socket.setKeepAlive(true, 2000)`, `setTimeout(() => socket.write('a'), 2000)`])
+    for (const trigger of [
+      `socket.setKeepAlive(true, 2000)`,
+      `setTimeout(() => socket.write('a'), 2000)`,
+    ])
       expect(runAndGetOutput(clientServerScenario(echo, connected + trigger, { faults }))).toEqual([
         'read ECONNRESET',
       ])

@@ -34,7 +34,12 @@ export const solutions: readonly Solution[] = [
     { env: { SERVICE: 'seq-kv' } },
     { env: { SERVICE: 'lww-kv' } },
   ),
-  ...defineSolutions(['txn-list-append', 'txn-rw-register'], 'transactions', 'strict-serializable', blind),
+  ...defineSolutions(
+    ['txn-list-append', 'txn-rw-register'],
+    'transactions',
+    'strict-serializable',
+    blind,
+  ),
 ]
 
 export function createScenario(

@@ -10,6 +10,8 @@ test('a prediction has the percentiles of its formula, and is left out of an ove
   const formula = (servers: number) =>
     simulate(withParameters(planning, { servers, duration: 1 }), { seed: 1 }).measures.formula
   expect(planning.variable!.parameters.servers).toBe(12)
-  expect(formula(12)!.percentile(99)).toBe(mmc({ rate: 200, work: ms(50), servers: 12 }).percentile(99))
+  expect(formula(12)!.percentile(99)).toBe(
+    mmc({ rate: 200, work: ms(50), servers: 12 }).percentile(99),
+  )
   expect(formula(10)).toBeUndefined()
 })

@@ -28,7 +28,9 @@ export function describeScenarios(title: string, folder: URL, twinSeeds: number)
       async (name) => {
         const scenario = await loadScenario(name)
         expect(isScenario(scenario)).toBe(true)
-        const runs = Array.from({ length: seeds }, (_, seed) => simulate(scenario, { seed: seed + 1 }))
+        const runs = Array.from({ length: seeds }, (_, seed) =>
+          simulate(scenario, { seed: seed + 1 }),
+        )
         const expected = scenario.violates.map((property) => property.name)
         const unexpected = runs.flatMap(({ violations, plan }) =>
           violations
@@ -38,9 +40,9 @@ export function describeScenarios(title: string, folder: URL, twinSeeds: number)
         expect(unexpected).toEqual([])
         expect(runs.filter(({ verdict }) => verdict === 'undecided')).toEqual([])
         for (const property of expected)
-          expect(runs.some(({ violations }) => violations.some((item) => item.property === property))).toBe(
-            true,
-          )
+          expect(
+            runs.some(({ violations }) => violations.some((item) => item.property === property)),
+          ).toBe(true)
         for (const { name: reached } of scenario.reaches)
           expect([
             reached,
@@ -51,9 +53,13 @@ export function describeScenarios(title: string, folder: URL, twinSeeds: number)
       },
     )
 
-    it.each(listScenarioNames('bugs/'))('%s finds nothing in the correct protocol', async (name) => {
-      const twin = correctTwin(await loadScenario(name))
-      for (let seed = 1; seed <= twinSeeds; seed++) expect(simulate(twin, { seed }).violations).toEqual([])
-    })
+    it.each(listScenarioNames('bugs/'))(
+      '%s finds nothing in the correct protocol',
+      async (name) => {
+        const twin = correctTwin(await loadScenario(name))
+        for (let seed = 1; seed <= twinSeeds; seed++)
+          expect(simulate(twin, { seed }).violations).toEqual([])
+      },
+    )
   })
 }

@@ -21,7 +21,8 @@ function runSeeds(scenario: Scenario, seeds: number) {
   const shown = new Map<string, number>()
   const reached = new Set<string>()
   const isEnough = (seed: number) =>
-    seed >= cases(seeds) && shown.size + reached.size === scenario.violates.length + scenario.reaches.length
+    seed >= cases(seeds) &&
+    shown.size + reached.size === scenario.violates.length + scenario.reaches.length
   for (let seed = 0; seed < seeds && !isEnough(seed); seed++) {
     const { violations, properties } = simulate(scenario, { seed })
     for (const { property, message } of violations) {

@@ -41,13 +41,17 @@ it('without idempotence a retried batch appears twice', () => {
 })
 
 it('without unclean elections the partition waits for its leader, and loses nothing', () => {
-  expect(simulate(withParameters(unclean, { uncleanLeaderElection: false }), { seed: 1 }).violations).toEqual(
-    [],
-  )
+  expect(
+    simulate(withParameters(unclean, { uncleanLeaderElection: false }), { seed: 1 }).violations,
+  ).toEqual([])
 })
 
 it.each([
-  ['a consumer whose fetch outlasts an epoch does not ask the leader of one in between', 'moves', 499],
+  [
+    'a consumer whose fetch outlasts an epoch does not ask the leader of one in between',
+    'moves',
+    499,
+  ],
   [
     'a member that has lost what it claims still begins the second cooperative round',
     'cooperative-group',

@@ -6,14 +6,18 @@ import { cases } from '../cases.ts'
  * Tests that each named scenario of a folder passes for its number of seeds, and reaches all its
  * `reaches` goals.
  */
-export function itPassesScenarios(folder: string, seedCounts: Readonly<Record<string, number>>): void {
+export function itPassesScenarios(
+  folder: string,
+  seedCounts: Readonly<Record<string, number>>,
+): void {
   test.each(Object.entries(seedCounts))(`${folder}/%s`, async (name, seeds) => {
     // Import by URL: the test runner caches glob patterns, and would miss new files.
     const url = new URL(`../../scenarios/${folder}/${name}.ts`, import.meta.url)
     const module: { default: Scenario } = await import(/* @vite-ignore */ url.href)
     const scenario = module.default
     const reached = new Set<string>()
-    const shouldContinue = (seed: number) => seed <= cases(seeds) || reached.size < scenario.reaches.length
+    const shouldContinue = (seed: number) =>
+      seed <= cases(seeds) || reached.size < scenario.reaches.length
     for (let seed = 1; seed <= seeds && shouldContinue(seed); seed++) {
       const { verdict, violations, properties } = simulate(scenario, { seed })
       expect([verdict, ...violations]).toEqual(['passed'])

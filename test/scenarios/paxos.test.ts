@@ -30,7 +30,8 @@ test.each(seedCounts.map(([scenario, seeds]) => [scenario.title, scenario, seeds
   '%s',
   (_title, scenario, seeds) => {
     const reached = new Set<string>()
-    const isEnough = (seed: number) => seed > cases(seeds) && reached.size === scenario.reaches.length
+    const isEnough = (seed: number) =>
+      seed > cases(seeds) && reached.size === scenario.reaches.length
     for (let seed = 1; seed <= seeds && !isEnough(seed); seed++) {
       const { verdict, violations, properties } = simulate(scenario, { seed })
       expect([verdict, ...violations]).toEqual(['passed'])

@@ -17,23 +17,25 @@ import {
 type Served = { type: 'served'; since: number }
 
 /** An M/M/c queue that generates its own arrivals, with a mean service time of 10 ms. */
-const office = defineNode<Record<never, never>, Served, { clerks: number; load: number }, 'arrival'>(
-  'office',
-  {
-    initial: () => ({}),
-    pool: ({ clerks }) => ({ slots: clerks }),
-    boot: (_state, ctx) => ctx.after(poisson(100 * ctx.options.load), 'arrival'),
-    timeout: {
-      arrival(_state, ctx) {
-        const { clerks, load } = ctx.options
-        ctx.after(poisson(100 * load), 'arrival')
-        ctx.measure('delayed', ctx.load.running === clerks ? 1 : 0)
-        ctx.work(exponential({ mean: ms(10) }), { type: 'served', since: ctx.now })
-      },
+const office = defineNode<
+  Record<never, never>,
+  Served,
+  { clerks: number; load: number },
+  'arrival'
+>('office', {
+  initial: () => ({}),
+  pool: ({ clerks }) => ({ slots: clerks }),
+  boot: (_state, ctx) => ctx.after(poisson(100 * ctx.options.load), 'arrival'),
+  timeout: {
+    arrival(_state, ctx) {
+      const { clerks, load } = ctx.options
+      ctx.after(poisson(100 * load), 'arrival')
+      ctx.measure('delayed', ctx.load.running === clerks ? 1 : 0)
+      ctx.work(exponential({ mean: ms(10) }), { type: 'served', since: ctx.now })
     },
-    on: { served: (_state, { since }, ctx) => ctx.measure('stay', ctx.now - since, 'µs') },
   },
-)
+  on: { served: (_state, { since }, ctx) => ctx.measure('stay', ctx.now - since, 'µs') },
+})
 
 /**
  * Checks the means of metrics over some seeds. Each result is `holds` if the whole confidence
@@ -68,7 +70,10 @@ describe('queues match the Erlang C formula', () => {
       until: seconds(40 / load + 2),
       measures: { warmUp: seconds(2) },
     })
-    expect(checkMeans(subject, { delayed, stay: 10_000 * timeInSystem }, 10)).toEqual(['holds', 'holds'])
+    expect(checkMeans(subject, { delayed, stay: 10_000 * timeInSystem }, 10)).toEqual([
+      'holds',
+      'holds',
+    ])
   })
 })
 
@@ -79,7 +84,7 @@ it.each([
   [0.7, 40, 1.614_45],
 ])('two choices at a load of %f match the mean-field equations', (load, servers, timeInSystem) => {
   const subject = withParameters(twoChoices, { load, servers })
-  expect(checkMeans(subject, { 'latency of two': 10_000 * timeInSystem }, 10, [1, 2, 3, 4])).toEqual([
-    'holds',
-  ])
+  expect(
+    checkMeans(subject, { 'latency of two': 10_000 * timeInSystem }, 10, [1, 2, 3, 4]),
+  ).toEqual(['holds'])
 })

@@ -4,11 +4,15 @@ import told from '../../scenarios/transaction-commit/two-phase-commit-is-consist
 
 describe('two-phase commit is consistent', () => {
   it('for every seed, and both outcomes are reached', () => {
-    const runs = Array.from({ length: 100 }, (_, seed) => simulate(told as Scenario, { seed: seed + 1 }))
+    const runs = Array.from({ length: 100 }, (_, seed) =>
+      simulate(told as Scenario, { seed: seed + 1 }),
+    )
     expect(runs.filter(({ verdict }) => verdict !== 'passed')).toEqual([])
     for (const { name } of told.reaches)
       expect(
-        runs.some(({ properties }) => properties.some((one) => one.name === name && one.exercised > 0)),
+        runs.some(({ properties }) =>
+          properties.some((one) => one.name === name && one.exercised > 0),
+        ),
       ).toBe(true)
   })
 

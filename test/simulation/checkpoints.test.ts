@@ -69,9 +69,19 @@ describe('a checkpoint', () => {
         fc.nat(300),
         fc.boolean(),
         (drawn, seed, first, then, immutable) => {
-          const scenario = { ...buildRandomScenario(drawn), holds: [], violates: [noCrash], reaches: [] }
+          const scenario = {
+            ...buildRandomScenario(drawn),
+            holds: [],
+            violates: [noCrash],
+            reaches: [],
+          }
           const states = immutable ? 'immutable' : 'plain'
-          const simulation = new Simulation(scenario, { seed, states, rewindable: true, deepHash: true })
+          const simulation = new Simulation(scenario, {
+            seed,
+            states,
+            rewindable: true,
+            deepHash: true,
+          })
           for (let step = 0; step < first; step++) simulation.step()
           const early = Checkpoint.tryCreate(first, simulation)
           for (let step = 0; step < then; step++) simulation.step()
@@ -99,7 +109,8 @@ describe('a checkpoint', () => {
     const simulation = new Simulation(scenario, { seed: 1, rewindable: true, deepHash: true })
     const checkpoints: Checkpoint[] = []
     for (let step = 0; simulation.step(); step++)
-      if (step % 37 === 0) checkpoints.push(Checkpoint.tryCreate(step, simulation, checkpoints.at(-1))!)
+      if (step % 37 === 0)
+        checkpoints.push(Checkpoint.tryCreate(step, simulation, checkpoints.at(-1))!)
     const run = simulation.run()
     expect(checkpoints.length).toBeGreaterThan(5)
     for (const checkpoint of checkpoints)

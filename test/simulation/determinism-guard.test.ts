@@ -12,7 +12,11 @@ const calls: [name: string, call: () => unknown, instead: string][] = [
     () => setTimeout(() => {}, 0),
     'ctx.after(delay, timeout), or ctx.sleep(delay) in a program',
   ],
-  ['setInterval', () => setInterval(() => {}, 9), 'ctx.after(delay, timeout), set again in its handler'],
+  [
+    'setInterval',
+    () => setInterval(() => {}, 9),
+    'ctx.after(delay, timeout), set again in its handler',
+  ],
   ['setImmediate', () => setImmediate(() => {}), 'ctx.after(0, timeout)'],
   ['queueMicrotask', () => queueMicrotask(() => {}), 'ctx.after(0, timeout)'],
   ['fetch', () => fetch('http://localhost'), 'ctx.send(to, message)'],
@@ -25,11 +29,14 @@ const calls: [name: string, call: () => unknown, instead: string][] = [
 ]
 
 describe('simulated code', () => {
-  it.each(calls)('that calls %s (%s) gets an error that names the alternative', (name, call, alternative) => {
-    expect(() => withDeterminismGuard(call)).toThrow(
-      `Expected simulated code to be deterministic, but it called ${name}; use ${alternative}.`,
-    )
-  })
+  it.each(calls)(
+    'that calls %s (%s) gets an error that names the alternative',
+    (name, call, alternative) => {
+      expect(() => withDeterminismGuard(call)).toThrow(
+        `Expected simulated code to be deterministic, but it called ${name}; use ${alternative}.`,
+      )
+    },
+  )
 
   it('may create dates with explicit times', () => {
     const text = withDeterminismGuard(() => [
@@ -51,7 +58,9 @@ describe('simulated code', () => {
       withDeterminismGuard(() => 1)
       expect(() => Math.random()).toThrow('ctx.random')
     })
-    expect([Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]).toEqual(before)
+    expect([Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]).toEqual(
+      before,
+    )
     expect(performance.now()).toBeGreaterThan(0)
     expect(crypto.randomUUID()).toHaveLength(36)
   })

@@ -87,7 +87,12 @@ function messageFrom(state: State, type: number): Message {
   }
 }
 
-function perform(actions: readonly Action[], state: State, message: Message | null, ctx: Ctx): void {
+function perform(
+  actions: readonly Action[],
+  state: State,
+  message: Message | null,
+  ctx: Ctx,
+): void {
   for (const action of actions) performOne(action, state, message, ctx)
 }
 
@@ -163,7 +168,8 @@ function performOne(action: Action, state: State, message: Message | null, ctx: 
       ctx.disk.write(`f${action.file}`, action.at, new Uint8Array([state.count & 255]))
       break
     case 'read':
-      for (const byte of ctx.disk.read(`f${action.file}`)) state.count = (state.count * 3 + byte) % 1_000_003
+      for (const byte of ctx.disk.read(`f${action.file}`))
+        state.count = (state.count * 3 + byte) % 1_000_003
       break
     case 'fsync':
       ctx.disk.fsync(`f${action.file}`, 'synced')
@@ -245,7 +251,8 @@ const client = defineProgram<{ turns: number; heard: number }, Message, { steps:
     initial: () => ({ turns: 0, heard: 0 }),
     persistent: ['turns'],
     client: true,
-    operations: (_options, random) => Array.from({ length: random.int(1, 5) }, () => random.int(0, 9)),
+    operations: (_options, random) =>
+      Array.from({ length: random.int(1, 5) }, () => random.int(0, 9)),
     *run(state, ctx) {
       for (;;)
         for (const step of ctx.options.steps) {
@@ -294,7 +301,8 @@ function* walk(step: Step, state: { heard: number }, ctx: ProgramContext<Message
   }
 }
 
-// ── arbitraries ─────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── arbitraries
+// ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
 const small = fc.nat({ max: 5 })
 const file = fc.nat({ max: 1 })
@@ -361,7 +369,12 @@ const behaviour: fc.Arbitrary<Behaviour> = fc.record({
 
 const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ wait: fc.constant('sleep' as const), delay }),
-  fc.record({ wait: fc.constant('call' as const), to: small, type: fc.nat({ max: 2 }), timeout: delay }),
+  fc.record({
+    wait: fc.constant('call' as const),
+    to: small,
+    type: fc.nat({ max: 2 }),
+    timeout: delay,
+  }),
   fc.record({
     wait: fc.constant('gather' as const),
     type: fc.nat({ max: 2 }),
@@ -378,7 +391,9 @@ const until = ms(200)
 const nodes = ['n1', 'n2', 'n3', 'client'] as const
 const node = fc.constantFrom(...nodes)
 const lasts = fc.integer({ min: 0, max: ms(60) })
-const split = fc.integer({ min: 1, max: 3 }).map((size) => [nodes.slice(0, size), nodes.slice(size)])
+const split = fc
+  .integer({ min: 1, max: 3 })
+  .map((size) => [nodes.slice(0, size), nodes.slice(size)])
 
 const anyFault: fc.Arbitrary<Fault<(typeof nodes)[number]>> = fc.oneof(
   fc.record({ type: fc.constant('crash' as const), node, lasts }),
@@ -386,7 +401,12 @@ const anyFault: fc.Arbitrary<Fault<(typeof nodes)[number]>> = fc.oneof(
   fc.record({ type: fc.constant('restart' as const), node }),
   fc.record({ type: fc.constant('pause' as const), node, lasts }),
   fc.record({ type: fc.constant('resume' as const), node }),
-  fc.record({ type: fc.constant('slow' as const), node, factor: fc.integer({ min: 1, max: 50 }), lasts }),
+  fc.record({
+    type: fc.constant('slow' as const),
+    node,
+    factor: fc.integer({ min: 1, max: 50 }),
+    lasts,
+  }),
   fc.record({ type: fc.constant('wipe' as const), node, lasts }),
   fc.record({
     type: fc.constant('upgrade' as const),
@@ -416,14 +436,23 @@ const anyFault: fc.Arbitrary<Fault<(typeof nodes)[number]>> = fc.oneof(
     lasts,
   }),
   fc.record({ type: fc.constant('heal' as const) }),
-  fc.record({ type: fc.constant('clockJump' as const), node, by: fc.integer({ min: -ms(40), max: ms(40) }) }),
+  fc.record({
+    type: fc.constant('clockJump' as const),
+    node,
+    by: fc.integer({ min: -ms(40), max: ms(40) }),
+  }),
   fc.record({
     type: fc.constant('clockDrift' as const),
     node,
     drift: fc.integer({ min: -500_000, max: 500_000 }),
     lasts,
   }),
-  fc.record({ type: fc.constant('disk' as const), node, fault: fc.constantFrom(...diskFaultKinds), lasts }),
+  fc.record({
+    type: fc.constant('disk' as const),
+    node,
+    fault: fc.constantFrom(...diskFaultKinds),
+    lasts,
+  }),
 )
 
 const timedFault = fc.record({ at: fc.nat({ max: healAt - 1 }), fault: anyFault })
@@ -453,7 +482,10 @@ const grows = alwaysStep(
   (before, after) => after >= before,
 )
 
-/** Three nodes of one random protocol, a random client, a random network and random faults, as plain data. */
+/**
+ * Three nodes of one random protocol, a random client, a random network and random faults, as plain
+ * data.
+ */
 export const randomScenarioSpec = fc.record({
   behaviour,
   next: behaviour,
@@ -468,7 +500,11 @@ export const randomScenarioSpec = fc.record({
   handling: fc.constantFrom(0, 0, 25),
   drift: fc.constantFrom(0, 1_000, -70_000),
   faults: fc.array(timedFault, { maxLength: 10, size: 'max' }),
-  conditional: fc.record({ fault: anyFault, delay: fc.nat({ max: ms(100) }), count: fc.nat({ max: 500 }) }),
+  conditional: fc.record({
+    fault: anyFault,
+    delay: fc.nat({ max: ms(100) }),
+    count: fc.nat({ max: 500 }),
+  }),
   mix: fc.boolean(),
   heals: fc.boolean(),
 })

@@ -46,7 +46,8 @@ export const recorder = defineNode<Recorder, Message, RecorderOptions, 'alarm'>(
   timeout: {
     alarm(state, ctx, key) {
       state.log.push(`${ctx.now} alarm ${key}`)
-      if (ctx.options.reportsTo) ctx.send(ctx.options.reportsTo, { type: 'note', number: Number(key) })
+      if (ctx.options.reportsTo)
+        ctx.send(ctx.options.reportsTo, { type: 'note', number: Number(key) })
     },
   },
   corrupted: (state, ctx) => {

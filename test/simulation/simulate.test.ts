@@ -27,7 +27,9 @@ it('a random protocol gives the same run for a seed, whatever is recorded', () =
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
       seen.add(run.hash)
       expect(withoutTrace(simulate(world, { seed, deepHash: true }))).toEqual(run)
-      expect(withoutTrace(simulate(world, { seed, deepHash: true, states: 'immutable' }))).toEqual(run)
+      expect(withoutTrace(simulate(world, { seed, deepHash: true, states: 'immutable' }))).toEqual(
+        run,
+      )
       expect(withoutTrace(simulate(world, { seed, deepHash: true, record: true }))).toEqual(run)
       const both = simulate(world, { seed, deepHash: true, record: true, states: 'immutable' })
       expect(withoutTrace(both)).toEqual(run)
@@ -85,7 +87,12 @@ it('a lazy trace equals an eagerly recorded one, however the run ended', () => {
       (drawn, seed, until, isPlain) => {
         const world = buildRandomScenario(drawn)
         const judged = { ...world, holds: world.violates, violates: [] }
-        const options = { seed, until, record: true, states: isPlain ? 'plain' : 'immutable' } as const
+        const options = {
+          seed,
+          until,
+          record: true,
+          states: isPlain ? 'plain' : 'immutable',
+        } as const
         const run = simulate(judged, options)
         if (run.violations.length > 0) stopped++
         const simulation = new Simulation(judged, options)
@@ -124,12 +131,15 @@ it('every message of a random protocol is accounted for: sent + duplicated = del
       const { stats } = simulate(world, { seed, until })
       let lost = 0
       for (const counts of Object.values(stats.messages)) {
-        expect(counts.sent + counts.duplicated).toBe(counts.delivered + counts.dropped + counts.inFlight)
+        expect(counts.sent + counts.duplicated).toBe(
+          counts.delivered + counts.dropped + counts.inFlight,
+        )
         sent += counts.sent
         lost += counts.dropped
       }
       expect(Object.values(stats.dropped).reduce((sum, count) => sum + count)).toBe(lost)
-      for (const [reason, count] of Object.entries(stats.dropped)) if (count > 0) dropped.add(reason)
+      for (const [reason, count] of Object.entries(stats.dropped))
+        if (count > 0) dropped.add(reason)
     }),
     { numRuns: 80 },
   )

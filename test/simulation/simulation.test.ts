@@ -40,7 +40,13 @@ const nodes = cluster(2, player())
 type Parts = Partial<ScenarioParts<typeof nodes>>
 
 const game = (parts: Parts = {}) =>
-  scenario({ title: 'A game', nodes, network: { latency: constant(ms(10)) }, until: seconds(1), ...parts })
+  scenario({
+    title: 'A game',
+    nodes,
+    network: { latency: constant(ms(10)) },
+    until: seconds(1),
+    ...parts,
+  })
 
 const fewerThan = (count: number) =>
   always(`fewer than ${count} hits`, player, (players) => players.every(({ hits }) => hits < count))
@@ -49,7 +55,12 @@ const fewerThan = (count: number) =>
 describe('a run', () => {
   it('continues up to and including its end time', () => {
     const run = simulate(game(), { seed: 1 })
-    expect(run).toMatchObject({ verdict: 'passed', endedAt: seconds(1), events: 2 + 100, violations: [] })
+    expect(run).toMatchObject({
+      verdict: 'passed',
+      endedAt: seconds(1),
+      events: 2 + 100,
+      violations: [],
+    })
     expect(run.stats.messages.ball).toEqual({
       sent: 101,
       delivered: 100,
@@ -133,7 +144,9 @@ describe('a run', () => {
     expect(asked).toBe(exercised)
     expect(exercised).toBeGreaterThan(events / 2)
     asked = 0
-    expect(simulate(game({ holds: [{ ...all, reads: 1 }] }), { seed: 1 }).properties).toEqual(properties)
+    expect(simulate(game({ holds: [{ ...all, reads: 1 }] }), { seed: 1 }).properties).toEqual(
+      properties,
+    )
     expect(Math.abs(asked - exercised / 2)).toBeLessThanOrEqual(1)
   })
 
@@ -193,9 +206,12 @@ describe('a run', () => {
   it('of a million events retains none of them', () => {
     setFlagsFromString('--expose-gc')
     const collect = runInNewContext('gc') as () => void
-    const simulation = new Simulation(game({ network: { latency: constant(1) }, until: seconds(2) }), {
-      seed: 1,
-    })
+    const simulation = new Simulation(
+      game({ network: { latency: constant(1) }, until: seconds(2) }),
+      {
+        seed: 1,
+      },
+    )
     const heap = () => {
       collect()
       return process.memoryUsage().heapUsed
@@ -210,11 +226,15 @@ describe('a run', () => {
 
   it('needs a seed or a plan, and a scenario', () => {
     expect(() => simulate(game(), {})).toThrow('Expected a seed or a plan to simulate')
-    expect(() => simulate(game(), undefined as never)).toThrow('Expected a seed or a plan to simulate')
+    expect(() => simulate(game(), undefined as never)).toThrow(
+      'Expected a seed or a plan to simulate',
+    )
     expect(() => simulate(game(), { seed: '' })).toThrow(
       'Expected a seed: a whole number or a non-empty string, got "".',
     )
-    expect(() => simulate(undefined as never, { seed: 1 })).toThrow('Expected a scenario to simulate')
+    expect(() => simulate(undefined as never, { seed: 1 })).toThrow(
+      'Expected a scenario to simulate',
+    )
   })
 })
 
@@ -228,7 +248,8 @@ describe('a handler that throws', () => {
       },
     },
   })
-  const world = (parts: Parts = {}) => game({ nodes: { n1: player(), n2: thrower() }, ...parts } as Parts)
+  const world = (parts: Parts = {}) =>
+    game({ nodes: { n1: player(), n2: thrower() }, ...parts } as Parts)
 
   it('violates no-crash, with its stack, and ends the run', () => {
     const { verdict, violations, endedAt } = simulate(world(), { seed: 1 })
@@ -244,13 +265,16 @@ describe('a handler that throws', () => {
   it('only crashes its node if no-crash is an expected violation', () => {
     const run = simulate(world({ violates: [noCrash] }), { seed: 1 })
     expect(run).toMatchObject({ verdict: 'violated', endedAt: seconds(1) })
-    expect(run.properties).toEqual([{ name: 'no-crash', type: 'always', violated: true, exercised: 4 }])
+    expect(run.properties).toEqual([
+      { name: 'no-crash', type: 'always', violated: true, exercised: 4 },
+    ])
   })
 
   it.each([
     [
       'a message to an unknown node',
-      (ctx: { send: (to: string, ball: Ball) => void }) => ctx.send('n3', { type: 'ball', hits: 1 }),
+      (ctx: { send: (to: string, ball: Ball) => void }) =>
+        ctx.send('n3', { type: 'ball', hits: 1 }),
       'Expected ctx.send(to, …) at n1 to name a node (n1, n2), got "n3".',
     ],
     [
@@ -279,7 +303,9 @@ describe('a handler that throws', () => {
       initial: () => ({ hits: 0 }),
       boot: (_state, ctx) => act(ctx as never),
     })
-    const { violations } = simulate(game({ nodes: { n1: clumsy(), n2: player() } } as Parts), { seed: 1 })
+    const { violations } = simulate(game({ nodes: { n1: clumsy(), n2: player() } } as Parts), {
+      seed: 1,
+    })
     expect(violations[0]!.message).toContain(message)
   })
 })
@@ -330,22 +356,36 @@ describe('stepping', () => {
     expect(() => simulation.inject(crash('n1'))).toThrow(
       'Expected faults to be injected before the run is finished',
     )
-    expect(() => simulation.inject(crash('n9'))).toThrow("got 'n9'. This is about the injected fault.")
+    expect(() => simulation.inject(crash('n9'))).toThrow(
+      "got 'n9'. This is about the injected fault.",
+    )
   })
 
   it('completes the run when no events remain', () => {
-    const quiet = defineNode<{ done: number }, { type: 'none' }>('quiet', { initial: () => ({ done: 0 }) })
+    const quiet = defineNode<{ done: number }, { type: 'none' }>('quiet', {
+      initial: () => ({ done: 0 }),
+    })
     const served = eventually('served', quiet, ([first]) => first!.done === 1)
-    const world = scenario({ title: 'Quiet', nodes: { a: quiet() }, until: seconds(1), holds: [served] })
+    const world = scenario({
+      title: 'Quiet',
+      nodes: { a: quiet() },
+      until: seconds(1),
+      holds: [served],
+    })
     const simulation = new Simulation(world, { seed: 1 })
     expect(simulation.step()).toBe(false)
     const run = simulation.finish()
     expect(run).toEqual(simulate(world, { seed: 1 }))
-    expect(run.violations).toMatchObject([{ property: 'served', at: seconds(1), message: 'never so in 1 s' }])
+    expect(run.violations).toMatchObject([
+      { property: 'served', at: seconds(1), message: 'never so in 1 s' },
+    ])
   })
 
   it('can finish anywhere, once', () => {
-    const simulation = new Simulation(game({ holds: [fewerThan(500)] }), { seed: 1, deepHash: true })
+    const simulation = new Simulation(game({ holds: [fewerThan(500)] }), {
+      seed: 1,
+      deepHash: true,
+    })
     simulation.runUntil(ms(55))
     const run = simulation.finish()
     expect(run).toMatchObject({ verdict: 'undecided', endedAt: ms(55) })
@@ -401,14 +441,20 @@ describe('a plan', () => {
   it.each<[Partial<Plan>, string]>([
     [{ seed: '' }, 'Expected a seed'],
     [{ faults: [{ at: 1, fault: crash('n9') }] }, "got 'n9'. This is about plan.faults[0]."],
-    [{ faults: [{ at: 0.5, fault: crash('n1') }] }, 'Expected the time of plan.faults[0] to be whole µs'],
+    [
+      { faults: [{ at: 0.5, fault: crash('n1') }] },
+      'Expected the time of plan.faults[0] to be whole µs',
+    ],
     [
       { faults: [{ at: ms(900), fault: crash('n1') }] },
       'Expected plan.faults[0] to start before the scenario heals, at 900 ms',
     ],
     [{ faults: undefined as never }, 'Expected plan.faults to be a list'],
     [{ conditions: [0] }, 'Expected plan.conditions to be indexes of conditional faults'],
-    [{ operations: { n9: [] } }, "Expected the plan to name nodes of its scenario (n1, n2), got 'n9'."],
+    [
+      { operations: { n9: [] } },
+      "Expected the plan to name nodes of its scenario (n1, n2), got 'n9'.",
+    ],
   ])('that does not match its scenario is rejected: %j', (part, message) => {
     expect(() => simulate(world, { plan: { ...plan, ...part } })).toThrow(message)
   })
@@ -416,7 +462,10 @@ describe('a plan', () => {
 
 describe('a scenario', () => {
   it.each<[object, string]>([
-    [{ title: '' }, "scenario({ title }) to be a descriptive title, such as 'A leader dies', got ''."],
+    [
+      { title: '' },
+      "scenario({ title }) to be a descriptive title, such as 'A leader dies', got ''.",
+    ],
     [{ nodes: {} }, 'Expected a scenario to have nodes'],
     [{ nodes: { 1: player() } }, "got '1'; write 'n1'."],
     [
@@ -452,7 +501,10 @@ describe('a scenario', () => {
       { storage: { fsnc: 5 } },
       "Unknown option 'fsnc' in storage of the scenario 'A game'. Did you mean 'fsync'?",
     ],
-    [{ events: 0 }, "Expected events of the scenario 'A game' to be a whole number, 1 or more, got 0."],
+    [
+      { events: 0 },
+      "Expected events of the scenario 'A game' to be a whole number, 1 or more, got 0.",
+    ],
     [
       { faults: [at(-1, crash('n1'))] },
       "faults[0].at of the scenario 'A game' to be a time in whole µs, 0 or more, such as ms(100), got -1.",

@@ -91,7 +91,10 @@ describe('a disk without faults', () => {
   })
 
   it('behaves like a byte array that crashes reset to its last synced state', () => {
-    const write = fc.record({ at: fc.nat({ max: 40 }), content: fc.string({ minLength: 1, maxLength: 8 }) })
+    const write = fc.record({
+      at: fc.nat({ max: 40 }),
+      content: fc.string({ minLength: 1, maxLength: 8 }),
+    })
     const step = fc.oneof(
       { weight: 5, arbitrary: write },
       { weight: 2, arbitrary: fc.constant('sync' as const) },
@@ -170,7 +173,9 @@ describe('bit rot', () => {
     image.faults.add('bit-rot')
     const flipped = (of: Uint8Array) => [...of].map((byte, i) => byte ^ content.charCodeAt(i))
     const ones = (words: readonly number[]) =>
-      words.map((word) => word.toString(2).replaceAll('0', '').length).reduce((sum, count) => sum + count, 0)
+      words
+        .map((word) => word.toString(2).replaceAll('0', '').length)
+        .reduce((sum, count) => sum + count, 0)
     const first = flipped(image.read('log'))
     expect(ones(first)).toBe(1)
     const second = flipped(image.read('log'))
@@ -199,7 +204,8 @@ describe('an fsync', () => {
     image.append('log', bytes(' lost'))
     expect(image.completeFsync('log', image.countWrites('log'))).toBe(false)
     image.faults.clear()
-    // The pages count as clean now: a second fsync reports success without them (Rebello et al. 2020, §3).
+    // The pages count as clean now: a second fsync reports success without them (Rebello et al.
+    // 2020, §3).
     expect(image.completeFsync('log', image.countWrites('log'))).toBe(true)
     expect(text(image.read('log'))).toBe('kept lost')
     image.crash()

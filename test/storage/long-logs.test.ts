@@ -3,7 +3,12 @@ import { describe, expect, it } from 'vitest'
 import { cloneGraph } from '../../src/data/clone.ts'
 import { at, crash, defineNode, diskFault, ms, Simulation, scenario } from '../../src/index.ts'
 import { LongLogs } from '../../src/storage/long-logs.ts'
-import { needsWrite, restoreSnapshot, type Snapshot, snapshotFields } from '../../src/storage/snapshot.ts'
+import {
+  needsWrite,
+  restoreSnapshot,
+  type Snapshot,
+  snapshotFields,
+} from '../../src/storage/snapshot.ts'
 
 type Entry = { readonly term: number } | undefined
 type Held = { list: Entry[]; record: Record<string, Entry> }
@@ -83,7 +88,10 @@ describe('a long log', () => {
           node.logs.withProxies(node.state, () => handle(node.state))
           handle(plain)
           const earlier = taken.at(-1 - behind) ?? taken[0]!
-          const now = { kept: node.snapshot(earlier.kept), text: JSON.stringify({ held: plain.held }) }
+          const now = {
+            kept: node.snapshot(earlier.kept),
+            text: JSON.stringify({ held: plain.held }),
+          }
           expect(needsWrite(now.kept, earlier.kept)).toBe(now.text !== earlier.text)
           taken.push(now)
           if (afterwards === 'idle') node.idle()
@@ -158,7 +166,9 @@ describe('a node with logs', () => {
   })
 
   it('fails if it mutates an entry', () => {
-    expect(run({ logs: ['log'] }, (log) => log[145]!.at++).violations[0]?.message).toContain('read only')
+    expect(run({ logs: ['log'] }, (log) => log[145]!.at++).violations[0]?.message).toContain(
+      'read only',
+    )
   })
 
   it('is rejected if a log is not persistent', () => {

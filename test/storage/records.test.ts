@@ -21,7 +21,9 @@ describe('CRC-32', () => {
 })
 
 describe('records', () => {
-  const values = fc.array(fc.jsonValue(), { maxLength: 6 }).map((list) => JSON.parse(JSON.stringify(list)))
+  const values = fc
+    .array(fc.jsonValue(), { maxLength: 6 })
+    .map((list) => JSON.parse(JSON.stringify(list)))
 
   it('come back as they were written', () => {
     fc.assert(
@@ -36,7 +38,8 @@ describe('records', () => {
     const list = ['Ω ≤ 𝛌', '\ud800', '\u007f\u0080\uffff', 'ναί']
     const file = joined(...list.map(encodeRecord))
     expect(decodeRecords(file).records).toEqual(list)
-    for (const record of list.map(encodeRecord)) expect(Math.max(...record.subarray(12))).toBeLessThan(128)
+    for (const record of list.map(encodeRecord))
+      expect(Math.max(...record.subarray(12))).toBeLessThan(128)
   })
 
   it('are read from the middle of a larger buffer', () => {

@@ -3,7 +3,12 @@ import { describe, expect, it } from 'vitest'
 import { clone } from '../../src/data/clone.ts'
 import { identical } from '../../src/data/equal.ts'
 import { formatValue } from '../../src/data/format.ts'
-import { needsWrite, restoreSnapshot, type Snapshot, snapshotFields } from '../../src/storage/snapshot.ts'
+import {
+  needsWrite,
+  restoreSnapshot,
+  type Snapshot,
+  snapshotFields,
+} from '../../src/storage/snapshot.ts'
 import { cases } from '../cases.ts'
 import { data, graph, reachable } from '../data/values.ts'
 
@@ -67,7 +72,10 @@ describe('a snapshot', () => {
       change(state)
       const after = snapshot(state, before)
       expect(needsWrite(after, before)).toBe(true)
-      expect([restoreSnapshot(before).value, restoreSnapshot(after).value]).toStrictEqual([create(), state])
+      expect([restoreSnapshot(before).value, restoreSnapshot(after).value]).toStrictEqual([
+        create(),
+        state,
+      ])
     }
   })
 
@@ -103,7 +111,9 @@ describe('a snapshot of some fields', () => {
     const record: { vote: string | null | undefined } = { vote: null }
     const before = snapshotFields(record, ['vote'], [])
     record.vote = undefined
-    expect(restoreSnapshot(snapshotFields(record, ['vote'], [], before))).toStrictEqual({ vote: undefined })
+    expect(restoreSnapshot(snapshotFields(record, ['vote'], [], before))).toStrictEqual({
+      vote: undefined,
+    })
   })
 })
 
@@ -153,7 +163,8 @@ describe('entries', () => {
           if (step.type === 'push') log.push(entry(step.term))
           else if (step.type === 'cut') log.splice(step.at, step.count)
           else if (step.type === 'replace' && step.at < log.length) log[step.at] = entry(step.term)
-          else if (step.type === 'copy' && step.at < log.length) log[step.at] = structuredClone(log[step.at]!)
+          else if (step.type === 'copy' && step.at < log.length)
+            log[step.at] = structuredClone(log[step.at]!)
           const before: (Snapshot | null)[] = [known, compared]
           known = of(log, ['log'], known)
           compared = of(log, [], compared)

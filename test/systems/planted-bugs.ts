@@ -21,13 +21,18 @@ export async function itFindsPlantedBugs(
       return [name, violates, module.default] as const
     }),
   )
-  it.each(scenarios)('%s is found within 30 seeds as a violation of %s', (_name, violates, scenario) => {
-    for (let seed = 1; seed <= 30; seed++)
-      if (simulate(scenario, { seed }).violations.some(({ property }) => property === violates)) return
-    expect.unreachable('no seed shows it')
-  })
+  it.each(scenarios)(
+    '%s is found within 30 seeds as a violation of %s',
+    (_name, violates, scenario) => {
+      for (let seed = 1; seed <= 30; seed++)
+        if (simulate(scenario, { seed }).violations.some(({ property }) => property === violates))
+          return
+      expect.unreachable('no seed shows it')
+    },
+  )
   it.each(scenarios)('the correct twin of %s is clean', (_name, _violates, scenario) => {
     const twin = correctTwin(scenario, rules)
-    for (let seed = 1; seed <= cases(15); seed++) expect(simulate(twin, { seed }).violations).toEqual([])
+    for (let seed = 1; seed <= cases(15); seed++)
+      expect(simulate(twin, { seed }).violations).toEqual([])
   })
 }

@@ -32,7 +32,12 @@ function createProject(files: Record<string, string>): string {
 
 const load = async (...path: string[]): Promise<Scenario> => (await import(join(...path))).default
 
-function save(root: string, name: string, scenario = createRare('Rare'), property = 'never 7'): string {
+function save(
+  root: string,
+  name: string,
+  scenario = createRare('Rare'),
+  property = 'never 7',
+): string {
   const failure = createFailureRecord(scenario, planOf(scenario, rareSeed), property, {
     engine: '0',
     scenario: name,
@@ -41,7 +46,9 @@ function save(root: string, name: string, scenario = createRare('Rare'), propert
 }
 
 function expectFailure(scenario: Scenario, message: string | RegExp, options = {}): void {
-  expect(() => expect(scenario).toUphold('never 7', { seeds: 1, budget: 0, ...options })).toThrow(message)
+  expect(() => expect(scenario).toUphold('never 7', { seeds: 1, budget: 0, ...options })).toThrow(
+    message,
+  )
   expect(() => check(scenario, { runs: 1, budget: 0, ...options })).toThrow(message)
 }
 
@@ -61,7 +68,10 @@ describe('a saved failure is replayed', () => {
     const scenario = await load(root, file)
     expectPass(scenario)
     save(join(root, from), name)
-    expectFailure(scenario, /saved before, as [^\n]*json\.\n[\s\S]* replay "[^"]*json" "[^"]*rare\.m?ts"$/)
+    expectFailure(
+      scenario,
+      /saved before, as [^\n]*json\.\n[\s\S]* replay "[^"]*json" "[^"]*rare\.m?ts"$/,
+    )
     expectFailure({ ...scenario, events: 1_000 }, 'saved before')
     expect(() => check(scenario, { runs: 1, assert: (run) => run.verdict === 'passed' })).toThrow(
       'saved before',
@@ -103,7 +113,12 @@ describe('a saved failure is replayed', () => {
 describe('a saved failure that cannot be replayed fails the test', () => {
   it.each([
     ['a renamed property', '"never 7"', '"never seven"', /'never seven'[\s\S]*corpus prune$/],
-    ['a merge conflict', '{\n', '{\n<<<<<<< HEAD\n', /Resolve the conflict, or delete the file\.\n[^\n]*$/],
+    [
+      'a merge conflict',
+      '{\n',
+      '{\n<<<<<<< HEAD\n',
+      /Resolve the conflict, or delete the file\.\n[^\n]*$/,
+    ],
   ])('%s', async (_cause, before, after, message) => {
     const root = createProject({ 'rare.ts': 'export default RARE' })
     const path = save(root, 'rare')

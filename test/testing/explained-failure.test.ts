@@ -35,11 +35,15 @@ it('a plan that is too long for a token is identified by its seed', () => {
 })
 
 it('a long script is truncated to fit a screen, and a long trace keeps its last events', () => {
-  const many = Array.from({ length: 50 }, (_, index) => at(ms(80 + index), crash('server', { lasts: 500 })))
+  const many = Array.from({ length: 50 }, (_, index) =>
+    at(ms(80 + index), crash('server', { lasts: 500 })),
+  )
   const text = explainFailure({ ...failing, plan: { ...planOf(lock, 4), faults: many } }, 0).text()
   expect(text).toContain('\n\nWith more time it may get smaller: { budget: seconds(30) }.\n\n')
   expect(text).toMatch(/\n {4}fault#13: at [^\n]*\n {4}… 47 faults more\n/)
-  expect(text).toMatch(/\nWhat happens, in short \(27 of \d+ events; lightcone explain --full shows all; /)
+  expect(text).toMatch(
+    /\nWhat happens, in short \(27 of \d+ events; lightcone explain --full shows all; /,
+  )
   expect(text).toMatch(/ms {2}✗ mutual exclusion: 2 clients hold the lock\n/)
 })
 

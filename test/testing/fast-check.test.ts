@@ -21,7 +21,9 @@ test.prop([seeds()])('a server that remembers lends its lock once, whatever the 
 })
 
 test.prop({ plan: plans(persistentLock), seed: seeds() })('whatever the plan', ({ plan, seed }) => {
-  expect(simulate(persistentLock, { plan: { ...plan, seed: String(seed) } })).toUphold(mutualExclusion)
+  expect(simulate(persistentLock, { plan: { ...plan, seed: String(seed) } })).toUphold(
+    mutualExclusion,
+  )
 })
 
 it('plain fc.assert ends in the script of the smallest plan, and its cause is the explanation', () => {
@@ -54,7 +56,9 @@ const counter = defineNode<object, { type: 'x' }>('counter', { initial: () => ({
 const planned = counter()
 const withClient = scenario({
   title: 'A client plans its operations',
-  nodes: { c1: { ...planned, definition: { ...planned.definition, operations: () => [1, 2, 3, 4, 5] } } },
+  nodes: {
+    c1: { ...planned, definition: { ...planned.definition, operations: () => [1, 2, 3, 4, 5] } },
+  },
   until: 1,
 })
 
@@ -118,7 +122,8 @@ const laws: Record<Exclude<keyof typeof exported, 'check'>, () => void> = {
         pins.length <= 3 &&
         new Set(pins.map(({ from, to, nth }) => `${from}${to}${nth}`)).size === pins.length &&
         pins.every(
-          ({ from, to, nth, arrivals }) => from !== to && nth <= 2 && arrivals.every((one) => one <= 2_500),
+          ({ from, to, nth, arrivals }) =>
+            from !== to && nth <= 2 && arrivals.every((one) => one <= 2_500),
         ),
     ),
   operations: () =>
@@ -137,7 +142,8 @@ const laws: Record<Exclude<keyof typeof exported, 'check'>, () => void> = {
     expectLawful(
       transferInputs(['a', 'b', 'c'], 5),
       (input) =>
-        input.f !== 'transfer' || (input.from !== input.to && input.amount >= 1 && input.amount <= 5),
+        input.f !== 'transfer' ||
+        (input.from !== input.to && input.amount >= 1 && input.amount <= 5),
     ),
   seeds: () => expectLawful(exported.seeds(), (seed) => Number.isSafeInteger(seed) && seed >= 0),
   drawnFaults: () =>
@@ -147,11 +153,14 @@ const laws: Record<Exclude<keyof typeof exported, 'check'>, () => void> = {
         isAscending(faults.map(({ at }) => at)) &&
         // A generator cuts a fault short only to end it before the run does.
         faults.every(
-          ({ at, fault }) => fault.type === 'crash' && fault.lasts! >= Math.min(ms(1), lock.until - at - 1),
+          ({ at, fault }) =>
+            fault.type === 'crash' && fault.lasts! >= Math.min(ms(1), lock.until - at - 1),
         ),
     ),
   drawnOperations: () =>
-    expectLawful(exported.drawnOperations(withClient, 'c1'), (list) => /^1?2?3?4?5?$/.test(list.join(''))),
+    expectLawful(exported.drawnOperations(withClient, 'c1'), (list) =>
+      /^1?2?3?4?5?$/.test(list.join('')),
+    ),
   plans: () =>
     expectLawful(plans(lock), (plan) => {
       validatePlan(lock, plan)
@@ -165,7 +174,9 @@ describe("fast-check's contract holds for", () => {
 
 it('faultSchedules shrinks an example that meets its constraints', () => {
   const example = [{ at: ms(70), fault: crash('b', { lasts: ms(190) }) }]
-  const schedules = fc.oneof(faultSchedules(nodes, { until: seconds(1), lastFor: [ms(100), ms(200)] }))
+  const schedules = fc.oneof(
+    faultSchedules(nodes, { until: seconds(1), lastFor: [ms(100), ms(200)] }),
+  )
   const { counterexample } = fc.check(
     fc.property(schedules, (faults) => faults.length === 0),
     { examples: [[example]] },

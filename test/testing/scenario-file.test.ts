@@ -8,7 +8,8 @@ import { scenario } from '../../src/simulation/define-scenario.ts'
 import { locateScenario, readDefinition } from '../../src/testing/scenario-file.ts'
 import lock, { persistentLock } from './lock-server.ts'
 
-const scenarioNameOf = (...given: Parameters<typeof locateScenario>) => locateScenario(...given).name
+const scenarioNameOf = (...given: Parameters<typeof locateScenario>) =>
+  locateScenario(...given).name
 const here = import.meta.filename
 const idle = defineNode<Record<never, never>, { type: 'x' }>('idle', { initial: () => ({}) })
 const written = (title: string) => scenario({ title, nodes: cluster(1, idle()), until: 1 })

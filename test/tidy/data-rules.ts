@@ -1,4 +1,10 @@
-import { formatViolation, isNode, type RuleViolation, type Source, type SyntaxNode } from './syntax.ts'
+import {
+  formatViolation,
+  isNode,
+  type RuleViolation,
+  type Source,
+  type SyntaxNode,
+} from './syntax.ts'
 
 /** Where users' values are compared and described. `checkers/formats` reads and writes JSON. */
 const handlesUserValues = /^src\/(checkers(?!\/formats)|problems|protocols|systems|workloads)\//

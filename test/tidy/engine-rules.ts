@@ -36,7 +36,10 @@ const ambientGlobals: Readonly<Record<string, string>> = {
     'AsyncIterableIterator',
   ]),
   ...mapToAlternative('code unit comparison and plain formatting', ['Intl']),
-  ...mapToAlternative('what the garbage collector cannot disturb', ['WeakRef', 'FinalizationRegistry']),
+  ...mapToAlternative('what the garbage collector cannot disturb', [
+    'WeakRef',
+    'FinalizationRegistry',
+  ]),
   ...mapToAlternative('one thread', [
     'Atomics',
     'SharedArrayBuffer',
@@ -79,13 +82,30 @@ const hostGlobals = new Set([
 
 /** The part of `Math` that the language specifies to the last bit. */
 const exactMath = new Set([
-  ...['abs', 'ceil', 'clz32', 'floor', 'fround', 'imul', 'max', 'min', 'round', 'sign', 'sqrt', 'trunc'],
+  ...[
+    'abs',
+    'ceil',
+    'clz32',
+    'floor',
+    'fround',
+    'imul',
+    'max',
+    'min',
+    'round',
+    'sign',
+    'sqrt',
+    'trunc',
+  ],
   ...['E', 'LN10', 'LN2', 'LOG10E', 'LOG2E', 'PI', 'SQRT1_2', 'SQRT2'],
 ])
 
 /** Finds features whose results may differ between runs, JavaScript engines or locales. */
 export function findEngineViolations(source: Source): RuleViolation[] {
-  return [...findGlobalViolations(source), ...findMathViolations(source), ...findSyntaxViolations(source)]
+  return [
+    ...findGlobalViolations(source),
+    ...findMathViolations(source),
+    ...findSyntaxViolations(source),
+  ]
 }
 
 function findGlobalViolations(source: Source): RuleViolation[] {

@@ -1,4 +1,10 @@
-import { formatViolation, isNode, type RuleViolation, type Source, type SyntaxNode } from './syntax.ts'
+import {
+  formatViolation,
+  isNode,
+  type RuleViolation,
+  type Source,
+  type SyntaxNode,
+} from './syntax.ts'
 
 /** Tests of the project as a whole, which need not mirror a source file. */
 const projectTests = [
@@ -23,7 +29,10 @@ const projectTests = [
 const testFunctions = new Set(['describe', 'suite', 'test', 'it', 'bench'])
 
 /** Checks a file's path. `exists` takes the path of a file or folder from the project root. */
-export function findPathViolations(path: string, exists: (path: string) => boolean): RuleViolation[] {
+export function findPathViolations(
+  path: string,
+  exists: (path: string) => boolean,
+): RuleViolation[] {
   const violations: RuleViolation[] = []
   const segments = path.split('/')
   for (const segment of segments.slice(1))
@@ -31,7 +40,9 @@ export function findPathViolations(path: string, exists: (path: string) => boole
       violations.push(`${path} has a catch-all name; name it after its one concept`)
   const name = segments.at(-1)
   if (name === 'types.ts')
-    violations.push(`${path} has a catch-all name; put each type next to the code that it describes`)
+    violations.push(
+      `${path} has a catch-all name; put each type next to the code that it describes`,
+    )
   if (name === 'index.ts' && path !== 'src/index.ts')
     violations.push(`${path} is a barrel; only src/index.ts is a table of contents`)
   if (
@@ -67,7 +78,8 @@ export function findHouseViolations(source: Source): RuleViolation[] {
 }
 
 function mirrorsSomething(path: string, exists: (path: string) => boolean): boolean {
-  if (projectTests.some((own) => (own.endsWith('/') ? path.startsWith(own) : path === own))) return true
+  if (projectTests.some((own) => (own.endsWith('/') ? path.startsWith(own) : path === own)))
+    return true
   const inside = path.slice('test/'.length)
   // Support files (goldens, generators, published vectors) only need their folder to be mirrored.
   const mirrored = inside.endsWith('.test.ts')
@@ -75,7 +87,8 @@ function mirrorsSomething(path: string, exists: (path: string) => boolean): bool
     : inside.split('/').slice(0, -1).join('/')
   const roots = /^(course|scenarios)/.test(mirrored) ? ['', 'src/'] : ['src/']
   return (
-    mirrored !== '' && roots.some((root) => exists(`${root}${mirrored}.ts`) || exists(`${root}${mirrored}`))
+    mirrored !== '' &&
+    roots.some((root) => exists(`${root}${mirrored}.ts`) || exists(`${root}${mirrored}`))
   )
 }
 

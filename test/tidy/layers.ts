@@ -125,10 +125,17 @@ export function findLayerViolations(source: Source): RuleViolation[] {
   const unit = getUnit(source.path)
   const rank = ranks[unit]
   if (rank === undefined)
-    return [`${source.path} stands in src/${unit}, which has no rank; give it one in test/tidy/layers.ts`]
+    return [
+      `${source.path} stands in src/${unit}, which has no rank; give it one in test/tidy/layers.ts`,
+    ]
   return listImports(source).flatMap(({ specifier, start }) => {
     const message = specifier.startsWith('.')
-      ? checkRelativeImport(source.path, unit, rank, posix.join(posix.dirname(source.path), specifier))
+      ? checkRelativeImport(
+          source.path,
+          unit,
+          rank,
+          posix.join(posix.dirname(source.path), specifier),
+        )
       : checkPackageImport(unit, rank, specifier)
     return message === null ? [] : [formatViolation(source, start, message)]
   })
@@ -145,7 +152,9 @@ export function findTerminalAccess(source: Source): RuleViolation[] {
       type === 'MemberExpression' &&
       isNode(object) &&
       isNode(property) &&
-      /^(process\.(stdout|stderr|argv)|globalThis\.console)$/.test(`${object.name}.${property.name}`),
+      /^(process\.(stdout|stderr|argv)|globalThis\.console)$/.test(
+        `${object.name}.${property.name}`,
+      ),
   )
   return [
     ...processMembers,
@@ -160,7 +169,8 @@ export function findTerminalAccess(source: Source): RuleViolation[] {
 export function findImportCycles(sources: readonly Source[]): RuleViolation[] {
   const unvisited = new Map(sources.map((source) => [source.path, source]))
   const visit = (path: string, importers: readonly string[]): RuleViolation[] => {
-    if (importers.includes(path)) return [[...importers.slice(importers.indexOf(path)), path].join(' -> ')]
+    if (importers.includes(path))
+      return [[...importers.slice(importers.indexOf(path)), path].join(' -> ')]
     const source = unvisited.get(path)
     if (source === undefined) return []
     unvisited.delete(path)
@@ -171,22 +181,37 @@ export function findImportCycles(sources: readonly Source[]): RuleViolation[] {
   return sources.flatMap(({ path }) => visit(path, []))
 }
 
-function checkRelativeImport(path: string, unit: string, rank: number, target: string): string | null {
+function checkRelativeImport(
+  path: string,
+  unit: string,
+  rank: number,
+  target: string,
+): string | null {
   if (!target.startsWith('src/')) return `imports ${target}, which lies outside src/`
   const targetUnit = getUnit(target)
   const targetRank = ranks[targetUnit]
   if (targetRank === undefined) return `imports ${target}, whose folder has no rank`
   if (targetUnit === unit) {
-    if (unit === 'systems' && systemDependencies[getProtocolName(path)]?.includes(getProtocolName(target)))
+    if (
+      unit === 'systems' &&
+      systemDependencies[getProtocolName(path)]?.includes(getProtocolName(target))
+    )
       return null
-    return (unit === 'protocols' || unit === 'systems') && getProtocolName(target) !== getProtocolName(path)
+    return (unit === 'protocols' || unit === 'systems') &&
+      getProtocolName(target) !== getProtocolName(path)
       ? `imports ${target}: ${unit} never import each other; what they share belongs to a lower rank`
       : null
   }
-  if (targetRank > rank) return `imports ${target}: rank ${rank} (${unit}) never imports rank ${targetRank}`
-  if (targetRank === rank) return `imports ${target}: folders of one rank (${rank}) never import each other`
-  const allowedPaths = unit === 'protocols' ? protocolImports : unit === 'systems' ? systemImports : null
-  if (allowedPaths !== null && !allowedPaths.some((part) => target.slice('src/'.length).startsWith(part)))
+  if (targetRank > rank)
+    return `imports ${target}: rank ${rank} (${unit}) never imports rank ${targetRank}`
+  if (targetRank === rank)
+    return `imports ${target}: folders of one rank (${rank}) never import each other`
+  const allowedPaths =
+    unit === 'protocols' ? protocolImports : unit === 'systems' ? systemImports : null
+  if (
+    allowedPaths !== null &&
+    !allowedPaths.some((part) => target.slice('src/'.length).startsWith(part))
+  )
     return `imports ${target}: ${unit} see only ${allowedPaths.join(', ')}`
   return null
 }

@@ -1,13 +1,19 @@
 import { parseSync } from 'rolldown/utils'
 
-/** A node of the syntax tree (ESTree with TypeScript's additions), as loosely typed as a tree walk needs it. */
+/**
+ * A node of the syntax tree (ESTree with TypeScript's additions), as loosely typed as a tree walk
+ * needs it.
+ */
 export interface SyntaxNode {
   readonly type: string
   readonly start: number
   readonly [field: string]: unknown
 }
 
-/** One file, parsed: rules look at the tree, so that comments, strings and regular expressions can't mislead them. */
+/**
+ * One file, parsed: rules look at the tree, so that comments, strings and regular expressions can't
+ * mislead them.
+ */
 export interface Source {
   /** From the root of the project, with forward slashes. */
   readonly path: string
@@ -23,10 +29,16 @@ export type RuleViolation = string
 /** @throws Error when the text is not TypeScript. */
 export function parseSource(path: string, text: string): Source {
   const { program, comments, errors } = parseSync(path, text, { sourceType: 'module' })
-  if (errors.length > 0) throw new Error(`${path} does not parse: ${errors.map((e) => e.message).join('; ')}`)
+  if (errors.length > 0)
+    throw new Error(`${path} does not parse: ${errors.map((e) => e.message).join('; ')}`)
   const nodes: SyntaxNode[] = []
   collect(program, nodes)
-  return { path, text, nodes, comments: comments.map(({ value, start }) => ({ text: value, start })) }
+  return {
+    path,
+    text,
+    nodes,
+    comments: comments.map(({ value, start }) => ({ text: value, start })),
+  }
 }
 
 /** Prefixes a message with the file and line of offset `start`. */
@@ -45,7 +57,9 @@ export function listImports(source: Source): { specifier: string; start: number 
       node.type === 'TSImportType' || importNodeTypes.has(node.type)
         ? (node.source ?? node.argument)
         : undefined
-    return isNode(origin) ? [{ specifier: String(origin.value ?? computed), start: node.start }] : []
+    return isNode(origin)
+      ? [{ specifier: String(origin.value ?? computed), start: node.start }]
+      : []
   })
 }
 
@@ -55,12 +69,15 @@ export function listImports(source: Source): { specifier: string; start: number 
 export function listReferences(source: Source): { name: string; start: number }[] {
   const names = new Set<unknown>()
   for (const node of source.nodes) {
-    for (const field of nameFields[node.type] ?? []) if (node.computed !== true) names.add(node[field])
+    for (const field of nameFields[node.type] ?? [])
+      if (node.computed !== true) names.add(node[field])
     if (node.type === 'ExportNamedDeclaration' && node.source && Array.isArray(node.specifiers))
       for (const { local } of node.specifiers.filter(isNode)) names.add(local)
   }
   return source.nodes.flatMap((node) =>
-    node.type === 'Identifier' && !names.has(node) ? [{ name: String(node.name), start: node.start }] : [],
+    node.type === 'Identifier' && !names.has(node)
+      ? [{ name: String(node.name), start: node.start }]
+      : [],
   )
 }
 
@@ -84,7 +101,9 @@ export function listDeclaredNames(source: Source): Set<string> {
 
 /** Whether a value found in a field of the tree is a node. */
 export function isNode(value: unknown): value is SyntaxNode {
-  return typeof value === 'object' && value !== null && 'type' in value && typeof value.type === 'string'
+  return (
+    typeof value === 'object' && value !== null && 'type' in value && typeof value.type === 'string'
+  )
 }
 
 const importNodeTypes = new Set([

@@ -59,7 +59,12 @@ it('a journal supports 65,534 nodes and rejects more', () => {
   )
   const journal = new Journal(names.slice(1))
   journal.add('violation', 7, 65_533, 65_532, 0, 'last')
-  expect(journal.at(0)).toMatchObject({ kind: 'violation', node: 'n65535', peer: 'n65534', cause: 0 })
+  expect(journal.at(0)).toMatchObject({
+    kind: 'violation',
+    node: 'n65535',
+    peer: 'n65534',
+    cause: 0,
+  })
 })
 
 it('a journal keeps times that are hours apart', () => {

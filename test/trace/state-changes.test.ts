@@ -3,7 +3,11 @@ import { describeStateChanges } from '../../src/trace/state-changes.ts'
 
 it.each([
   [{ term: 1 }, { term: 1 }, []],
-  [{ term: 1, votedFor: null }, { term: 2, votedFor: 'n1' }, ['term: 1 → 2', 'votedFor: null → "n1"']],
+  [
+    { term: 1, votedFor: null },
+    { term: 2, votedFor: 'n1' },
+    ['term: 1 → 2', 'votedFor: null → "n1"'],
+  ],
   [{ log: [1] }, { log: [1, { term: 2 }] }, ['log + {term: 2}']],
   [{ log: [1, 2, 3] }, { log: [1] }, ['log: the last 2 of 3 removed']],
   [{ log: [1, 2] }, { log: [1, 3] }, ['log[1]: 2 → 3']],

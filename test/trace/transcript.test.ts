@@ -42,7 +42,13 @@ const game = scenario({
   network: { latency: constant(ms(1)) },
   faults: [at(ms(15), partition([['n1'], ['n2']], { lasts: ms(10) })), at(ms(28), crash('n2'))],
   until: ms(33),
-  holds: [always('few pongs', player, (players) => players.every(({ pongs }) => pongs < 2) || 'two pongs')],
+  holds: [
+    always(
+      'few pongs',
+      player,
+      (players) => players.every(({ pongs }) => pongs < 2) || 'two pongs',
+    ),
+  ],
 })
 
 it('has one line per event', () => {

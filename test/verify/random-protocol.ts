@@ -1,5 +1,12 @@
 import fc from 'fast-check'
-import { defineNode, type NodeSpec, type Scenario, scenario, seconds, type VerifyBounds } from 'lightcone'
+import {
+  defineNode,
+  type NodeSpec,
+  type Scenario,
+  scenario,
+  seconds,
+  type VerifyBounds,
+} from 'lightcone'
 
 /** A node's response to an input: a new mode, messages to send, and timers to set or cancel. */
 export interface Reaction {
@@ -68,7 +75,8 @@ export function react(
       state.fuel--
       const message = { type: words[word]! }
       const others = ctx.nodes.filter((id) => (id === ctx.self) === (to === 0))
-      for (const id of isSymmetric ? others : [ctx.nodes[to % ctx.nodes.length]!]) ctx.send(id, message)
+      for (const id of isSymmetric ? others : [ctx.nodes[to % ctx.nodes.length]!])
+        ctx.send(id, message)
     }
   for (const { set, timer } of timers) {
     const name = timer === 0 ? 'timer0' : 'timer1'
@@ -81,7 +89,9 @@ export function react(
     state.operation = -1
   } else if (call !== 'none' && state.operation < 0 && state.fuel > 0) {
     state.fuel--
-    state.operation = ctx.invoke(call === 'read' ? { f: 'read' } : { f: 'write', value: state.kept })
+    state.operation = ctx.invoke(
+      call === 'read' ? { f: 'read' } : { f: 'write', value: state.kept },
+    )
   }
 }
 
@@ -112,7 +122,10 @@ const inputs = 5
 function arbitraryTable(call: fc.Arbitrary<Reaction['call']>): fc.Arbitrary<Table> {
   const cell = fc.tuple(reaction, call).map(([rest, callType]) => ({ ...rest, call: callType }))
   return fc.record({
-    rows: fc.array(fc.array(cell, { minLength: inputs, maxLength: inputs }), { minLength: 1, maxLength: 3 }),
+    rows: fc.array(fc.array(cell, { minLength: inputs, maxLength: inputs }), {
+      minLength: 1,
+      maxLength: 3,
+    }),
     fuel: fc.integer({ min: 1, max: 2 }),
   })
 }
@@ -120,7 +133,9 @@ function arbitraryTable(call: fc.Arbitrary<Reaction['call']>): fc.Arbitrary<Tabl
 const table = arbitraryTable(fc.constant('none'))
 const callingTable = arbitraryTable(fc.constantFrom('none', 'write', 'read', 'return'))
 
-export type RandomBounds = Required<Pick<VerifyBounds, 'network' | 'crashes' | 'drops' | 'duplicates'>> & {
+export type RandomBounds = Required<
+  Pick<VerifyBounds, 'network' | 'crashes' | 'drops' | 'duplicates'>
+> & {
   readonly timeouts: number
 }
 

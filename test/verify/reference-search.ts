@@ -95,7 +95,8 @@ function handle(
     nodes: tables.map((_, index) => `n${index + 1}`),
     send(to, { type }) {
       const sent = { from: node, to: Number(to.slice(1)) - 1, type }
-      if (isSet(bounds) && sent.to !== node && network.some((one) => isSameMessage(one, sent))) return
+      if (isSet(bounds) && sent.to !== node && network.some((one) => isSameMessage(one, sent)))
+        return
       sends.push(sent)
       if (sent.to !== node) network.push(sent)
     },
@@ -110,7 +111,8 @@ function handle(
   })
   const mayRepeat = isSet(bounds) && before === JSON.stringify(self) && input !== 0
   for (const sent of sends.filter(({ to }) => to === node))
-    if (!mayRepeat || pending.filter((one) => isSameMessage(one, sent)).length < 2) network.push(sent)
+    if (!mayRepeat || pending.filter((one) => isSameMessage(one, sent)).length < 2)
+      network.push(sent)
 }
 
 function noCall(): never {
@@ -121,7 +123,12 @@ function isSet({ network }: RandomProtocol['bounds']): boolean {
   return network === 'set' || network === 'duplicating'
 }
 
-function deliver(protocol: RandomProtocol, next: ReferenceState, { to, type }: Sent, pending: Sent[]): void {
+function deliver(
+  protocol: RandomProtocol,
+  next: ReferenceState,
+  { to, type }: Sent,
+  pending: Sent[],
+): void {
   if (type !== 'word2') handle(protocol, next, to, type === 'word0' ? 1 : 2, pending)
 }
 

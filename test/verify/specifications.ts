@@ -18,7 +18,9 @@ export const transactionCommit = defineNode<
   { managers: readonly string[] },
   ManagerAction
 >('transaction-commit', {
-  initial: ({ managers }) => ({ managers: Object.fromEntries(managers.map((rm) => [rm, 'working'])) }),
+  initial: ({ managers }) => ({
+    managers: Object.fromEntries(managers.map((rm) => [rm, 'working'])),
+  }),
   boot: ({ managers }, ctx) => enable(managers, ctx),
   timeout: {
     prepare(state, ctx, rm) {
@@ -41,7 +43,12 @@ interface Timers<Name extends string> {
   cancel(timeout: Name, key: string): void
 }
 
-function set<Name extends string>(ctx: Timers<Name>, name: Name, key: string, isEnabled: boolean): void {
+function set<Name extends string>(
+  ctx: Timers<Name>,
+  name: Name,
+  key: string,
+  isEnabled: boolean,
+): void {
   if (isEnabled) ctx.after(1, name, key)
   else ctx.cancel(name, key)
 }
@@ -58,7 +65,10 @@ function enable(managers: TransactionCommit['managers'], ctx: Timers<ManagerActi
 }
 
 interface PaxosSpecification {
-  /** The messages ever sent, of the one acceptor: `1a 0`, `1b 0` with what it had accepted, `2a 0`, `2b 0`. */
+  /**
+   * The messages ever sent, of the one acceptor: `1a 0`, `1b 0` with what it had accepted, `2a 0`,
+   * `2b 0`.
+   */
   sent: Record<string, true>
   maxBallot: number
   /** The ballot of what was accepted last; -1 for none. There is one value. */
@@ -67,7 +77,10 @@ interface PaxosSpecification {
 
 type Phase = '1a' | '1b' | '2a' | '2b'
 
-/** `Paxos` of the TLA+ Examples as `MCPaxos` bounds it: one acceptor, one value, the ballots 0 and 1. */
+/**
+ * `Paxos` of the TLA+ Examples as `MCPaxos` bounds it: one acceptor, one value, the ballots 0 and
+ * 1.
+ */
 export const paxosSpecification = defineNode<
   PaxosSpecification,
   { type: 'none' },

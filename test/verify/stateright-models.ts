@@ -76,7 +76,8 @@ function createScenario(
       id,
       ids.filter((other) => other !== id),
     )
-  for (const number of [0, 1]) nodes[`c${number}`] = client({ index: servers + number, servers: ids })
+  for (const number of [0, 1])
+    nodes[`c${number}`] = client({ index: servers + number, servers: ids })
   return scenario({
     title: 'A register',
     nodes,
@@ -118,8 +119,20 @@ type AbdMessage =
 interface Abd {
   copy: Copy
   phase:
-    | { type: 'query'; request: number; by: NodeId; write: string | null; responses: Record<NodeId, Copy> }
-    | { type: 'record'; request: number; by: NodeId; read: string | null; acks: Record<NodeId, true> }
+    | {
+        type: 'query'
+        request: number
+        by: NodeId
+        write: string | null
+        responses: Record<NodeId, Copy>
+      }
+    | {
+        type: 'record'
+        request: number
+        by: NodeId
+        read: string | null
+        acks: Record<NodeId, true>
+      }
     | null
 }
 
@@ -131,7 +144,13 @@ const isMajority = (count: number, peers: number) => count === Math.floor((peers
 function startQuery(state: Abd, request: number, write: string | null, ctx: AbdContext): void {
   if (state.phase !== null) return
   ctx.broadcast({ type: 'query', request }, ctx.options.peers)
-  state.phase = { type: 'query', request, by: ctx.from, write, responses: { [ctx.self]: state.copy } }
+  state.phase = {
+    type: 'query',
+    request,
+    by: ctx.from,
+    write,
+    responses: { [ctx.self]: state.copy },
+  }
 }
 
 const abd = defineNode<Abd, AbdMessage, { readonly peers: readonly NodeId[] }>('abd', {
@@ -166,7 +185,10 @@ const abd = defineNode<Abd, AbdMessage, { readonly peers: readonly NodeId[] }>('
       phase.acks[ctx.from] = true
       if (!isMajority(Object.keys(phase.acks).length, ctx.options.peers.length)) return
       const { by, read } = phase
-      ctx.send(by, read === null ? { type: 'putOk', request } : { type: 'getOk', request, value: read })
+      ctx.send(
+        by,
+        read === null ? { type: 'putOk', request } : { type: 'getOk', request, value: read },
+      )
       state.phase = null
     },
   },
@@ -192,7 +214,11 @@ interface Accepted {
 type PaxosMessage =
   | RegisterMessage
   | { readonly type: 'prepare'; readonly ballot: PaxosBallot }
-  | { readonly type: 'prepared'; readonly ballot: PaxosBallot; readonly lastAccepted: Accepted | null }
+  | {
+      readonly type: 'prepared'
+      readonly ballot: PaxosBallot
+      readonly lastAccepted: Accepted | null
+    }
   | ({ readonly type: 'accept' } & Accepted)
   | { readonly type: 'accepted'; readonly ballot: PaxosBallot }
   | ({ readonly type: 'decided' } & Accepted)
@@ -220,7 +246,8 @@ const paxos = defineNode<Paxos, PaxosMessage, { readonly peers: readonly NodeId[
   }),
   on: {
     get(state, { request }, ctx) {
-      if (state.isDecided) ctx.reply({ type: 'getOk', request, value: state.accepted!.proposal.value })
+      if (state.isDecided)
+        ctx.reply({ type: 'getOk', request, value: state.accepted!.proposal.value })
     },
     put(state, { request, value }, ctx) {
       if (state.isDecided || state.proposal !== null) return
@@ -241,7 +268,9 @@ const paxos = defineNode<Paxos, PaxosMessage, { readonly peers: readonly NodeId[
       state.prepares[ctx.from] = lastAccepted
       const prepares = Object.values(state.prepares)
       if (!isMajority(prepares.length, peers.length)) return
-      const last = prepares.reduce((a, b) => (a === null || (b && isAfter(b.ballot, a.ballot)) ? b : a))
+      const last = prepares.reduce((a, b) =>
+        a === null || (b && isAfter(b.ballot, a.ballot)) ? b : a,
+      )
       const proposal = last?.proposal ?? state.proposal!
       state.proposal = proposal
       state.accepted = { ballot, proposal }

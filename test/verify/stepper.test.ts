@@ -38,7 +38,9 @@ describe('the stepper', () => {
   it('reports what each step changes, and which properties it violates', () => {
     const stepper = new Stepper(told)
     const take = (type: string, node: string) =>
-      stepper.take(stepper.choices.findIndex((choice) => choice.type === type && choice.node === node))
+      stepper.take(
+        stepper.choices.findIndex((choice) => choice.type === type && choice.node === node),
+      )
     expect(take('deliver', 'alice')).toBe(true)
     expect(take('deliver', 'bob')).toBe(true)
     take('deliver', 'coordinator')

@@ -7,7 +7,10 @@ import {
   transactionManager,
 } from 'lightcone'
 
-/** Two-phase commit of Gray & Lamport over messages that are a growing set, as in their TLA+ specification. */
+/**
+ * Two-phase commit of Gray & Lamport over messages that are a growing set, as in their TLA+
+ * specification.
+ */
 export function twoPhase(managers: number, isSymmetric = false) {
   const resourceManagers = Array.from({ length: managers }, (_, index) => `rm${index + 1}`)
   return scenario({

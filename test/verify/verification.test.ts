@@ -133,14 +133,17 @@ describe('messages from a node to itself', () => {
       },
     })
     const holds = [always('anything', relay, () => true)]
-    expect(verdicts({ nodes: cluster(2, relay()), holds, verify: { network: 'set', states: 100 } })).toEqual(
-      pass,
-    )
+    expect(
+      verdicts({ nodes: cluster(2, relay()), holds, verify: { network: 'set', states: 100 } }),
+    ).toEqual(pass)
   })
 })
 
 it('an invariant is checked between the boots of nodes', () => {
-  const node = defineNode('node', { initial: () => ({ isUp: false }), boot: (state) => (state.isUp = true) })
+  const node = defineNode('node', {
+    initial: () => ({ isUp: false }),
+    boot: (state) => (state.isUp = true),
+  })
   const holds = [always('same', node, ([a, b]) => a.isUp === b.isUp)]
   expect(verdicts({ nodes: cluster(2, node()), holds })).toEqual(fail)
 })
@@ -167,14 +170,19 @@ it('a property does not observe a node that has no handler for a message', () =>
   expect(verify(subject, { reductions: { unheard: false } }).verdict).toBe('verified')
 })
 
-it.each(['breadth', 'depth', 'random'])('a search of no states is refused in the order %s', (order) => {
-  const node = defineNode('node', { initial: () => ({ round: 0 }) })
-  const subject = scenario({
-    title: 'Nothing is within the bounds',
-    nodes: { n1: node() },
-    until: seconds(1),
-    holds: [always('anything', node, () => true)],
-    verify: { within: ({ n1 }) => n1.rounds < 3 },
-  })
-  expect(() => verify(subject, { order })).toThrow(expect.objectContaining({ code: 'invalid-value' }))
-})
+it.each(['breadth', 'depth', 'random'])(
+  'a search of no states is refused in the order %s',
+  (order) => {
+    const node = defineNode('node', { initial: () => ({ round: 0 }) })
+    const subject = scenario({
+      title: 'Nothing is within the bounds',
+      nodes: { n1: node() },
+      until: seconds(1),
+      holds: [always('anything', node, () => true)],
+      verify: { within: ({ n1 }) => n1.rounds < 3 },
+    })
+    expect(() => verify(subject, { order })).toThrow(
+      expect.objectContaining({ code: 'invalid-value' }),
+    )
+  },
+)

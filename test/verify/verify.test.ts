@@ -75,7 +75,9 @@ function counters(
 
 describe('verify', () => {
   it('returns verified if all states within the bounds were explored without a violation', () => {
-    const { verdict, exhausted, violations } = verify(counters({ timeouts: 2 }, { holds: [below(3)] }))
+    const { verdict, exhausted, violations } = verify(
+      counters({ timeouts: 2 }, { holds: [below(3)] }),
+    )
     expect({ verdict, exhausted, violations }).toEqual({
       verdict: 'verified',
       exhausted: null,
@@ -89,11 +91,18 @@ describe('verify', () => {
     expect(verdict).toBe('violated')
     const [violation] = violations
     // Two timeouts at one node, and two deliveries at the other.
-    expect(violation).toMatchObject({ property: 'below 2', message: '2 reached', depth: 4, replays: true })
+    expect(violation).toMatchObject({
+      property: 'below 2',
+      message: '2 reached',
+      depth: 4,
+      replays: true,
+    })
     const types = violation!.steps.map(({ type }) => type)
     expect(types.filter((type) => type === 'timeout')).toHaveLength(2)
     expect(types.filter((type) => type === 'deliver')).toHaveLength(2)
-    expect(simulate(model, { plan: violation!.plan }).violations[0]).toMatchObject({ property: 'below 2' })
+    expect(simulate(model, { plan: violation!.plan }).violations[0]).toMatchObject({
+      property: 'below 2',
+    })
   })
 
   it('finds and replays violations that need a crash, a loss or a duplicate', () => {
@@ -112,7 +121,9 @@ describe('verify', () => {
       expect(violations).toMatchObject([{ replays: true }])
       expect(violations[0]!.steps.map((step) => step.type)).toContain(type)
     }
-    expect(verify(counters({ timeouts: 1 }, { holds: [forgets, below(2)] })).verdict).toBe('verified')
+    expect(verify(counters({ timeouts: 1 }, { holds: [forgets, below(2)] })).verdict).toBe(
+      'verified',
+    )
     const lost = verify(
       counters({ timeouts: 1, drops: 1, mayEnd: ({ n1, n2 }) => n1.value + n2.value === 2 }, {}),
     )
@@ -143,12 +154,20 @@ describe('verify', () => {
         const { bounds } = protocol
         const model = createScenario({
           ...protocol,
-          bounds: { ...bounds, network: 'duplicating', crashes: 0, drops: 0, duplicates: 0, timeouts: 3 },
+          bounds: {
+            ...bounds,
+            network: 'duplicating',
+            crashes: 0,
+            drops: 0,
+            duplicates: 0,
+            timeouts: 3,
+          },
         })
         const known = new Set<string>()
         const { verdict } = verify(model, {
           bounds: { states: 20_000 },
-          visit: ({ nodes }) => known.add(JSON.stringify(Object.values(nodes).map(({ state }) => state))),
+          visit: ({ nodes }) =>
+            known.add(JSON.stringify(Object.values(nodes).map(({ state }) => state))),
         })
         fc.pre(verdict === 'verified')
         const seen: string[] = []
@@ -184,7 +203,9 @@ describe('verify', () => {
       verify: { timeouts: 1, network: 'ordered' },
     })
     const { violations, depth } = verify(model)
-    expect(violations).toMatchObject([{ property: 'one value is chosen', depth: 14, replays: true }])
+    expect(violations).toMatchObject([
+      { property: 'one value is chosen', depth: 14, replays: true },
+    ])
     expect(depth).toBe(14)
     const { script } = explain(model, violations[0]!.plan, 'one value is chosen')
     expect(script).toEqual([
@@ -202,7 +223,9 @@ describe('verify', () => {
       [{ memory: 0 }, 'memory'],
     ] as const)
       expect(
-        verify(counters({ timeouts: 4, duplicates: 3, crashes: 2, ...bounds }, { holds: [below(9)] })),
+        verify(
+          counters({ timeouts: 4, duplicates: 3, crashes: 2, ...bounds }, { holds: [below(9)] }),
+        ),
       ).toMatchObject({
         verdict: 'undecided',
         exhausted,
@@ -261,14 +284,17 @@ describe('verify', () => {
   })
 
   it('does not expand states outside the within constraint', () => {
-    const within = ({ n1, n2 }: { readonly n1: Counter; readonly n2: Counter }) => n1.value + n2.value < 2
+    const within = ({ n1, n2 }: { readonly n1: Counter; readonly n2: Counter }) =>
+      n1.value + n2.value < 2
     const seen: number[] = []
     verify(counters({ timeouts: 2, within }, {}), {
       visit: ({ nodes }) => seen.push(value(nodes.n1!.state) + value(nodes.n2!.state)),
     })
     expect(Math.max(...seen)).toBe(1)
     // States just outside the constraint are still checked.
-    expect(verify(counters({ timeouts: 2, within }, { holds: [below(2)] })).verdict).toBe('violated')
+    expect(verify(counters({ timeouts: 2, within }, { holds: [below(2)] })).verdict).toBe(
+      'violated',
+    )
   })
 
   it('fires a synchronous timer only after all messages and shorter timers', () => {
@@ -307,11 +333,15 @@ describe('verify', () => {
       })
       const all = new Set<string>()
       verify(model, { visit: ({ nodes }) => all.add((nodes.n1!.state as { seen: string }).seen) })
-      return [...all].filter((one) => one.includes('long') && one.includes('tell') && one.includes('short'))
+      return [...all].filter(
+        (one) => one.includes('long') && one.includes('tell') && one.includes('short'),
+      )
     }
     expect(seen(true, ms(10)).sort()).toEqual([' short tell long', ' tell short long'])
     expect(seen(false, ms(10))).toHaveLength(6)
-    expect(() => seen(true, [ms(10), ms(20)])).toThrow(/set for a fixed time .* that of 'long' is drawn/)
+    expect(() => seen(true, [ms(10), ms(20)])).toThrow(
+      /set for a fixed time .* that of 'long' is drawn/,
+    )
   })
 
   it('holds a message until its receive guard passes, and in a queue also those behind it', () => {
@@ -346,7 +376,9 @@ describe('verify', () => {
         nodes: { speaker: speaker(), hearer: hearer() },
         until: seconds(1),
         verify: {
-          receives: { hearer: ({ heard }, { type }) => type === 'first' || heard.includes('first') },
+          receives: {
+            hearer: ({ heard }, { type }) => type === 'first' || heard.includes('first'),
+          },
         },
       })
       const all = new Set<string>()
@@ -372,7 +404,11 @@ describe('verify', () => {
       const states: string[] = []
       const visit = ({ nodes, messages }: VisitedState) =>
         states.push(JSON.stringify([nodes, messages.length]))
-      const { verdict } = verify(counters({}, {}), { order, visit, bounds: { timeouts: 1, initial } })
+      const { verdict } = verify(counters({}, {}), {
+        order,
+        visit,
+        bounds: { timeouts: 1, initial },
+      })
       expect(verdict).toBe('verified')
       return states.sort()
     }
@@ -380,7 +416,9 @@ describe('verify', () => {
     const apart = new Set([...seen([low]), ...seen([high])])
     expect(apart.size).toBeLessThan(seen([low]).length + seen([high]).length)
     for (const order of orders) expect(new Set(seen([low, high], order))).toEqual(apart)
-    const { violations } = verify(counters({ timeouts: 1, initial: [low, high] }, { holds: [below(2)] }))
+    const { violations } = verify(
+      counters({ timeouts: 1, initial: [low, high] }, { holds: [below(2)] }),
+    )
     expect(violations).toMatchObject([{ depth: 2, replays: true, plan: { initial: high } }])
     expect(() => seen([{ n1: { valeu: 1 } }])).toThrow(
       /fields that 'counter' has .* got 'valeu'. Did you mean/,
@@ -404,11 +442,17 @@ describe('verify', () => {
       states.every(({ value: model }) => model > 0),
     )
     const reached = verify(counters({ timeouts: 1 }, { reaches: [both, sometimes('told')] }))
-    expect(reached).toMatchObject({ verdict: 'verified', reached: { 'both were told': 4, model: 1 } })
+    expect(reached).toMatchObject({
+      verdict: 'verified',
+      reached: { 'both were told': 4, model: 1 },
+    })
     for (const order of ['breadth', 'depth', 'deepening'] as const) {
-      const { witnesses } = verify(counters({ timeouts: 1 }, { reaches: [both, sometimes('told')] }), {
-        order,
-      })
+      const { witnesses } = verify(
+        counters({ timeouts: 1 }, { reaches: [both, sometimes('told')] }),
+        {
+          order,
+        },
+      )
       expect(witnesses).toMatchObject([
         { situation: 'told', replays: true },
         { situation: 'both were told', replays: true },
@@ -418,7 +462,10 @@ describe('verify', () => {
       expect(steps.filter(({ type }) => type === 'timeout')).toHaveLength(2)
     }
     const never = verify(counters({ timeouts: 0 }, { reaches: [both, sometimes('told')] }))
-    expect(never).toMatchObject({ verdict: 'violated', reached: { 'both were told': null, model: null } })
+    expect(never).toMatchObject({
+      verdict: 'violated',
+      reached: { 'both were told': null, model: null },
+    })
   })
 
   it('includes property memories in the state', () => {
@@ -447,9 +494,18 @@ describe('verify', () => {
         },
       },
     })
-    const model = scenario({ title: 'It breaks', nodes: { n1: fragile() }, until: seconds(1), verify: {} })
+    const model = scenario({
+      title: 'It breaks',
+      nodes: { n1: fragile() },
+      until: seconds(1),
+      verify: {},
+    })
     expect(verify(model).violations).toMatchObject([
-      { property: 'no-crash', message: 'a handler of n1 (fragile) threw Error: it broke', replays: true },
+      {
+        property: 'no-crash',
+        message: 'a handler of n1 (fragile) threw Error: it broke',
+        replays: true,
+      },
     ])
   })
 
@@ -468,25 +524,35 @@ describe('verify', () => {
         verify: {},
       })
     expect(verify(model(true))).toMatchObject({ verdict: 'verified' })
-    expect(verify(model(false)).violations).toMatchObject([{ property: 'linearizability', replays: true }])
+    expect(verify(model(false)).violations).toMatchObject([
+      { property: 'linearizability', replays: true },
+    ])
   })
 
   it.each([
     ['now', /without ctx.now .* no time passes: .* let time pass with verify: { clock: /],
     ['random', /without ctx.random .* write ctx.after\(\[min, max\], …\)/],
-  ] as const)('refuses a handler that uses ctx.%s, even one that hides the error', (what, pattern) => {
-    const node = defineNode<Counter, { type: 'go' }>('curious', {
-      initial: () => ({ value: 0 }),
-      boot(_state, ctx) {
-        try {
-          ctx.note(String(ctx[what]))
-        } catch {}
-      },
-    })
-    const model = scenario({ title: 'It asks', nodes: { n1: node() }, until: seconds(1), verify: {} })
-    expect(() => verify(model)).toThrow(pattern)
-    expect(() => verify(model)).toThrow(UsageError)
-  })
+  ] as const)(
+    'refuses a handler that uses ctx.%s, even one that hides the error',
+    (what, pattern) => {
+      const node = defineNode<Counter, { type: 'go' }>('curious', {
+        initial: () => ({ value: 0 }),
+        boot(_state, ctx) {
+          try {
+            ctx.note(String(ctx[what]))
+          } catch {}
+        },
+      })
+      const model = scenario({
+        title: 'It asks',
+        nodes: { n1: node() },
+        until: seconds(1),
+        verify: {},
+      })
+      expect(() => verify(model)).toThrow(pattern)
+      expect(() => verify(model)).toThrow(UsageError)
+    },
+  )
 
   it('rejects generator nodes, properties without a rule, and scenarios without bounds or with clocks or delays', () => {
     const program = defineProgram<Counter, { type: 'go' }>('program', {
@@ -505,11 +571,17 @@ describe('verify', () => {
           ...parts,
         }),
       )
-    expect(refused({ nodes: { n1: program() } })).toThrow(/made by defineNode .* n1 \(program\) is a program/)
-    expect(refused({ verify: undefined })).toThrow(/within what bounds .* such as verify: \{ crashes: 1/)
+    expect(refused({ nodes: { n1: program() } })).toThrow(
+      /made by defineNode .* n1 \(program\) is a program/,
+    )
+    expect(refused({ verify: undefined })).toThrow(
+      /within what bounds .* such as verify: \{ crashes: 1/,
+    )
     expect(refused({ handling: ms(1) })).toThrow(/without handling when it is verified/)
     expect(refused({ storage: { persist: ms(1) } })).toThrow(/without storage when it is verified/)
-    expect(refused({ clocks: { n1: { offset: ms(1) } } })).toThrow(/without clocks when it is verified/)
+    expect(refused({ clocks: { n1: { offset: ms(1) } } })).toThrow(
+      /without clocks when it is verified/,
+    )
     const secretive: Property = { ...below(3), name: 'secretive' }
     const { rule: _, ...withoutRule } = secretive
     expect(refused({ holds: [withoutRule] })).toThrow(/'secretive' keeps private state/)
@@ -519,8 +591,15 @@ describe('verify', () => {
     const node = defineNode<{ seen: WeakSet<object> }, { type: 'go' }>('collector', {
       initial: () => ({ seen: new WeakSet() }),
     })
-    const model = scenario({ title: 'It collects', nodes: { n1: node() }, until: seconds(1), verify: {} })
-    expect(() => verify(model)).toThrow(/plain data in the state of n1, got an instance of WeakSet at seen/)
+    const model = scenario({
+      title: 'It collects',
+      nodes: { n1: node() },
+      until: seconds(1),
+      verify: {},
+    })
+    expect(() => verify(model)).toThrow(
+      /plain data in the state of n1, got an instance of WeakSet at seen/,
+    )
   })
 })
 

@@ -1,9 +1,9 @@
+import { viewCode, viewFrom } from '../../config/view-scripts.ts'
 import type { Micros } from '../../src/kernel/time.ts'
 import { planOf } from '../../src/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import type { ProtocolView, ViewedNode } from '../../src/viewer/views/shared/protocol-view.ts'
-import { viewCode, viewFrom } from '../../config/view-scripts.ts'
 
 /** Renders a protocol view of a run as text: one line per row, with cells separated by bars. */
 export async function renderViewAsText(
@@ -15,7 +15,9 @@ export async function renderViewAsText(
   const { kinds, getStatus, Panel } = viewFrom(
     await viewCode(`${view}-view.tsx`),
     (name) => textModules[name as keyof typeof textModules],
-  ) as ProtocolView & { readonly Panel: (props: { readonly nodes: readonly ViewedNode[] }) => string }
+  ) as ProtocolView & {
+    readonly Panel: (props: { readonly nodes: readonly ViewedNode[] }) => string
+  }
   const simulation = new Simulation(scenario, { plan: planOf(scenario, seed) })
   simulation.runUntil(at)
   const nodes = simulation.hosts.flatMap((host) => {
@@ -42,7 +44,11 @@ const jsx = (type: string | ((props: Props) => unknown), props: Props): unknown 
 
 const textModules = {
   'preact/jsx-runtime': { jsx, jsxs: jsx, Fragment: ({ children }: Props) => children },
-  'preact/hooks': { useState: (value: unknown) => [value], useRef: () => ({}), useEffect: () => undefined },
+  'preact/hooks': {
+    useState: (value: unknown) => [value],
+    useRef: () => ({}),
+    useEffect: () => undefined,
+  },
 }
 
 function text(children: unknown): string {

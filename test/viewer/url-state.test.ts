@@ -1,13 +1,24 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { formatUrlState, isSameLocation, parseUrlState, type UrlState } from '../../src/viewer/url-state.ts'
 import type { Change } from '../../src/viewer/model/what-if/changes.ts'
+import {
+  formatUrlState,
+  isSameLocation,
+  parseUrlState,
+  type UrlState,
+} from '../../src/viewer/url-state.ts'
 
 const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ type: fc.constant('seed' as const), seed: fc.string({ minLength: 1 }) }),
   fc.record({ type: fc.constant('without' as const), fault: fc.nat(50) }),
-  fc.nat().map((at): Change => ({ type: 'inject', timed: { at, fault: { type: 'crash', node: 'n1' } } })),
-  fc.nat().map((nth): Change => ({ type: 'pin', pin: { from: 'n1', to: 'n2', nth: nth + 1, arrivals: [] } })),
+  fc
+    .nat()
+    .map((at): Change => ({ type: 'inject', timed: { at, fault: { type: 'crash', node: 'n1' } } })),
+  fc
+    .nat()
+    .map(
+      (nth): Change => ({ type: 'pin', pin: { from: 'n1', to: 'n2', nth: nth + 1, arrivals: [] } }),
+    ),
 )
 
 it("round-trips the viewer's state", () => {
@@ -36,9 +47,9 @@ it("round-trips the viewer's state", () => {
 
 it('treats another event, panel, run or change as a new location, but not another zoom', () => {
   const here = formatUrlState({ event: 7, view: [0, 10] })
-  expect(isSameLocation(here, formatUrlState({ event: 7, view: [2, 9], axis: 'order', cone: true }))).toBe(
-    true,
-  )
+  expect(
+    isSameLocation(here, formatUrlState({ event: 7, view: [2, 9], axis: 'order', cone: true })),
+  ).toBe(true)
   for (const other of [
     { event: 8 },
     { event: 7, panel: 'why' },

@@ -34,7 +34,12 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
     ['n2: middle', 'master: master', 'n1head|✓|↓|', 'n2middle|✓|✓|', 'n3tail|✓|✓|'],
   ],
   ['chubby', chubby, ms(1_000), ['c3: master', '/ls/local/store||worker1, exclusive (1)||']],
-  ['failure-detection', swim, ms(1_500), ['deaf1: suspects 1', 'deaf1, up||20 of 23|', 'n7, up||n18 deaf1|']],
+  [
+    'failure-detection',
+    swim,
+    ms(1_500),
+    ['deaf1: suspects 1', 'deaf1, up||20 of 23|', 'n7, up||n18 deaf1|'],
+  ],
   ['cassandra', cassandra, ms(1_500), ['k1|"new"|"new"||', 'n3|member|']],
   ['ranges', ranges, ms(1_500), ['s2: leads 2', 'r1.2|[k4, ∞)|v2|v2, leads|v2|']],
   ['lease-lock', leaseLock, ms(700), ['worker2#1|store|3|936 ms|', 'worker3#2|store|waits|']],
@@ -47,7 +52,12 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
   ['search', search, ms(550), ['root: root', 's1r1|on probation|', 's1r2|serves|']],
   ['hdfs', hdfs, ms(3_900), ['nn1: active', 'd3 down', '/log blk_1|1002|2|2|stale|2|']],
   ['mapreduce', mapreduce, ms(6_000), ['word-count maps|3/4|1|0|', 'w1|down|1|']],
-  ['scheduling', scheduling, ms(400), ['worker: runs 5', 'alice|3/9|12/18|67 %|', 'bob|6/9|2/18|67 %|']],
+  [
+    'scheduling',
+    scheduling,
+    ms(400),
+    ['worker: runs 5', 'alice|3/9|12/18|67 %|', 'bob|6/9|2/18|67 %|'],
+  ],
   ['spark', spark, ms(2_500), ['|3/4|1|0|', ', waiting|', 'w1|down|3||', 'rdd1.']],
   [
     'kafka',

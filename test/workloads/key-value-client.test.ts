@@ -32,30 +32,33 @@ interface Server {
 }
 
 /** A single server or, with `away`, one that always responds `unavailable`. */
-const server = defineNode<Server, KeyValueRequest | KeyValueResponse, { readonly away?: boolean }>('server', {
-  initial: () => ({ cells: {}, puts: [] }),
-  persistent: ['cells', 'puts'],
-  on: {
-    get(state, { key }, ctx) {
-      const { value } = state.cells[key] ?? neverWritten
-      ctx.reply(ctx.options.away ? { type: 'unavailable' } : { type: 'got', value })
-    },
-    version(state, { key }, ctx) {
-      const { counter } = state.cells[key] ?? neverWritten
-      ctx.reply(ctx.options.away ? { type: 'unavailable' } : { type: 'versionRead', counter })
-    },
-    put(state, { key, counter, writer, value }, ctx) {
-      if (ctx.options.away) {
-        ctx.reply({ type: 'unavailable' })
-        return
-      }
-      const cell = { counter, writer, value }
-      state.puts.push(cell)
-      if (compareVersions(cell, state.cells[key] ?? neverWritten) > 0) state.cells[key] = cell
-      ctx.reply({ type: 'written' })
+const server = defineNode<Server, KeyValueRequest | KeyValueResponse, { readonly away?: boolean }>(
+  'server',
+  {
+    initial: () => ({ cells: {}, puts: [] }),
+    persistent: ['cells', 'puts'],
+    on: {
+      get(state, { key }, ctx) {
+        const { value } = state.cells[key] ?? neverWritten
+        ctx.reply(ctx.options.away ? { type: 'unavailable' } : { type: 'got', value })
+      },
+      version(state, { key }, ctx) {
+        const { counter } = state.cells[key] ?? neverWritten
+        ctx.reply(ctx.options.away ? { type: 'unavailable' } : { type: 'versionRead', counter })
+      },
+      put(state, { key, counter, writer, value }, ctx) {
+        if (ctx.options.away) {
+          ctx.reply({ type: 'unavailable' })
+          return
+        }
+        const cell = { counter, writer, value }
+        state.puts.push(cell)
+        if (compareVersions(cell, state.cells[key] ?? neverWritten) > 0) state.cells[key] = cell
+        ctx.reply({ type: 'written' })
+      },
     },
   },
-})
+)
 
 function run(
   client: Partial<KeyValueClientOptions>,
@@ -132,7 +135,9 @@ describe('a key-value client', () => {
   it('leaves abandoned operations indeterminate, and names the server that it is stuck on', () => {
     const down = [at(ms(100), crash('s1'))]
     const given = run({ giveUpAfter: ms(500), thinkTime: [0, ms(10)] }, down, seconds(8)).run
-    expect(given.history.filter(({ outcome }) => outcome === 'indeterminate').length).toBeGreaterThan(5)
+    expect(
+      given.history.filter(({ outcome }) => outcome === 'indeterminate').length,
+    ).toBeGreaterThan(5)
     const stuck = scenario({
       title: 'nobody serves',
       nodes: { s2: server({ away: true }), c1: keyValueClient({ servers: ['s2'], operations: 3 }) },
@@ -140,13 +145,19 @@ describe('a key-value client', () => {
       until: seconds(2),
       violates: [everyKeyValueOperationReturns()],
     })
-    expect(simulate(stuck, { seed: 1 }).violations[0]?.message).toContain('c1 waits for s2 with 3 to go')
+    expect(simulate(stuck, { seed: 1 }).violations[0]?.message).toContain(
+      'c1 waits for s2 with 3 to go',
+    )
   })
 
   it('rejects an empty server list', () => {
     const runScenario = () =>
       simulate(
-        scenario({ title: 'no server', nodes: { c1: keyValueClient({ servers: [] }) }, until: seconds(1) }),
+        scenario({
+          title: 'no server',
+          nodes: { c1: keyValueClient({ servers: [] }) },
+          until: seconds(1),
+        }),
         { seed: 1 },
       )
     expect(runScenario).toThrow(UsageError)

@@ -40,7 +40,12 @@ const clients = ['c1', 'c2', 'c3']
  * Returns the history of three clients that run one at a time, in a random order, against a state
  * machine.
  */
-function sequentialHistory(machine: StateMachine, workload: Workload, seed: number, length = 200): History {
+function sequentialHistory(
+  machine: StateMachine,
+  workload: Workload,
+  seed: number,
+  length = 200,
+): History {
   const random = new Random(`mixes/${seed}`)
   const state = machine.initial()
   const numbers = new Map<string, number>()
@@ -89,13 +94,17 @@ describe.each(cases.map((parts) => [parts[0].name, ...parts] as const))(
     it('is linearizable when served by its state machine', () => {
       for (let seed = 0; seed < 20; seed++) {
         const history = sequentialHistory(machine, workload, seed)
-        expect(checkLinearizability(history, model, { explain: false }).verdict).toBe('linearizable')
+        expect(checkLinearizability(history, model, { explain: false }).verdict).toBe(
+          'linearizable',
+        )
       }
     })
 
     it('exposes a machine that drops every tenth command', () => {
       const history = sequentialHistory(forgetful(machine, 10), workload, 1)
-      expect(checkLinearizability(history, model, { explain: false }).verdict).toBe('not-linearizable')
+      expect(checkLinearizability(history, model, { explain: false }).verdict).toBe(
+        'not-linearizable',
+      )
     })
 
     it('reads without changing anything', () => {
@@ -129,7 +138,9 @@ describe('bank', () => {
 
   it('moves money and makes none, and no balance falls below 0', () => {
     const history = sequentialHistory(bank(accounts), bankWorkload(Object.keys(accounts)), 1)
-    const reads = history.flatMap(({ output }) => (typeof output === 'object' ? [output as Balances] : []))
+    const reads = history.flatMap(({ output }) =>
+      typeof output === 'object' ? [output as Balances] : [],
+    )
     expect(reads.length).toBeGreaterThan(30)
     for (const balances of reads) {
       const amounts = Object.values(balances)

@@ -35,6 +35,8 @@ describe('createThinkTimeSampler', () => {
     { thinkTime: [ms(2), ms(1)] as const },
     { thinkTime: [0.5, 2] as const },
   ])('refuses %o', (options) => {
-    expect(() => createThinkTimeSampler(is.options(paceShape)(options, 'client()'))).toThrow(UsageError)
+    expect(() => createThinkTimeSampler(is.options(paceShape)(options, 'client()'))).toThrow(
+      UsageError,
+    )
   })
 })

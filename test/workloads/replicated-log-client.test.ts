@@ -32,15 +32,18 @@ interface Options {
 }
 
 /** A stand-in for a replicated log, in which only the leader applies commands. */
-const server = defineNode<{ replica: Replica; index: number }, LogRequest | LogResponse, Options>('server', {
-  initial: () => ({ replica: newReplica(machine), index: 0 }),
-  persistent: ['replica', 'index'],
-  on: {
-    register: serve,
-    command: serve,
-    query: serve,
+const server = defineNode<{ replica: Replica; index: number }, LogRequest | LogResponse, Options>(
+  'server',
+  {
+    initial: () => ({ replica: newReplica(machine), index: 0 }),
+    persistent: ['replica', 'index'],
+    on: {
+      register: serve,
+      command: serve,
+      query: serve,
+    },
   },
-})
+)
 
 function serve(
   state: { replica: Replica; index: number },
@@ -108,22 +111,27 @@ describe('a client of a replicated log', () => {
 
   it('retries without harm over a network that loses and duplicates', () => {
     for (let seed = 1; seed <= 20; seed++)
-      expect(simulate(createScenario({ leader: 's2' }, badNetwork), { seed }).violations).toEqual([])
+      expect(simulate(createScenario({ leader: 's2' }, badNetwork), { seed }).violations).toEqual(
+        [],
+      )
   })
 
   it('exposes a server that applies retries twice', () => {
     const violated = Array.from({ length: 20 }, (_, seed) =>
-      simulate(createScenario({ leader: 's2', forgetful: true }, badNetwork), { seed }).violations.map(
-        ({ property }) => property,
-      ),
+      simulate(createScenario({ leader: 's2', forgetful: true }, badNetwork), {
+        seed,
+      }).violations.map(({ property }) => property),
     )
     expect(violated.flat()).toContain('linearizability')
   })
 
   it('opens another session when its own has expired, and leaves the operation open', () => {
-    const run = simulate(createScenario({ leader: 's1', sessionsMax: 1 }, { until: seconds(120) }), {
-      seed: 1,
-    })
+    const run = simulate(
+      createScenario({ leader: 's1', sessionsMax: 1 }, { until: seconds(120) }),
+      {
+        seed: 1,
+      },
+    )
     expect(run.verdict).toBe('passed')
     expect(run.stats.messages.sessionExpired!.sent).toBeGreaterThan(1)
     const open = run.history.filter(({ outcome }) => outcome === 'indeterminate')
@@ -142,10 +150,14 @@ describe('a client of a replicated log', () => {
 
   it('gives up after giveUpAfter, and leaves the operation indeterminate', () => {
     const down = { faults: [at(ms(500), crash('s1'))] }
-    const run = simulate(createScenario({ leader: 's1' }, down, { giveUpAfter: seconds(1) }), { seed: 1 })
+    const run = simulate(createScenario({ leader: 's1' }, down, { giveUpAfter: seconds(1) }), {
+      seed: 1,
+    })
     expect(run.verdict).toBe('passed')
     expect(run.history).toHaveLength(30)
-    expect(new Set(run.history.map(({ outcome }) => outcome))).toEqual(new Set(['ok', 'indeterminate']))
+    expect(new Set(run.history.map(({ outcome }) => outcome))).toEqual(
+      new Set(['ok', 'indeterminate']),
+    )
     // Each operation left open is a process of its own.
     expect(new Set(run.history.map(({ process }) => process)).size).toBeGreaterThan(10)
   })

@@ -33,9 +33,17 @@ describe('transfers', () => {
 describe('list-append transactions', () => {
   it('assign keys to participants round-robin, and return results in request order', () => {
     const workload = listAppendTransactions(['north', 'south'])
-    const input = { f: 'txn' as const, value: [['r', 'k2', null] as const, ['append', 'k1', 'a'] as const] }
-    expect(workload.work(input)).toEqual({ south: [['r', 'k2', null]], north: [['append', 'k1', 'a']] })
-    expect(workload.output(input, { north: [['append', 'k1', 'a']], south: [['r', 'k2', ['b']]] })).toEqual([
+    const input = {
+      f: 'txn' as const,
+      value: [['r', 'k2', null] as const, ['append', 'k1', 'a'] as const],
+    }
+    expect(workload.work(input)).toEqual({
+      south: [['r', 'k2', null]],
+      north: [['append', 'k1', 'a']],
+    })
+    expect(
+      workload.output(input, { north: [['append', 'k1', 'a']], south: [['r', 'k2', ['b']]] }),
+    ).toEqual([
       ['r', 'k2', ['b']],
       ['append', 'k1', 'a'],
     ])
@@ -44,7 +52,10 @@ describe('list-append transactions', () => {
   it('append no value twice', () => {
     const workload = listAppendTransactions(['north'])
     const random = new Random('appends')
-    const values = Array.from({ length: 200 }, (_, n) => workload.next(random, `client${n % 3}`, n).value)
+    const values = Array.from(
+      { length: 200 },
+      (_, n) => workload.next(random, `client${n % 3}`, n).value,
+    )
       .flat()
       .flatMap(([f, , value]) => (f === 'append' ? [value] : []))
     expect(new Set(values).size).toBe(values.length)

@@ -10,7 +10,11 @@ import {
   verify,
 } from 'lightcone'
 
-const managers = cluster(Number(process.argv[2]), resourceManager({ transactionManager: 'tm' }), 'rm')
+const managers = cluster(
+  Number(process.argv[2]),
+  resourceManager({ transactionManager: 'tm' }),
+  'rm',
+)
 const { verdict, states } = verify(
   scenario({
     title: 'Two-phase commit, messages as a set',

@@ -1,4 +1,5 @@
-// Raft's election and heartbeats among five servers: <seeds> <events a seed>. Prints how many events were handled.
+// Raft's election and heartbeats among five servers: <seeds> <events a seed>. Prints how many
+// events were handled.
 import { cluster, defineNode, ms, percent, scenario, seconds, simulate, uniform } from 'lightcone'
 
 const [seeds, events] = process.argv.slice(2).map(Number)

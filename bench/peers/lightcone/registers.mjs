@@ -6,5 +6,6 @@ const [file, times] = process.argv.slice(2)
 const history = JSON.parse(readFileSync(file, 'utf8'))
 let operations = 0
 for (let time = 0; time < Number(times); time++)
-  if (checkLinearizability(history, registerModel()).verdict === 'linearizable') operations += history.length
+  if (checkLinearizability(history, registerModel()).verdict === 'linearizable')
+    operations += history.length
 console.log(operations)

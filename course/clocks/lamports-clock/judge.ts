@@ -25,7 +25,9 @@ export default fillIn<typeof solution>({
         ),
       ],
       reaches: [
-        sometimes('a letter is read', friend, (friends) => friends.some(({ last }) => last !== null)),
+        sometimes('a letter is read', friend, (friends) =>
+          friends.some(({ last }) => last !== null),
+        ),
       ],
     }),
   seeds: 100,

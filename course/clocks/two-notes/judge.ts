@@ -14,7 +14,10 @@ const device = defineProgram<Record<never, never>, solution.Message>('device', {
         for (const [other, count] of Object.entries(version.clock))
           clock[other] = Math.max(clock[other] ?? 0, count)
       clock[ctx.self] = change
-      const words = [...new Set(versions.flatMap((version) => version.words)), `${ctx.self}${change}`]
+      const words = [
+        ...new Set(versions.flatMap((version) => version.words)),
+        `${ctx.self}${change}`,
+      ]
       yield* ctx.sleep(ms(5))
       yield* ctx.call('cloud', { type: 'save', version: { words, clock } }, ms(100))
     }
@@ -31,7 +34,9 @@ export default fillIn<typeof solution>({
       holds: [
         always('no word is lost', cloud, (clouds) => {
           for (const { versions, received } of clouds) {
-            const lost = received.find((word) => !versions.some(({ words }) => words.includes(word)))
+            const lost = received.find(
+              (word) => !versions.some(({ words }) => words.includes(word)),
+            )
             if (lost !== undefined) return `${lost} was saved, and is in no version any more`
           }
           return true

@@ -35,7 +35,8 @@ export const cloud = defineNode<{ versions: Version[]; received: string[] }, Mes
     save(state, { version }, ctx) {
       const others = state.versions.filter(({ clock }) => !knows(version.clock, clock))
       state.versions = [...others, version]
-      for (const word of version.words) if (!state.received.includes(word)) state.received.push(word)
+      for (const word of version.words)
+        if (!state.received.includes(word)) state.received.push(word)
       ctx.reply({ type: 'saved' })
     },
   },

@@ -23,7 +23,9 @@ export default breakIt({
           'who reads after the write sees it',
           { writer, reader },
           ({ writer: [wrote], reader: [read] }) =>
-            !wrote?.isDone || read?.saw !== 0 || 'the write was done, and the reader sees the old value',
+            !wrote?.isDone ||
+            read?.saw !== 0 ||
+            'the write was done, and the reader sees the old value',
         ),
       ],
     }),

@@ -44,7 +44,9 @@ export const reader = defineProgram<{ saw: number | null }, Message>('reader', {
     yield* ctx.sleep(ms(60))
     const answers = yield* ctx.gather(home, { type: 'read' }, 2, ms(10))
     if (answers.length < 2) return
-    state.saw = Math.max(...answers.map(({ message }) => (message.type === 'value' ? message.value : 0)))
+    state.saw = Math.max(
+      ...answers.map(({ message }) => (message.type === 'value' ? message.value : 0)),
+    )
   },
 })
 

@@ -1,4 +1,12 @@
-import { alwaysWithMemory, cluster, defineProgram, ms, scenario, sometimes, uniform } from 'lightcone'
+import {
+  alwaysWithMemory,
+  cluster,
+  defineProgram,
+  ms,
+  scenario,
+  sometimes,
+  uniform,
+} from 'lightcone'
 import { fillIn } from 'lightcone/course'
 import type * as solution from './solution.ts'
 

@@ -33,7 +33,9 @@ export const reader = defineProgram<Reader, Message>('reader', {
     for (;;) {
       yield* ctx.receive()
       const answers = yield* ctx.gather(copies, { type: 'read' }, 2, ms(50))
-      const value = Math.max(...answers.map(({ message }) => (message.type === 'value' ? message.value : 0)))
+      const value = Math.max(
+        ...answers.map(({ message }) => (message.type === 'value' ? message.value : 0)),
+      )
       // <repair>
       yield* ctx.gather(copies, { type: 'write', value }, 2, ms(50))
       // </repair>

@@ -1,4 +1,14 @@
-import { always, bimodal, cluster, crashes, eventually, ms, percent, scenario, uniform } from 'lightcone'
+import {
+  always,
+  bimodal,
+  cluster,
+  crashes,
+  eventually,
+  ms,
+  percent,
+  scenario,
+  uniform,
+} from 'lightcone'
 import { repair } from 'lightcone/course'
 import type * as solution from './solution.ts'
 
@@ -25,7 +35,9 @@ export default repair<typeof solution>({
       until: ms(600),
       holds: [
         always('a read sees what was written before it', client, (clients) => {
-          const wrong = clients.flatMap(({ reads }) => reads).find(({ written, read }) => read !== written)
+          const wrong = clients
+            .flatMap(({ reads }) => reads)
+            .find(({ written, read }) => read !== written)
           return wrong === undefined || `it wrote ${wrong.written}, and then read ${wrong.read}`
         }),
         eventually(

@@ -42,7 +42,9 @@ export const client = defineProgram<Client, Message>('client', {
       if (done.length < copiesToWrite) return
       const answers = yield* ctx.gather(copies, { type: 'read' }, copiesToRead, ms(70))
       if (answers.length < copiesToRead) return
-      const read = Math.max(...answers.map(({ message }) => (message.type === 'value' ? message.value : 0)))
+      const read = Math.max(
+        ...answers.map(({ message }) => (message.type === 'value' ? message.value : 0)),
+      )
       state.reads.push({ written: value, read })
     }
   },

@@ -15,7 +15,9 @@ export default repair<typeof solution>({
           return leaders <= 1 || `there are ${leaders}`
         }),
       ],
-      reaches: [sometimes('there is a leader', member, (members) => members.some(({ leads }) => leads))],
+      reaches: [
+        sometimes('there is a leader', member, (members) => members.some(({ leads }) => leads)),
+      ],
     }),
   seeds: 100,
 })

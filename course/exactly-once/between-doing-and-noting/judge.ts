@@ -12,7 +12,9 @@ export default breakIt({
       until: ms(200),
       holds: [
         always('no order is sent twice', warehouse, ([state]) => {
-          const twice = state!.parcels.find((order, index) => state!.parcels.indexOf(order) !== index)
+          const twice = state!.parcels.find(
+            (order, index) => state!.parcels.indexOf(order) !== index,
+          )
           return twice === undefined || `there are two parcels of ${twice}`
         }),
       ],

@@ -33,8 +33,9 @@ export default repair<typeof solution>({
           "ben's three lines are in the file",
           file,
           (files) =>
-            files.every(({ lines }) => lines.filter((line) => line.startsWith('ben')).length === 3) ||
-            'some are missing, though he wrote them in time',
+            files.every(
+              ({ lines }) => lines.filter((line) => line.startsWith('ben')).length === 3,
+            ) || 'some are missing, though he wrote them in time',
         ),
       ],
       reaches: [

@@ -1,4 +1,12 @@
-import { crashes, defineProgram, ms, type NodeSpec, type Property, scenario, uniform } from 'lightcone'
+import {
+  crashes,
+  defineProgram,
+  ms,
+  type NodeSpec,
+  type Property,
+  scenario,
+  uniform,
+} from 'lightcone'
 import { findTheBug } from 'lightcone/course'
 import { log } from '../log-and-warehouse.ts'
 import { type Message, worker } from '../where-was-i/solution.ts'

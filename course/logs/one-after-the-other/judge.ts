@@ -30,7 +30,9 @@ export default repair<typeof solution>({
         eventually('all accounts are opened', bank, ([state]) => state!.accounts.length === 3),
       ],
       reaches: [
-        sometimes('both partitions are used', partition, (all) => all.every(({ log }) => log.length > 0)),
+        sometimes('both partitions are used', partition, (all) =>
+          all.every(({ log }) => log.length > 0),
+        ),
       ],
     }),
   seeds: 100,

@@ -24,7 +24,8 @@ export default repair<typeof solution>({
         eventually(
           'all parcels are sent',
           warehouse,
-          (warehouses) => warehouses.every(({ sent }) => sent.includes(4)) || 'the last one is missing',
+          (warehouses) =>
+            warehouses.every(({ sent }) => sent.includes(4)) || 'the last one is missing',
         ),
       ],
     }),

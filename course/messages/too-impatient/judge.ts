@@ -18,10 +18,14 @@ export default repair<typeof solution>({
             ? 'the server was there all the time'
             : null,
         ),
-        neverForLong('the client notices that the server is dead', [client, server], ms(99), (nodes) =>
-          nodes.server?.up === false && nodes.client && !hasGivenUp(nodes.client.state)
-            ? 'it still waits for the answer'
-            : null,
+        neverForLong(
+          'the client notices that the server is dead',
+          [client, server],
+          ms(99),
+          (nodes) =>
+            nodes.server?.up === false && nodes.client && !hasGivenUp(nodes.client.state)
+              ? 'it still waits for the answer'
+              : null,
         ),
       ],
     })

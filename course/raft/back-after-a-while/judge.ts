@@ -28,8 +28,12 @@ export default predict({
   }),
   truth({ trace }) {
     const first = [...trace!.events].find(({ at, kind, node, detail }) => {
-      const { type, entries = [] } = (detail ?? {}) as { type?: string; entries?: readonly unknown[] }
-      const carriesData = type === 'installSnapshot' || (type === 'appendEntries' && entries.length > 0)
+      const { type, entries = [] } = (detail ?? {}) as {
+        type?: string
+        entries?: readonly unknown[]
+      }
+      const carriesData =
+        type === 'installSnapshot' || (type === 'appendEntries' && entries.length > 0)
       return at > downtime && kind === 'deliver' && node === 'n3' && carriesData
     })!
     const states = Object.values(rewind(trace!, seconds(3))) as RaftServer[]

@@ -33,7 +33,12 @@ export default repair<typeof edition>({
   world: ({ raft }) => {
     const isLeader = (server: Server) => server.role === 'leader'
     /** n1 leads again, and a majority has its entry of an older term. */
-    const isReplicatedToMajority = ({ n1, n2, n3, n4 }: Record<'n1' | 'n2' | 'n3' | 'n4', Server>) =>
+    const isReplicatedToMajority = ({
+      n1,
+      n2,
+      n3,
+      n4,
+    }: Record<'n1' | 'n2' | 'n3' | 'n4', Server>) =>
       isLeader(n1) &&
       n1.log.length > 0 &&
       [n2, n3, n4].filter(({ log }) => log[0]?.term === n1.log[0]!.term).length > 1
@@ -69,7 +74,11 @@ export default repair<typeof edition>({
       until: seconds(6),
       holds: raftProperties(raft),
       reaches: [
-        sometimes('n5 leads again', raft, (all) => all[4]!.role === 'leader' && all[4]!.currentTerm > 2),
+        sometimes(
+          'n5 leads again',
+          raft,
+          (all) => all[4]!.role === 'leader' && all[4]!.currentTerm > 2,
+        ),
       ],
     })
   },

@@ -1,4 +1,14 @@
-import { at, constant, crash, ms, type RaftServer, raft, rewind, scenario, seconds } from 'lightcone'
+import {
+  at,
+  constant,
+  crash,
+  ms,
+  type RaftServer,
+  raft,
+  rewind,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { predict } from 'lightcone/course'
 
 const server = (timeoutMs: number) =>
@@ -19,11 +29,9 @@ export default predict({
         .filter(([, { role }]) => role.type === 'leader')
         .sort(([, a], [, b]) => b.currentTerm - a.currentTerm)[0]!
     }
-    const [[first], [second, { currentTerm }], [last]] = [ms(490), ms(990), seconds(2)].map(leaderAt) as [
-      [string, RaftServer],
-      [string, RaftServer],
-      [string, RaftServer],
-    ]
+    const [[first], [second, { currentTerm }], [last]] = [ms(490), ms(990), seconds(2)].map(
+      leaderAt,
+    ) as [[string, RaftServer], [string, RaftServer], [string, RaftServer]]
     return { first, second, term: currentTerm, last }
   },
 })

@@ -14,15 +14,21 @@ export default fillIn<typeof edition>({
   world({ ringOf, preferenceList }) {
     const createPlacement = (members: readonly string[]) => {
       const ring = ringOf(members)
-      return { nodes: members, place: (key: string, count: number) => preferenceList(ring, key, count) }
+      return {
+        nodes: members,
+        place: (key: string, count: number) => preferenceList(ring, key, count),
+      }
     }
-    const holds = (name: string, problem: () => string | null) => always(name, map, () => problem() ?? true)
+    const holds = (name: string, problem: () => string | null) =>
+      always(name, map, () => problem() ?? true)
     return scenario({
       title: 'A ring of five nodes, of which one has just joined',
       nodes: { map: map() },
       until: ms(1),
       holds: [
-        holds('each key is on three nodes', () => replicationFactor(createPlacement(nodes), keys, replicas)),
+        holds('each key is on three nodes', () =>
+          replicationFactor(createPlacement(nodes), keys, replicas),
+        ),
         holds('a node that joins only takes keys', () =>
           monotonicity(createPlacement(nodes.slice(1)), createPlacement(nodes), keys, replicas),
         ),

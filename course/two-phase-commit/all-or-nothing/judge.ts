@@ -6,6 +6,11 @@ export default fillIn<typeof edition>({
   seeds: 200,
   world: ({ coordinator, participant }) => ({
     ...world,
-    nodes: { coordinator: coordinator(), alice: participant(), bob: participant(), carol: participant() },
+    nodes: {
+      coordinator: coordinator(),
+      alice: participant(),
+      bob: participant(),
+      carol: participant(),
+    },
   }),
 })

@@ -6,6 +6,11 @@ export default repair<typeof edition>({
   seeds: 200,
   world: ({ coordinator, participant }) => ({
     ...world,
-    nodes: { coordinator: coordinator(), alice: participant(), bob: participant(), carol: participant() },
+    nodes: {
+      coordinator: coordinator(),
+      alice: participant(),
+      bob: participant(),
+      carol: participant(),
+    },
   }),
 })

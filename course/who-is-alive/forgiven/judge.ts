@@ -12,28 +12,30 @@ import { findTheBug } from 'lightcone/course'
 import { type Message, member } from './solution.ts'
 
 /** The bug: it never clears a suspicion. */
-const grudgingMember = defineNode<{ suspects: string[] }, Message, Record<never, never>, 'beat' | 'silence'>(
-  'member',
-  {
-    initial: () => ({ suspects: [] }),
-    boot(_state, ctx) {
+const grudgingMember = defineNode<
+  { suspects: string[] },
+  Message,
+  Record<never, never>,
+  'beat' | 'silence'
+>('member', {
+  initial: () => ({ suspects: [] }),
+  boot(_state, ctx) {
+    ctx.after(ms(10), 'beat')
+    for (const peer of ctx.peers) ctx.after(ms(30), 'silence', peer)
+  },
+  on: {
+    beat: (_state, _message, ctx) => ctx.after(ms(30), 'silence', ctx.from),
+  },
+  timeout: {
+    beat(_state, ctx) {
+      ctx.broadcast({ type: 'beat' })
       ctx.after(ms(10), 'beat')
-      for (const peer of ctx.peers) ctx.after(ms(30), 'silence', peer)
     },
-    on: {
-      beat: (_state, _message, ctx) => ctx.after(ms(30), 'silence', ctx.from),
-    },
-    timeout: {
-      beat(_state, ctx) {
-        ctx.broadcast({ type: 'beat' })
-        ctx.after(ms(10), 'beat')
-      },
-      silence(state, _ctx, peer) {
-        if (!state.suspects.includes(peer)) state.suspects.push(peer)
-      },
+    silence(state, _ctx, peer) {
+      if (!state.suspects.includes(peer)) state.suspects.push(peer)
     },
   },
-)
+})
 
 const world = (spec: NodeSpec<{ suspects: string[] }>) => (property: Property) =>
   scenario({

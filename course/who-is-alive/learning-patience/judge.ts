@@ -57,7 +57,9 @@ export default fillIn<typeof solution>({
             const watched = memory[id]
             if (watched.suspected && !suspects) watched.mistakes++
             watched.suspected = suspects
-            return watched.mistakes <= maxFalseSuspicions || `${id} was wrong ${watched.mistakes} times`
+            return (
+              watched.mistakes <= maxFalseSuspicions || `${id} was wrong ${watched.mistakes} times`
+            )
           },
         ),
         noticesDeath('near', ms(80)),

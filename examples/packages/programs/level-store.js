@@ -18,6 +18,9 @@ export const store = () => ({
   iterator({ gt = '', lt = '~', lte = '~', reverse, limit }) {
     const range = [...entries].filter(([key]) => key > gt && key < lt && key <= lte).sort()
     const left = (reverse ? range.reverse() : range).slice(0, limit < 0 ? undefined : limit)
-    return { next: (done) => process.nextTick(done, null, ...(left.shift() ?? [])), end: process.nextTick }
+    return {
+      next: (done) => process.nextTick(done, null, ...(left.shift() ?? [])),
+      end: process.nextTick,
+    }
   },
 })

@@ -9,7 +9,9 @@ const raft = start({ Log, adapter: store })
 let given = 0
 
 raft.on('commit', () => {
-  const committed = [...entries.values()].map((text) => JSON.parse(text)).filter((entry) => entry.committed)
+  const committed = [...entries.values()]
+    .map((text) => JSON.parse(text))
+    .filter((entry) => entry.committed)
   expose({ committed: Object.fromEntries(committed.map((entry) => [entry.index, entry.command])) })
 })
 

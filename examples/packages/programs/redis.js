@@ -7,7 +7,8 @@ function answer([command, script, _count, key, value, ttl]) {
   if (command === 'evalsha') return '-NOSCRIPT'
   if (command !== 'eval') return '+OK'
   if (keys.get(key)?.until <= Date.now()) keys.delete(key)
-  if (script.includes('"del"')) return keys.get(key)?.value === value && keys.delete(key) ? ':1' : ':0'
+  if (script.includes('"del"'))
+    return keys.get(key)?.value === value && keys.delete(key) ? ':1' : ':0'
   if (keys.has(key)) return ':0'
   keys.set(key, { value, until: Date.now() + Number(ttl) })
   return ':1'

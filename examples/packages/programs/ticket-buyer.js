@@ -12,7 +12,11 @@ new WebSocket('ws://office')
   .on('message', (text) => Object.assign(announced, JSON.parse(text)))
 
 for (let count = 0; count < 10; count = Object.keys(bought).length) {
-  const asked = axios.post('http://office/tickets', { order: `${hostname()} ${count}` }, { timeout: 100 })
+  const asked = axios.post(
+    'http://office/tickets',
+    { order: `${hostname()} ${count}` },
+    { timeout: 100 },
+  )
   await asked.then(
     ({ data }) => Object.assign(bought, data),
     ({ code }) => console.error(code),

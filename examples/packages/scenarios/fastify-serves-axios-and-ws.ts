@@ -1,4 +1,14 @@
-import { always, eventually, ms, partitions, pauses, percent, scenario, seconds, sometimes } from 'lightcone'
+import {
+  always,
+  eventually,
+  ms,
+  partitions,
+  pauses,
+  percent,
+  scenario,
+  seconds,
+  sometimes,
+} from 'lightcone'
 import { program } from 'lightcone/host'
 
 const none: Record<string, number> = {}
@@ -14,7 +24,11 @@ const buyer = program('../programs/ticket-buyer.js', {
  */
 export default scenario({
   title: 'A fastify and ws service issues one ticket per order, however often axios retries',
-  nodes: { office: program('../programs/ticket-office.js', { fragmentation }), alice: buyer, bob: buyer },
+  nodes: {
+    office: program('../programs/ticket-office.js', { fragmentation }),
+    alice: buyer,
+    bob: buyer,
+  },
   faults: [
     partitions({ every: ms(500), lastFor: [ms(100), ms(400)] }),
     pauses({ every: ms(700), lastFor: [ms(50), ms(300)] }),
@@ -31,8 +45,8 @@ export default scenario({
       'the tickets from 1 to 20 are sold',
       buyer,
       (all) =>
-        new Set(all.flatMap(({ bought }) => Object.values(bought).filter((ticket) => ticket <= 20))).size ===
-        20,
+        new Set(all.flatMap(({ bought }) => Object.values(bought).filter((ticket) => ticket <= 20)))
+          .size === 20,
     ),
   ],
   reaches: [

@@ -10,7 +10,10 @@ import { clients } from '../../store/clients.ts'
 export default scenario({
   title: 'A small NeDB database fails to open after a torn write',
   nodes: { store: program('../programs/database.js'), ...clients },
-  faults: [at(0, diskFault('store', 'torn-write')), crashes({ every: ms(300), downFor: [ms(1), ms(10)] })],
+  faults: [
+    at(0, diskFault('store', 'torn-write')),
+    crashes({ every: ms(300), downFor: [ms(1), ms(10)] }),
+  ],
   until: seconds(3),
   violates: [noCrash],
 })

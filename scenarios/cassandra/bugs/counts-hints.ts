@@ -12,7 +12,13 @@ export default scenario({
     ...cluster(3, cassandra({ timeout: ms(100), bug })),
     ...cluster(
       3,
-      cassandraClient({ nodes, workload, operations: 25, thinkTime: [ms(20), ms(150)], timeout: ms(200) }),
+      cassandraClient({
+        nodes,
+        workload,
+        operations: 25,
+        thinkTime: [ms(20), ms(150)],
+        timeout: ms(200),
+      }),
       'client',
     ),
   },

@@ -11,7 +11,13 @@ export default scenario({
     ...cluster(3, cassandra({ timeout: ms(100), gossipEvery: ms(200), bug })),
     ...cluster(
       2,
-      cassandraClient({ nodes, workload, operations: 20, thinkTime: [0, ms(100)], timeout: ms(200) }),
+      cassandraClient({
+        nodes,
+        workload,
+        operations: 20,
+        thinkTime: [0, ms(100)],
+        timeout: ms(200),
+      }),
       'client',
     ),
   },

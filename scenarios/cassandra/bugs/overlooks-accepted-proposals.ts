@@ -1,4 +1,12 @@
-import { casRegisterModel, cluster, linearizable, ms, type Random, scenario, seconds } from 'lightcone'
+import {
+  casRegisterModel,
+  cluster,
+  linearizable,
+  ms,
+  type Random,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
 /** All clients toggle the same switch. */

@@ -11,8 +11,18 @@ export default scenario({
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(200), bug })),
     writer: cassandraClient({ nodes: ['n1'], workload: writing, thinkTime: [0, ms(50)] }),
-    near: cassandraClient({ nodes: ['n1'], workload: reading, operations: 20, thinkTime: [0, ms(10)] }),
-    far: cassandraClient({ nodes: ['n2', 'n3'], workload: reading, operations: 80, thinkTime: [0, ms(10)] }),
+    near: cassandraClient({
+      nodes: ['n1'],
+      workload: reading,
+      operations: 20,
+      thinkTime: [0, ms(10)],
+    }),
+    far: cassandraClient({
+      nodes: ['n2', 'n3'],
+      workload: reading,
+      operations: 80,
+      thinkTime: [0, ms(10)],
+    }),
   },
   // Writes and repairs from n1 reach the other replicas late or not at all.
   network: { latency: uniform(ms(1), ms(5)), links: { 'n1>n2': lossyLink, 'n1>n3': lossyLink } },

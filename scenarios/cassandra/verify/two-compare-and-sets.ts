@@ -1,4 +1,12 @@
-import { casRegisterModel, cluster, defineNode, linearizable, ms, scenario, seconds } from 'lightcone'
+import {
+  casRegisterModel,
+  cluster,
+  defineNode,
+  linearizable,
+  ms,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { cassandra } from 'lightcone/cassandra'
 
 type Message =
@@ -12,7 +20,12 @@ const setter = defineNode<{ operation: number }, Message, { node: string }>('set
   initial: () => ({ operation: -1 }),
   boot(state, ctx) {
     state.operation = ctx.invoke({ f: 'cas', key: 'k', value: [null, ctx.self] })
-    const update = { key: 'k', set: { value: ctx.self }, if: { value: null }, consistency: 'QUORUM' } as const
+    const update = {
+      key: 'k',
+      set: { value: ctx.self },
+      if: { value: null },
+      consistency: 'QUORUM',
+    } as const
     ctx.send(ctx.options.node, { type: 'update', ...update })
   },
   on: {

@@ -29,7 +29,12 @@ export default scenario({
   nodes: {
     ...cluster(3, chainServer({ master: 'master', bug: 'admitted-before-it-has-caught-up' })),
     master: chainMaster({ servers }),
-    writer: logClient({ servers: ['n1'], workload: writing, operations: 100, thinkTime: [ms(5), ms(10)] }),
+    writer: logClient({
+      servers: ['n1'],
+      workload: writing,
+      operations: 100,
+      thinkTime: [ms(5), ms(10)],
+    }),
     reader: logClient({
       servers: ['n3'],
       workload: reading,
@@ -40,14 +45,20 @@ export default scenario({
   },
   network: {
     latency: constant(ms(1)),
-    links: { 'n3>master': { latency: constant(ms(30)) }, 'n1>n3': { latency: uniform(ms(1), ms(40)) } },
+    links: {
+      'n3>master': { latency: constant(ms(30)) },
+      'n1>n3': { latency: uniform(ms(1), ms(40)) },
+    },
   },
   faults: [
     at(ms(300), crash('n3', { lasts: ms(10) })),
     // While n3's `ready` is in flight, n2 answers updates that reach its neighbours late.
     {
       when: ({ n3 }) => n3.starts === 2 && n3.isComplete,
-      fault: degrade({ latency: constant(ms(150)) }, { from: ['n2'], to: ['n1', 'n3'], lasts: ms(30) }),
+      fault: degrade(
+        { latency: constant(ms(150)) },
+        { from: ['n2'], to: ['n1', 'n3'], lasts: ms(30) },
+      ),
     },
     {
       when: ({ master: { configuration } }) =>

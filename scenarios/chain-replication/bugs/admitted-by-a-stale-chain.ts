@@ -47,7 +47,10 @@ export default scenario({
     at(ms(1), crash('n2', { lasts: ms(320) })),
     // n1 connects to it under the first chain, and only then hears that it is the tail itself.
     at(ms(190), delayMessages({ type: 'configure', to: ['n1'], by: ms(550), lasts: ms(40) })),
-    at(ms(230), delayMessages({ type: 'configure', to: ['n1'], by: seconds(1), lasts: seconds(1) })),
+    at(
+      ms(230),
+      delayMessages({ type: 'configure', to: ['n1'], by: seconds(1), lasts: seconds(1) }),
+    ),
   ],
   until: seconds(2),
   violates: [linearizable(keyValueModel())],

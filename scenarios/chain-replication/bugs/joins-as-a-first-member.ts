@@ -30,7 +30,12 @@ export default scenario({
   nodes: {
     ...cluster(3, chainServer({ master: 'master', bug: 'joins-as-a-first-member' })),
     master: chainMaster({ servers }),
-    writer: logClient({ servers: ['n1'], workload: writing, operations: 10, thinkTime: [ms(5), ms(10)] }),
+    writer: logClient({
+      servers: ['n1'],
+      workload: writing,
+      operations: 10,
+      thinkTime: [ms(5), ms(10)],
+    }),
     reader: logClient({
       servers: ['n3'],
       workload: reading,

@@ -11,7 +11,9 @@ export default scenario({
     ...cluster(3, logClient({ servers }), 'c'),
   },
   network: { latency: uniform(ms(1), ms(5)) },
-  faults: [{ when: ({ n1, n2 }) => n2.applied > 10 && n1.applied > n2.applied, fault: crash('n2') }],
+  faults: [
+    { when: ({ n1, n2 }) => n2.applied > 10 && n1.applied > n2.applied, fault: crash('n2') },
+  ],
   until: seconds(3),
   violates: [updatePropagation],
 })

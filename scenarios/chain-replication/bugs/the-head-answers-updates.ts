@@ -1,4 +1,13 @@
-import { cluster, keyValueModel, linearizable, logClient, ms, scenario, seconds, uniform } from 'lightcone'
+import {
+  cluster,
+  keyValueModel,
+  linearizable,
+  logClient,
+  ms,
+  scenario,
+  seconds,
+  uniform,
+} from 'lightcone'
 import { chainMaster, chainServer } from 'lightcone/chain-replication'
 
 const servers = ['n1', 'n2', 'n3'] as const

@@ -6,12 +6,24 @@ const barriers = 'aligned'
 const bug = 'reads-on-after-a-barrier'
 
 export default scenario({
-  title: "Records between two inputs' barriers enter the checkpoint, and are applied again after a crash",
+  title:
+    "Records between two inputs' barriers enter the checkpoint, and are applied again after a crash",
   nodes: {
-    ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(10) }), 'source'),
     ...cluster(
       2,
-      streamTask({ manager, inputs: ['source1', 'source2'], outputs: ['sink'], cost: ms(8), barriers, bug }),
+      streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(10) }),
+      'source',
+    ),
+    ...cluster(
+      2,
+      streamTask({
+        manager,
+        inputs: ['source1', 'source2'],
+        outputs: ['sink'],
+        cost: ms(8),
+        barriers,
+        bug,
+      }),
       'counter',
     ),
     sink: streamTask({ manager, inputs: ['counter1', 'counter2'], barriers, bug }),

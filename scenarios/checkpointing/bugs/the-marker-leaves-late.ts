@@ -5,7 +5,8 @@ const process = tokenRing()
 const bug = 'the-marker-leaves-late'
 
 export default scenario({
-  title: 'A process records that it has the token, and sends it on before the marker: the snapshot has two',
+  title:
+    'A process records that it has the token, and sends it on before the marker: the snapshot has two',
   nodes: {
     ...cluster(2, chandyLamport({ process, bug })),
     watcher: chandyLamport({ process, snapshotEvery: ms(10), bug }),

@@ -30,7 +30,9 @@ export default scenario({
     ...cluster(2, chubbyFileClient({ ...clientOptions, workload: reading }), 'reader'),
   },
   // Only replicas are partitioned, so clients still reach the old master.
-  faults: [partitions({ every: seconds(1), lastFor: [seconds(2), seconds(3)], shapes: ['minority'] })],
+  faults: [
+    partitions({ every: seconds(1), lastFor: [seconds(2), seconds(3)], shapes: ['minority'] }),
+  ],
   until: seconds(6),
   violates: [linearizable(registerModel())],
 })

@@ -18,10 +18,16 @@ const workload = registerWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 
 export default scenario({
-  title: 'A write does not wait for cache invalidation, so a partitioned client keeps reading stale data',
+  title:
+    'A write does not wait for cache invalidation, so a partitioned client keeps reading stale data',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), masterLease: ms(200), bug }), 'c'),
-    writer: chubbyFileClient({ ...clientOptions, workload, operations: 15, thinkTime: [ms(200), ms(400)] }),
+    writer: chubbyFileClient({
+      ...clientOptions,
+      workload,
+      operations: 15,
+      thinkTime: [ms(200), ms(400)],
+    }),
     reader: chubbyFileClient({
       ...clientOptions,
       workload: reading,

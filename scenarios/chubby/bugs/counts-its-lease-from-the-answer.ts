@@ -23,7 +23,12 @@ export default scenario({
   title: "A client lease that is counted from the reply outlasts the master's lease",
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), longLease: seconds(1), masterLease: ms(200) }), 'c'),
-    writer: chubbyFileClient({ ...clientOptions, workload, operations: 10, thinkTime: [ms(400), ms(900)] }),
+    writer: chubbyFileClient({
+      ...clientOptions,
+      workload,
+      operations: 10,
+      thinkTime: [ms(400), ms(900)],
+    }),
     reader: chubbyFileClient({
       ...clientOptions,
       workload: reading,

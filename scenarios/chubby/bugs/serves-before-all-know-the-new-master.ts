@@ -21,7 +21,12 @@ export default scenario({
   title: 'A new master serves at once, without knowing which clients have cached copies',
   nodes: {
     c1: chubby({ lease: seconds(2), longLease: seconds(2), masterLease: ms(100), bug }),
-    writer: chubbyFileClient({ ...clientOptions, workload, operations: 15, thinkTime: [ms(200), ms(400)] }),
+    writer: chubbyFileClient({
+      ...clientOptions,
+      workload,
+      operations: 15,
+      thinkTime: [ms(200), ms(400)],
+    }),
     reader: chubbyFileClient({
       ...clientOptions,
       workload: reading,

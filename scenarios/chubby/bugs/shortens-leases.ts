@@ -20,7 +20,8 @@ const workerOptions = {
 }
 
 export default scenario({
-  title: 'A new master grants shorter leases than the old one promised, so two workers hold the lock',
+  title:
+    'A new master grants shorter leases than the old one promised, so two workers hold the lock',
   nodes: {
     c1: chubby({ lease: ms(500), longLease: seconds(5), busyFrom: 1, masterLease: ms(100), bug }),
     early: worker({ ...workerOptions, thinkTime: [0, ms(50)], writes: 100 }),

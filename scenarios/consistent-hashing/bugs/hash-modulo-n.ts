@@ -27,7 +27,11 @@ export default scenario({
       membership: 'membership',
       changes: [{ after: ms(800), join: { id: 'n6' } }],
     }),
-    ...cluster(3, keyValueClient({ servers, operations: 20, workload: registerWorkload({ keys: 10 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 20, workload: registerWorkload({ keys: 10 }) }),
+      'c',
+    ),
   },
   healAt: seconds(4),
   until: seconds(6),

@@ -31,13 +31,19 @@ export default scenario({
         { after: ms(500), join: { id: 'n2' } },
       ],
     }),
-    ...cluster(3, keyValueClient({ servers, operations: 20, workload: registerWorkload({ keys: 10 }) }), 'c'),
+    ...cluster(
+      3,
+      keyValueClient({ servers, operations: 20, workload: registerWorkload({ keys: 10 }) }),
+      'c',
+    ),
   },
   healAt: seconds(4),
   until: seconds(6),
   // The members after the one that left are renumbered, so bounded movement fails too.
   holds: [
-    ...storeSafety.filter((property) => property !== sameMembersPlaceAlike && property !== movementBounded),
+    ...storeSafety.filter(
+      (property) => property !== sameMembersPlaceAlike && property !== movementBounded,
+    ),
     ...storeLiveness(),
     everyKeyValueOperationReturns(),
   ],

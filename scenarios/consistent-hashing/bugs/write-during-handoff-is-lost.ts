@@ -1,4 +1,13 @@
-import { clog, cluster, keyValueClient, ms, registerWorkload, scenario, seconds, uniform } from 'lightcone'
+import {
+  clog,
+  cluster,
+  keyValueClient,
+  ms,
+  registerWorkload,
+  scenario,
+  seconds,
+  uniform,
+} from 'lightcone'
 import {
   administrator,
   membershipService,
@@ -14,7 +23,10 @@ export default scenario({
   nodes: {
     // n1 holds no keys, and only coordinates requests.
     membership: membershipService({ members: ['n2', 'n3'], replicas: 1 }),
-    ...cluster(4, storeNode({ membership: 'membership', replicas: 1, bug: 'write-during-handoff-is-lost' })),
+    ...cluster(
+      4,
+      storeNode({ membership: 'membership', replicas: 1, bug: 'write-during-handoff-is-lost' }),
+    ),
     administrator: administrator({
       membership: 'membership',
       // With this weight, n4 takes most of the keys.

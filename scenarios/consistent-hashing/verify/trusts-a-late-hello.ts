@@ -1,5 +1,9 @@
 import { at, cluster, constant, degrade, ms, partition, scenario, seconds, wipe } from 'lightcone'
-import { membershipService, nodesServeOnlyAfterTransfer, storeNode } from 'lightcone/consistent-hashing'
+import {
+  membershipService,
+  nodesServeOnlyAfterTransfer,
+  storeNode,
+} from 'lightcone/consistent-hashing'
 
 const bug = 'trusts-a-late-hello'
 const members = [
@@ -14,7 +18,10 @@ export default scenario({
     ...cluster(2, storeNode({ membership: 'membership', replicas: 2, virtualNodes: 8, bug })),
   },
   faults: [
-    at(ms(100), degrade({ latency: constant(ms(200)) }, { from: ['n2'], to: ['membership'], lasts: ms(20) })),
+    at(
+      ms(100),
+      degrade({ latency: constant(ms(200)) }, { from: ['n2'], to: ['membership'], lasts: ms(20) }),
+    ),
     at(ms(100), wipe('n2', { lasts: ms(10) })),
     at(ms(130), wipe('n2', { lasts: ms(10) })),
     at(ms(100), partition([['n1'], ['n2']], { lasts: ms(400) })),

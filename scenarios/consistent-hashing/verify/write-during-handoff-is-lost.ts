@@ -26,7 +26,10 @@ export default scenario({
     'H2, small: n2 has handed a key over to n3, and takes a write of it that n1 began before; it is lost',
   nodes: {
     membership: membershipService({ members: ['n1', 'n2'], replicas: 1 }),
-    ...cluster(3, storeNode({ membership: 'membership', replicas: 1, virtualNodes: 8, incarnation: 1, bug })),
+    ...cluster(
+      3,
+      storeNode({ membership: 'membership', replicas: 1, virtualNodes: 8, incarnation: 1, bug }),
+    ),
     writer: oneShotClient({
       to: 'n1',
       asks: { type: 'put', key, counter: 1, writer: 'writer', value: 'plums' },

@@ -1,7 +1,8 @@
 import { chaos, cluster, ms, scenario, seconds } from 'lightcone'
 import { additions, crdtClient, crdtReplica, everyAdditionCounts, pnCounter } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
 
 export default scenario({
   title:

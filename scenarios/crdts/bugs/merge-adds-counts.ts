@@ -1,7 +1,8 @@
 import { chaos, cluster, ms, scenario, seconds } from 'lightcone'
 import { additions, crdtClient, crdtReplica, dataMeansItsUpdates, pnCounter } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
 
 export default scenario({
   title: 'Summing counts in a merge inflates them with every repeated merge',

@@ -1,7 +1,8 @@
 import { cluster, constant, ms, scenario, seconds } from 'lightcone'
 import { crdtClient, crdtReplica, dataMeansItsUpdates, lwwRegister, writes } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: writes, thinkTime: [ms(99), ms(99)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: writes, thinkTime: [ms(99), ms(99)] })
 
 export default scenario({
   title: 'Two writes with equal timestamps leave each replica with the one that it merged last',

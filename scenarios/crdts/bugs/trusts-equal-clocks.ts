@@ -1,7 +1,8 @@
 import { chaos, cluster, ms, scenario, seconds } from 'lightcone'
 import { crdtClient, crdtReplica, dataMeansItsUpdates, elements, orSet } from 'lightcone/crdts'
 
-const client = (replica: string) => crdtClient({ replica, updates: elements, thinkTime: [0, ms(400)] })
+const client = (replica: string) =>
+  crdtClient({ replica, updates: elements, thinkTime: [0, ms(400)] })
 
 export default scenario({
   title: 'Equal version vectors imply equal sets only if removals count as updates',

@@ -15,7 +15,8 @@ const client = defineNode<object, Message>('client', {
 })
 
 export default scenario({
-  title: 'In every interleaving of two additions, two removals and gossip, a set matches its specification',
+  title:
+    'In every interleaving of two additions, two removals and gossip, a set matches its specification',
   nodes: { ...cluster(2, crdtReplica({ data: orSet, deltas: false })), client: client() },
   until: ms(200),
   holds: [dataMeansItsUpdates(orSet)],

@@ -10,7 +10,10 @@ const { nodes, machines, client } = hdfsCluster({
 
 export default scenario({
   title: 'A block that was written while one rack was down stays on a single rack',
-  nodes: { ...nodes, writer: hdfsUser({ hdfs: client, script: [{ type: 'put', path, records: ['one'] }] }) },
+  nodes: {
+    ...nodes,
+    writer: hdfsUser({ hdfs: client, script: [{ type: 'put', path, records: ['one'] }] }),
+  },
   machines,
   faults: [at(0, crash({ rack: 'r2' }, { lasts: seconds(2) }))],
   until: seconds(5),

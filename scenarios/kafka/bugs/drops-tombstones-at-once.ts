@@ -2,7 +2,8 @@ import { ms, scenario } from 'lightcone'
 import { kafka, kafkaConsumer, kafkaProducer, readersEndWithLatestValues } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A tombstone is written and dropped while a reader is busy, so the reader keeps the deleted value',
+  title:
+    'A tombstone is written and dropped while a reader is busy, so the reader keeps the deleted value',
   nodes: {
     ...kafka({
       brokers: 1,

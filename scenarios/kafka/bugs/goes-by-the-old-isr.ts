@@ -11,7 +11,12 @@ export default scenario({
   title:
     'The controller adds a follower to the ISR, the leader commits without it, and the follower is elected',
   nodes: {
-    ...kafka({ brokers: 2, topics: { orders: {} }, replicaLagTime: ms(500), bug: 'goes-by-the-old-isr' }),
+    ...kafka({
+      brokers: 2,
+      topics: { orders: {} },
+      replicaLagTime: ms(500),
+      bug: 'goes-by-the-old-isr',
+    }),
     producer: kafkaProducer({
       topic: 'orders',
       records: [

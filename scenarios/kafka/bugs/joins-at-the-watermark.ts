@@ -10,7 +10,10 @@ export default scenario({
     operator: kafkaAdmin({ commands: [{ at: ms(800), partition: 'orders-0', leader: 'b2' }] }),
   },
   network: { latency: constant(ms(2)) },
-  faults: [at(ms(150), partitionOneWay(['b1', 'b2'], ['b3'])), at(ms(700), partitionOneWay(['b1'], ['b2']))],
+  faults: [
+    at(ms(150), partitionOneWay(['b1', 'b2'], ['b3'])),
+    at(ms(700), partitionOneWay(['b1'], ['b2'])),
+  ],
   until: ms(900),
   violates: [leaderCandidateCompleteness],
 })

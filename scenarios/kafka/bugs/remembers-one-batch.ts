@@ -18,7 +18,10 @@ export default scenario({
     consumer: kafkaConsumer({ topics: ['orders'] }),
   },
   faults: [
-    at(ms(250), degrade({ latency: constant(ms(80)) }, { from: ['b1'], to: ['producer'], lasts: ms(100) })),
+    at(
+      ms(250),
+      degrade({ latency: constant(ms(80)) }, { from: ['b1'], to: ['producer'], lasts: ms(100) }),
+    ),
   ],
   until: ms(700),
   violates: [intactLogs(), producerOrder],

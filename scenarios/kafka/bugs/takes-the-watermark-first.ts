@@ -2,7 +2,8 @@ import { at, clog, ms, scenario, seconds } from 'lightcone'
 import { kafka, kafkaConsumer, kafkaProducer, readConsistency } from 'lightcone/kafka'
 
 export default scenario({
-  title: "A former leader applies its successor's watermark to its own log and serves an uncommitted record",
+  title:
+    "A former leader applies its successor's watermark to its own log and serves an uncommitted record",
   nodes: {
     ...kafka({
       brokers: 2,
@@ -11,7 +12,11 @@ export default scenario({
       bug: 'takes-the-watermark-first',
     }),
     near: kafkaProducer({ topic: 'orders', acks: 1, records: [{ at: ms(200), value: 'a' }] }),
-    far: kafkaProducer({ topic: 'orders', retryBackoff: ms(10), records: [{ at: ms(700), value: 'b' }] }),
+    far: kafkaProducer({
+      topic: 'orders',
+      retryBackoff: ms(10),
+      records: [{ at: ms(700), value: 'b' }],
+    }),
     consumer: kafkaConsumer({ topics: ['orders'], fetchFrom: 'b1' }),
   },
   faults: [

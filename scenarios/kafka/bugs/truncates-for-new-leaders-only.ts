@@ -2,7 +2,8 @@ import { at, clog, constant, ms, scenario, seconds } from 'lightcone'
 import { kafka, kafkaAdmin, kafkaProducer, logMatching } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A follower misses the epoch in which another broker led, and keeps what its leader dropped then',
+  title:
+    'A follower misses the epoch in which another broker led, and keeps what its leader dropped then',
   nodes: {
     ...kafka({ topics: { orders: {} }, bug: 'truncates-for-new-leaders-only' }),
     producer: kafkaProducer({

@@ -2,7 +2,8 @@ import { at, ms, partitionOneWay, scenario } from 'lightcone'
 import { kafka, kafkaAdmin, kafkaProducer, leaderCompleteness } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A follower drops a record that it does not know to be committed, and leads before it has it again',
+  title:
+    'A follower drops a record that it does not know to be committed, and leads before it has it again',
   nodes: {
     ...kafka({ topics: { orders: {} }, bug: 'truncates-to-its-watermark' }),
     producer: kafkaProducer({ topic: 'orders', records: [{ at: ms(200), value: 'a' }] }),

@@ -2,7 +2,8 @@ import { at, crash, ms, pause, scenario, seconds } from 'lightcone'
 import { kafka, kafkaProducer, noLossOfCommittedRecords } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'The last replica in sync comes back with an empty log and leads, and the other truncates to match',
+  title:
+    'The last replica in sync comes back with an empty log and leads, and the other truncates to match',
   nodes: {
     ...kafka({
       brokers: 2,
@@ -12,7 +13,10 @@ export default scenario({
     }),
     producer: kafkaProducer({ topic: 'orders', records: [{ at: ms(200), value: 'a' }] }),
   },
-  faults: [at(ms(300), pause('b2', { lasts: seconds(1) })), at(ms(750), crash('b1', { lasts: ms(100) }))],
+  faults: [
+    at(ms(300), pause('b2', { lasts: seconds(1) })),
+    at(ms(750), crash('b1', { lasts: ms(100) })),
+  ],
   until: ms(1_600),
   violates: [noLossOfCommittedRecords],
 })

@@ -17,7 +17,8 @@ const worker = lockWorker(leaseLock)
 const workerOptions = { service: { servers, ttl: seconds(2) }, store: 'store', turns: 1 } as const
 
 export default scenario({
-  title: 'A partitioned leader grants the lock, and the next leader grants it again with the same token',
+  title:
+    'A partitioned leader grants the lock, and the next leader grants it again with the same token',
   nodes: {
     ...cluster(3, leaseServer({ ttl: seconds(2), bug: 'answers-before-a-majority-knows' })),
     early: worker({ ...workerOptions, thinkTime: [0, 0], writes: 30 }),

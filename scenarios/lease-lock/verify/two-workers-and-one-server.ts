@@ -1,4 +1,12 @@
-import { cluster, guardedStore, lockWorker, ms, mutualExclusionAtStore, scenario, seconds } from 'lightcone'
+import {
+  cluster,
+  guardedStore,
+  lockWorker,
+  ms,
+  mutualExclusionAtStore,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { leaseLock, leaseServer } from 'lightcone/lease-lock'
 
 const tick = ms(10)
@@ -14,7 +22,8 @@ const worker = lockWorker(leaseLock)({
 })
 
 export default scenario({
-  title: 'Whether a lock is released or its lease expires, fencing tokens preserve mutual exclusion',
+  title:
+    'Whether a lock is released or its lease expires, fencing tokens preserve mutual exclusion',
   nodes: {
     n1: leaseServer({ ttl, lookEvery: ttl, electionTimeout: [ttl, ttl], heartbeat: tick }),
     ...cluster(2, worker, 'worker'),

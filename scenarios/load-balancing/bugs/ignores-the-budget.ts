@@ -5,7 +5,13 @@ export default scenario({
   title: 'Retries beyond the budget keep a database busy with abandoned requests',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: evenly(10) }),
-    lb: balancer({ servers: ['db'], timeout: ms(300), retry: {}, budget: {}, bug: 'ignores-the-budget' }),
+    lb: balancer({
+      servers: ['db'],
+      timeout: ms(300),
+      retry: {},
+      budget: {},
+      bug: 'ignores-the-budget',
+    }),
     db: backend({ work: ms(50), dropsExpired: false }),
   },
   faults: [at(ms(500), pause('db'))],

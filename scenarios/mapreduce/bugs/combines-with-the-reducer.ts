@@ -10,7 +10,8 @@ const hadoop = mapReduceCluster({
       input: '/readings',
       output: '/mean',
       map: (reading, { emit }) => emit('mean', reading),
-      reduce: (key, readings, { emit }) => emit(key, readings.reduce((a, b) => a + b) / readings.length),
+      reduce: (key, readings, { emit }) =>
+        emit(key, readings.reduce((a, b) => a + b) / readings.length),
     }),
   ],
 })

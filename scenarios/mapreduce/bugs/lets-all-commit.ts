@@ -5,7 +5,8 @@ import { stallingCommitter } from '../stalling-committer.ts'
 const { hadoop, world } = stallingCommitter({ bug: 'lets-all-commit' })
 
 export default scenario({
-  title: 'A reducer stalls as it commits, its backup commits too, and the output has their part twice',
+  title:
+    'A reducer stalls as it commits, its backup commits too, and the output has their part twice',
   ...world,
   violates: [oneAttemptCommits(hadoop)],
 })

@@ -24,7 +24,10 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
     // Delay p1's proposal until p2 has a higher promise and its own value is accepted.
-    { when: ({ p1 }) => p1.attempt?.promises === null, fault: clog(['p1'], acceptors, { lasts: ms(60) }) },
+    {
+      when: ({ p1 }) => p1.attempt?.promises === null,
+      fault: clog(['p1'], acceptors, { lasts: ms(60) }),
+    },
     // One learner learns p2's value. The other is down, and queries the acceptors later.
     { when: ({ a1 }) => a1.accepted !== null, fault: crash('l2', { lasts: ms(60) }) },
   ],

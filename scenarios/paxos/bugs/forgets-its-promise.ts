@@ -14,7 +14,10 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
     // Delay n1's proposal until the others have promised n2's higher ballot.
-    { when: ({ n1 }) => n1.attempt?.promises === null, fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(60) }) },
+    {
+      when: ({ n1 }) => n1.attempt?.promises === null,
+      fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(60) }),
+    },
     // They accept n2's proposal, and crash.
     { when: ({ n2 }) => n2.accepted !== null, fault: crash('n2', { lasts: ms(1) }) },
     { when: ({ n3 }) => n3.accepted !== null, fault: crash('n3', { lasts: ms(1) }) },

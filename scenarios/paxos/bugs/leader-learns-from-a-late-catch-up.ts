@@ -1,11 +1,31 @@
-import { at, constant, crash, degrade, logClient, ms, partition, percent, scenario, seconds } from 'lightcone'
+import {
+  at,
+  constant,
+  crash,
+  degrade,
+  logClient,
+  ms,
+  partition,
+  percent,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { multiPaxos, multiPaxosStateMachineSafety } from 'lightcone/paxos'
 
 // The timeouts only settle who leads: n1, then n2, then n3.
 const replica = (timeout: number) =>
-  multiPaxos({ bug: 'leader-learns-from-a-late-catch-up', leaderTimeout: [ms(timeout), ms(timeout + 10)] })
+  multiPaxos({
+    bug: 'leader-learns-from-a-late-catch-up',
+    leaderTimeout: [ms(timeout), ms(timeout + 10)],
+  })
 const client = (servers: string[]) =>
-  logClient({ servers, operations: 60, reads: 'command', thinkTime: [ms(20), ms(40)], timeout: ms(50) })
+  logClient({
+    servers,
+    operations: 60,
+    reads: 'command',
+    thinkTime: [ms(20), ms(40)],
+    timeout: ms(50),
+  })
 
 export default scenario({
   title:
@@ -23,7 +43,10 @@ export default scenario({
     at(ms(1), crash('n2', { lasts: ms(600) })),
     at(ms(1), crash('n3', { lasts: ms(1200) })),
     // n2 restarts and asks n1 for what it has missed. The request takes 1.4 s.
-    at(ms(600), degrade({ latency: constant(ms(1400)) }, { from: ['n2'], to: ['n1'], lasts: ms(100) })),
+    at(
+      ms(600),
+      degrade({ latency: constant(ms(1400)) }, { from: ['n2'], to: ['n1'], lasts: ms(100) }),
+    ),
     at(ms(700), crash('n1', { lasts: ms(400) })),
     // n2 leads and is left with n4. n3 takes over with n1 and n5.
     at(

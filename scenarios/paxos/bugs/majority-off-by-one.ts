@@ -7,7 +7,10 @@ export default scenario({
   network: {
     latency: uniform(ms(1), ms(10)),
     // n2 learns late what the others have chosen.
-    links: { 'n1>n2': { latency: uniform(ms(30), ms(50)) }, 'n3>n2': { latency: uniform(ms(30), ms(50)) } },
+    links: {
+      'n1>n2': { latency: uniform(ms(30), ms(50)) },
+      'n3>n2': { latency: uniform(ms(30), ms(50)) },
+    },
   },
   until: seconds(3),
   holds: [paxosValidity(['n1', 'n2', 'n3'])],

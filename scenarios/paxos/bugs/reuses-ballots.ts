@@ -29,7 +29,10 @@ export default scenario({
   // are lost.
   faults: [
     { when: ({ a1 }) => a1.accepted !== null, fault: crash('p1', { lasts: ms(1) }) },
-    { when: ({ a1 }) => a1.accepted !== null, fault: partition([['p1'], ['a2', 'a3']], { lasts: ms(20) }) },
+    {
+      when: ({ a1 }) => a1.accepted !== null,
+      fault: partition([['p1'], ['a2', 'a3']], { lasts: ms(20) }),
+    },
   ],
   until: seconds(3),
   holds: [learnersValidity(values)],

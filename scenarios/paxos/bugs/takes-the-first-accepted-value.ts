@@ -14,7 +14,8 @@ const learners = ['l1', 'l2'] as const
 const proposers = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'The first accepted value instead of that of the highest ballot: a chosen value is overridden',
+  title:
+    'The first accepted value instead of that of the highest ballot: a chosen value is overridden',
   nodes: {
     p1: proposer({ bug, acceptors, backOff: [ms(60), ms(70)] }),
     p2: proposer({ bug, acceptors, backOff: [ms(100), ms(130)] }),
@@ -23,7 +24,10 @@ export default scenario({
   },
   network: {
     latency: uniform(ms(5), ms(10)),
-    links: { 'p1>a1': { latency: uniform(ms(1), ms(2)) }, 'a1>p1': { latency: uniform(ms(1), ms(2)) } },
+    links: {
+      'p1>a1': { latency: uniform(ms(1), ms(2)) },
+      'a1>p1': { latency: uniform(ms(1), ms(2)) },
+    },
   },
   // p1's proposal reaches only a1. While those two are partitioned, the others choose p2's value.
   faults: [

@@ -16,7 +16,10 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
     // Delay p1's proposal until p2 has a higher promise and the acceptors have crashed.
-    { when: ({ p1 }) => p1.attempt?.promises === null, fault: clog(['p1'], acceptors, { lasts: ms(60) }) },
+    {
+      when: ({ p1 }) => p1.attempt?.promises === null,
+      fault: clog(['p1'], acceptors, { lasts: ms(60) }),
+    },
     { when: ({ a1 }) => a1.accepted !== null, fault: crash('a1', { lasts: ms(1) }) },
     { when: ({ a2 }) => a2.accepted !== null, fault: crash('a2', { lasts: ms(1) }) },
   ],

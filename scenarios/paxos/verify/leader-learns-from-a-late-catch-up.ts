@@ -9,7 +9,11 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { leaderLearnsOnlyOwnProposals, multiPaxos, multiPaxosStateMachineSafety } from 'lightcone/paxos'
+import {
+  leaderLearnsOnlyOwnProposals,
+  multiPaxos,
+  multiPaxosStateMachineSafety,
+} from 'lightcone/paxos'
 
 /** Sends two commands to n1, and ignores the responses. */
 const writer = defineNode<{ sent: number }, LogRequest, object, 'write'>('writer', {
@@ -26,7 +30,10 @@ const writer = defineNode<{ sent: number }, LogRequest, object, 'write'>('writer
 })
 
 const replica = (timeout: number) =>
-  multiPaxos({ bug: 'leader-learns-from-a-late-catch-up', leaderTimeout: [ms(timeout), ms(timeout)] })
+  multiPaxos({
+    bug: 'leader-learns-from-a-late-catch-up',
+    leaderTimeout: [ms(timeout), ms(timeout)],
+  })
 
 export default scenario({
   title: 'P6, small: a replaced leader learns what its successor chose',
@@ -38,7 +45,10 @@ export default scenario({
     at(ms(1), delayMessages({ type: 'catchUp', by: seconds(1) })),
     at(ms(300), isolate('n1', { lasts: ms(300) })),
     at(ms(590), delayMessages({ from: ['n2'], by: seconds(2) })),
-    at(ms(590), delayMessages({ to: ['n2'], where: ({ type }) => type !== 'known', by: seconds(2) })),
+    at(
+      ms(590),
+      delayMessages({ to: ['n2'], where: ({ type }) => type !== 'known', by: seconds(2) }),
+    ),
   ],
   until: seconds(1.5),
   holds: [multiPaxosStateMachineSafety],
@@ -53,7 +63,9 @@ export default scenario({
           ? ['command', 'acceptedSlot', 'prepareAll', 'catchUp'].includes(type)
           : type === 'promiseAll',
       n2: ({ role, promised }, { type }) =>
-        role.type === 'leader' ? type === 'known' : type === (promised === null ? 'heartbeat' : 'promiseAll'),
+        role.type === 'leader'
+          ? type === 'known'
+          : type === (promised === null ? 'heartbeat' : 'promiseAll'),
       n3: (_replica, { type }) => ['prepareAll', 'acceptSlot'].includes(type),
     },
     // A command is chosen before n2 campaigns, and the second one is sent to n1's second ballot.

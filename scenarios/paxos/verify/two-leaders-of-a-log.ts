@@ -19,7 +19,9 @@ const writer = defineNode<object, LogRequest, { to: string }, 'write'>('writer',
  * its replica leads.
  */
 const mayReceive = ({ role }: MultiPaxosNode, { type }: { type: string }) =>
-  type === 'command' ? role.type === 'leader' : !['prepareAll', 'acceptSlot', 'heartbeat'].includes(type)
+  type === 'command'
+    ? role.type === 'leader'
+    : !['prepareAll', 'acceptSlot', 'heartbeat'].includes(type)
 
 export default scenario({
   title: 'Two leaders of Multi-Paxos propose different commands, and no slot gets two values',

@@ -6,7 +6,8 @@ const acceptors = ['a1', 'a2', 'a3'] as const
 const learners = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'Paxos: two proposers and three acceptors choose one value, in whatever order messages come',
+  title:
+    'Paxos: two proposers and three acceptors choose one value, in whatever order messages come',
   nodes: {
     ...cluster(2, proposer({ acceptors, backOff: [ms(10), ms(20)] }), 'p'),
     ...cluster(3, acceptor({ learners }), 'a'),

@@ -22,7 +22,10 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
-    { when: ({ n1, n2, n3 }) => n1.applied > Math.max(n2.applied, n3.applied) + 1, fault: crash('n1') },
+    {
+      when: ({ n1, n2, n3 }) => n1.applied > Math.max(n2.applied, n3.applied) + 1,
+      fault: crash('n1'),
+    },
   ],
   until: seconds(2),
   violates: [linearizable(keyValueModel())],

@@ -22,7 +22,11 @@ export default scenario({
   nodes: {
     ...cluster(3, primaryBackup({ master: 'master', bug: 'the-old-primary-serves-on' })),
     master: primaryBackupMaster({ servers }),
-    ...cluster(2, logClient({ servers: ['n2', 'n3'], operations: 20, workload: baseWorkload }), 'c'),
+    ...cluster(
+      2,
+      logClient({ servers: ['n2', 'n3'], operations: 20, workload: baseWorkload }),
+      'c',
+    ),
     ...cluster(2, logClient({ servers, operations: 20, workload: reading }), 'reader'),
   },
   network: { latency: uniform(ms(1), ms(5)) },

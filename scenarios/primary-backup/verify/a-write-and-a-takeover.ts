@@ -1,18 +1,29 @@
-import { always, cluster, defineNode, type LogRequest, type LogResponse, ms, scenario } from 'lightcone'
+import {
+  always,
+  cluster,
+  defineNode,
+  type LogRequest,
+  type LogResponse,
+  ms,
+  scenario,
+} from 'lightcone'
 import { primaryBackup, primaryBackupMaster } from 'lightcone/primary-backup'
 
-const client = defineNode<{ isAnswered: boolean }, LogRequest | LogResponse, object, 'ask'>('client', {
-  client: true,
-  initial: () => ({ isAnswered: false }),
-  boot: (_state, ctx) => ctx.after(ms(100), 'ask'),
-  timeout: { ask: (_state, ctx) => ctx.send('n1', { type: 'register' }) },
-  on: {
-    registered(state) {
-      state.isAnswered = true
+const client = defineNode<{ isAnswered: boolean }, LogRequest | LogResponse, object, 'ask'>(
+  'client',
+  {
+    client: true,
+    initial: () => ({ isAnswered: false }),
+    boot: (_state, ctx) => ctx.after(ms(100), 'ask'),
+    timeout: { ask: (_state, ctx) => ctx.send('n1', { type: 'register' }) },
+    on: {
+      registered(state) {
+        state.isAnswered = true
+      },
+      notLeader() {},
     },
-    notLeader() {},
   },
-})
+)
 
 export default scenario({
   title: 'Whichever server the master declares dead, its primary has every acknowledged operation',

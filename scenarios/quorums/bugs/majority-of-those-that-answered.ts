@@ -10,7 +10,8 @@ const zones = [
 const quorums = hierarchical(zones, { bug: 'majority-of-those-that-answered' })
 
 export default scenario({
-  title: "The first responder counts as its zone's majority, so two disjoint sets of servers both decide",
+  title:
+    "The first responder counts as its zone's majority, so two disjoint sets of servers both decide",
   nodes: cluster(6, paxos({ quorums, backOff: [ms(5), ms(40)] })),
   network: { latency: uniform(ms(1), ms(10)) },
   // Partition the first server of each zone from the second.

@@ -15,7 +15,10 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   // n1 accepts its own proposal, which reaches the others late.
   faults: [
-    { when: ({ n1 }) => n1.attempt?.promises === null, fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(60) }) },
+    {
+      when: ({ n1 }) => n1.attempt?.promises === null,
+      fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(60) }),
+    },
   ],
   until: seconds(3),
   holds: [paxosValidity(['n1', 'n2', 'n3'])],

@@ -1,5 +1,11 @@
 import { cluster, crashes, logClient, ms, partitions, scenario, seconds, uniform } from 'lightcone'
-import { electionSafety, leaderAppendOnly, leaderCompleteness, logMatching, raft } from 'lightcone/raft'
+import {
+  electionSafety,
+  leaderAppendOnly,
+  leaderCompleteness,
+  logMatching,
+  raft,
+} from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3'] as const
 

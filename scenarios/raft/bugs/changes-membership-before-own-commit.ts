@@ -58,7 +58,10 @@ export default scenario({
       fault: partition([['n2', 'n3'], ['n4']]),
     },
     // Once n2 has removed n1, two of three are a majority. Meanwhile three of five re-elect n1.
-    { when: ({ n2 }) => hasVoters(n2, 3) && n2.commitIndex >= n2.configurationIndex, fault: heal() },
+    {
+      when: ({ n2 }) => hasVoters(n2, 3) && n2.commitIndex >= n2.configurationIndex,
+      fault: heal(),
+    },
     {
       when: ({ n2 }) => hasVoters(n2, 3) && n2.commitIndex >= n2.configurationIndex,
       fault: partition([

@@ -21,7 +21,8 @@ const hasCommittedAnOlderTerm = ({ role, currentTerm, commitIndex, log }: RaftSe
   role.type === 'leader' && commitIndex > 0 && log[commitIndex - 1]!.term < currentTerm
 
 export default scenario({
-  title: 'Figure 8: an entry of an older term is on a majority, and yet another leader may overwrite it',
+  title:
+    'Figure 8: an entry of an older term is on a majority, and yet another leader may overwrite it',
   nodes: {
     n1: raft({ ...options, electionTimeout: [ms(50), ms(60)] }),
     n2: slowToCampaign,

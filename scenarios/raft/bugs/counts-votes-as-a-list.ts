@@ -1,4 +1,14 @@
-import { at, cluster, logClient, ms, partition, percent, scenario, seconds, uniform } from 'lightcone'
+import {
+  at,
+  cluster,
+  logClient,
+  ms,
+  partition,
+  percent,
+  scenario,
+  seconds,
+  uniform,
+} from 'lightcone'
 import { electionSafety, leaderAppendOnly, raft } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const

@@ -19,7 +19,11 @@ export default scenario({
   },
   // Many votes arrive only after their candidate has begun another election.
   network: {
-    latency: bimodal({ usual: uniform(ms(1), ms(6)), tail: uniform(ms(12), ms(60)), rarely: percent(40) }),
+    latency: bimodal({
+      usual: uniform(ms(1), ms(6)),
+      tail: uniform(ms(12), ms(60)),
+      rarely: percent(40),
+    }),
   },
   until: seconds(3),
   holds: [leaderAppendOnly],

@@ -23,14 +23,20 @@ const transfer = (time: number, to: string) => ({
 })
 
 export default scenario({
-  title: 'A re-elected leader counts the refusal of a heartbeat from its earlier term, and reads stale data',
+  title:
+    'A re-elected leader counts the refusal of a heartbeat from its earlier term, and reads stale data',
   nodes: {
     ...cluster(3, raft({ bug: 'echoes-rounds-of-older-terms' })),
     administrator: raftAdministrator({
       servers,
       steps: [transfer(400, 'n1'), transfer(2100, 'n2'), transfer(2200, 'n1')],
     }),
-    reader: logClient({ servers: ['n1'], workload: reading, operations: 100, thinkTime: [ms(20), ms(30)] }),
+    reader: logClient({
+      servers: ['n1'],
+      workload: reading,
+      operations: 100,
+      thinkTime: [ms(20), ms(30)],
+    }),
     writer: logClient({
       servers: ['n2', 'n3'],
       workload,
@@ -40,8 +46,12 @@ export default scenario({
     }),
   },
   faults: [
-    // The heartbeats that n1 sends to n3 in these 50 ms arrive when n1 leads again, with low rounds.
-    at(ms(2000), degrade({ latency: constant(ms(400)) }, { from: ['n1'], to: ['n3'], lasts: ms(50) })),
+    // The heartbeats that n1 sends to n3 in these 50 ms arrive when n1 leads again, with low
+    // rounds.
+    at(
+      ms(2000),
+      degrade({ latency: constant(ms(400)) }, { from: ['n1'], to: ['n3'], lasts: ms(50) }),
+    ),
     at(
       ms(2500),
       partition([

@@ -18,7 +18,8 @@ export default scenario({
     client: logClient({ servers, operations: 5 }),
   },
   network: { latency: uniform(ms(1), ms(20)) },
-  // Crashes of a few milliseconds: the second request for a vote comes in the same term as the first.
+  // Crashes of a few milliseconds: the second request for a vote comes in the same term as the
+  // first.
   faults: [crashes({ every: ms(20), downFor: [ms(1), ms(5)] })],
   healAt: seconds(4),
   until: seconds(5),

@@ -20,7 +20,8 @@ const workload = keyValueWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) }
 
 export default scenario({
-  title: 'A lease that ignores drift: a slow clock lets a replaced leader believe that it still leads',
+  title:
+    'A lease that ignores drift: a slow clock lets a replaced leader believe that it still leads',
   nodes: {
     ...cluster(
       3,

@@ -1,5 +1,11 @@
 import { heal, isolate, ms, scenario, seconds, uniform } from 'lightcone'
-import { electionSafety, leaderAppendOnly, leaderCompleteness, type RaftServer, raft } from 'lightcone/raft'
+import {
+  electionSafety,
+  leaderAppendOnly,
+  leaderCompleteness,
+  type RaftServer,
+  raft,
+} from 'lightcone/raft'
 
 const options = {
   bug: 'commits-older-term-by-count',

@@ -14,7 +14,11 @@ export default scenario({
   ),
   // Most votes come only after their candidate has begun another election.
   network: {
-    latency: bimodal({ usual: uniform(ms(1), ms(6)), tail: uniform(ms(12), ms(60)), rarely: percent(60) }),
+    latency: bimodal({
+      usual: uniform(ms(1), ms(6)),
+      tail: uniform(ms(12), ms(60)),
+      rarely: percent(60),
+    }),
   },
   until: seconds(3),
   holds: [leaderAppendOnly],

@@ -13,7 +13,10 @@ export default scenario({
   // For seeded runs: n1 leads, then n2, then n1 again, and its first term's heartbeats reach n3
   // once more.
   faults: [
-    at(ms(200), delayMessages({ from: ['n1'], to: ['n3'], duplicate: true, by: ms(420), lasts: ms(100) })),
+    at(
+      ms(200),
+      delayMessages({ from: ['n1'], to: ['n3'], duplicate: true, by: ms(420), lasts: ms(100) }),
+    ),
     at(ms(300), isolate('n1', { lasts: ms(200) })),
     at(ms(550), crash('n2')),
   ],

@@ -29,13 +29,17 @@ const options = { reads: 'lease', driftBound: 0, preVote: false } as const
 
 const noStaleRead = always('no stale read', reader, ([state]) => {
   const [first, second] = state!.heardFrom
-  return second === undefined || `${second} answers under its lease, after ${first} has committed as leader`
+  return (
+    second === undefined ||
+    `${second} answers under its lease, after ${first} has committed as leader`
+  )
 })
 
 // Not a Raft bug: leases assume that followers wait at least as long as the leader expects
 // (dissertation §6.4.1).
 export default scenario({
-  title: "A leader whose election timeout is longer than its followers' serves reads under an expired lease",
+  title:
+    "A leader whose election timeout is longer than its followers' serves reads under an expired lease",
   nodes: {
     n1: raft({ ...options, electionTimeout: [ms(300), ms(300)], heartbeat: ms(200) }),
     n2: raft({ ...options, electionTimeout: [ms(200), ms(400)], heartbeat: ms(100) }),

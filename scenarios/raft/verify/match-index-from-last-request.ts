@@ -21,9 +21,13 @@ const registeringClient = defineNode<
 })
 
 export default scenario({
-  title: 'R6, small: the entries sent last are counted as replicated, and a later leader lacks them',
+  title:
+    'R6, small: the entries sent last are counted as replicated, and a later leader lacks them',
   nodes: {
-    ...cluster(3, raft({ bug: 'match-index-from-last-request', preVote: false, checkQuorum: false })),
+    ...cluster(
+      3,
+      raft({ bug: 'match-index-from-last-request', preVote: false, checkQuorum: false }),
+    ),
     client: registeringClient({ servers: ['n1'] }),
   },
   network: { latency: uniform(ms(1), ms(30)), loss: percent(20) },

@@ -2,7 +2,8 @@ import { at, cluster, degradations, delayMessages, ms, scenario, seconds } from 
 import { electionSafety, noVoteDuringLease, raft } from 'lightcone/raft'
 
 export default scenario({
-  title: 'R18, small: a late response raises the term of a follower, which then votes during a lease',
+  title:
+    'R18, small: a late response raises the term of a follower, which then votes during a lease',
   nodes: cluster(
     3,
     raft({

@@ -25,7 +25,11 @@ export default scenario({
         { at: ms(1_500), type: 'merge', key: 'k3', into: 'k1' },
       ],
     }),
-    ...cluster(3, rangeClient({ bug, driver, workload, operations: 12, thinkTime: [0, ms(300)] }), 'c'),
+    ...cluster(
+      3,
+      rangeClient({ bug, driver, workload, operations: 12, thinkTime: [0, ms(300)] }),
+      'c',
+    ),
   },
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(4),

@@ -34,11 +34,22 @@ export default scenario({
         { at: seconds(1), type: 'merge', key: 'k2', into: 'k1' },
       ],
     }),
-    ...cluster(2, rangeClient({ driver, workload, operations: 25, thinkTime: [0, ms(100)] }), 'writer'),
-    ...cluster(1, rangeClient({ driver, workload: reads, operations: 60, thinkTime: [0, ms(50)] }), 'reader'),
+    ...cluster(
+      2,
+      rangeClient({ driver, workload, operations: 25, thinkTime: [0, ms(100)] }),
+      'writer',
+    ),
+    ...cluster(
+      1,
+      rangeClient({ driver, workload: reads, operations: 60, thinkTime: [0, ms(50)] }),
+      'reader',
+    ),
   },
   // s2, which leads the source range, learns late that s1 has absorbed it.
-  network: { latency: uniform(ms(1), ms(10)), links: { 's1>s2': { latency: uniform(ms(150), ms(200)) } } },
+  network: {
+    latency: uniform(ms(1), ms(10)),
+    links: { 's1>s2': { latency: uniform(ms(150), ms(200)) } },
+  },
   until: seconds(2),
   holds: [eachKeyHasOneRange],
   violates: [linearizable(keyValueModel())],

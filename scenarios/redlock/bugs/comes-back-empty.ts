@@ -23,7 +23,9 @@ export default scenario({
     late: worker({ ...workerOptions, turns: 1, thinkTime: [ms(300), ms(400)] }),
     store: guardedStore(),
   },
-  faults: instances.slice(0, 3).map((id, index) => at(ms(500 + 100 * index), crash(id, { lasts: ms(10) }))),
+  faults: instances
+    .slice(0, 3)
+    .map((id, index) => at(ms(500 + 100 * index), crash(id, { lasts: ms(10) }))),
   until: seconds(4),
   violates: [mutualExclusionAtStore],
 })

@@ -1,4 +1,12 @@
-import { cluster, guardedStore, lockWorker, ms, mutualExclusionAtStore, scenario, seconds } from 'lightcone'
+import {
+  cluster,
+  guardedStore,
+  lockWorker,
+  ms,
+  mutualExclusionAtStore,
+  scenario,
+  seconds,
+} from 'lightcone'
 import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1', 'r2', 'r3', 'r4', 'r5'] as const

@@ -18,7 +18,11 @@ const workerOptions = { service: { instances, ttl: seconds(2) }, store: 'store' 
 export default scenario({
   title: 'The clocks of three instances jump forward, and a held lock becomes free',
   nodes: {
-    ...cluster(5, redlockInstance({ longestTtl: seconds(2), bug: 'expires-by-the-time-of-day' }), 'r'),
+    ...cluster(
+      5,
+      redlockInstance({ longestTtl: seconds(2), bug: 'expires-by-the-time-of-day' }),
+      'r',
+    ),
     early: worker({ ...workerOptions, turns: 1, thinkTime: [0, 0], writes: 30 }),
     late: worker({ ...workerOptions, turns: 1, thinkTime: [ms(300), ms(400)] }),
     store: guardedStore(),

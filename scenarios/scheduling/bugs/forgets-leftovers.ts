@@ -11,7 +11,12 @@ const jobs = Object.entries({ alice: 100, bob: 50, carol: 11, dave: 3 }).map(([n
 export default scenario({
   title: 'dave needs only three of 40 CPUs, and his unused share stays with alice, who came first',
   nodes: {
-    master: resourceManager({ bug: 'forgets-leftovers', policy: 'fair', preemptAfter: ms(500), jobs }),
+    master: resourceManager({
+      bug: 'forgets-leftovers',
+      policy: 'fair',
+      preemptAfter: ms(500),
+      jobs,
+    }),
     ...cluster(4, nodeManager({ cpus: 10 })),
   },
   until: seconds(4),

@@ -7,7 +7,10 @@ function* program(sc: SparkContext) {
   return [yield* numbers.count(), yield* numbers.collect()]
 }
 
-const spark = sparkCluster({ bug: 'counts-on-lost-caches', applications: [{ name: 'twice', program }] })
+const spark = sparkCluster({
+  bug: 'counts-on-lost-caches',
+  applications: [{ name: 'twice', program }],
+})
 
 export default scenario({
   title:

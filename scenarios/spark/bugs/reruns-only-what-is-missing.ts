@@ -7,7 +7,8 @@ const { spark, world } = lostRepartition((repartitioned) => repartitioned.distin
 })
 
 export default scenario({
-  title: 'One map of a repartition re-runs and distributes differently: 16 distinct numbers become 15',
+  title:
+    'One map of a repartition re-runs and distributes differently: 16 distinct numbers become 15',
   ...world,
   violates: [resultsEqualLocalRun(spark)],
 })

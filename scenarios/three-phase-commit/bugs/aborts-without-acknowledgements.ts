@@ -24,7 +24,10 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(5)) },
   faults: [
     { when: ({ coordinator }) => isCommittable(coordinator), fault: crash('carol') },
-    { when: ({ coordinator }) => siteHasDecided(coordinator, 'abort'), fault: crash('coordinator') },
+    {
+      when: ({ coordinator }) => siteHasDecided(coordinator, 'abort'),
+      fault: crash('coordinator'),
+    },
     // Also crash the only site that the abort was sent to.
     { when: ({ coordinator }) => siteHasDecided(coordinator, 'abort'), fault: crash('alice') },
   ],

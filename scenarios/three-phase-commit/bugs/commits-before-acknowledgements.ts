@@ -1,5 +1,9 @@
 import { crash, ms, scenario, seconds, uniform } from 'lightcone'
-import { siteHasDecided, threePhaseCommit, threePhaseCommitProperties } from 'lightcone/three-phase-commit'
+import {
+  siteHasDecided,
+  threePhaseCommit,
+  threePhaseCommitProperties,
+} from 'lightcone/three-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 
@@ -19,7 +23,10 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(5)) },
   faults: [
     // Both crash together, so no surviving site has the pre-commit.
-    { when: ({ coordinator }) => siteHasDecided(coordinator, 'commit'), fault: crash('coordinator') },
+    {
+      when: ({ coordinator }) => siteHasDecided(coordinator, 'commit'),
+      fault: crash('coordinator'),
+    },
     { when: ({ coordinator }) => siteHasDecided(coordinator, 'commit'), fault: crash('alice') },
   ],
   until: seconds(3),

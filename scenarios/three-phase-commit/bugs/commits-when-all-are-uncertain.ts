@@ -1,5 +1,9 @@
 import { crash, ms, scenario, seconds, uniform } from 'lightcone'
-import { siteHasDecided, threePhaseCommit, threePhaseCommitProperties } from 'lightcone/three-phase-commit'
+import {
+  siteHasDecided,
+  threePhaseCommit,
+  threePhaseCommitProperties,
+} from 'lightcone/three-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 

@@ -1,10 +1,15 @@
 import { crash, ms, scenario, seconds, uniform } from 'lightcone'
-import { isCommittable, threePhaseCommit, threePhaseCommitProperties } from 'lightcone/three-phase-commit'
+import {
+  isCommittable,
+  threePhaseCommit,
+  threePhaseCommitProperties,
+} from 'lightcone/three-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = threePhaseCommitProperties
 
 export default scenario({
-  title: '3PC-5: a site that decides before the last to fail is back aborts what others had committed',
+  title:
+    '3PC-5: a site that decides before the last to fail is back aborts what others had committed',
   nodes: {
     coordinator: threePhaseCommit({
       participants: ['alice', 'bob'],

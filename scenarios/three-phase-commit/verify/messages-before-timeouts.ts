@@ -18,7 +18,8 @@ const haveDecided = (...sites: readonly CommitSite[]) =>
 // The converse of T5: in a synchronous system, sites agree and do not block as long as one stays
 // up.
 export default scenario({
-  title: 'Three-phase commit does not block if timeouts exceed message delays, whichever sites crash',
+  title:
+    'Three-phase commit does not block if timeouts exceed message delays, whichever sites crash',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob', 'carol'], sendingTime: ms(1) }),
     alice: site,

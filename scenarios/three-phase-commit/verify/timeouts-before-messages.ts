@@ -1,5 +1,9 @@
 import { degrade, ms, scenario, seconds, uniform } from 'lightcone'
-import { isUncertainSite, threePhaseCommit, threePhaseCommitProperties } from 'lightcone/three-phase-commit'
+import {
+  isUncertainSite,
+  threePhaseCommit,
+  threePhaseCommitProperties,
+} from 'lightcone/three-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = threePhaseCommitProperties
 

@@ -23,7 +23,10 @@ export default scenario({
       when: ({ alice, bob }) => isUncertain(alice) && isUncertain(bob),
       fault: partitionOneWay(['coordinator'], ['bob'], { lasts: ms(150) }),
     },
-    { when: ({ alice }) => hasDecided(alice, 'commit'), fault: crash('coordinator', { lasts: ms(100) }) },
+    {
+      when: ({ alice }) => hasDecided(alice, 'commit'),
+      fault: crash('coordinator', { lasts: ms(100) }),
+    },
   ],
   healAt: seconds(3),
   until: seconds(5),

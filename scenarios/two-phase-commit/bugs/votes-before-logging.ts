@@ -24,7 +24,8 @@ export default scenario({
       fault: clog(['coordinator'], ['bob'], { lasts: seconds(1) }),
     },
     {
-      when: ({ coordinator, alice }) => isUncertain(alice) && Object.keys(coordinator.committed).length > 0,
+      when: ({ coordinator, alice }) =>
+        isUncertain(alice) && Object.keys(coordinator.committed).length > 0,
       fault: crash('alice', { lasts: ms(50) }),
     },
     { when: ({ alice }) => hasDecided(alice, 'commit'), fault: crash('coordinator') },

@@ -1,5 +1,10 @@
 import { crash, ms, scenario, seconds, uniform } from 'lightcone'
-import { coordinator, isUncertain, participant, twoPhaseCommitProperties } from 'lightcone/two-phase-commit'
+import {
+  coordinator,
+  isUncertain,
+  participant,
+  twoPhaseCommitProperties,
+} from 'lightcone/two-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, allDecideAfterRepair, nonBlocking } =
   twoPhaseCommitProperties

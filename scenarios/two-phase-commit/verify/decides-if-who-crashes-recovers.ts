@@ -1,5 +1,10 @@
 import { eventually, scenario, seconds } from 'lightcone'
-import { coordinator, hasDecided, participant, twoPhaseCommitProperties } from 'lightcone/two-phase-commit'
+import {
+  coordinator,
+  hasDecided,
+  participant,
+  twoPhaseCommitProperties,
+} from 'lightcone/two-phase-commit'
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = twoPhaseCommitProperties
 

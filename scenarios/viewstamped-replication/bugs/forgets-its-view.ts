@@ -10,7 +10,10 @@ export default scenario({
     ...cluster(3, viewstampedReplication({ bug: 'forgets-its-view' })),
     client: logClient({ servers }),
   },
-  faults: [at(ms(100), isolate('n3', { lasts: ms(500) })), at(ms(590), crash('n3', { lasts: ms(20) }))],
+  faults: [
+    at(ms(100), isolate('n3', { lasts: ms(500) })),
+    at(ms(590), crash('n3', { lasts: ms(20) })),
+  ],
   until: seconds(2),
   violates: [viewsAreLeftForGood],
 })

@@ -1,5 +1,8 @@
 import { at, cluster, crash, logClient, ms, scenario, seconds } from 'lightcone'
-import { viewstampedReplication, viewstampedStateMachineSafety } from 'lightcone/viewstamped-replication'
+import {
+  viewstampedReplication,
+  viewstampedStateMachineSafety,
+} from 'lightcone/viewstamped-replication'
 
 const servers = ['n1', 'n2', 'n3'] as const
 

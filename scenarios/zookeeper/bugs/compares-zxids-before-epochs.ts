@@ -22,7 +22,10 @@ export default scenario({
     })),
     // Only n2 has the first transaction of epoch 2, and misses epoch 3.
     { when: ({ n2 }) => n2.history.at(-1)?.zxid[0] === 2, fault: crash('n1', { lasts: ms(10) }) },
-    { when: ({ n2 }) => n2.history.at(-1)?.zxid[0] === 2, fault: crash('n2', { lasts: seconds(2) }) },
+    {
+      when: ({ n2 }) => n2.history.at(-1)?.zxid[0] === 2,
+      fault: crash('n2', { lasts: seconds(2) }),
+    },
     // If n3 leads epoch 3, it commits its own transaction, and n2 then returns without it.
     {
       when: ({ n3 }) => n3.currentEpoch === 3 && n3.role.type === 'leading' && n3.lastCommitted > 5,

@@ -20,7 +20,8 @@ const client = {
 } as const
 
 export default scenario({
-  title: 'A client leaves an unresponsive server, and its request there is executed after its newer requests',
+  title:
+    'A client leaves an unresponsive server, and its request there is executed after its newer requests',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(100), bug: 'hears-the-old-server' })),
     ...cluster(3, zookeeperStoreClient(client), 'c'),

@@ -14,11 +14,16 @@ import { zookeeper, zookeeperLock } from 'lightcone/zookeeper'
 
 const ensemble = ['n1', 'n2', 'n3']
 const worker = lockWorker(zookeeperLock)
-const service = { ensemble, sessionTimeout: seconds(1), bug: 'keeps-its-place-without-its-session' } as const
+const service = {
+  ensemble,
+  sessionTimeout: seconds(1),
+  bug: 'keeps-its-place-without-its-session',
+} as const
 const workerOptions = { service, store: 'store', turns: 1, writes: 40 } as const
 
 export default scenario({
-  title: 'A client gets the lock through a znode of its expired session, and another client gets it too',
+  title:
+    'A client gets the lock through a znode of its expired session, and another client gets it too',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(500) })),
     first: worker({ ...workerOptions, thinkTime: [0, 0], writes: 55 }),

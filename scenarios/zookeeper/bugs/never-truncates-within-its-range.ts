@@ -8,7 +8,8 @@ const onlyN3HasIt = ({ n3 }: { readonly n3: ZabServer }) =>
   n3.lastCommitted > 5 && n3.history.length > n3.lastCommitted
 
 export default scenario({
-  title: 'A crashed leader rejoins and receives the missing transactions, but keeps its unreplicated ones',
+  title:
+    'A crashed leader rejoins and receives the missing transactions, but keeps its unreplicated ones',
   nodes: {
     ...cluster(3, zab({ tick: ms(100), bug: 'never-truncates-within-its-range' })),
     ...cluster(2, logClient({ servers, operations: 100, reads: 'command' }), 'c'),

@@ -19,11 +19,17 @@ const client = {
 } as const
 
 export default scenario({
-  title: 'A client moves to a server whose leader has been replaced, and sees older data than before',
+  title:
+    'A client moves to a server whose leader has been replaced, and sees older data than before',
   nodes: {
     ...cluster(
       5,
-      zookeeper({ tick: ms(50), syncLimit: 2, finalizeWait: ms(5), bug: 'serves-who-has-seen-more' }),
+      zookeeper({
+        tick: ms(50),
+        syncLimit: 2,
+        finalizeWait: ms(5),
+        bug: 'serves-who-has-seen-more',
+      }),
     ),
     ...cluster(4, zookeeperStoreClient(client), 'c'),
   },

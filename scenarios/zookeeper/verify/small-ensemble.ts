@@ -5,24 +5,27 @@ import { type ZabOptions, type ZabServer, zab, zabSafety } from 'lightcone/zooke
 const historyLengthMax = 2
 
 /** Sends every server values to broadcast. */
-const writer = defineNode<object, { type: 'broadcast'; value: string }, { servers: string[] }, 'again'>(
-  'writer',
-  {
-    client: true,
-    initial: () => ({}),
-    boot(_state, ctx) {
-      for (const server of ctx.options.servers)
-        for (let count = 0; count < historyLengthMax; count++)
-          ctx.send(server, { type: 'broadcast', value: server })
-      // Under `verify` these messages wait until their server leads. In a simulation they arrive
-      // too early, so send again.
-      ctx.after(ms(500), 'again')
-    },
-    timeout: {
-      again: (_state, ctx) => ctx.broadcast({ type: 'broadcast', value: 'again' }, ctx.options.servers),
-    },
+const writer = defineNode<
+  object,
+  { type: 'broadcast'; value: string },
+  { servers: string[] },
+  'again'
+>('writer', {
+  client: true,
+  initial: () => ({}),
+  boot(_state, ctx) {
+    for (const server of ctx.options.servers)
+      for (let count = 0; count < historyLengthMax; count++)
+        ctx.send(server, { type: 'broadcast', value: server })
+    // Under `verify` these messages wait until their server leads. In a simulation they arrive
+    // too early, so send again.
+    ctx.after(ms(500), 'again')
   },
-)
+  timeout: {
+    again: (_state, ctx) =>
+      ctx.broadcast({ type: 'broadcast', value: 'again' }, ctx.options.servers),
+  },
+})
 
 /**
  * A leader does not propose while a snapshot is due. Otherwise, when timers wait for messages, it
@@ -33,7 +36,11 @@ function mayPropose(
   { snapCount = historyLengthMax }: ZabOptions,
 ): boolean {
   const lengthLimit = Math.min(historyLengthMax, (snapshot?.length ?? 0) + snapCount)
-  return role.type === 'leading' && role.phase === 'broadcast' && purged.length + history.length < lengthLimit
+  return (
+    role.type === 'leading' &&
+    role.phase === 'broadcast' &&
+    purged.length + history.length < lengthLimit
+  )
 }
 
 /**

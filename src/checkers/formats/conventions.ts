@@ -4,11 +4,31 @@
  */
 
 /** Functions whose completion value is a result, regardless of the invocation value. */
-const queries: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'deq', 'txn', 'poll', 'drain'])
+const queries: ReadonlySet<string> = new Set([
+  'read',
+  'get',
+  'dequeue',
+  'deq',
+  'txn',
+  'poll',
+  'drain',
+])
 
 /** Functions whose invocation must have an argument. Their completion repeats it. */
 const functionsWithArgument: ReadonlySet<string> = new Set([
-  ...['write', 'put', 'set', 'cas', 'append', 'add', 'remove', 'contains', 'enqueue', 'enq', 'transfer'],
+  ...[
+    'write',
+    'put',
+    'set',
+    'cas',
+    'append',
+    'add',
+    'remove',
+    'contains',
+    'enqueue',
+    'enq',
+    'transfer',
+  ],
 ])
 
 /** Functions that have neither an argument nor a result. */
@@ -25,4 +45,12 @@ export const outputField = 'lightcone/output'
 export const independentField = 'lightcone/independent'
 
 /** The event fields that are not part of the argument or result. */
-export const standardFields: readonly string[] = ['process', 'client', 'type', 'f', 'key', 'time', 'index']
+export const standardFields: readonly string[] = [
+  'process',
+  'client',
+  'type',
+  'f',
+  'key',
+  'time',
+  'index',
+]

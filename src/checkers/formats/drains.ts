@@ -30,7 +30,8 @@ export function expandDrains(
 ): History<ReadOperation, unknown> {
   const events: { at: number; sequence: number; setPosition: (position: number) => void }[] = []
   const expanded = operations.flatMap((operation, index) => {
-    const parts = sources[index]!.f === 'drain' ? splitIntoDequeues(operation, sources[index]!) : [operation]
+    const parts =
+      sources[index]!.f === 'drain' ? splitIntoDequeues(operation, sources[index]!) : [operation]
     return parts.map((part, sequence) => {
       const renumbered = { ...part }
       events.push({
@@ -58,13 +59,24 @@ function splitIntoDequeues(
 ): Operation<ReadOperation, unknown>[] {
   if (drain.outcome === 'failed') return []
   if (drain.outcome === 'indeterminate')
-    throw createLineError(line, 'expected the drain to complete; otherwise the dequeued items are unknown.')
+    throw createLineError(
+      line,
+      'expected the drain to complete; otherwise the dequeued items are unknown.',
+    )
   if (!Array.isArray(drain.output))
-    throw createLineError(returnLine, `expected a drain to return a list, got ${quoteValue(drain.output)}.`)
+    throw createLineError(
+      returnLine,
+      `expected a drain to return a list, got ${quoteValue(drain.output)}.`,
+    )
   return drain.output.map((value, count) => ({
     ...drain,
     process: `${drain.process}/${count + 1}`,
-    input: { ...drain.input, f: 'dequeue', value: null, drain: [`${drain.process}@${drain.invoked}`, count] },
+    input: {
+      ...drain.input,
+      f: 'dequeue',
+      value: null,
+      drain: [`${drain.process}@${drain.invoked}`, count],
+    },
     output: value,
   }))
 }

@@ -40,7 +40,8 @@ function formatEdn(value: unknown, formatKey: (key: string) => string = JSON.str
   // An integer beyond 2^53 has been rounded, so write it as a float.
   if (Number.isInteger(value) && !Number.isSafeInteger(value))
     return JSON.stringify(value).replace(/^-?\d+$/, '$&.0')
-  if (typeof value !== 'object' || value === null) return value == null ? 'nil' : JSON.stringify(value)
+  if (typeof value !== 'object' || value === null)
+    return value == null ? 'nil' : JSON.stringify(value)
   const entries = Object.entries(value).filter(([, part]) => part !== undefined)
   return `{${entries.map(([key, part]) => `${formatKey(key)} ${formatEdn(part)}`).join(', ')}}`
 }

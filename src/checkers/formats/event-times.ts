@@ -1,7 +1,7 @@
 /**
- * A history is checked by the order of its events, which is normally that of the file. If the file's
- * timestamps say otherwise (its lines are grouped by client, say), the two orders can give different
- * verdicts, and only the user knows which is right: clocks may differ between clients.
+ * A history is checked by the order of its events, which is normally that of the file. If the
+ * file's timestamps say otherwise (its lines are grouped by client, say), the two orders can give
+ * different verdicts, and only the user knows which is right: clocks may differ between clients.
  */
 import type { UsageError } from '../../kernel/errors.ts'
 import { createLineError } from './form.ts'
@@ -17,7 +17,8 @@ export interface TimedEvent {
   readonly time: Timestamp | undefined
 }
 
-const isoTime = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d+))? ?(?:([+-])(\d\d):?(\d\d)?)?/
+const isoTime =
+  /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d+))? ?(?:([+-])(\d\d):?(\d\d)?)?/
 
 /** Days from 1 March of year 0 to the Unix epoch. */
 const daysBefore1970 = 719_468
@@ -29,15 +30,28 @@ export function parseTimestamp(time: unknown): Timestamp | undefined {
   if (/^-?\d+\.\d+$/.test(time)) return Number(time)
   const match = isoTime.exec(time)
   if (match === null) return undefined
-  const [, year, month, day, hour, minute, second, fraction = '', sign, zoneHours = 0, zoneMinutes = 0] =
-    match
+  const [
+    ,
+    year,
+    month,
+    day,
+    hour,
+    minute,
+    second,
+    fraction = '',
+    sign,
+    zoneHours = 0,
+    zoneMinutes = 0,
+  ] = match
   const offset = (sign === '-' ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes))
   const days = countDays(Number(year), Number(month), Number(day))
   const seconds = ((days * 24 + Number(hour)) * 60 + Number(minute) - offset) * 60 + Number(second)
   return BigInt(seconds) * 1_000_000_000n + BigInt(fraction.padEnd(9, '0').slice(0, 9))
 }
 
-/** Days since 1970 in the Gregorian calendar. Years are counted from March, so leap days come last. */
+/**
+ * Days since 1970 in the Gregorian calendar. Years are counted from March, so leap days come last.
+ */
 function countDays(year: number, month: number, day: number): number {
   const years = month > 2 ? year : year - 1
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400)
@@ -46,13 +60,14 @@ function countDays(year: number, month: number, day: number): number {
 }
 
 /**
- * Describes the first invocation and completion whose timestamps contradict their order in the file.
- * Two invocations, or two completions, may be in either order: no verdict depends on that.
+ * Describes the first invocation and completion whose timestamps contradict their order in the
+ * file. Two invocations, or two completions, may be in either order: no verdict depends on that.
  */
 export function findTimeReversal(events: readonly TimedEvent[]): string | null {
   let latestInvocation: TimedEvent | undefined
   let latestCompletion: TimedEvent | undefined
-  const isBefore = (a: TimedEvent, b: TimedEvent | undefined) => b !== undefined && a.time! < b.time!
+  const isBefore = (a: TimedEvent, b: TimedEvent | undefined) =>
+    b !== undefined && a.time! < b.time!
   for (const event of events) {
     if (event.time === undefined) continue
     const other = event.isInvocation ? latestCompletion : latestInvocation
@@ -72,7 +87,10 @@ export function findTimeReversal(events: readonly TimedEvent[]): string | null {
 export function areOrdersCompatible(events: readonly TimedEvent[]): boolean {
   /** The latest invocation time of the operations that have completed so far in the file. */
   let latest: Timestamp = Number.NEGATIVE_INFINITY
-  const pending = new Map<string, { readonly invokedAt: Timestamp; readonly earliestEnd: Timestamp }>()
+  const pending = new Map<
+    string,
+    { readonly invokedAt: Timestamp; readonly earliestEnd: Timestamp }
+  >()
   for (const { isInvocation, process, time } of events) {
     if (time === undefined) return false
     if (isInvocation) pending.set(process, { invokedAt: time, earliestEnd: latest })
@@ -92,7 +110,8 @@ export function findSortError(events: readonly TimedEvent[]): UsageError | null 
   const previous = new Map<string, TimedEvent>()
   for (const event of events) {
     const { process, line, time } = event
-    if (time === undefined) return createLineError(line, 'expected a `time`, to order the events by.')
+    if (time === undefined)
+      return createLineError(line, 'expected a `time`, to order the events by.')
     const before = previous.get(process)
     if (before !== undefined && time < before.time!)
       return createLineError(

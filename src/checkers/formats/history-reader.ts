@@ -22,9 +22,9 @@ export interface HistoryReaderOptions {
    */
   readonly keys?: 'independent' | 'single'
   /**
-   * Whether events are ordered as in the file, or by their `time`. By default they are ordered as in
-   * the file, and it is an error if their times contradict that. If events have an `index`, it is an
-   * error only if their times put two operations in the opposite order.
+   * Whether events are ordered as in the file, or by their `time`. By default they are ordered as
+   * in the file, and it is an error if their times contradict that. If events have an `index`, it
+   * is an error only if their times put two operations in the opposite order.
    */
   readonly order?: 'file' | 'time'
 }
@@ -61,14 +61,14 @@ export function formatOf(beginning: string): HistoryFormat | null {
  * const history = reader.finish()
  */
 export class HistoryReader {
-  readonly #pairing: OperationPairing
-  #reader: FormReader | null
-  #beginning = ''
+  private readonly pairing: OperationPairing
+  private reader: FormReader | null
+  private beginning = ''
 
   constructor(options: HistoryReaderOptions = {}) {
     checkOptions(options, 'readHistory()')
-    this.#pairing = new OperationPairing(options.keys, options.order)
-    this.#reader = options.format === undefined ? null : createFormReader(options.format)
+    this.pairing = new OperationPairing(options.keys, options.order)
+    this.reader = options.format === undefined ? null : createFormReader(options.format)
   }
 
   /**
@@ -76,16 +76,16 @@ export class HistoryReader {
    * @throws UsageError with the line number.
    */
   push(text: string): void {
-    if (this.#reader !== null) {
-      this.#consume(this.#reader, text)
+    if (this.reader !== null) {
+      this.consume(this.reader, text)
       return
     }
-    this.#beginning += text
-    const format = formatOf(this.#beginning)
+    this.beginning += text
+    const format = formatOf(this.beginning)
     if (format === null) return
-    this.#reader = createFormReader(format)
-    this.#consume(this.#reader, this.#beginning)
-    this.#beginning = ''
+    this.reader = createFormReader(format)
+    this.consume(this.reader, this.beginning)
+    this.beginning = ''
   }
 
   /**
@@ -93,17 +93,20 @@ export class HistoryReader {
    * @throws UsageError with the line number.
    */
   finish(): History<ReadOperation, unknown> {
-    if (this.#reader === null) {
-      throw this.#beginning.trim() === ''
+    if (this.reader === null) {
+      throw this.beginning.trim() === ''
         ? new UsageError('Expected a history, got an empty text.')
-        : createLineError(1, `expected a history as EDN, JSON or log lines, got "${this.#beginning.trim()}".`)
+        : createLineError(
+            1,
+            `expected a history as EDN, JSON or log lines, got "${this.beginning.trim()}".`,
+          )
     }
-    for (const { value, line } of this.#reader.finish()) this.#pairing.add(value, line)
-    return this.#pairing.finish()
+    for (const { value, line } of this.reader.finish()) this.pairing.add(value, line)
+    return this.pairing.finish()
   }
 
-  #consume(reader: FormReader, text: string): void {
-    for (const { value, line } of reader.push(text)) this.#pairing.add(value, line)
+  private consume(reader: FormReader, text: string): void {
+    for (const { value, line } of reader.push(text)) this.pairing.add(value, line)
   }
 }
 

@@ -45,10 +45,13 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
   history.forEach(requireExportable)
   const operations = history as History<Input>
   const hasKeys = operations.some(({ input }) => input.key !== undefined)
-  const needsMarker = hasKeys && !operations.some(({ input }) => input.f === 'read' && input.value == null)
+  const needsMarker =
+    hasKeys && !operations.some(({ input }) => input.f === 'read' && input.value == null)
   const events = operations.flatMap((operation) => [
     { position: operation.invoked, operation, isCompletion: false },
-    ...(isUnresolved(operation) ? [] : [{ position: operation.returned!, operation, isCompletion: true }]),
+    ...(isUnresolved(operation)
+      ? []
+      : [{ position: operation.returned!, operation, isCompletion: true }]),
   ])
   events.sort((a, b) => a.position - b.position)
 
@@ -90,7 +93,10 @@ function isUnresolved({ input, returned, outcome, output }: Operation<Input>): b
   )
 }
 
-function splitInput({ f, key: _key, value, ...others }: Input): { argument: unknown; others: object } {
+function splitInput({ f, key: _key, value, ...others }: Input): {
+  argument: unknown
+  others: object
+} {
   // In Jepsen's bank test, the value of a transfer is {:from, :to, :amount}.
   if (f === 'transfer' && value === undefined) return { argument: others, others: {} }
   return { argument: value ?? null, others }

@@ -10,29 +10,30 @@ const unmistakableProcess = /^(?:-?\d+|:[\w.-]+|nil)$/
 const eventType = /^:?(?:invoke|ok|fail|info)$/i
 
 /**
- * Reads the lines that Jepsen writes to `history.txt` and to its log, such as `0 :invoke :read nil`.
- * Text after the value is an error message, and is ignored. Other log messages are skipped, but a
- * line that looks like a damaged operation is an error: without it, the history could seem valid.
+ * Reads the lines that Jepsen writes to `history.txt` and to its log, such as
+ * `0 :invoke :read nil`. Text after the value is an error message, and is ignored. Other log
+ * messages are skipped, but a line that looks like a damaged operation is an error: without it, the
+ * history could seem valid.
  */
 export class JepsenLogReader implements FormReader {
-  #rest = ''
-  #line = 0
-  readonly #processes = new Set<string>()
-  readonly #functions = new Set(['read', 'write', 'cas', 'txn'])
+  private rest = ''
+  private line = 0
+  private readonly processes = new Set<string>()
+  private readonly functions = new Set(['read', 'write', 'cas', 'txn'])
 
   push(text: string): readonly Form[] {
     // A trailing CR stays buffered, because it may be the first half of a CRLF.
-    const lines = (this.#rest + text).split(/\r?\n|\r(?!$)/)
-    this.#rest = lines.pop()!
-    if (this.#rest.length > MAX_VALUE_LENGTH)
-      throw createLineError(this.#line + 1, 'expected the line to end.')
-    return lines.flatMap((line) => this.#read(line))
+    const lines = (this.rest + text).split(/\r?\n|\r(?!$)/)
+    this.rest = lines.pop()!
+    if (this.rest.length > MAX_VALUE_LENGTH)
+      throw createLineError(this.line + 1, 'expected the line to end.')
+    return lines.flatMap((line) => this.read(line))
   }
 
   finish(): readonly Form[] {
-    const forms = this.#read(this.#rest)
-    this.#rest = ''
-    if (this.#processes.size === 0) {
+    const forms = this.read(this.rest)
+    this.rest = ''
+    if (this.processes.size === 0) {
       throw createLineError(
         1,
         'expected operations as EDN, as JSON or as lines like `0 :invoke :write 3`, got none in the whole text.',
@@ -41,30 +42,38 @@ export class JepsenLogReader implements FormReader {
     return forms
   }
 
-  #read(line: string): readonly Form[] {
-    this.#line++
+  private read(line: string): readonly Form[] {
+    this.line++
     const [, name, type, colon, f = '', value] = operationLine.exec(line.trimEnd()) ?? []
     const process = name?.replace(/^"(.*)"$/, '$1')
     // "WARN got :fail response" is not an operation, but "alice :invoke :read" is.
     const isOperation =
       process !== undefined &&
-      (colon !== '' || type === 'invoke' || unmistakableProcess.test(process) || this.#processes.has(process))
+      (colon !== '' ||
+        type === 'invoke' ||
+        unmistakableProcess.test(process) ||
+        this.processes.has(process))
     if (!isOperation) {
-      if (this.#isDamagedOperation(line))
+      if (this.isDamagedOperation(line))
         throw createLineError(
-          this.#line,
+          this.line,
           `expected an operation like \`0 :invoke :write 3\`, got "${excerpt(line)}".`,
         )
       return []
     }
-    this.#processes.add(process)
-    this.#functions.add(f)
-    const operation = { process, type, f, ...(value !== undefined && { value: parseEdn(value, this.#line) }) }
-    return [{ value: operation, line: this.#line }]
+    this.processes.add(process)
+    this.functions.add(f)
+    const operation = {
+      process,
+      type,
+      f,
+      ...(value !== undefined && { value: parseEdn(value, this.line) }),
+    }
+    return [{ value: operation, line: this.line }]
   }
 
   /** Whether the line would be an operation but for one misspelt, missing or truncated word. */
-  #isDamagedOperation(line: string): boolean {
+  private isDamagedOperation(line: string): boolean {
     // Jepsen's analysis quotes operations as maps.
     const words = line
       .split('{:')[0]!
@@ -72,10 +81,10 @@ export class JepsenLogReader implements FormReader {
       .split(/[\s,;|]+/)
     return words.some((word, index) => {
       const [process = '', f] = [words[index - 1], words[index + 1]]
-      const isKnown = this.#processes.has(process)
+      const isKnown = this.processes.has(process)
       const isProcess = isKnown || /^\d+$/.test(process)
       const isKeyword = word.startsWith(':')
-      const isFunction = (name = '') => this.#functions.has(name.replace(/^:/, ''))
+      const isFunction = (name = '') => this.functions.has(name.replace(/^:/, ''))
       if (isKnown && isKeyword && (f === undefined || isFunction(word))) return true
       if (!isFunction(f)) return false
       return eventType.test(word) ? isKeyword || isProcess || index === 1 : isKeyword && isProcess

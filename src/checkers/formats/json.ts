@@ -14,69 +14,73 @@ import {
  */
 export class JsonReader implements FormReader {
   /** The text so far of the object being read. */
-  #text = ''
-  #line = 1
-  #begun = 1
-  #depth = 0
-  #inString = false
-  #escaped = false
-  #inArray = false
-  #forms: Form[] = []
+  private text = ''
+  private line = 1
+  private begun = 1
+  private depth = 0
+  private inString = false
+  private escaped = false
+  private inArray = false
+  private forms: Form[] = []
 
   push(text: string): readonly Form[] {
-    let start = this.#depth > 0 ? 0 : -1
+    let start = this.depth > 0 ? 0 : -1
     for (let at = 0; at < text.length; at++) {
       const char = text[at]!
-      if (char === '\n') this.#line++
-      if (this.#inString) {
-        if (this.#escaped) this.#escaped = false
-        else if (char === '\\') this.#escaped = true
-        else if (char === '"') this.#inString = false
-      } else if (this.#depth === 0) {
+      if (char === '\n') this.line++
+      if (this.inString) {
+        if (this.escaped) this.escaped = false
+        else if (char === '\\') this.escaped = true
+        else if (char === '"') this.inString = false
+      } else if (this.depth === 0) {
         if (char === '{') {
-          this.#depth = 1
-          this.#begun = this.#line
+          this.depth = 1
+          this.begun = this.line
           start = at
-        } else this.#between(char)
-      } else if (char === '"') this.#inString = true
+        } else this.between(char)
+      } else if (char === '"') this.inString = true
       else if (char === '{' || char === '[') {
-        if (++this.#depth > MAX_DEPTH)
-          throw createLineError(this.#line, `expected nesting no deeper than ${MAX_DEPTH}.`)
+        if (++this.depth > MAX_DEPTH)
+          throw createLineError(this.line, `expected nesting no deeper than ${MAX_DEPTH}.`)
       } else if (char === '}' || char === ']') {
-        if (--this.#depth > 0) continue
-        this.#forms.push({ value: this.#parse(this.#text + text.slice(start, at + 1)), line: this.#begun })
-        this.#text = ''
+        if (--this.depth > 0) continue
+        this.forms.push({
+          value: this.parse(this.text + text.slice(start, at + 1)),
+          line: this.begun,
+        })
+        this.text = ''
         start = -1
       }
     }
-    if (start !== -1) this.#text += text.slice(start)
-    if (this.#text.length > MAX_VALUE_LENGTH)
-      throw createLineError(this.#begun, 'expected the JSON object that begins here to end.')
-    const forms = this.#forms
-    this.#forms = []
+    if (start !== -1) this.text += text.slice(start)
+    if (this.text.length > MAX_VALUE_LENGTH)
+      throw createLineError(this.begun, 'expected the JSON object that begins here to end.')
+    const forms = this.forms
+    this.forms = []
     return forms
   }
 
   finish(): readonly Form[] {
-    if (this.#depth > 0)
-      throw createLineError(this.#begun, 'expected the JSON object that begins here to end.')
-    if (this.#inArray) throw createLineError(this.#line, 'expected the array of operations to end with `]`.')
+    if (this.depth > 0)
+      throw createLineError(this.begun, 'expected the JSON object that begins here to end.')
+    if (this.inArray)
+      throw createLineError(this.line, 'expected the array of operations to end with `]`.')
     return []
   }
 
-  #between(char: string): void {
-    if (/[\s\uFEFF]/.test(char) || (char === ',' && this.#inArray)) return
-    if (char === '[' && !this.#inArray) this.#inArray = true
-    else if (char === ']' && this.#inArray) this.#inArray = false
-    else throw createLineError(this.#line, `expected a JSON object, got \`${char}\`.`)
+  private between(char: string): void {
+    if (/[\s\uFEFF]/.test(char) || (char === ',' && this.inArray)) return
+    if (char === '[' && !this.inArray) this.inArray = true
+    else if (char === ']' && this.inArray) this.inArray = false
+    else throw createLineError(this.line, `expected a JSON object, got \`${char}\`.`)
   }
 
-  #parse(text: string): unknown {
+  private parse(text: string): unknown {
     try {
       return JSON.parse(/\d{16}/.test(text) ? withoutLargeIntegers(text) : text)
     } catch {
       // `JSON.parse` errors differ between JavaScript engines, so report the line instead.
-      throw createLineError(this.#begun, `expected a JSON object, got "${excerpt(text)}".`)
+      throw createLineError(this.begun, `expected a JSON object, got "${excerpt(text)}".`)
     }
   }
 }

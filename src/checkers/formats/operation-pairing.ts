@@ -30,7 +30,11 @@ export class AmbiguousOrder extends UsageError {
   /** `null` if the events cannot be sorted by time. */
   readonly byTime: History<ReadOperation, unknown> | null
 
-  constructor(reversal: string, byFile: AmbiguousOrder['byFile'], byTime: AmbiguousOrder['byTime']) {
+  constructor(
+    reversal: string,
+    byFile: AmbiguousOrder['byFile'],
+    byTime: AmbiguousOrder['byTime'],
+  ) {
     super(
       `${reversal} Set the option \`order\` (--order) to time if all clients share a clock, or to file if the lines are in the true order.`,
     )
@@ -72,18 +76,18 @@ interface Draft extends Invocation {
  * For a transaction (`txn`) the output is the whole list.
  */
 export class OperationPairing {
-  #keys: 'independent' | 'single' | undefined
-  readonly #order: 'file' | 'time' | undefined
+  private keys: 'independent' | 'single' | undefined
+  private readonly order: 'file' | 'time' | undefined
   /** Indexed by position in the history. */
-  readonly #events: TimedEvent[] = []
-  readonly #drafts: Draft[] = []
-  readonly #inFlight = new Map<string, Draft>()
-  readonly #incarnations = new Map<string, number>()
-  #lastIndex = -1
+  private readonly events: TimedEvent[] = []
+  private readonly drafts: Draft[] = []
+  private readonly inFlight = new Map<string, Draft>()
+  private readonly incarnations = new Map<string, number>()
+  private lastIndex = -1
 
   constructor(keys: 'independent' | 'single' | undefined, order?: 'file' | 'time') {
-    this.#keys = keys
-    this.#order = order
+    this.keys = keys
+    this.order = order
   }
 
   /**
@@ -106,24 +110,24 @@ export class OperationPairing {
       )
     const name = String(process ?? 'nil').replace(/^:/, '')
     if (name === 'nemesis') return
-    if (typeof index === 'number' && this.#order !== 'time') {
-      if (index <= this.#lastIndex) {
+    if (typeof index === 'number' && this.order !== 'time') {
+      if (index <= this.lastIndex) {
         throw createLineError(
           line,
-          `expected operations in order, got index ${index} after index ${this.#lastIndex}.`,
+          `expected operations in order, got index ${index} after index ${this.lastIndex}.`,
         )
       }
-      this.#lastIndex = index
+      this.lastIndex = index
     }
     const kind = typeof type === 'string' ? type.replace(/^:/, '') : type
     switch (kind) {
       case 'invoke':
-        this.#invoke(name, fields, line)
+        this.invoke(name, fields, line)
         return
       case 'ok':
       case 'fail':
       case 'info':
-        this.#complete(name, kind, fields, line)
+        this.complete(name, kind, fields, line)
         return
       default:
         throw createLineError(
@@ -133,8 +137,8 @@ export class OperationPairing {
     }
   }
 
-  #invoke(name: string, fields: Fields, line: number): void {
-    const pending = this.#inFlight.get(name)
+  private invoke(name: string, fields: Fields, line: number): void {
+    const pending = this.inFlight.get(name)
     if (pending !== undefined) {
       throw createLineError(
         line,
@@ -145,8 +149,8 @@ export class OperationPairing {
     const f = parseFunction(fields.f, value, line)
     if (value === undefined && needsArgument(f))
       throw createMissingValueError(`the argument of ${f}`, fields, line)
-    if (fields[independentField] === true) this.#keys ??= 'independent'
-    const incarnation = this.#incarnations.get(name) ?? 1
+    if (fields[independentField] === true) this.keys ??= 'independent'
+    const incarnation = this.incarnations.get(name) ?? 1
     const process = incarnation === 1 ? name : `${name}#${incarnation}`
     const draft: Draft = {
       f,
@@ -156,7 +160,7 @@ export class OperationPairing {
       line,
       invokedAt: toMicroseconds(time),
       process,
-      invoked: this.#events.length,
+      invoked: this.events.length,
       type: 'info',
       value: null,
       output: undefined,
@@ -164,18 +168,21 @@ export class OperationPairing {
       returned: null,
       returnedAt: undefined,
     }
-    this.#events.push({ isInvocation: true, process, line, time: parseTimestamp(time) })
-    this.#inFlight.set(name, draft)
-    this.#drafts.push(draft)
+    this.events.push({ isInvocation: true, process, line, time: parseTimestamp(time) })
+    this.inFlight.set(name, draft)
+    this.drafts.push(draft)
   }
 
-  #complete(name: string, type: CompletionType, fields: Fields, line: number): void {
+  private complete(name: string, type: CompletionType, fields: Fields, line: number): void {
     const { f, key, value = null, time, [outputField]: output } = fields
-    const draft = this.#inFlight.get(name)
+    const draft = this.inFlight.get(name)
     if (draft === undefined) {
-      throw createLineError(line, `expected an invocation of process ${name} before its \`${type}\`.`)
+      throw createLineError(
+        line,
+        `expected an invocation of process ${name} before its \`${type}\`.`,
+      )
     }
-    this.#inFlight.delete(name)
+    this.inFlight.delete(name)
     if (typeof f === 'string' && f.replace(/^:/, '') !== draft.f) {
       throw createLineError(
         line,
@@ -199,15 +206,20 @@ export class OperationPairing {
     // A refused compare-and-set is exported as a failure, but it is an observation like any other.
     draft.type = type === 'fail' && output !== undefined ? 'ok' : type
     if (type === 'info') {
-      this.#incarnations.set(name, (this.#incarnations.get(name) ?? 1) + 1)
+      this.incarnations.set(name, (this.incarnations.get(name) ?? 1) + 1)
       return
     }
     draft.value = value
     draft.returnLine = line
     draft.output = output
-    draft.returned = this.#events.length
+    draft.returned = this.events.length
     draft.returnedAt = toMicroseconds(time)
-    this.#events.push({ isInvocation: false, process: draft.process, line, time: parseTimestamp(time) })
+    this.events.push({
+      isInvocation: false,
+      process: draft.process,
+      line,
+      time: parseTimestamp(time),
+    })
   }
 
   /**
@@ -216,21 +228,23 @@ export class OperationPairing {
    *   was given.
    */
   finish(): History<ReadOperation, unknown> {
-    const events = this.#events
+    const events = this.events
     // An `index` field fixes the order, so harmless time reversals are tolerated.
-    const isOrdered = this.#order !== undefined || (this.#lastIndex >= 0 && areOrdersCompatible(events))
+    const isOrdered =
+      this.order !== undefined || (this.lastIndex >= 0 && areOrdersCompatible(events))
     const reversal = isOrdered ? null : findTimeReversal(events)
-    if (this.#order !== 'time' && reversal === null) return this.#assemble(this.#drafts)
+    if (this.order !== 'time' && reversal === null) return this.assemble(this.drafts)
     const sortError = findSortError(events)
-    const byTime = sortError === null ? this.#assemble(reorder(this.#drafts, rankByTime(events))) : null
-    if (reversal !== null) throw new AmbiguousOrder(reversal, this.#assemble(this.#drafts), byTime)
+    const byTime =
+      sortError === null ? this.assemble(reorder(this.drafts, rankByTime(events))) : null
+    if (reversal !== null) throw new AmbiguousOrder(reversal, this.assemble(this.drafts), byTime)
     if (byTime === null) throw sortError
     return byTime
   }
 
-  #assemble(drafts: readonly Draft[]): History<ReadOperation, unknown> {
+  private assemble(drafts: readonly Draft[]): History<ReadOperation, unknown> {
     const independent =
-      this.#keys === 'independent' || (this.#keys === undefined && hasIndependentKeys(drafts))
+      this.keys === 'independent' || (this.keys === undefined && hasIndependentKeys(drafts))
     const operations = drafts.map((draft) => toOperation(draft, independent))
     return drafts.some(({ f }) => f === 'drain') ? expandDrains(operations, drafts) : operations
   }
@@ -265,9 +279,13 @@ function parseFunction(f: unknown, value: unknown, line: number): string {
   if (typeof f === 'string' && f !== '') return f.replace(/^:/, '')
   // Elle's histories omit `f`.
   const isTransaction =
-    Array.isArray(value) && value.every((micro) => Array.isArray(micro) && typeof micro[0] === 'string')
+    Array.isArray(value) &&
+    value.every((micro) => Array.isArray(micro) && typeof micro[0] === 'string')
   if (f === undefined && isTransaction) return 'txn'
-  throw createLineError(line, `expected \`f\` to name a function, such as read, got ${quoteValue(f)}.`)
+  throw createLineError(
+    line,
+    `expected \`f\` to name a function, such as read, got ${quoteValue(f)}.`,
+  )
 }
 
 function parseKey(key: unknown, line: number): string | number | undefined {
@@ -279,7 +297,11 @@ function parseKey(key: unknown, line: number): string | number | undefined {
 function hasIndependentKeys(drafts: readonly Draft[]): boolean {
   if (!drafts.every(({ key, argument }) => key === undefined && isPair(argument))) return false
   const takesNoArgument = ({ f }: Draft) => isQuery(f) || isLockFunction(f)
-  if (drafts.some((draft) => takesNoArgument(draft) && isPair(draft.argument) && draft.argument[1] === null))
+  if (
+    drafts.some(
+      (draft) => takesNoArgument(draft) && isPair(draft.argument) && draft.argument[1] === null,
+    )
+  )
     return true
   const reads = drafts.filter(({ f }) => f === 'read' || f === 'get')
   // The reads were invoked with their results, as in a completed history, which is ambiguous.
@@ -300,11 +322,17 @@ function matchesRequest(returned: unknown, requested: unknown): boolean {
     returned.length === requested.length &&
     returned.every((micro: unknown, i) => {
       const requestedMicro: unknown = requested[i]
-      if (!Array.isArray(micro) || !Array.isArray(requestedMicro)) return equal(micro, requestedMicro)
+      if (!Array.isArray(micro) || !Array.isArray(requestedMicro))
+        return equal(micro, requestedMicro)
       const [f, key, value] = micro
       if (f === 'poll') return requestedMicro[0] === f
       // A completed send has the value `[offset, value]`.
-      if (f === 'send' && Array.isArray(value) && value.length === 2 && equal(value[1], requestedMicro[2]))
+      if (
+        f === 'send' &&
+        Array.isArray(value) &&
+        value.length === 2 &&
+        equal(value[1], requestedMicro[2])
+      )
         return equal(key, requestedMicro[1])
       const isRead = /^r(ead)?$/.test(String(f))
       return (
@@ -329,7 +357,10 @@ function toOperation(draft: Draft, independent: boolean): Operation<ReadOperatio
   let { key, argument, value } = draft
   if (independent) {
     if (!isPair(argument))
-      throw createLineError(draft.line, `expected the value to be [key, value], got ${quoteValue(argument)}.`)
+      throw createLineError(
+        draft.line,
+        `expected the value to be [key, value], got ${quoteValue(argument)}.`,
+      )
     key = argument[0]
     if (type === 'ok' && (!isPair(value) || value[0] !== key)) {
       throw createLineError(
@@ -350,9 +381,16 @@ function toOperation(draft: Draft, independent: boolean): Operation<ReadOperatio
   if (type === 'ok' && argument === null && needsArgument(f) && isScalarValue) argument = value
   return {
     process,
-    input: { f, ...(key !== undefined && { key }), value: argument, ...(owner !== undefined && { owner }) },
+    input: {
+      f,
+      ...(key !== undefined && { key }),
+      value: argument,
+      ...(owner !== undefined && { owner }),
+    },
     outcome: type === 'ok' ? 'ok' : type === 'fail' ? 'failed' : 'indeterminate',
-    ...(type === 'ok' && { output: output ?? (isQuery(f) || !equal(value, argument) ? value : null) }),
+    ...(type === 'ok' && {
+      output: output ?? (isQuery(f) || !equal(value, argument) ? value : null),
+    }),
     invoked,
     returned,
     ...(invokedAt !== undefined && { invokedAt }),

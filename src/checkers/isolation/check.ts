@@ -7,14 +7,14 @@ import {
   parseConsistencyModel,
   SESSION_MODELS,
 } from './consistency-model.ts'
-import type { Order, SearchBudget } from './graph/cycle-search.ts'
-import { findCycles } from './graph/cycle-detection.ts'
-import { findSufficientRequirement, ORDERS } from './requirement.ts'
-import { type DependencyGraphBuilder, PROCESS, REALTIME } from './graph/dependency-graph.ts'
-import { Findings, type IsolationResult } from './findings.ts'
-import { addRealTimeOrder, addSessionOrder, createPrecedenceTest } from './graph/session-order.ts'
-import type { Transactions } from './transaction.ts'
 import { describeCycle, type EdgeExplainer } from './explanations.ts'
+import { Findings, type IsolationResult } from './findings.ts'
+import { findCycles } from './graph/cycle-detection.ts'
+import type { Order, SearchBudget } from './graph/cycle-search.ts'
+import { type DependencyGraphBuilder, PROCESS, REALTIME } from './graph/dependency-graph.ts'
+import { addRealTimeOrder, addSessionOrder, createPrecedenceTest } from './graph/session-order.ts'
+import { findSufficientRequirement, ORDERS } from './requirement.ts'
+import type { Transactions } from './transaction.ts'
 
 /** The isolation level to check, and limits on the search. */
 export interface IsolationOptions {
@@ -42,7 +42,10 @@ export interface IsolationOptions {
 export const isolationChecks = {
   level: is.name(),
   examples: is.integer(undefined, 0),
-  effort: is.satisfying<number>('a number, 0 or more', (value) => typeof value === 'number' && value >= 0),
+  effort: is.satisfying<number>(
+    'a number, 0 or more',
+    (value) => typeof value === 'number' && value >= 0,
+  ),
 }
 
 /** The options with defaults applied, and the mutable state of one check. */
@@ -86,13 +89,19 @@ export function checkCycles(
       : 'No transaction read or overwrote what another wrote, so this history could not have shown an anomaly.'
   if (orders.includes(PROCESS)) addSessionOrder(graph, history)
   if (orders.includes(REALTIME)) addRealTimeOrder(graph, history)
-  const { cycles, complete } = findCycles(graph.build(), orders, createPrecedenceTest(history), budget)
+  const { cycles, complete } = findCycles(
+    graph.build(),
+    orders,
+    createPrecedenceTest(history),
+    budget,
+  )
   for (const { name, cycle } of [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)) {
     findings.add(name, () => describeCycle(transactions, name, cycle, explainEdge))
   }
   const { model } = findSufficientRequirement(level)
   const isSettled =
-    vacuousReason !== null || (SESSION_MODELS.includes(level) && (findings.violates(level) || checkAxioms()))
+    vacuousReason !== null ||
+    (SESSION_MODELS.includes(level) && (findings.violates(level) || checkAxioms()))
   let undecidedReason = !isSettled && !findings.violates(model) ? search() : null
   if (!isSettled && findings.violates(model) && !findings.violates(level))
     undecidedReason = `The history satisfies ${findProvenLevel(settings)}, and does not satisfy ${model}; ${level} lies between, and no cycle tells whether it is satisfied.`
@@ -138,6 +147,8 @@ export function createUncheckableResult(
 
 function listCheckedModels(orders: readonly Order[]): readonly ConsistencyModel[] {
   return CONSISTENCY_MODELS.filter((model) =>
-    listRelevantOrders(model).every((order) => orders.includes(order === 'process' ? PROCESS : REALTIME)),
+    listRelevantOrders(model).every((order) =>
+      orders.includes(order === 'process' ? PROCESS : REALTIME),
+    ),
   )
 }

@@ -10,9 +10,10 @@ import { UsageError } from '../../kernel/errors.ts'
 type Variant<Name extends string> = Name | `${Name}-process` | `${Name}-realtime`
 
 /**
- * Cycles of the dependency graph. Every anti-dependency inferred here is on one item, so `G-single` and
- * `G-nonadjacent` are what Elle calls `G-single-item` and `G-nonadjacent-item`. The variants `-process` and
- * `-realtime` need the order of a session, or the real-time order, to close the cycle.
+ * Cycles of the dependency graph. Every anti-dependency inferred here is on one item, so `G-single`
+ * and `G-nonadjacent` are what Elle calls `G-single-item` and `G-nonadjacent-item`. The variants
+ * `-process` and `-realtime` need the order of a session, or the real-time order, to close the
+ * cycle.
  */
 export type CycleAnomaly = Variant<'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item'>
 
@@ -152,7 +153,10 @@ const IMPLIES: Readonly<Partial<Record<AnomalyName, readonly AnomalyName[]>>> = 
   'future-read': ['G1c'],
 }
 
-function transitiveClosure<T extends string>(roots: Iterable<T>, next: (name: T) => readonly T[]): Set<T> {
+function transitiveClosure<T extends string>(
+  roots: Iterable<T>,
+  next: (name: T) => readonly T[],
+): Set<T> {
   const reached = new Set(roots)
   // Set iteration also visits members that are added during the loop.
   for (const name of reached) for (const successor of next(name)) reached.add(successor)
@@ -160,9 +164,12 @@ function transitiveClosure<T extends string>(roots: Iterable<T>, next: (name: T)
 }
 
 const listDirectlyStronger = (model: ConsistencyModel) =>
-  CONSISTENCY_MODELS.filter((other) => (WEAKER[other] as readonly ConsistencyModel[]).includes(model))
+  CONSISTENCY_MODELS.filter((other) =>
+    (WEAKER[other] as readonly ConsistencyModel[]).includes(model),
+  )
 
-const listStrongerOrEqual = (model: ConsistencyModel) => transitiveClosure([model], listDirectlyStronger)
+const listStrongerOrEqual = (model: ConsistencyModel) =>
+  transitiveClosure([model], listDirectlyStronger)
 const listWeakerOrEqual = (model: ConsistencyModel) =>
   transitiveClosure<ConsistencyModel>([model], (m) => WEAKER[m] as readonly ConsistencyModel[])
 
@@ -179,9 +186,12 @@ export function impliedAnomalies(names: Iterable<AnomalyName>): ReadonlySet<Anom
 /** Every model that a history with these anomalies cannot satisfy, weaker before stronger. */
 export function modelsRuledOutBy(names: Iterable<AnomalyName>): readonly ConsistencyModel[] {
   const implied = impliedAnomalies(names)
-  const violated = CONSISTENCY_MODELS.filter((model) => FORBIDS[model]?.some((name) => implied.has(name)))
+  const violated = CONSISTENCY_MODELS.filter((model) =>
+    FORBIDS[model]?.some((name) => implied.has(name)),
+  )
   const ruledOut = transitiveClosure(violated, listDirectlyStronger)
-  // These may depend on the session order, which plain snapshot isolation and serializability ignore.
+  // These may depend on the session order, which plain snapshot isolation and serializability
+  // ignore.
   for (const axiom of [...implied].flatMap((name) => VIOLATED_AXIOMS[name] ?? []))
     for (const model of listStrongerOrEqual(axiom))
       if (SESSION_MODELS.includes(model) || isAtLeast(model, 'strong-session-snapshot-isolation'))
@@ -197,7 +207,9 @@ export function forbids(model: ConsistencyModel, anomaly: AnomalyName): boolean 
 /** Returns the orders that a model constrains in addition to data dependencies. */
 export function listRelevantOrders(model: ConsistencyModel): readonly ('process' | 'realtime')[] {
   const forbidden = [...listWeakerOrEqual(model)].flatMap((weaker) => FORBIDS[weaker] ?? [])
-  return (['process', 'realtime'] as const).filter((order) => forbidden.some((name) => name.endsWith(order)))
+  return (['process', 'realtime'] as const).filter((order) =>
+    forbidden.some((name) => name.endsWith(order)),
+  )
 }
 
 /** Returns the minimal elements of `models`. */

@@ -1,8 +1,8 @@
 import type { Operation } from '../history.ts'
 import type { CycleAnomaly, VisibilityAnomaly } from './consistency-model.ts'
+import type { Dependency, Finding } from './findings.ts'
 import type { Cycle } from './graph/cycle.ts'
 import { PROCESS, REALTIME, RW, WW } from './graph/dependency-graph.ts'
-import type { Dependency, Finding } from './findings.ts'
 import { formatTruncated, type Transactions, WRITE } from './transaction.ts'
 
 /** Formats a key or value: simple strings are unquoted, and long lists are elided in the middle. */
@@ -27,9 +27,14 @@ export function describeTransaction(transactions: Transactions, transaction: num
     const appends = input.value.some(([f]) => f === 'append')
     if (f[row] === WRITE)
       parts.push(
-        appends ? `append ${formatItem(value[row])} to ${name}` : `${name} := ${formatItem(value[row])}`,
+        appends
+          ? `append ${formatItem(value[row])} to ${name}`
+          : `${name} := ${formatItem(value[row])}`,
       )
-    else parts.push(operation.outcome === 'ok' ? `read ${name} = ${formatItem(value[row])}` : `read ${name}`)
+    else
+      parts.push(
+        operation.outcome === 'ok' ? `read ${name} = ${formatItem(value[row])}` : `read ${name}`,
+      )
   }
   return `operation ${transaction} (process ${operation.process}${formatOutcome(operation)}): ${parts.join(', ') || 'nothing'}`
 }
@@ -99,15 +104,18 @@ function formatEdgeKind(kind: number): Dependency['kind'] {
 const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
   G0: 'each transaction overwrote the one before it, in a circle',
   G1c: 'information flowed in a circle',
-  'G-single': 'a transaction saw some of the effects of others and missed some that came before those',
+  'G-single':
+    'a transaction saw some of the effects of others and missed some that came before those',
   'G-nonadjacent': 'transactions saw states in orders that contradict each other',
   'G2-item': 'each transaction missed what another wrote, in a circle',
-  'fractured-read': 'no commit order lets every transaction see all writes of those it saw directly',
+  'fractured-read':
+    'no commit order lets every transaction see all writes of those it saw directly',
   'causality-violation': 'no commit order lets every transaction see all writes in its causal past',
 }
 
 function describeAnomaly(name: CycleAnomaly | VisibilityAnomaly): string {
   const [, base, order] = /^(.*?)(?:-(process|realtime))?$/.exec(name)!
-  const qualifier = order === 'process' ? ', given the order of a session' : ', given the real-time order'
+  const qualifier =
+    order === 'process' ? ', given the order of a session' : ', given the real-time order'
   return `${ANOMALY_DESCRIPTIONS[base!]}${order === undefined ? '' : qualifier}`
 }

@@ -73,27 +73,27 @@ export interface VerdictContext {
 
 /** Counts the anomalies found and keeps the first few of each name as examples. */
 export class Findings {
-  readonly #examplesMax: number
-  readonly #examplesByName = new Map<AnomalyName, Finding[]>()
-  readonly #counts = new Map<AnomalyName, number>()
+  private readonly examplesMax: number
+  private readonly examplesByName = new Map<AnomalyName, Finding[]>()
+  private readonly counts = new Map<AnomalyName, number>()
 
   constructor(examples: number) {
-    this.#examplesMax = examples
+    this.examplesMax = examples
   }
 
   /** Counts an anomaly. `describe` is called only if it is kept as an example. */
   add(name: AnomalyName, describe: () => Finding): void {
-    const count = this.#counts.get(name) ?? 0
-    this.#counts.set(name, count + 1)
-    if (count >= this.#examplesMax) return
-    const examples = this.#examplesByName.get(name)
-    if (examples === undefined) this.#examplesByName.set(name, [describe()])
+    const count = this.counts.get(name) ?? 0
+    this.counts.set(name, count + 1)
+    if (count >= this.examplesMax) return
+    const examples = this.examplesByName.get(name)
+    if (examples === undefined) this.examplesByName.set(name, [describe()])
     else examples.push(describe())
   }
 
   /** Whether anything was found that the model forbids. */
   violates(level: ConsistencyModel): boolean {
-    return [...this.#counts.keys()].some((name) => forbids(level, name))
+    return [...this.counts.keys()].some((name) => forbids(level, name))
   }
 
   /**
@@ -103,22 +103,24 @@ export class Findings {
     history: History,
     { level, checkedModels, complete, judged, unknown }: VerdictContext,
   ): IsolationResult {
-    const ruledOut = modelsRuledOutBy(this.#counts.keys())
-    const severity = new Map([...this.#counts.keys()].map((name) => [name, modelsRuledOutBy([name]).length]))
-    const names = [...this.#counts.keys()].sort((a, b) => severity.get(b)! - severity.get(a)!)
+    const ruledOut = modelsRuledOutBy(this.counts.keys())
+    const severity = new Map(
+      [...this.counts.keys()].map((name) => [name, modelsRuledOutBy([name]).length]),
+    )
+    const names = [...this.counts.keys()].sort((a, b) => severity.get(b)! - severity.get(a)!)
     const weakest = findWeakest(ruledOut)
     const forbidden = names.filter((name) => forbids(level, name))
     const verdict = forbidden.length > 0 ? 'invalid' : unknown === null ? 'valid' : 'unknown'
     const reason =
       verdict === 'invalid'
-        ? `${level} forbids ${forbidden.map((name) => `${name} (${this.#counts.get(name)})`).join(', ')}.`
+        ? `${level} forbids ${forbidden.map((name) => `${name} (${this.counts.get(name)})`).join(', ')}.`
         : (unknown ?? `No anomaly that ${level} forbids was found.`)
     return {
       verdict,
       level,
       reason,
       anomalies: names.flatMap((name) =>
-        this.#examplesByName.get(name)!.map(({ transactions, cycle, explanation }) => ({
+        this.examplesByName.get(name)!.map(({ transactions, cycle, explanation }) => ({
           name,
           forbidden: forbidden.includes(name),
           operations: transactions.map((transaction) => history[transaction]!),
@@ -126,7 +128,7 @@ export class Findings {
           explanation,
         })),
       ),
-      counts: Object.fromEntries(names.map((name) => [name, this.#counts.get(name)!])),
+      counts: Object.fromEntries(names.map((name) => [name, this.counts.get(name)!])),
       ruledOut: weakest,
       alsoRuledOut: ruledOut.filter((model) => !weakest.includes(model)),
       strongestLeft: findStrongest(checkedModels.filter((model) => !ruledOut.includes(model))),

@@ -1,6 +1,6 @@
+import { describeTransaction, formatItem } from './explanations.ts'
 import type { Findings } from './findings.ts'
 import { READ, type Transactions, type WriteName } from './transaction.ts'
-import { describeTransaction, formatItem } from './explanations.ts'
 
 /**
  * Finds lost updates: transactions that read the same version of a key and then each wrote that
@@ -33,7 +33,8 @@ export function findLostUpdates(
       if (before === undefined) continue
       const id = `${k} ${before.version}`
       const group = updaters.get(id)
-      if (group === undefined) updaters.set(id, { key: k, read: before.read, writers: [transaction] })
+      if (group === undefined)
+        updaters.set(id, { key: k, read: before.read, writers: [transaction] })
       else group.writers.push(transaction)
     }
   }
@@ -41,8 +42,11 @@ export function findLostUpdates(
     if (writers.length < 2) continue
     findings.add('lost-update', () => {
       const shown = writers.slice(0, 4)
-      const lines = shown.map((member, i) => `T${i + 1} is ${describeTransaction(transactions, member)}.`)
-      const more = writers.length > shown.length ? ` So did ${writers.length - shown.length} more.` : ''
+      const lines = shown.map(
+        (member, i) => `T${i + 1} is ${describeTransaction(transactions, member)}.`,
+      )
+      const more =
+        writers.length > shown.length ? ` So did ${writers.length - shown.length} more.` : ''
       return {
         transactions: writers,
         explanation: `lost-update: transactions updated one version without knowing of each other.\n${lines.join('\n')}\nAll read ${formatItem(keys[k])} = ${formatItem(read ?? (write === 'append' ? [] : null))} and then wrote ${formatItem(keys[k])}.${more}`,

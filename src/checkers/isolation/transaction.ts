@@ -4,7 +4,13 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { History, Operation } from '../history.ts'
 
 /** A key or value in a transaction. Two are equal if their JSON is. */
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json }
+export type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [name: string]: Json }
 
 /**
  * A micro-operation that appends `value` to the list at `key`, or reads that list. A read has
@@ -18,7 +24,9 @@ export type ListAppend =
  * A micro-operation that writes or reads the register at `key`. A read has `null` in the input, and
  * also in the output if the register was never written.
  */
-export type ReadWrite = readonly [f: 'w', key: Json, value: Json] | readonly [f: 'r', key: Json, value: Json]
+export type ReadWrite =
+  | readonly [f: 'w', key: Json, value: Json]
+  | readonly [f: 'r', key: Json, value: Json]
 
 /**
  * The `input` of a transaction, in Jepsen's format. The `output` is the same list of
@@ -36,7 +44,8 @@ export type Identity = string | number | boolean | null
 export function toIdentity(value: unknown): Identity {
   if (typeof value === 'string') return value.startsWith('\0') ? `\0"${value}` : value
   // Identities are compared with `===`, under which NaN differs from itself.
-  if ((typeof value === 'number' && !Number.isNaN(value)) || typeof value === 'boolean') return value
+  if ((typeof value === 'number' && !Number.isNaN(value)) || typeof value === 'boolean')
+    return value
   if (value === null || value === undefined) return null
   return `\0${fingerprint(value)}`
 }
@@ -139,7 +148,9 @@ function parseMicroOperations(
       )
     }
     if (write === 'append' && micro[0] === 'r' && !Array.isArray(micro[2] ?? [])) {
-      throw new UsageError(`Expected ${location} to read a list or null, got ${formatTruncated(micro)}.`)
+      throw new UsageError(
+        `Expected ${location} to read a list or null, got ${formatTruncated(micro)}.`,
+      )
     }
   }
   return list as (readonly unknown[])[]

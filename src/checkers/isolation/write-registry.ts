@@ -1,4 +1,10 @@
-import { formatTruncated, type Identity, type Transactions, toIdentity, WRITE } from './transaction.ts'
+import {
+  formatTruncated,
+  type Identity,
+  type Transactions,
+  toIdentity,
+  WRITE,
+} from './transaction.ts'
 
 /** Used in place of a transaction index when there is none. */
 export const NO_TRANSACTION = -1

@@ -39,7 +39,9 @@ export function checkBank(
     details: { reads: reads.length },
   })
   if (reads.length === 0 || expected === undefined)
-    return inconclusive('No read showed the balances, so this history could not have shown an error.')
+    return inconclusive(
+      'No read showed the balances, so this history could not have shown an error.',
+    )
   const total = typeof expected === 'number' ? expected : sumBalances(expected)
   const accounts = typeof expected === 'number' ? undefined : new Set(Object.keys(expected))
   for (const { input } of history) {
@@ -53,9 +55,12 @@ export function checkBank(
     if (unknownAccount !== undefined) return `there is no account ${unknownAccount}`
     const missing = Object.keys(balances).find((account) => typeof balances[account] !== 'number')
     if (missing !== undefined) return `account ${missing} has no balance`
-    if (sumBalances(balances) !== total) return `that is ${sumBalances(balances)} in all, not ${total}`
+    if (sumBalances(balances) !== total)
+      return `that is ${sumBalances(balances)} in all, not ${total}`
     const overdrawn = Object.keys(balances).find((account) => (balances[account] as number) < 0)
-    return overdrawn === undefined || negativeBalances ? undefined : `account ${overdrawn} is overdrawn`
+    return overdrawn === undefined || negativeBalances
+      ? undefined
+      : `account ${overdrawn} is overdrawn`
   }
   const errors = reads.flatMap(([index, { process }], i) => {
     const why = findError(readBalances[i]!)
@@ -74,7 +79,10 @@ export function checkBank(
     )
   return {
     verdict: 'invalid',
-    explanation: [`${errors.length} of ${reads.length} reads show invalid balances.`, ...examples].join('\n'),
+    explanation: [
+      `${errors.length} of ${reads.length} reads show invalid balances.`,
+      ...examples,
+    ].join('\n'),
     details,
   }
 }

@@ -60,13 +60,15 @@ export function checkSetFull(
       seen.add(id)
       const element = elements.get(id)
       if (element === undefined) continue
-      if (element.known === undefined || returned! < element.known.at) element.known = { by, at: returned! }
+      if (element.known === undefined || returned! < element.known.at)
+        element.known = { by, at: returned! }
       if (element.lastPresent < readIndex - 1) element.lastAbsent = readIndex - 1
       element.lastPresent = readIndex
     }
   }
   for (const element of elements.values())
-    if (element.lastPresent < element.reads.length - 1) element.lastAbsent = element.reads.length - 1
+    if (element.lastPresent < element.reads.length - 1)
+      element.lastAbsent = element.reads.length - 1
 
   /** Whether a read invoked after the element was known to be present did not return it. */
   const isMissed = ({ known, lastAbsent, reads }: Element) =>
@@ -74,7 +76,9 @@ export function checkSetFull(
   const missed = [...elements.values()].filter(isMissed)
   const lost = missed.filter(({ lastPresent, lastAbsent }) => lastPresent < lastAbsent)
   const stale = missed.filter(({ lastPresent, lastAbsent }) => lastPresent > lastAbsent)
-  const stable = [...elements.values()].filter(({ lastPresent, lastAbsent }) => lastPresent > lastAbsent)
+  const stable = [...elements.values()].filter(
+    ({ lastPresent, lastAbsent }) => lastPresent > lastAbsent,
+  )
   const details = {
     added: elements.size,
     stable: stable.length,
@@ -108,7 +112,8 @@ export function checkSetFull(
   if (stable.length === 0)
     return {
       verdict: 'unknown',
-      explanation: 'No read showed anything that was added, so this history could not have shown a loss.',
+      explanation:
+        'No read showed anything that was added, so this history could not have shown a loss.',
       details,
     }
   const explanation = `No element was lost; ${stable.length} of ${elements.size} were read to the end${stale.length > 0 ? `, ${stale.length} of them with delay` : ''}.`

@@ -143,6 +143,7 @@ export function checkLinearizability<State, Input, Output>(
     }
     undecided = remaining
   }
-  if (undecided.length > 0) return { verdict: 'unknown', steps, undecided: undecided.map(({ key }) => key) }
+  if (undecided.length > 0)
+    return { verdict: 'unknown', steps, undecided: undecided.map(({ key }) => key) }
   return { verdict: 'linearizable', steps, ...(witness && { linearizations }) }
 }

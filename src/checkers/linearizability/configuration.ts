@@ -1,6 +1,6 @@
-import type { SlotMasks } from './visited-configurations.ts'
 import type { StateSpace } from './state-space.ts'
 import { OPTIONAL, OVERWRITES, READ, type Timeline } from './timeline.ts'
+import type { SlotMasks } from './visited-configurations.ts'
 
 /**
  * The search's current configuration: the next pending return, the model state, and which in-flight
@@ -35,7 +35,11 @@ export class Configuration<State, Input, Output> {
   private lastOverwrite = 0
 
   /** @param order if given, receives the linearization. */
-  constructor(timeline: Timeline<Input, Output>, space: StateSpace<State, Input, Output>, order?: number[]) {
+  constructor(
+    timeline: Timeline<Input, Output>,
+    space: StateSpace<State, Input, Output>,
+    order?: number[],
+  ) {
     this.timeline = timeline
     this.space = space
     this.order = order
@@ -83,7 +87,8 @@ export class Configuration<State, Input, Output> {
       order.push(operation)
     }
     this.markDone(operation)
-    if (overwrites) for (let w = 0; w < this.words; w++) hideable[w] = masks.overwriting[w]! & ~done[w]!
+    if (overwrites)
+      for (let w = 0; w < this.words; w++) hideable[w] = masks.overwriting[w]! & ~done[w]!
     this.readsEnabled = 0
     if (state !== this.state) {
       this.state = state

@@ -63,7 +63,9 @@ export function describeViolation<State, Input, Output>(
 ): string {
   const { key, stuck, partials, minimal, isMinimal } = violation
   const object =
-    key === undefined || key === null || key === '' ? model.name : `${model.name} ${formatValue(key)}`
+    key === undefined || key === null || key === ''
+      ? model.name
+      : `${model.name} ${formatValue(key)}`
   const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
   return [
     `Not linearizable (${object}): no order of the operations explains ` +

@@ -1,9 +1,9 @@
 import type { Operation } from '../history.ts'
 import { decide } from './decision.ts'
-import { ValueInterner } from './value-interner.ts'
 import type { Model } from './model.ts'
 import type { Limits } from './search.ts'
 import { splitIntoTimelines } from './timeline.ts'
+import { ValueInterner } from './value-interner.ts'
 
 /** A sub-history that is not linearizable on its own. */
 export interface MinimalHistory<Input, Output> {
@@ -48,14 +48,18 @@ export function minimize<State, Input, Output>(
   limits: Limits,
 ): MinimalHistory<Input, Output> {
   const share: Limits = { steps: Math.min(limits.steps, TOTAL_STEPS_MAX), stop: limits.stop }
-  const check = (kept: ReadonlySet<Operation<Input, Output>>) => checkSubset(operations, kept, model, share)
+  const check = (kept: ReadonlySet<Operation<Input, Output>>) =>
+    checkSubset(operations, kept, model, share)
   const fails = (kept: readonly Operation<Input, Output>[]) =>
     check(new Set(kept)).verdict === 'not-linearizable'
 
   const suspected = operations.filter((operation) => suspects?.includes(operation))
   const start =
     suspected.length > 0 && fails(suspected) ? suspected : growFailingSet(operations, stuck, check)
-  let kept = sortReadsFirst(start ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'), model)
+  let kept = sortReadsFirst(
+    start ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'),
+    model,
+  )
   for (let size = kept.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
     for (let from = 0; from < kept.length; ) {
       const fewer = [...kept.slice(0, from), ...kept.slice(from + size)]
@@ -196,7 +200,8 @@ function dropUnobservableWrites<State, Input, Output>(
   return history.filter(({ input, outcome }, i) => {
     const value = written[i]
     if (outcome !== 'indeterminate' || value === undefined) return outcome !== 'indeterminate'
-    if (model.access!(input, undefined)?.read !== undefined) return uses[value] !== undefined || refusals > 0
+    if (model.access!(input, undefined)?.read !== undefined)
+      return uses[value] !== undefined || refusals > 0
     if (uses[value] === undefined) return unreadWritesLeft-- > 0
     return uses[value]!-- + refusals > 0
   })

@@ -1,9 +1,9 @@
 import { reportProgress } from '../../kernel/activity.ts'
 import { Configuration } from './configuration.ts'
-import { VisitedConfigurations } from './visited-configurations.ts'
 import type { Model } from './model.ts'
 import { StateSpace } from './state-space.ts'
 import { OPTIONAL, OVERWRITES, READ, type Timeline } from './timeline.ts'
+import { VisitedConfigurations } from './visited-configurations.ts'
 
 /** The remaining budget, shared by all searches of one check. */
 export interface Limits {
@@ -173,7 +173,11 @@ export class LinearizationSearch<State, Input, Output> {
       if (phase === TRY_HIDE) {
         if (configuration.isHideable(awaited) && (flags & WAS_HIDEABLE) === 0) return ~awaited
       } else if (phase === TRY_AWAITED) {
-        if (this.isRead(awaited) || this.isRedundantOverwrite(awaited, flags) || !this.tryStep(awaited))
+        if (
+          this.isRead(awaited) ||
+          this.isRedundantOverwrite(awaited, flags) ||
+          !this.tryStep(awaited)
+        )
           continue
         frames[frame + PHASE] = TRY_HIDE
         return awaited

@@ -1,8 +1,8 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { ValueInterner } from './value-interner.ts'
 import { impossible, type Model } from './model.ts'
 import { OPTIONAL, OVERWRITES, type Timeline } from './timeline.ts'
+import { ValueInterner } from './value-interner.ts'
 
 /**
  * Interns the states that a model reaches on one timeline, and computes transitions between their
@@ -29,7 +29,9 @@ export class StateSpace<State, Input, Output> {
     const initial = model.initial()
     this.ids = model.identity === undefined ? new ValueInterner() : new CustomInterner(model)
     this.transitionCache =
-      model.identity === undefined && typeof initial === 'object' && initial !== null ? new Map() : undefined
+      model.identity === undefined && typeof initial === 'object' && initial !== null
+        ? new Map()
+        : undefined
     this.classes = new Int32Array(timeline.operations.length).fill(-1)
     this.initial = this.internState(initial)
   }

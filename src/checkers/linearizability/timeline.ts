@@ -79,7 +79,8 @@ function sortEvents(history: History): Int32Array {
     events += returns ? 2 : 1
     last = Math.max(last, returned ?? invoked)
   }
-  const ordered = last < 4 * events + 1024 ? sortByCounting(history, last) : sortByComparison(history)
+  const ordered =
+    last < 4 * events + 1024 ? sortByCounting(history, last) : sortByComparison(history)
   if (ordered.length !== events) {
     throw new UsageError(
       'Expected every invocation and return of the history to have a position of its own, got two at the same. ' +
@@ -154,10 +155,15 @@ function partitionByKey<State, Input, Output>(
 }
 
 /** Merges the partitions that some operation accesses together, using union–find. */
-function mergePartitions(partOf: Int32Array, keys: readonly (Key | null | undefined)[], groups: number[][]) {
+function mergePartitions(
+  partOf: Int32Array,
+  keys: readonly (Key | null | undefined)[],
+  groups: number[][],
+) {
   const parent = Int32Array.from(keys, (_, partition) => partition)
   const findRoot = (partition: number) => {
-    while (parent[partition] !== partition) partition = parent[partition] = parent[parent[partition]!]!
+    while (parent[partition] !== partition)
+      partition = parent[partition] = parent[parent[partition]!]!
     return partition
   }
   const merged = new Set<number>()

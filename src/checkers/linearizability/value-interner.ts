@@ -13,7 +13,9 @@ export class ValueInterner {
   intern(value: unknown): number {
     const structured = typeof value === 'object' && value !== null
     const map: Map<unknown, number> = structured ? this.structures : this.primitives
-    const key = structured ? (encodeStringArray(value) ?? fingerprint(value, describeSource)) : value
+    const key = structured
+      ? (encodeStringArray(value) ?? fingerprint(value, describeSource))
+      : value
     let id = map.get(key)
     if (id === undefined) {
       id = this.count++

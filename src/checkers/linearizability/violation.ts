@@ -23,7 +23,9 @@ export function explainViolation<State, Input, Output>(
   const shouldStop = () => (grace -= timeline.operations.length) < 0 && stop!()
   const limits: Limits = { steps: Math.max(steps, GRACE_STEPS), stop: stop && shouldStop }
   // Remove `key`, so that sub-histories of this timeline are not partitioned again.
-  const unkeyedModel: Model<State, Input, Output> = Object.create(model, { key: { value: undefined } })
+  const unkeyedModel: Model<State, Input, Output> = Object.create(model, {
+    key: { value: undefined },
+  })
   const event = findFirstFailure(timeline, unkeyedModel, decision.reached, limits)
   if (event === undefined) return undefined
   const stuck = timeline.operations[timeline.returns[event]!]!
@@ -32,7 +34,14 @@ export function explainViolation<State, Input, Output>(
   if (partials === undefined) return undefined
   const suspects = decision.suspects?.map((index) => timeline.operations[index]!)
   const { operations: minimal, isMinimal } = minimize(prefix, stuck, suspects, unkeyedModel, limits)
-  const violation = { key: timeline.key, stuck, lastState: partials[0]!.state, partials, minimal, isMinimal }
+  const violation = {
+    key: timeline.key,
+    stuck,
+    lastState: partials[0]!.state,
+    partials,
+    minimal,
+    isMinimal,
+  }
   return { ...violation, explanation: describeViolation(violation, model) }
 }
 
@@ -130,7 +139,11 @@ function findOnePartial<State, Input, Output>(
     const operation = timeline.operations[index]!
     operations.push(operation)
     if (operation.outcome === 'failed') continue
-    const next = model.step(state, operation.input, operation.outcome === 'ok' ? operation.output : undefined)
+    const next = model.step(
+      state,
+      operation.input,
+      operation.outcome === 'ok' ? operation.output : undefined,
+    )
     state = next as State
   }
   return { operations, state }

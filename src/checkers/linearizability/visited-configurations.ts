@@ -62,7 +62,8 @@ export class VisitedConfigurations {
     const { event, state, done, masks } = configuration
     const { words } = this
     let hash = Math.imul(event, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b)
-    for (let w = 0; w < words; w++) hash = Math.imul(hash ^ (done[w]! & masks.strict[w]!), 0xc2b2ae35)
+    for (let w = 0; w < words; w++)
+      hash = Math.imul(hash ^ (done[w]! & masks.strict[w]!), 0xc2b2ae35)
     hash ^= hash >>> 15
     const bucket = hash & (this.buckets.length - 1)
     const { rows } = this
@@ -88,7 +89,10 @@ export class VisitedConfigurations {
     return true
   }
 
-  /** 1 if the configuration in `row` dominates the given one, −1 if it is dominated by it, 0 if neither. */
+  /**
+   * 1 if the configuration in `row` dominates the given one, −1 if it is dominated by it, 0 if
+   * neither.
+   */
   private compare(row: number, { done, hideable, masks }: ConfigurationKey): -1 | 0 | 1 {
     const { rows, words } = this
     let dominates = true
@@ -105,12 +109,18 @@ export class VisitedConfigurations {
       const onlyA = a & ~b
       const onlyB = b & ~a
       if (
-        ((onlyB & reads) | (onlyA & skippable) | (onlyB & ~aHides & overwriting) | (bHides & ~aHides)) !==
+        ((onlyB & reads) |
+          (onlyA & skippable) |
+          (onlyB & ~aHides & overwriting) |
+          (bHides & ~aHides)) !==
         0
       )
         dominates = false
       if (
-        ((onlyA & reads) | (onlyB & skippable) | (onlyA & ~bHides & overwriting) | (aHides & ~bHides)) !==
+        ((onlyA & reads) |
+          (onlyB & skippable) |
+          (onlyA & ~bHides & overwriting) |
+          (aHides & ~bHides)) !==
         0
       )
         isDominated = false

@@ -1,6 +1,6 @@
-import { ValueInterner } from './value-interner.ts'
 import type { Model } from './model.ts'
 import { OPTIONAL, type Timeline } from './timeline.ts'
+import { ValueInterner } from './value-interner.ts'
 
 /** The result of the zone algorithm. */
 export type ZoneVerdict =
@@ -131,7 +131,10 @@ class Blocks {
   private readonly nextRead: Int32Array
   /** The first cluster of the block that a cluster is in, or −1. */
   private readonly blockOf: Int32Array
-  /** For each block, by its first cluster: the operation that returned first, and the one invoked last; −1 for the initial write. */
+  /**
+   * For each block, by its first cluster: the operation that returned first, and the one invoked
+   * last; −1 for the initial write.
+   */
   private readonly firstReturned: Int32Array
   private readonly lastInvoked: Int32Array
 
@@ -177,7 +180,10 @@ class Blocks {
     return undefined
   }
 
-  /** Follows the compare-and-sets from each plain write, and checks that the order within the block is possible. */
+  /**
+   * Follows the compare-and-sets from each plain write, and checks that the order within the block
+   * is possible.
+   */
   private chainClusters(): number[] | undefined {
     const { read, write, happened, initialCluster } = this
     let clusters = 1
@@ -194,7 +200,8 @@ class Blocks {
     }
     // Any unchained clusters form a cycle of compare-and-sets, each reading the previous one's
     // write.
-    if (chained < clusters) return this.listEffective().filter((i) => write[i]! >= 0 && this.blockOf[i]! < 0)
+    if (chained < clusters)
+      return this.listEffective().filter((i) => write[i]! >= 0 && this.blockOf[i]! < 0)
     return undefined
   }
 
@@ -220,19 +227,25 @@ class Blocks {
     }
     const firstReturned = this.firstReturned[block]!
     const lastInvoked = this.lastInvoked[block]!
-    if (block < this.initialCluster && (firstReturned < 0 || returned[operation]! < returned[firstReturned]!))
+    if (
+      block < this.initialCluster &&
+      (firstReturned < 0 || returned[operation]! < returned[firstReturned]!)
+    )
       this.firstReturned[block] = operation
-    if (lastInvoked < 0 || invoked[operation]! > invoked[lastInvoked]!) this.lastInvoked[block] = operation
+    if (lastInvoked < 0 || invoked[operation]! > invoked[lastInvoked]!)
+      this.lastInvoked[block] = operation
     return undefined
   }
 
   /** Orders the blocks, or finds two that conflict. */
   private orderBlocks(): ZoneVerdict {
     const { returns, invoked } = this.timeline
-    const forward: number[] = this.lastInvoked[this.initialCluster]! >= 0 ? [this.initialCluster] : []
+    const forward: number[] =
+      this.lastInvoked[this.initialCluster]! >= 0 ? [this.initialCluster] : []
     for (const operation of returns) {
       const block = this.blockOfOperation(operation)
-      if (this.firstReturned[block] === operation && this.high(block) > this.low(block)) forward.push(block)
+      if (this.firstReturned[block] === operation && this.high(block) > this.low(block))
+        forward.push(block)
     }
     for (let forwardIndex = 1; forwardIndex < forward.length; forwardIndex++) {
       if (this.low(forward[forwardIndex]!) < this.high(forward[forwardIndex - 1]!))

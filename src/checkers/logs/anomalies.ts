@@ -35,13 +35,13 @@ const examplesMax = 3
 
 /** Counts anomalies and keeps descriptions of the first few of each name. */
 export class LogFindings {
-  readonly #found = new Map<LogAnomalyName, { count: number; examples: string[] }>()
+  private readonly found = new Map<LogAnomalyName, { count: number; examples: string[] }>()
 
   add(name: LogAnomalyName, describe: () => string): void {
-    let found = this.#found.get(name)
+    let found = this.found.get(name)
     if (found === undefined) {
       found = { count: 0, examples: [] }
-      this.#found.set(name, found)
+      this.found.set(name, found)
     }
     found.count++
     if (found.examples.length < examplesMax) found.examples.push(describe())
@@ -50,7 +50,7 @@ export class LogFindings {
   /** Returns the anomalies in the order of `LOG_ANOMALIES`. */
   list(isForbidden: (name: LogAnomalyName) => boolean): LogAnomaly[] {
     return (Object.keys(LOG_ANOMALIES) as LogAnomalyName[]).flatMap((name) => {
-      const found = this.#found.get(name)
+      const found = this.found.get(name)
       return found === undefined ? [] : [{ name, forbidden: isForbidden(name), ...found }]
     })
   }

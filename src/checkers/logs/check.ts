@@ -68,7 +68,9 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   ])
   const anomalies = findings.list((name) => !allowed.has(name))
   if (anomalies.some(({ forbidden }) => forbidden)) return { verdict: 'invalid', anomalies }
-  const hasPolledRecords = operations.some(({ polls }) => polls.some((records) => records.length > 0))
+  const hasPolledRecords = operations.some(({ polls }) =>
+    polls.some((records) => records.length > 0),
+  )
   return { verdict: hasPolledRecords ? 'valid' : 'unknown', anomalies }
 }
 
@@ -171,7 +173,10 @@ function checkOrder(
         return `${current} right after ${previous}, skipping ${distance - 1}, starting with ${formatIdentity(value)} at ${offset}.`
       })
     else if (isSameOperation)
-      findings.add('int-send-skip', () => `${current} after ${previous}, with ${distance - 1} between them.`)
+      findings.add(
+        'int-send-skip',
+        () => `${current} after ${previous}, with ${distance - 1} between them.`,
+      )
   }
   for (const [operationIndex, { sends, polls, assignedLogs }] of operations.entries()) {
     const { process, outcome, input } = history[operationIndex]!
@@ -205,11 +210,17 @@ function checkDelivery(
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
     for (const records of polls)
       for (const record of records) {
-        const { sendCount, hasFailed, senderIndex: sender } = logs.get(record.log)!.getValue(record.value)
-        const describe = () => `${nameOperation(operationIndex)} got ${formatRecord(record)} of ${record.log}`
+        const {
+          sendCount,
+          hasFailed,
+          senderIndex: sender,
+        } = logs.get(record.log)!.getValue(record.value)
+        const describe = () =>
+          `${nameOperation(operationIndex)} got ${formatRecord(record)} of ${record.log}`
         if (sendCount === 0 && hasFailed)
           findings.add('G1a', () => `${describe()}, though its send had failed.`)
-        else if (sendCount === 0) findings.add('garbage-read', () => `${describe()}, which nobody sent.`)
+        else if (sendCount === 0)
+          findings.add('garbage-read', () => `${describe()}, which nobody sent.`)
         if (sender === operationIndex)
           findings.add('precommitted-read', () => `${describe()}, which it was still sending.`)
       }

@@ -18,8 +18,8 @@ export interface LogValue {
 export class Log {
   readonly name: string
   readonly values = new Map<Identity, LogValue>()
-  readonly #valuesByOffset = new Map<number, LogValue>()
-  #offsets: readonly number[] = []
+  private readonly valuesByOffset = new Map<number, LogValue>()
+  private offsets: readonly number[] = []
   /** The highest offset polled, or −1. */
   highestPolled = -1
 
@@ -38,17 +38,17 @@ export class Log {
 
   /** Records a value at an offset. Returns the conflicting value already there, or `null`. */
   recordAt(value: LogValue, offset: number): LogValue | null {
-    const existing = this.#valuesByOffset.get(offset)
+    const existing = this.valuesByOffset.get(offset)
     if (existing === value) return null
     if (existing !== undefined) return existing
-    this.#valuesByOffset.set(offset, value)
+    this.valuesByOffset.set(offset, value)
     value.offsets.push(offset)
     return null
   }
 
   /** Call once after all values are recorded, before `distance` and `next`. */
   sortOffsets(): void {
-    this.#offsets = [...this.#valuesByOffset.keys()].sort((a, b) => a - b)
+    this.offsets = [...this.valuesByOffset.keys()].sort((a, b) => a - b)
   }
 
   /**
@@ -56,25 +56,27 @@ export class Log {
    * unknown.
    */
   distance(from: ObservedRecord, to: ObservedRecord): number {
-    return from.offset === null || to.offset === null ? 1 : this.#rank(to.offset) - this.#rank(from.offset)
+    return from.offset === null || to.offset === null
+      ? 1
+      : this.rank(to.offset) - this.rank(from.offset)
   }
 
   /** Returns the record after an offset. */
   next(offset: number): { readonly offset: number; readonly value: Identity } {
-    const next = this.#offsets[this.#rank(offset) + 1]!
-    return { offset: next, value: this.#valuesByOffset.get(next)!.id }
+    const next = this.offsets[this.rank(offset) + 1]!
+    return { offset: next, value: this.valuesByOffset.get(next)!.id }
   }
 
   /**
    * Returns the index among the occupied offsets. Transaction markers and compaction leave gaps.
    */
-  #rank(offset: number): number {
+  private rank(offset: number): number {
     let low = 0
-    let high = this.#offsets.length - 1
+    let high = this.offsets.length - 1
     // In a log without gaps the first guess is right.
-    let middle = Math.min(offset - this.#offsets[0]!, high)
-    while (this.#offsets[middle] !== offset) {
-      if (this.#offsets[middle]! < offset) low = middle + 1
+    let middle = Math.min(offset - this.offsets[0]!, high)
+    while (this.offsets[middle] !== offset) {
+      if (this.offsets[middle]! < offset) low = middle + 1
       else high = middle - 1
       middle = (low + high) >>> 1
     }

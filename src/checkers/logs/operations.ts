@@ -47,7 +47,10 @@ const emptyOperation: LogOperation = { sends: [], polls: [], assignedLogs: null 
  */
 export function parseLogOperations(history: History): LogOperation[] {
   return history.map((operation, index) => {
-    const { f, value } = (operation.input ?? {}) as { readonly f?: unknown; readonly value?: unknown }
+    const { f, value } = (operation.input ?? {}) as {
+      readonly f?: unknown
+      readonly value?: unknown
+    }
     const location = `operation ${index} (process ${operation.process})`
     switch (f) {
       case 'send':
@@ -57,7 +60,9 @@ export function parseLogOperations(history: History): LogOperation[] {
       case 'assign':
       case 'subscribe':
         if (!Array.isArray(value))
-          throw new UsageError(`Expected ${location} to ${f} a list of logs, got ${formatValue(value)}.`)
+          throw new UsageError(
+            `Expected ${location} to ${f} a list of logs, got ${formatValue(value)}.`,
+          )
         return operation.outcome === 'failed'
           ? emptyOperation
           : { ...emptyOperation, assignedLogs: new Set(value.map(String)) }
@@ -78,7 +83,9 @@ function parseSendsAndPolls({ input, output, outcome }: Operation, location: str
   const hasOutput = outcome === 'ok' && Array.isArray(output)
   const list: unknown = hasOutput ? output : requested
   if (!Array.isArray(list))
-    throw new UsageError(`Expected ${location} to have a list of sends and polls, got ${formatValue(list)}.`)
+    throw new UsageError(
+      `Expected ${location} to have a list of sends and polls, got ${formatValue(list)}.`,
+    )
   const sends: ObservedRecord[] = []
   const polls: ObservedRecord[][] = []
   for (const micro of list as readonly unknown[]) {
@@ -107,7 +114,8 @@ function parseSendsAndPolls({ input, output, outcome }: Operation, location: str
 }
 
 function parseRecord(log: string, record: unknown, location: string): ObservedRecord {
-  const [offset, value] = Array.isArray(record) && record.length === 2 ? (record as readonly unknown[]) : []
+  const [offset, value] =
+    Array.isArray(record) && record.length === 2 ? (record as readonly unknown[]) : []
   if (offset !== null && !Number.isSafeInteger(offset))
     throw new UsageError(
       `Expected ${location} to return each record as [offset, value], got ${formatValue(record)} of ${log}.`,

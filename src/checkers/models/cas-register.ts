@@ -28,10 +28,10 @@ export interface CasRegisterOptions extends RegisterOptions {
 export function casRegister(
   options: CasRegisterOptions = {},
 ): Model<unknown, CasRegisterInput, CasRegisterOutput> {
-  is.options<CasRegisterOptions>({ initial: is.anything, failures: is.oneOf(['ignored', 'observed']) })(
-    options,
-    'casRegisterModel()',
-  )
+  is.options<CasRegisterOptions>({
+    initial: is.anything,
+    failures: is.oneOf(['ignored', 'observed']),
+  })(options, 'casRegisterModel()')
   const { initial = null, failures = 'ignored' } = options
   return {
     name: 'cas-register',
@@ -58,7 +58,9 @@ export function casRegister(
     access(input, output) {
       if (input.f === 'read') return { read: output }
       if (input.f === 'write') return { write: input.value }
-      return output === false ? { other: input.value[0] } : { read: input.value[0], write: input.value[1] }
+      return output === false
+        ? { other: input.value[0] }
+        : { read: input.value[0], write: input.value[1] }
     },
     describeOperation(input, output) {
       if (input.f === 'write') return `write ${formatValue(input.value)}`

@@ -34,7 +34,9 @@ export function withDrainOrder<State>(
       }
       return after
     },
-    ...(mayFail && { mayFail: (state, input, output) => mayFail(state[0] as State, input, output) }),
+    ...(mayFail && {
+      mayFail: (state, input, output) => mayFail(state[0] as State, input, output),
+    }),
     ...(isRead && { isRead }),
   }
   return ordered as unknown as Model<unknown, QueueInput, QueueOutput>

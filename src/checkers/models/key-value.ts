@@ -27,8 +27,13 @@ export interface KeyValueOptions {
   readonly initial?: KeyValueState
 }
 
-/** A key–value map with append, as in the labs of MIT 6.5840 (strings) and Jepsen's list-append (lists). */
-export function keyValue(options: KeyValueOptions = {}): Model<KeyValueState, KeyValueInput, KeyValueOutput> {
+/**
+ * A key–value map with append, as in the labs of MIT 6.5840 (strings) and Jepsen's list-append
+ * (lists).
+ */
+export function keyValue(
+  options: KeyValueOptions = {},
+): Model<KeyValueState, KeyValueInput, KeyValueOutput> {
   is.options<KeyValueOptions>({
     initial: is.satisfying(
       'a list or a string',

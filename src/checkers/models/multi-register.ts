@@ -27,11 +27,17 @@ export interface MultiRegisterOptions {
 
 type Registers = { readonly [key: string]: unknown }
 
-/** Several registers that are read and written together. Transactions without a register in common are independent. */
+/**
+ * Several registers that are read and written together. Transactions without a register in common
+ * are independent.
+ */
 export function multiRegister(
   options: MultiRegisterOptions = {},
 ): Model<Registers, MultiRegisterInput, MultiRegisterOutput> {
-  is.options<MultiRegisterOptions>({ initial: is.record(is.anything) })(options, 'multiRegisterModel()')
+  is.options<MultiRegisterOptions>({ initial: is.record(is.anything) })(
+    options,
+    'multiRegisterModel()',
+  )
   const initial: Registers = { ...options.initial }
   return {
     name: 'multi-register',
@@ -51,7 +57,9 @@ export function multiRegister(
     describeOperation: (input, output) =>
       (output ?? input.value)
         .map(([f, key, value]) =>
-          f === 'w' ? `${key} := ${formatValue(value)}` : `${key} = ${output ? formatValue(value) : '?'}`,
+          f === 'w'
+            ? `${key} := ${formatValue(value)}`
+            : `${key} = ${output ? formatValue(value) : '?'}`,
         )
         .join(', '),
   }

@@ -37,12 +37,14 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
       return holder === false ? (owner ?? true) : impossible
     },
     ...(options.failures === 'observed' && {
-      mayFail: (holder, { f, owner }) => (f === 'acquire' ? holder !== false : !mayRelease(holder, owner)),
+      mayFail: (holder, { f, owner }) =>
+        f === 'acquire' ? holder !== false : !mayRelease(holder, owner),
     }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'acquire' && output === false,
     describeOperation: ({ f, owner }, output) =>
       `${f}${owner === undefined ? '' : ` by ${owner}`}${output === false ? ', refused' : ''}`,
-    describeState: (holder) => (holder === false ? 'free' : holder === true ? 'held' : `held by ${holder}`),
+    describeState: (holder) =>
+      holder === false ? 'free' : holder === true ? 'held' : `held by ${holder}`,
   }
 }

@@ -1,6 +1,6 @@
 import type { Operation } from '../history.ts'
-import { ValueInterner } from '../linearizability/value-interner.ts'
 import type { Settled } from '../linearizability/model.ts'
+import { ValueInterner } from '../linearizability/value-interner.ts'
 import { PriorityQueue } from '../priority-queue.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
 
@@ -61,7 +61,10 @@ export function decideByOrder(
     if (order === undefined) return NOT_LINEARIZABLE
     ordered.push(order)
   }
-  return { linearizable: true, order: () => buildLinearization(ordered, moments, emptyDequeues, gaps) }
+  return {
+    linearizable: true,
+    order: () => buildLinearization(ordered, moments, emptyDequeues, gaps),
+  }
 }
 
 function collectItems(operations: readonly QueueOperation[]) {
@@ -78,11 +81,13 @@ function collectItems(operations: readonly QueueOperation[]) {
       const value = values.intern(input.value)
       if (enqueues[value] !== undefined) return undefined
       enqueues[value] = operation
-    } else if (outcome === 'failed' || (outcome === 'ok' && output === null)) emptyDequeues.push(operation)
+    } else if (outcome === 'failed' || (outcome === 'ok' && output === null))
+      emptyDequeues.push(operation)
     else if (outcome === 'indeterminate' || output === undefined) return undefined
     else {
       const value = values.intern(output)
-      if (dequeues[value] !== undefined) return hasDuplicateEnqueue(operations) ? undefined : NOT_LINEARIZABLE
+      if (dequeues[value] !== undefined)
+        return hasDuplicateEnqueue(operations) ? undefined : NOT_LINEARIZABLE
       dequeues[value] = operation
     }
   }
@@ -117,7 +122,10 @@ function collectItems(operations: readonly QueueOperation[]) {
 }
 
 /** Returns the value ids, with drained values last and in drain order. */
-function sortByDrainIndex(count: number, dequeues: readonly (QueueOperation | undefined)[]): number[] {
+function sortByDrainIndex(
+  count: number,
+  dequeues: readonly (QueueOperation | undefined)[],
+): number[] {
   const order = Array.from({ length: count }, (_, value) => value)
   const drainIndex = (value: number) => getDrain(dequeues[value])?.[1] ?? -1
   return dequeues.some((dequeue) => getDrain(dequeue))
@@ -125,7 +133,9 @@ function sortByDrainIndex(count: number, dequeues: readonly (QueueOperation | un
     : order
 }
 
-function getDrain(dequeue: QueueOperation | undefined): readonly [drain: string, index: number] | undefined {
+function getDrain(
+  dequeue: QueueOperation | undefined,
+): readonly [drain: string, index: number] | undefined {
   return dequeue?.input.f === 'dequeue' ? dequeue.input.drain : undefined
 }
 
@@ -147,7 +157,8 @@ function findEmptyMoments(
   const from: number[] = []
   const to: number[] = []
   for (const { enqueueEnd, dequeueStart } of occupied) {
-    if (to.length > 0 && enqueueEnd <= to.at(-1)!) to[to.length - 1] = Math.max(to.at(-1)!, dequeueStart)
+    if (to.length > 0 && enqueueEnd <= to.at(-1)!)
+      to[to.length - 1] = Math.max(to.at(-1)!, dequeueStart)
     else {
       from.push(enqueueEnd)
       to.push(dequeueStart)
@@ -185,11 +196,17 @@ function findFifoOrder(items: readonly Item[]): Item[] | undefined {
   const placed = new Set<Item>()
   const candidates = new PriorityQueue<Item>((a, b) => a.dequeueStart < b.dequeueStart)
   const order: Item[] = []
-  const members = items.some(({ drainPredecessor }) => drainPredecessor) ? new Set(items) : undefined
+  const members = items.some(({ drainPredecessor }) => drainPredecessor)
+    ? new Set(items)
+    : undefined
   const waiting = new Map<Item, Item>()
   const consider = (item: Item) => {
     const { drainPredecessor } = item
-    if (drainPredecessor !== undefined && members!.has(drainPredecessor) && !placed.has(drainPredecessor))
+    if (
+      drainPredecessor !== undefined &&
+      members!.has(drainPredecessor) &&
+      !placed.has(drainPredecessor)
+    )
       waiting.set(drainPredecessor, item)
     else candidates.push(item)
   }
@@ -201,7 +218,8 @@ function findFifoOrder(items: readonly Item[]): Item[] | undefined {
     while (placed.has(dequeueEnds[dequeueCursor]!)) dequeueCursor++
     const earliestDequeueEnd = dequeueEnds[dequeueCursor]!.dequeueEnd
     const first = Math.min(enqueueEnds[enqueueCursor]!.enqueueEnd, earliestDequeueEnd)
-    while (next < items.length && byEnqueue[next]!.enqueueStart < first) consider(byEnqueue[next++]!)
+    while (next < items.length && byEnqueue[next]!.enqueueStart < first)
+      consider(byEnqueue[next++]!)
     const item = candidates.pop()
     if (item === undefined || earliestDequeueEnd < item.dequeueStart) return undefined
     placed.add(item)
@@ -239,7 +257,8 @@ function buildLinearization(
         order.push(dequeues[dequeueCursor++]!.operation)
       order.push(operation)
     }
-    for (; dequeueCursor < dequeues.length; dequeueCursor++) order.push(dequeues[dequeueCursor]!.operation)
+    for (; dequeueCursor < dequeues.length; dequeueCursor++)
+      order.push(dequeues[dequeueCursor]!.operation)
     for (const [i, empty] of emptyDequeues.entries()) if (gaps[i] === moments[p]) order.push(empty)
   }
   return order

@@ -2,8 +2,8 @@ import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
-import { ValueInterner } from '../linearizability/value-interner.ts'
 import { impossible, type Model } from '../linearizability/model.ts'
+import { ValueInterner } from '../linearizability/value-interner.ts'
 import { withDrainOrder } from './drain-order.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
 import { decideByOrder } from './queue-order.ts'
@@ -36,7 +36,8 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     settle: decideByOrder,
-    fit: (operations) => withDrainOrder(operations, specialize(operations, observed) ?? queue(options)),
+    fit: (operations) =>
+      withDrainOrder(operations, specialize(operations, observed) ?? queue(options)),
     describeOperation: (input, output) =>
       input.f === 'enqueue'
         ? `enqueue ${formatValue(input.value)}`
@@ -85,7 +86,8 @@ function specialize(
   if (values.size >= VALUES_MAX) return undefined
   const optional = new Set<QueueInput>()
   for (const { input, outcome } of operations) if (outcome === 'indeterminate') optional.add(input)
-  for (const { input, outcome } of operations) if (outcome !== 'indeterminate') optional.delete(input)
+  for (const { input, outcome } of operations)
+    if (outcome !== 'indeterminate') optional.delete(input)
   const isUnique = (value: number) => enqueueCounts[value] === 1 && dequeueCounts[value] === 1
   const isBehindLaterDequeue = (queued: string, value: number) => {
     for (let i = 0; i < queued.length; i++) {
@@ -101,7 +103,8 @@ function specialize(
       if (input.f === 'dequeue') {
         if (output === null) return queued === '' ? queued : impossible
         if (queued === '') return output === undefined ? queued : impossible
-        if (output !== undefined && queued.charCodeAt(0) !== values.intern(output) + 1) return impossible
+        if (output !== undefined && queued.charCodeAt(0) !== values.intern(output) + 1)
+          return impossible
         return queued.slice(1)
       }
       const value = values.intern(input.value)

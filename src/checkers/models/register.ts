@@ -26,7 +26,9 @@ export interface RegisterOptions {
  * The sequential model of atomic read-write registers (Lamport 1986): a read returns the last value
  * written.
  */
-export function register(options: RegisterOptions = {}): Model<unknown, RegisterInput, RegisterOutput> {
+export function register(
+  options: RegisterOptions = {},
+): Model<unknown, RegisterInput, RegisterOutput> {
   is.options<RegisterOptions>({ initial: is.anything })(options, 'registerModel()')
   const { initial = null } = options
   return {

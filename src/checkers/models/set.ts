@@ -1,8 +1,8 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Operation } from '../history.ts'
-import { ValueInterner } from '../linearizability/value-interner.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { ValueInterner } from '../linearizability/value-interner.ts'
 
 /** Adds, removes or tests an element, or reads the whole set `key`. Elements are any JSON. */
 export type SetInput =
@@ -33,7 +33,9 @@ export function set(): SetModel<SetState> {
         if (output === undefined || output === null) return elements
         if (!Array.isArray(output)) return impossible
         const members = elements.filter((element) => element.startsWith(encodeSetPrefix(input)))
-        const read = [...new Set(output.map((value) => encodeSetPrefix(input) + fingerprint(value)))]
+        const read = [
+          ...new Set(output.map((value) => encodeSetPrefix(input) + fingerprint(value))),
+        ]
         return read.length === members.length && read.every((element) => members.includes(element))
           ? elements
           : impossible
@@ -42,7 +44,9 @@ export function set(): SetModel<SetState> {
       const isPresent = elements.includes(element)
       if (!isOutputValid(input.f, isPresent, output)) return impossible
       if (input.f === 'add') return isPresent ? elements : [...elements, element].sort()
-      return input.f === 'remove' && isPresent ? elements.filter((other) => other !== element) : elements
+      return input.f === 'remove' && isPresent
+        ? elements.filter((other) => other !== element)
+        : elements
     },
     key: (input) => (input.f === 'read' ? undefined : encodeElement(input)),
     isRead,
@@ -109,7 +113,9 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
       if (input.f === 'read') {
         if (output === undefined || output === null) return elements
         const set = encodeSetPrefix(input)
-        return (elements & (setMasks.get(set) ?? 0n)) === reads.get(set)?.get(output) ? elements : impossible
+        return (elements & (setMasks.get(set) ?? 0n)) === reads.get(set)?.get(output)
+          ? elements
+          : impossible
       }
       const bit = bits.get(input)!
       const isPresent = (elements & bit) !== 0n

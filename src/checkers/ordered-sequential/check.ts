@@ -31,7 +31,9 @@ interface ZxidObservation {
   readonly operationIndex: number
 }
 
-export const checkOrderedSequentialOptions = is.options<OrderedSequentialOptions>({ initial: is.anything })
+export const checkOrderedSequentialOptions = is.options<OrderedSequentialOptions>({
+  initial: is.anything,
+})
 
 /**
  * Checks ZooKeeper's guarantee, ordered sequential consistency (Lev-Ari, Bortnikov, Keidar & Shraer
@@ -60,7 +62,11 @@ export function checkOrderedSequential(
 type Report = (describe: () => string) => void
 
 /** Checks that zxids respect real time and never decrease for a client. */
-function checkOrder(history: History, steps: readonly ParsedStoreOperation[], report: Report): void {
+function checkOrder(
+  history: History,
+  steps: readonly ParsedStoreOperation[],
+  report: Report,
+): void {
   const describeAt = (index: number) => describeOperation(history, steps, index)
   const returns = steps
     .flatMap(({ zxid }, operationIndex) => (zxid === null ? [] : [{ zxid, operationIndex }]))
@@ -76,7 +82,11 @@ function checkOrder(history: History, steps: readonly ParsedStoreOperation[], re
   const writers = new Map<number, number>()
   for (const [operationIndex, { f, zxid, writes }] of steps.entries()) {
     const { invoked, process } = history[operationIndex]!
-    for (; next < returns.length && history[returns[next]!.operationIndex]!.returned! < invoked; next++) {
+    for (
+      ;
+      next < returns.length && history[returns[next]!.operationIndex]!.returned! < invoked;
+      next++
+    ) {
       const completed = returns[next]!
       if (highestSeen === undefined || completed.zxid > highestSeen.zxid) highestSeen = completed
       const isWrite = steps[completed.operationIndex]!.writes.length > 0
@@ -146,7 +156,8 @@ function checkValues(
     }
     for (const { key, value } of reads)
       add(eventsByKey, key, { zxid, operationIndex, value, rank: writes.length > 0 ? 0 : 2 })
-    for (const { key, value } of writes) add(eventsByKey, key, { zxid, operationIndex, value, rank: 1 })
+    for (const { key, value } of writes)
+      add(eventsByKey, key, { zxid, operationIndex, value, rank: 1 })
   }
   for (const writers of indeterminateWrites.values()) writers.reverse()
   for (const [key, events] of eventsByKey) {
@@ -185,7 +196,11 @@ function toWriteId({ key, value }: KeyValue): string {
   return `${typeof value} ${value} ${key}`
 }
 
-function describeOperation(history: History, steps: readonly ParsedStoreOperation[], index: number): string {
+function describeOperation(
+  history: History,
+  steps: readonly ParsedStoreOperation[],
+  index: number,
+): string {
   const { f, zxid } = steps[index]!
   return `${f} ${index} (process ${history[index]!.process}, zxid ${zxid})`
 }

@@ -60,16 +60,28 @@ export function parseStoreOperations(history: History): ParsedStoreOperation[] {
     const toKeyValue = (name: unknown, content: unknown): KeyValue => {
       if (typeof name === 'string' || typeof name === 'number')
         return { key: String(name), value: toIdentity(content) }
-      throw new UsageError(`Expected ${location} to name its key, got ${formatValue(operation.input)}.`)
+      throw new UsageError(
+        `Expected ${location} to name its key, got ${formatValue(operation.input)}.`,
+      )
     }
     switch (f) {
       case 'read':
-        return { f, zxid, reads: zxid === null ? [] : [toKeyValue(key, response!.value)], writes: [] }
+        return {
+          f,
+          zxid,
+          reads: zxid === null ? [] : [toKeyValue(key, response!.value)],
+          writes: [],
+        }
       case 'write':
         return { f, zxid, reads: [], writes: [toKeyValue(key, value)] }
       case 'cas':
         if (Array.isArray(value) && value.length === 2)
-          return { f, zxid, reads: [toKeyValue(key, value[0])], writes: [toKeyValue(key, value[1])] }
+          return {
+            f,
+            zxid,
+            reads: [toKeyValue(key, value[0])],
+            writes: [toKeyValue(key, value[1])],
+          }
         break
       case 'multi':
         if (

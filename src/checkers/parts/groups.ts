@@ -31,7 +31,11 @@ export class PartGroups {
     readonly known: Map<string, PartOfNode>
   }[][] = []
 
-  constructor(kinds: readonly string[], specs: Readonly<Record<string, NodeSpec>>, nodes: WatchedNodes) {
+  constructor(
+    kinds: readonly string[],
+    specs: Readonly<Record<string, NodeSpec>>,
+    nodes: WatchedNodes,
+  ) {
     this.kinds = kinds
     this.specs = specs
     this.nodes = nodes
@@ -40,12 +44,13 @@ export class PartGroups {
   /** Returns the parts that a node currently has. */
   listParts(node: NodeView): PartOfNode[] {
     const found: PartOfNode[] = []
-    const kinds = (this.partKindsByNode[node.index] ??= listPartKinds(this.specs[node.id]!, this.kinds).map(
-      (part) => ({
-        part,
-        known: new Map(),
-      }),
-    ))
+    const kinds = (this.partKindsByNode[node.index] ??= listPartKinds(
+      this.specs[node.id]!,
+      this.kinds,
+    ).map((part) => ({
+      part,
+      known: new Map(),
+    })))
     for (const [kindIndex, { part, known }] of kinds.entries())
       for (const id in part.of(node.state)) {
         let entry = known.get(id)
@@ -63,7 +68,9 @@ export class PartGroups {
    * Returns the groups that currently have a part on some node, each with all potential members.
    */
   listPresent(): [group: string, nodes: WatchedNodes][] {
-    const names = new Set(this.nodes.flatMap((node) => this.listParts(node).map(({ group }) => group)))
+    const names = new Set(
+      this.nodes.flatMap((node) => this.listParts(node).map(({ group }) => group)),
+    )
     return [...names].map((name) => [name, this.getMembers(name)])
   }
 
@@ -98,7 +105,10 @@ export class PartGroups {
 }
 
 /** Returns the part kinds of a node's definition that are among `kinds`. */
-export function listPartKinds({ definition }: NodeSpec, kinds: readonly string[]): PartDescriptor[] {
+export function listPartKinds(
+  { definition }: NodeSpec,
+  kinds: readonly string[],
+): PartDescriptor[] {
   return definition.holding?.kinds.filter(({ definition: { kind } }) => kinds.includes(kind)) ?? []
 }
 
@@ -114,7 +124,13 @@ class PartView implements NodeView {
   private readonly initialState: unknown
 
   /** @param holder a node that has a part of this group */
-  constructor(node: NodeView, part: PartDescriptor, { options }: NodeSpec, partId: string, holder: NodeView) {
+  constructor(
+    node: NodeView,
+    part: PartDescriptor,
+    { options }: NodeSpec,
+    partId: string,
+    holder: NodeView,
+  ) {
     this.id = node.id
     this.index = node.index
     this.kind = part.definition.kind

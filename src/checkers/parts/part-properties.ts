@@ -158,7 +158,10 @@ function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
             const present = groups.listPresent()
             for (const [group, members] of present)
               if (!evaluators.has(group)) evaluators.set(group, rule.begin(members))
-            for (const group of [...(evaluators.has('') ? [''] : []), ...present.map(([name]) => name)]) {
+            for (const group of [
+              ...(evaluators.has('') ? [''] : []),
+              ...present.map(([name]) => name),
+            ]) {
               const message = prefixWithGroup(group, toViolationMessage(evaluators.get(group)!()))
               if (message !== null) return message
             }
@@ -176,7 +179,10 @@ function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
             for (const [id, { state }] of Object.entries(part.of(after))) {
               const previous = part.of(before)[id]
               if (previous === undefined || previous.state === state) continue
-              const result = rule.holds(rule.view(previous.state), rule.view(state), { ...node, state })
+              const result = rule.holds(rule.view(previous.state), rule.view(state), {
+                ...node,
+                state,
+              })
               if (result !== true) return result
             }
           return true

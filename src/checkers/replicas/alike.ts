@@ -26,7 +26,9 @@ export function alike<State>(view: (state: State) => unknown): Predicate<State, 
       for (const index of hasFirstChanged ? texts.keys() : changed)
         differing.set(index, texts[index] !== first)
       const other = differing.first()
-      return other < 0 || `${nodes[0]!.id} has ${first}, and ${nodes[other]!.id} has ${texts[other]}`
+      return (
+        other < 0 || `${nodes[0]!.id} has ${first}, and ${nodes[other]!.id} has ${texts[other]}`
+      )
     }
   }
   const evaluateAll = (_states: readonly State[], nodes: readonly NodeView<State>[]) =>

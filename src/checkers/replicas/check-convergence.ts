@@ -18,7 +18,10 @@ export function checkConvergence(history: History): HistoryVerdict {
   for (const [index, { input, outcome, output, process }] of history.entries()) {
     if ((input as { readonly f?: unknown } | null)?.f !== 'read' || outcome !== 'ok') continue
     const describeOperation = () => `operation ${index} (process ${process})`
-    const read = output as { readonly updates?: unknown; readonly state?: unknown } | null | undefined
+    const read = output as
+      | { readonly updates?: unknown; readonly state?: unknown }
+      | null
+      | undefined
     if (read?.updates === undefined || read.state === undefined)
       throw new UsageError(
         `Expected ${describeOperation()} to return the updates that the replica had applied, and its state, { updates: ['a1', 'b1'], state: 2 }, got ${formatValue(output)}.`,

@@ -26,10 +26,10 @@ export function convergent<State>(
   replicated: Replicated<State>,
 ): Property {
   validateProperty('convergent', name, kind)
-  const { updates, state } = is.options<Replicated<State>>({ updates: is.callback(), state: is.callback() }, [
-    'updates',
-    'state',
-  ])(replicated, 'convergent()')
+  const { updates, state } = is.options<Replicated<State>>(
+    { updates: is.callback(), state: is.callback() },
+    ['updates', 'state'],
+  )(replicated, 'convergent()')
   return createMemoryProperty<Record<string, FirstObservation>>(name, [kind.kind], {
     memory: () => ({}),
     observer:

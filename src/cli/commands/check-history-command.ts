@@ -2,7 +2,10 @@ import { MessageChannel } from 'node:worker_threads'
 import { formatTime, parseTime } from '../../kernel/time.ts'
 import type { HistoryCheckOptions } from '../../runner/history/history-models.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
-import type { CheckHistoryTask, HistoryCheckResult } from '../../runner/workers/check-history-worker.ts'
+import type {
+  CheckHistoryTask,
+  HistoryCheckResult,
+} from '../../runner/workers/check-history-worker.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console } from '../output/console.ts'
 
@@ -25,7 +28,9 @@ export async function checkHistoryCommand(
   const { verdict, operations, explanation, details } = await checkInWorker(path, options)
   const { model } = options
   if (options.json)
-    console.log(JSON.stringify({ type: 'history', file: path, model, operations, verdict, ...details }))
+    console.log(
+      JSON.stringify({ type: 'history', file: path, model, operations, verdict, ...details }),
+    )
   else
     console.log(
       `${path}: ${operations === null ? '' : `${operations} operations, `}${verdict}\n${explanation}`.trimEnd(),

@@ -66,7 +66,9 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
     if (!options.dryRun) removeFailure(saved)
     console.log(`${options.dryRun ? 'would remove' : 'removed'} ${saved.path}: ${reason}`)
   }
-  console.log(`${removed} of ${rows.length} saved failures ${options.dryRun ? 'would be ' : ''}removed`)
+  console.log(
+    `${removed} of ${rows.length} saved failures ${options.dryRun ? 'would be ' : ''}removed`,
+  )
   for (const { path, reason } of corpus.unreadable)
     console.error(`${reason}\nKept ${path}: restore it from version control, or delete it.`)
   return exitCodes.ok
@@ -100,7 +102,8 @@ async function replayCorpus({ saved }: Corpus, { stall }: CorpusCommandOptions):
       const size = Object.entries(count)
         .filter(([, number]) => number > 0)
         .map(
-          ([label, number]) => `${number} ${number === 1 && label !== 'pinned' ? label.slice(0, -1) : label}`,
+          ([label, number]) =>
+            `${number} ${number === 1 && label !== 'pinned' ? label.slice(0, -1) : label}`,
         )
         .join(', ')
       const json = { path: entry.path, scenario, property, outcome: outcome.outcome, ...count }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { formatCommand } from '../../corpus/shell-command.ts'
 import { requireWritable } from '../../corpus/atomic-write.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
@@ -60,12 +60,24 @@ export async function demoCommand(
   printIndented(`${formatCount(events)} events in ${took} s. ${failing} runs are not linearizable.`)
 
   printStep(2, `Shrink the first failure, seed ${seed}.`)
-  const task: ExplainTask = { file, seed, failure: null, property: null, also: [], alone: true, budget }
-  const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>('explain-worker', task, {
-    stall,
-    nodes: Object.keys(scenario.nodes),
-    onProgress: ({ trials }) => progressLine.show(() => `   ${trials} smaller runs tried`),
-  })
+  const task: ExplainTask = {
+    file,
+    seed,
+    failure: null,
+    property: null,
+    also: [],
+    alone: true,
+    budget,
+  }
+  const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(
+    'explain-worker',
+    task,
+    {
+      stall,
+      nodes: Object.keys(scenario.nodes),
+      onProgress: ({ trials }) => progressLine.show(() => `   ${trials} smaller runs tried`),
+    },
+  )
   progressLine.clear()
   const { before, after, plan } = explanation
   printIndented(
@@ -74,12 +86,17 @@ export async function demoCommand(
 
   printStep(3, 'Explain the minimal counterexample.')
   printIndented(...formatDemoTimeline(scenario, plan))
-  printIndented(colorize('red', '✗ Stale read: a deposed leader answered without confirming its leadership.'))
+  printIndented(
+    colorize('red', '✗ Stale read: a deposed leader answered without confirming its leadership.'),
+  )
 
   printStep(4, 'Inspect every node and event in the trace viewer.')
   const commands = [formatCommand('replay', file.name, '--seed', seed)]
   printIndented(
-    await writeReport({ file, plan, property: null, explanation, commands }, report, { scenario, stall }),
+    await writeReport({ file, plan, property: null, explanation, commands }, report, {
+      scenario,
+      stall,
+    }),
   )
   if (open && (await openInBrowser(pathToFileURL(resolve(report)).href)))
     printIndented('It opens in your browser.')
@@ -116,7 +133,12 @@ async function findFirstFailure(loaded: LoadedScenario, { line, ...search }: Sea
     const seed = batch.shown[0]?.seed
     if (seed === undefined) break
     const failing = Object.values(batch.properties).reduce((sum, { violated }) => sum + violated, 0)
-    return { seed, failing, events: batch.events, took: ((Date.now() - startTime) / 1000).toFixed(1) }
+    return {
+      seed,
+      failing,
+      events: batch.events,
+      took: ((Date.now() - startTime) / 1000).toFixed(1),
+    }
   }
   throw new UsageError(`Expected some seed of ${DEMO_SCENARIO} to show its bug, but none does.`)
 }

@@ -34,7 +34,9 @@ export async function diffCommand(
     nodes: Object.keys(scenario.nodes),
   })
   console.log(
-    options.json ? serialize({ type: 'diff', scenario: file.name, ...result }) : formatDiff(a, b, result),
+    options.json
+      ? serialize({ type: 'diff', scenario: file.name, ...result })
+      : formatDiff(a, b, result),
   )
   return exitCodes.ok
 }
@@ -81,7 +83,13 @@ function formatRunSummary(
   { verdict, violations, events, endedAt, hash }: DiffResult['a'],
 ): string {
   const outcome =
-    violations.length > 0 ? `violates ${violations.map(({ property }) => property).join(', ')}` : verdict
-  const label = /^lc\d_/.test(name) ? `${name.slice(0, 12)}…` : /^-?\d+$/.test(name) ? `seed ${name}` : name
+    violations.length > 0
+      ? `violates ${violations.map(({ property }) => property).join(', ')}`
+      : verdict
+  const label = /^lc\d_/.test(name)
+    ? `${name.slice(0, 12)}…`
+    : /^-?\d+$/.test(name)
+      ? `seed ${name}`
+      : name
   return `${label}: ${outcome} after ${formatTime(endedAt)}, ${events} events, hash ${hash}`
 }

@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs'
-import { formatCommand } from '../../corpus/shell-command.ts'
 import { corpusPath, removeFailure, saveFailure } from '../../corpus/corpus.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { createFailureRecord, recordFromExplanation } from '../../explore/replay/create-failure-record.ts'
+import {
+  createFailureRecord,
+  recordFromExplanation,
+} from '../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseTime } from '../../kernel/time.ts'
@@ -96,7 +99,8 @@ export async function explainCommand(
     )
   }
   if (options.corpus !== false) {
-    const original = failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, names)
+    const original =
+      failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, names)
     const { path, isNew } = saveFailure(options.corpus, record)
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
     const originalPath = corpusPath(options.corpus, original)
@@ -117,6 +121,8 @@ export async function explainCommand(
 function parseSeedList(also: string | undefined): string[] {
   const seeds = also?.split(',').map((seed) => seed.trim()) ?? []
   if (seeds.includes(''))
-    throw new UsageError(`Expected --also with seeds and commas between them, such as 12,40, got '${also}'.`)
+    throw new UsageError(
+      `Expected --also with seeds and commas between them, such as 12,40, got '${also}'.`,
+    )
   return seeds
 }

@@ -3,7 +3,11 @@ import { basename, join, resolve } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
-import { type CourseFolder, type ExerciseFolder, readCourse } from '../../learn/grading/course-folder.ts'
+import {
+  type CourseFolder,
+  type ExerciseFolder,
+  readCourse,
+} from '../../learn/grading/course-folder.ts'
 import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { Workspace } from '../../learn/grading/workspace.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
@@ -24,7 +28,10 @@ export interface GradeCommandOptions {
 const limits = { time: 30_000, memory: 1024 }
 
 /** `lightcone grade`: grades one student's answers, or a class with one folder per student. */
-export async function gradeCommand(folder: string, options: GradeCommandOptions): Promise<ExitCode> {
+export async function gradeCommand(
+  folder: string,
+  options: GradeCommandOptions,
+): Promise<ExitCode> {
   const course = readCourse(options.course ?? shippedCourse)
   const jobs = parseJobs(options.jobs)
   const tasks = findSubmissions(folder, course)
@@ -87,7 +94,9 @@ function readStudentSubmissions(path: string, { exercises }: CourseFolder): Subm
   return exercises.flatMap((exercise) => {
     const answer = workspace.readAnswer(exercise)
     // Unmodified starter code does not count as an answer.
-    return answer === null || answer === exercise.start ? [] : [{ student: basename(path), exercise, answer }]
+    return answer === null || answer === exercise.start
+      ? []
+      : [{ student: basename(path), exercise, answer }]
   })
 }
 

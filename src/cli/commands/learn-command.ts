@@ -128,7 +128,10 @@ class LessonSession {
     }
     workspace.begin(exercise)
     console.log(formatLesson(course, workspace, exercise))
-    const [attempt, typeErrors] = await Promise.all([this.grade(exercise), this.findTypeErrors(exercise)])
+    const [attempt, typeErrors] = await Promise.all([
+      this.grade(exercise),
+      this.findTypeErrors(exercise),
+    ])
     console.log(`\n${formatStatus({ attempt, typeErrors })}`)
     if (!attempt.verdict.passed) return exitCodes.violated
     workspace.markDone(exercise)
@@ -168,7 +171,8 @@ class LessonSession {
     if (key === 'l') this.show(formatContents(this.course, workspace, exercise))
     if (exercise === null) return
     const isDone = workspace.isDone(exercise)
-    if (key === 'n' || (key === 'return' && isDone)) await this.openExercise(this.findNext(exercise))
+    if (key === 'n' || (key === 'return' && isDone))
+      await this.openExercise(this.findNext(exercise))
     else if (key === 'r') await this.gradeAndShow()
     else if (key === 'h') {
       workspace.takeHint(exercise)
@@ -179,7 +183,9 @@ class LessonSession {
       console.log(`Your previous answer is saved in ${backupPath}.`)
     } else if (key === 's')
       console.log(
-        isDone ? `\n${exercise.solution}` : '\nThe solution is shown once you have done it; h gives a hint.',
+        isDone
+          ? `\n${exercise.solution}`
+          : '\nThe solution is shown once you have done it; h gives a hint.',
       )
     else if (key === 'o') {
       const run = status.attempt?.verdict.run ?? null
@@ -236,7 +242,10 @@ class LessonSession {
   }
 
   private grade(exercise: ExerciseFolder): Promise<Attempt> {
-    return this.sandboxes.grade(exercise.checkerPath, this.workspace.readAnswer(exercise) ?? exercise.start)
+    return this.sandboxes.grade(
+      exercise.checkerPath,
+      this.workspace.readAnswer(exercise) ?? exercise.start,
+    )
   }
 
   private findTypeErrors(exercise: ExerciseFolder): Promise<readonly string[]> {

@@ -18,7 +18,10 @@ interface Row {
 }
 
 /** `lightcone list`: lists the scenarios with their titles, or the planted bugs. */
-export async function listCommand(args: readonly string[], options: ListCommandOptions): Promise<ExitCode> {
+export async function listCommand(
+  args: readonly string[],
+  options: ListCommandOptions,
+): Promise<ExitCode> {
   if (options.bugs) print(bugRows(), options)
   else if (args.length > 0) print(scenarioRows(await loadScenarios(args)), options)
   else {

@@ -2,7 +2,11 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { Campaign, type GenerationResult, type ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import {
+  Campaign,
+  type GenerationResult,
+  type ScenarioOutcome,
+} from '../../runner/campaign/campaign.ts'
 import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
 import { LocalWorkers } from '../../runner/campaign/seed-pool.ts'
 import { countSeeds } from '../../runner/campaign/seed-range.ts'
@@ -23,7 +27,10 @@ export interface MergeCommandOptions extends ReportingOptions {
  * `lightcone merge`: reports a sharded run as if one machine had run it, using the shards' result
  * files.
  */
-export async function mergeCommand(args: readonly string[], options: MergeCommandOptions): Promise<ExitCode> {
+export async function mergeCommand(
+  args: readonly string[],
+  options: MergeCommandOptions,
+): Promise<ExitCode> {
   const { run, results } = await readShardResults(args.flatMap(findResultFiles))
   const session = new RunSession({ ...options, ...(run.strict && { strict: true }) })
   const workers = new LocalWorkers(parseOptionalJobs(options.jobs), run.seeds)
@@ -36,11 +43,19 @@ export async function mergeCommand(args: readonly string[], options: MergeComman
   const division = { ...run, scenarios: scenarios.length }
   const { signal, stall } = session
   const dispatcher = new Dispatcher(workers)
-  const progress = session.createProgressReporter({ runs: scenarios.length * countSeeds(run.seeds) })
+  const progress = session.createProgressReporter({
+    runs: scenarios.length * countSeeds(run.seeds),
+  })
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
     for (const [scenario, loaded] of scenarios.entries()) {
       if (signal.aborted) return
-      const campaign = new Campaign(loaded, dispatcher, { ...run, signal, stall, progress, untilQuiet: null })
+      const campaign = new Campaign(loaded, dispatcher, {
+        ...run,
+        signal,
+        stall,
+        progress,
+        untilQuiet: null,
+      })
       for (const generation of assignGenerations(division, scenario)) {
         if (campaign.isFinished || signal.aborted) break
         const result = await assembleGeneration(campaign, generation, (first) =>
@@ -77,7 +92,9 @@ async function assembleGeneration(
   const seeds = concatFindings(campaign.loaded.scenario, sliceFindings)
   return {
     seeds,
-    games: getShardResult(generation.seeds.first)?.games ?? (await campaign.runGuided(generation, seeds)),
+    games:
+      getShardResult(generation.seeds.first)?.games ??
+      (await campaign.runGuided(generation, seeds)),
   }
 }
 
@@ -102,7 +119,8 @@ function expandPattern(path: string): string[] {
     .replaceAll('*', '.*')
   const pattern = new RegExp(`^${source}$`)
   const names = readdirSync(folder).filter((name) => pattern.test(name))
-  if (names.length === 0) throw new UsageError(`No file matches '${path}'; run --shard writes the parts.`)
+  if (names.length === 0)
+    throw new UsageError(`No file matches '${path}'; run --shard writes the parts.`)
   return names
     .sort()
     .flatMap((name) =>

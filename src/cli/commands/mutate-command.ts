@@ -12,7 +12,11 @@ import { parseJobs } from '../options/jobs.ts'
 import { parseSelection, selectMutants } from '../options/mutant-selection.ts'
 import { parseSeeds } from '../options/seeds.ts'
 import { console } from '../output/console.ts'
-import { collectTestedMutants, formatMutationReport, mutantsAsJson } from '../output/mutation-report.ts'
+import {
+  collectTestedMutants,
+  formatMutationReport,
+  mutantsAsJson,
+} from '../output/mutation-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 export interface MutateCommandOptions {
@@ -43,13 +47,16 @@ export async function mutateCommand(
   const progressLine = new ProgressLine(process.stderr)
   const campaign = new MutationCampaign(instrumented, { jobs, seeds, useAdversary, stall, signal })
   try {
-    progressLine.show(() => `0/${instrumented.instrumenter.mutants.length} mutants: running the baseline`)
+    progressLine.show(
+      () => `0/${instrumented.instrumenter.mutants.length} mutants: running the baseline`,
+    )
     const baselines = await Promise.all(scenarios.map((_, index) => campaign.runBaseline(index)))
     const originals = baselines.flatMap((baseline) => baseline.runs)
     const baselineFailures = baselines.flatMap(({ failure }) => failure ?? [])
     progressLine.clear()
     if (signal.aborted) return exitCodes.interrupted
-    for (const failure of baselineFailures) console.error(describeBaselineFailure(failure, scenarios))
+    for (const failure of baselineFailures)
+      console.error(describeBaselineFailure(failure, scenarios))
     if (baselineFailures.length > 0) return exitCodes.violated
     const mutants = selectMutants(
       findNodeMutants(instrumented, originals),

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 // engine too.
 import Module from 'node:module'
 import { join, relative } from 'node:path'
-import { formatCommand, quoteShellArgument } from '../../corpus/shell-command.ts'
 import { projectFolder, scenarioFolder } from '../../corpus/project.ts'
+import { formatCommand, quoteShellArgument } from '../../corpus/shell-command.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { findUserFile } from '../../runner/loader/scenario-files.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
@@ -38,7 +38,9 @@ export async function newCommand(name: string): Promise<ExitCode> {
       `Expected to write into the folder of the project, but that failed: ${(error as Error).message}. Go to a folder of your own.`,
     )
   }
-  const missing = ['lightcone', 'vitest'].filter((packageName) => !isInstalled(packageName, project))
+  const missing = ['lightcone', 'vitest'].filter(
+    (packageName) => !isInstalled(packageName, project),
+  )
   const cwd = process.cwd()
   console.log(
     [

@@ -1,6 +1,6 @@
 import { formatCommand } from '../../corpus/shell-command.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
+import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime, parseTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
@@ -59,7 +59,9 @@ async function replay(
   const { report } = options
   if (report !== undefined) requireReportName(report)
   const change = parseWhatIf(options)
-  const conflicting = (['until', 'export', 'report'] as const).find((option) => options[option] !== undefined)
+  const conflicting = (['until', 'export', 'report'] as const).find(
+    (option) => options[option] !== undefined,
+  )
   if (change !== null && conflicting !== undefined)
     throw new UsageError(
       `Expected --without and --inject by themselves, got --${conflicting} besides; replay the token that they print.`,
@@ -105,10 +107,14 @@ async function expectPass(
 ): Promise<ExitCode> {
   const { until, export: exportTo, report } = options
   if (until ?? exportTo ?? report ?? parseWhatIf(options) ?? false)
-    throw new UsageError('Expected --expect-pass by itself, because it checks the whole, unmodified run.')
+    throw new UsageError(
+      'Expected --expect-pass by itself, because it checks the whole, unmodified run.',
+    )
   const target = await resolveReplayTarget(name, args, options)
   const run = await executeReplay(target, { until: null, exportTo: null, transcript: false })
-  console.log([...run.violations.flatMap(describeViolation), formatRunSummary(run, false)].join('\n'))
+  console.log(
+    [...run.violations.flatMap(describeViolation), formatRunSummary(run, false)].join('\n'),
+  )
   if (run.verdict === 'violated') return exitCodes.violated
   return run.verdict === 'passed' ? exitCodes.ok : exitCodes.bisectSkip
 }
@@ -163,7 +169,11 @@ function getExplainArgs(
   return failure ? [name] : [file.name, '--seed', `${seed}`, '--property', property]
 }
 
-function describeDrift({ hash, engine }: FailureRecord, file: ScenarioFile, drift: string | null): string {
+function describeDrift(
+  { hash, engine }: FailureRecord,
+  file: ScenarioFile,
+  drift: string | null,
+): string {
   const message = `This is not the run that was saved (hash ${hash}, by lightcone ${engine}): the code of ${file.name}, or of lightcone, has changed since.`
   return drift === null ? message : `${message}\n${drift}`
 }
@@ -175,7 +185,9 @@ function formatNodeStates(nodes: readonly NodeSnapshot[]): string {
       const short = shortJson(state, Number.POSITIVE_INFINITY)
       if (short.length + name.length < 100 || typeof state !== 'object' || state === null)
         return `${name}  ${short}`
-      const fields = Object.entries(state).map(([field, value]) => `    ${field}: ${shortJson(value, 200)}`)
+      const fields = Object.entries(state).map(
+        ([field, value]) => `    ${field}: ${shortJson(value, 200)}`,
+      )
       return [name, ...fields].join('\n')
     })
     .join('\n')

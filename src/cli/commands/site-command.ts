@@ -16,7 +16,9 @@ export async function siteCommand(course: CourseFolder, folder: string): Promise
   } finally {
     progressLine.clear()
   }
-  console.log(`The course is written: open ${join(folder, 'index.html')}, or put the folder on any web host.`)
+  console.log(
+    `The course is written: open ${join(folder, 'index.html')}, or put the folder on any web host.`,
+  )
   if (!site.hasTypes)
     console.log(
       "Its editor completes lightcone's names, but knows no types: for them, npm install typescript@6 here, and write it again.",

@@ -18,13 +18,22 @@ import type { Parameters } from '../../simulation/scenario/scenario.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { createInterruptSignal } from '../interruption.ts'
 import { requireOutputPath } from '../options/export-target.ts'
-import { cartesianProduct, parseSweepParameter, type SweepParameter } from '../options/sweep-parameters.ts'
+import {
+  cartesianProduct,
+  parseSweepParameter,
+  type SweepParameter,
+} from '../options/sweep-parameters.ts'
 import { formatColumns } from '../output/columns.ts'
 import { console } from '../output/console.ts'
 import { summarizeMetrics } from '../output/metrics-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName } from '../pages/html-report.ts'
-import { createSweepCharts, STATISTICS, type Statistic, type SweepPoint } from '../pages/sweep-charts.ts'
+import {
+  createSweepCharts,
+  STATISTICS,
+  type Statistic,
+  type SweepPoint,
+} from '../pages/sweep-charts.ts'
 import { renderSweepHtml } from '../pages/sweep-page.ts'
 
 export interface SweepCommandOptions {
@@ -83,7 +92,10 @@ export async function sweepCommand(
   }
   progressLine.clear()
   const measures = selectMetrics(points, options.measure, loaded)
-  const shown = [...(points.length > 0 ? formatTables(points, varied, measures) : []), ...failures].join('\n')
+  const shown = [
+    ...(points.length > 0 ? formatTables(points, varied, measures) : []),
+    ...failures,
+  ].join('\n')
   if (options.json) console.error(shown)
   else console.log(shown)
   const charts = createSweepCharts(points, varied, measures, figure)
@@ -101,16 +113,23 @@ export async function sweepCommand(
 }
 
 /** @throws UsageError if no parameter is varied, or one is varied twice. */
-function parseSweepParameters({ scenario }: LoadedScenario, args: readonly string[]): SweepParameter[] {
+function parseSweepParameters(
+  { scenario }: LoadedScenario,
+  args: readonly string[],
+): SweepParameter[] {
   const varied = args.map(parseSweepParameter)
   const names = Object.keys(scenario.variable?.parameters ?? {})
   if (varied.length === 0)
     throw new UsageError(
       `Expected --vary with a parameter and values for it, such as --vary ${names[0] ?? 'servers'}=1..20, got none.`,
     )
-  const duplicate = varied.find(({ name }, index) => varied.findIndex((other) => other.name === name) < index)
+  const duplicate = varied.find(
+    ({ name }, index) => varied.findIndex((other) => other.name === name) < index,
+  )
   if (duplicate)
-    throw new UsageError(`Expected each parameter to be varied once, got --vary ${duplicate.name} twice.`)
+    throw new UsageError(
+      `Expected each parameter to be varied once, got --vary ${duplicate.name} twice.`,
+    )
   return varied
 }
 

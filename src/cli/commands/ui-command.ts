@@ -65,7 +65,11 @@ async function watchAndServe(
     let isThreadReusable = false
     try {
       const task: UiTask = { file, seeds, shownSeed }
-      const result = await runInPool<UiTask, never, UiResult>(thread, task, { stall, nodes: [], kill: stop })
+      const result = await runInPool<UiTask, never, UiResult>(thread, task, {
+        stall,
+        nodes: [],
+        kill: stop,
+      })
       shownSeed = result.seed
       isThreadReusable = result.isThreadReusable
       server.show(result.html, `${shownSeed}`)

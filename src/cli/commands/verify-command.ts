@@ -1,6 +1,6 @@
+import { requireWritable } from '../../corpus/atomic-write.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
-import { requireWritable } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
@@ -55,7 +55,8 @@ export async function verifyCommand(
   const order = parseOrder(options.order)
   validateCheckpointOptions(options, order)
   if (options.step) return await stepThrough(await loadStepScenario(args), options.seed ?? '1')
-  const checkpointHeader = options.resume === undefined ? null : readCheckpointHeader(options.resume)
+  const checkpointHeader =
+    options.resume === undefined ? null : readCheckpointHeader(options.resume)
   const scenarios = await loadBoundedScenarios(
     checkpointHeader !== null && args.length === 0 ? [checkpointHeader.scenario] : args,
   )
@@ -69,7 +70,14 @@ export async function verifyCommand(
   for (const { file, scenario } of scenarios) {
     if (interrupted.aborted) break
     const seed = options.seed ?? checkpointHeader?.seed ?? '1'
-    const identity = await createSearchIdentity(file, scenario, seed, reductions, options, scenarios.length)
+    const identity = await createSearchIdentity(
+      file,
+      scenario,
+      seed,
+      reductions,
+      options,
+      scenarios.length,
+    )
     if (checkpointHeader !== null) {
       const isLegacyDigest =
         checkpointHeader.source !== identity!.source &&
@@ -90,8 +98,10 @@ export async function verifyCommand(
       forceParallel: options.jobs !== undefined,
       time: options.time === undefined ? null : parseTime(options.time) / 1000,
       budget: parseTime(options.budget) / 1000,
-      checkpoint: options.checkpoint === undefined ? null : { path: options.checkpoint, identity: identity! },
-      resume: checkpointHeader === null ? null : { path: options.resume!, took: checkpointHeader.took },
+      checkpoint:
+        options.checkpoint === undefined ? null : { path: options.checkpoint, identity: identity! },
+      resume:
+        checkpointHeader === null ? null : { path: options.resume!, took: checkpointHeader.took },
     }
     const startTime = Date.now() - (checkpointHeader?.took ?? 0)
     const result = await runModelChecker(task, {
@@ -100,7 +110,9 @@ export async function verifyCommand(
       nodes: Object.keys(scenario.nodes),
       signal: interrupted,
       onProgress: (progress) =>
-        progressLine.show(() => `${formatProgress(progress, Date.now() - startTime)}: ${file.name}`),
+        progressLine.show(
+          () => `${formatProgress(progress, Date.now() - startTime)}: ${file.name}`,
+        ),
       onCheckpointError: (reason) => {
         progressLine.clear()
         console.error(reason)
@@ -113,9 +125,12 @@ export async function verifyCommand(
     if (options.checkpoint !== undefined) printResumeHint(options.checkpoint, result)
   }
   const isComplete =
-    verdicts.length === scenarios.length && verdicts.every(({ exhausted }) => exhausted !== 'stopped')
+    verdicts.length === scenarios.length &&
+    verdicts.every(({ exhausted }) => exhausted !== 'stopped')
   if (interrupted.aborted && !isComplete)
-    console.error(`Stopped: ${verdicts.length} of ${scenarios.length} searches ran, the last one partially.`)
+    console.error(
+      `Stopped: ${verdicts.length} of ${scenarios.length} searches ran, the last one partially.`,
+    )
   if (interrupted.aborted && interrupted.reason !== STDOUT_CLOSED) return exitCodes.interrupted
   if (verdicts.some(({ verdict }) => verdict === 'violated')) return exitCodes.violated
   const isUndecided = !isComplete || verdicts.some(({ verdict }) => verdict === 'undecided')

@@ -51,10 +51,14 @@ export async function runWhatIf(
   change: WhatIf,
 ): Promise<ExitCode> {
   const task: WhatIfTask = { file, seed, failure, change }
-  const result = await runInlineOrInWorker<WhatIfTask, never, WhatIfResult>('what-if-worker', task, {
-    stall,
-    nodes: Object.keys(scenario.nodes),
-  })
+  const result = await runInlineOrInWorker<WhatIfTask, never, WhatIfResult>(
+    'what-if-worker',
+    task,
+    {
+      stall,
+      nodes: Object.keys(scenario.nodes),
+    },
+  )
   const { previousViolations, run, script, dueFaults, difference, token } = result
   const violated = run.violations.map(({ property }) => property)
   console.log(

@@ -2,7 +2,12 @@ import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
 import { UsageError } from '../../kernel/errors.ts'
 import { JobStream, listOpenRuns } from '../../runner/distributed/job-stream.ts'
-import { connectToRedis, createErrorReporter, redactUrl, repeat } from '../../runner/distributed/redis.ts'
+import {
+  connectToRedis,
+  createErrorReporter,
+  redactUrl,
+  repeat,
+} from '../../runner/distributed/redis.ts'
 import { WorkerSession } from '../../runner/distributed/worker-session.ts'
 import {
   findScenarioFiles,
@@ -32,13 +37,20 @@ export async function workerCommand(
   options: WorkerCommandOptions,
 ): Promise<ExitCode> {
   const threads = parseJobs(options.jobs)
-  const idle = options.idle === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(options.idle, '--idle')
+  const idle =
+    options.idle === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(options.idle, '--idle')
   // Report a bad path now rather than when a run arrives.
   findScenarioFiles(args)
   const redis = await connectToRedis(url)
   const name = `${hostname()}-${randomBytes(3).toString('hex')}`
   const reportError = createErrorReporter(url, console.error)
-  const worker = { name, threads, log: console.error, reportError, scanScenarios: () => scanScenarios(args) }
+  const worker = {
+    name,
+    threads,
+    log: console.error,
+    reportError,
+    scanScenarios: () => scanScenarios(args),
+  }
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop.abort(signal))
   console.error(`Worker ${name} waits for runs at ${redactUrl(url)}.`)
@@ -71,7 +83,8 @@ export async function workerCommand(
  * treated as paths.
  */
 function scanScenarios(args: readonly string[]): (name: string) => ScenarioFile[] {
-  const files = args.length > 0 ? findScenarioFiles(args) : [...listProjectFiles(), ...listBuiltInFiles()]
+  const files =
+    args.length > 0 ? findScenarioFiles(args) : [...listProjectFiles(), ...listBuiltInFiles()]
   return (name) => {
     const matches = files.filter((file) => file.name === name)
     if (matches.length > 0) return matches

@@ -18,7 +18,11 @@ export function addRunCommands(program: Command): void {
     .argument('[scenarios...]', 'files, folders, or names under scenarios/ (default: all)')
     .option('--seeds <count or A..B>', 'number or range of seeds', '100')
     .option('--seed <seed>', 'run only this seed')
-    .option('--strategy <name>', 'adversary: seeds, then adversarial runs; random: seeds only', 'adversary')
+    .option(
+      '--strategy <name>',
+      'adversary: seeds, then adversarial runs; random: seeds only',
+      'adversary',
+    )
     .option(
       '--until-quiet [percentage]',
       'stop when the chance of new coverage falls below this (default: 1%)',
@@ -28,7 +32,10 @@ export function addRunCommands(program: Command): void {
     .option('--json', 'print one JSON object per line')
     .option('--check-determinism', 'run every seed twice, and name the first event that differs')
     .option('--strict', 'exit 2 if a fault was never injected or a property was never exercised')
-    .option('--report <file>', 'write an HTML report of the first failing seed, or else of the first seed')
+    .option(
+      '--report <file>',
+      'write an HTML report of the first failing seed, or else of the first seed',
+    )
     .option('--export <file>', 'write that run to a .jsonl, .log, .json, .mmd, .edn or .svg file')
     .option(
       '--format <format>',
@@ -46,10 +53,20 @@ export function addRunCommands(program: Command): void {
       'run one shard of the seeds, such as 3/16, and write its results for merge',
     )
     .option('--part <file>', 'with --shard: output file (default: part-<index>.jsonl)')
-    .option('--queue <url>', 'distribute the seeds to workers through Redis, such as redis://queue:6379')
+    .option(
+      '--queue <url>',
+      'distribute the seeds to workers through Redis, such as redis://queue:6379',
+    )
     .option('--wait <time>', 'with --queue: give up after this long without a worker', '5m')
-    .option('--budget <time>', 'with --queue: time limit for shrinking a failure; 0s disables it', '30s')
-    .option('--for <time>', 'run new seeds for this long, such as 8h; --report then charts the campaign log')
+    .option(
+      '--budget <time>',
+      'with --queue: time limit for shrinking a failure; 0s disables it',
+      '30s',
+    )
+    .option(
+      '--for <time>',
+      'run new seeds for this long, such as 8h; --report then charts the campaign log',
+    )
     .option('--ledger <file>', "with --for: the campaign log (default: the project's ledger.jsonl)")
     .action(
       withExitCode(async (args: string[], options: RunCommandOptions, command: Command) =>
@@ -70,7 +87,10 @@ export function addRunCommands(program: Command): void {
     .option('--report <file>', 'as for run')
     .option('--export <file>', 'as for run')
     .option('--format <format>', 'as for run')
-    .option('--jobs <threads>', 'worker threads for the remaining adversarial runs (default: one per core)')
+    .option(
+      '--jobs <threads>',
+      'worker threads for the remaining adversarial runs (default: one per core)',
+    )
     .option(...STALL_OPTION)
     .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
     .option('--no-corpus', 'do not replay or save failures')

@@ -15,9 +15,15 @@ export function addDebugCommands(program: Command): void {
     .command('replay')
     .description('replay a seed or a saved failure and print its events')
     .argument('<scenario, token or file>', 'a scenario with --seed, or a saved failure')
-    .argument('[scenarios...]', 'where to find the scenario of a saved failure (default: look it up by name)')
+    .argument(
+      '[scenarios...]',
+      'where to find the scenario of a saved failure (default: look it up by name)',
+    )
     .option('--seed <seed>', 'the seed to replay')
-    .option('--until <moment>', 'stop at 412ms, at event "#120" or at "n2 crashes", and show the nodes')
+    .option(
+      '--until <moment>',
+      'stop at 412ms, at event "#120" or at "n2 crashes", and show the nodes',
+    )
     .option(
       '--without <part>',
       'remove fault#2, operation#3, pin#1 or a node (repeatable)',
@@ -31,7 +37,10 @@ export function addDebugCommands(program: Command): void {
       [],
     )
     .option('--at <time>', 'time of the injected fault', collectValues, [])
-    .option('--expect-pass', 'for git bisect: exit 0 if the run passes, 1 if it fails, 125 if undecided')
+    .option(
+      '--expect-pass',
+      'for git bisect: exit 0 if the run passes, 1 if it fails, 125 if undecided',
+    )
     .option('--export <file>', 'write the run to a .jsonl, .log, .json, .mmd, .edn or .svg file')
     .option(
       '--format <format>',
@@ -49,10 +58,16 @@ export function addDebugCommands(program: Command): void {
     .command('explain')
     .description('shrink a failure to a minimal counterexample and explain it')
     .argument('<scenario, token or file>', 'a scenario with --seed, or a saved failure')
-    .argument('[scenarios...]', 'where to find the scenario of a saved failure (default: look it up by name)')
+    .argument(
+      '[scenarios...]',
+      'where to find the scenario of a saved failure (default: look it up by name)',
+    )
     .option('--seed <seed>', 'the failing seed')
     .option('--property <name>', 'the violated property to explain (default: the first)')
-    .option('--also <seeds>', 'other failing seeds, such as 12,40; the smallest counterexample is explained')
+    .option(
+      '--also <seeds>',
+      'other failing seeds, such as 12,40; the smallest counterexample is explained',
+    )
     .option('--alone', 'explain this failure even if another seed shrinks further', false)
     .option('--budget <time>', 'time limit for shrinking', '30s')
     .option('--full', 'print the whole causal trace instead of one screen', false)
@@ -69,7 +84,10 @@ export function addDebugCommands(program: Command): void {
   program
     .command('verify')
     .description('model-check scenarios within their bounds')
-    .argument('[scenarios...]', 'files, folders, or names under scenarios/ (default: all that have bounds)')
+    .argument(
+      '[scenarios...]',
+      'files, folders, or names under scenarios/ (default: all that have bounds)',
+    )
     .option('--seed <seed>', 'seed for generating client operations (default: 1)')
     .option('--order <name>', `search order: ${orderNames.join(', ')}`, 'breadth')
     .option(
@@ -99,7 +117,10 @@ export function addDebugCommands(program: Command): void {
     )
     .option('--memory <megabytes>', 'memory limit for stored states (default: 1000)')
     .option('--time <time>', 'time limit for the search, such as 30s')
-    .option('--checkpoint <file>', 'save the search every minute, on Ctrl-C and when a bound is reached')
+    .option(
+      '--checkpoint <file>',
+      'save the search every minute, on Ctrl-C and when a bound is reached',
+    )
     .option('--resume <file>', 'resume from a checkpoint, optionally with larger bounds')
     .option('--budget <time>', 'time limit for shrinking a counterexample', '10s')
     .option('--step', 'explore interactively: choose each step, see its effects, and undo it')
@@ -118,7 +139,11 @@ export function addDebugCommands(program: Command): void {
     .option('--only <places>', 'mutate only these files or lines, such as lock.ts:12,queue.ts')
     .option('--sample <count>', 'test a fixed sample of this many mutants, for a quick score')
     .option('--seeds <count or A..B>', 'number or range of seeds for each mutant', '100')
-    .option('--strategy <name>', 'adversary: seeds, then adversarial runs; random: seeds only', 'adversary')
+    .option(
+      '--strategy <name>',
+      'adversary: seeds, then adversarial runs; random: seeds only',
+      'adversary',
+    )
     .option('--jobs <threads>', 'worker threads (default: one per core)')
     .option('--json', 'print one JSON object per line')
     .option('--stall <time>', 'treat a handler that runs this long as an infinite loop', '5s')

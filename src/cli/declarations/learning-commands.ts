@@ -17,7 +17,11 @@ export function addLearningCommands(program: Command): void {
         const seeds = { first: 1, last: 100 }
         const workers = new LocalWorkers(undefined, seeds)
         try {
-          return await (await import('../commands/demo-command.ts')).demoCommand(options, seeds, workers)
+          return await (await import('../commands/demo-command.ts')).demoCommand(
+            options,
+            seeds,
+            workers,
+          )
         } finally {
           await workers.end()
         }
@@ -29,7 +33,9 @@ export function addLearningCommands(program: Command): void {
     .description('create a starter protocol and its test')
     .argument('<name>', 'such as lock')
     .action(
-      withExitCode(async (name: string) => (await import('../commands/new-command.ts')).newCommand(name)),
+      withExitCode(async (name: string) =>
+        (await import('../commands/new-command.ts')).newCommand(name),
+      ),
     )
 
   program

@@ -60,7 +60,10 @@ export function addInspectionCommands(program: Command): void {
       'whether a failed operation reveals the state: ignored or observed',
       'ignored',
     )
-    .option('--consistency <level>', 'isolation level, such as serializable (default: strict-serializable)')
+    .option(
+      '--consistency <level>',
+      'isolation level, such as serializable (default: strict-serializable)',
+    )
     .option(
       '--assume <what>',
       'comma-separated assumptions. rw-register: writes-follow-reads, sequential-keys, linearizable-keys; bank: negative-balances; kafka: drained, or anomalies to allow',

@@ -4,7 +4,9 @@ import type { ExitCode } from '../exit-codes.ts'
  * Wraps a command so that its result becomes the process exit code. Commands import their code
  * lazily, so that `--help` does not load the engine.
  */
-export function withExitCode<Args extends unknown[]>(command: (...args: Args) => Promise<ExitCode>) {
+export function withExitCode<Args extends unknown[]>(
+  command: (...args: Args) => Promise<ExitCode>,
+) {
   return async (...args: Args) => {
     process.exitCode = await command(...args)
   }

@@ -9,7 +9,9 @@ export function parseJobs(text: string | undefined): number {
   if (text === undefined) return availableParallelism()
   const jobs = Number(text)
   if (!Number.isInteger(jobs) || jobs < 1 || jobs > 256)
-    throw new UsageError(`Expected --jobs to be a whole number of threads from 1 to 256, got '${text}'.`)
+    throw new UsageError(
+      `Expected --jobs to be a whole number of threads from 1 to 256, got '${text}'.`,
+    )
   return jobs
 }
 

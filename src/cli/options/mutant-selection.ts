@@ -21,7 +21,10 @@ export function parseSelection({
 }): MutantSelection {
   if (sample !== undefined && !/^[1-9]\d*$/.test(sample))
     throw new UsageError(`Expected --sample to be a number of mutants, 1 or more, got '${sample}'.`)
-  return { locations: only?.split(',') ?? null, count: sample === undefined ? Infinity : Number(sample) }
+  return {
+    locations: only?.split(',') ?? null,
+    count: sample === undefined ? Infinity : Number(sample),
+  }
 }
 
 /**
@@ -37,7 +40,8 @@ export function selectMutants(
   if (requested === null && count >= numbers.length) return numbers
   const locator = new MutantLocator()
   const all = numbers.map((number) => ({ number, location: locator.locate(mutants[number - 1]!) }))
-  const wanted = requested === null ? all : all.filter(({ location }) => matchesLocation(requested, location))
+  const wanted =
+    requested === null ? all : all.filter(({ location }) => matchesLocation(requested, location))
   if (wanted.length === 0)
     throw new UsageError(
       `Expected --only to name files or lines of the protocol, such as ${all[0]?.location ?? 'lock.ts:12'}, got '${requested}'.`,

@@ -14,7 +14,10 @@ export const DEFAULT_REDUCTIONS = [
  * Parses `--with` and `--without`.
  * @throws UsageError for an unknown reduction.
  */
-export function parseReductions(enabled: readonly string[], disabled: readonly string[]): Reductions {
+export function parseReductions(
+  enabled: readonly string[],
+  disabled: readonly string[],
+): Reductions {
   const names: readonly string[] = [...DEFAULT_REDUCTIONS, ...OPT_IN_REDUCTIONS]
   const reductions: Record<string, boolean> = {}
   for (const [option, values, isOn] of [

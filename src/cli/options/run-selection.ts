@@ -51,7 +51,9 @@ export async function selectRun(
   if (failure === null) {
     const requiredSeed = requireSeed(seed)
     if (args.length > 0)
-      throw new UsageError(`Expected one scenario with --seed, got '${name}' and ${args.join(', ')}.`)
+      throw new UsageError(
+        `Expected one scenario with --seed, got '${name}' and ${args.join(', ')}.`,
+      )
     return { ...(await loadSingleScenario(name)), seed: requiredSeed, failure }
   }
   if (seed !== undefined)

@@ -1,7 +1,15 @@
 import { relative } from 'node:path'
 import { UsageError } from '../../kernel/errors.ts'
-import { type FoundFile, requireProjectFiles, resolveArguments } from '../../runner/loader/scenario-files.ts'
-import { type LoadedScenario, loadScenario, tryLoadScenario } from '../../runner/loader/scenario-loader.ts'
+import {
+  type FoundFile,
+  requireProjectFiles,
+  resolveArguments,
+} from '../../runner/loader/scenario-files.ts'
+import {
+  type LoadedScenario,
+  loadScenario,
+  tryLoadScenario,
+} from '../../runner/loader/scenario-loader.ts'
 import { console } from '../output/console.ts'
 
 /**
@@ -26,7 +34,8 @@ export async function loadFoundFiles(files: readonly FoundFile[]): Promise<Loade
   if (skipped.length === 0) return loaded
   const names = `${skipped.slice(0, 5).join(', ')}${skipped.length > 5 ? ', …' : ''}`
   const summary = `${skipped.length} ${skipped.length === 1 ? 'file' : 'files'} without a scenario: ${names}`
-  if (loaded.length === 0) throw new UsageError(`Expected 'export default scenario({ … })', got ${summary}.`)
+  if (loaded.length === 0)
+    throw new UsageError(`Expected 'export default scenario({ … })', got ${summary}.`)
   console.error(`Skipped ${summary}`)
   return loaded
 }

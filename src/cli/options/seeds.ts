@@ -20,7 +20,10 @@ export function parseSeeds(text: string): SeedRange {
  * Returns the seeds selected by `--seed` or `--seeds`.
  * @throws UsageError if the value is invalid.
  */
-export function parseSeedOptions(options: { readonly seeds: string; readonly seed?: string }): SeedRange {
+export function parseSeedOptions(options: {
+  readonly seeds: string
+  readonly seed?: string
+}): SeedRange {
   return options.seed === undefined ? parseSeeds(options.seeds) : parseSingleSeed(options.seed)
 }
 

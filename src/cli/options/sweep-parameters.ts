@@ -24,7 +24,8 @@ export function parseSweepParameter(text: string): SweepParameter {
   if (name === undefined || list === undefined) return fail()
   const range = /^(-?[\d.]+)\.\.(-?[\d.]+)(?::([\d.]+))?$/.exec(list)
   const values = range ? expandRange(range.slice(1).map(asNumber)) : list.split(',').map(readValue)
-  if (values === null || values.length > MAX_VALUES || values.some((value) => value === '')) return fail()
+  if (values === null || values.length > MAX_VALUES || values.some((value) => value === ''))
+    return fail()
   return { name, values: [...new Set(values)] }
 }
 

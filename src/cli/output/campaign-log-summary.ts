@@ -43,7 +43,8 @@ export function summarizeLog(entries: readonly LogEntry[], since: number): Scena
     const earlier = all.filter(({ run }) => Date.parse(run) < since)
     const recent = all.filter(({ run }) => Date.parse(run) >= since)
     const latest = all.at(-1)!
-    const hasLatestCode = ({ code, engine }: LogEntry) => code === latest.code && engine === latest.engine
+    const hasLatestCode = ({ code, engine }: LogEntry) =>
+      code === latest.code && engine === latest.engine
     const situations = new CoverageSketch(all).size
     return {
       scenario,
@@ -60,7 +61,10 @@ export function summarizeLog(entries: readonly LogEntry[], since: number): Scena
 }
 
 export function countDistinctSeeds(entries: readonly LogEntry[]): number {
-  return mergeRanges(entries.flatMap(({ seeds }) => seeds)).reduce((sum, range) => sum + countSeeds(range), 0)
+  return mergeRanges(entries.flatMap(({ seeds }) => seeds)).reduce(
+    (sum, range) => sum + countSeeds(range),
+    0,
+  )
 }
 
 function compareFailures(
@@ -131,12 +135,25 @@ export function formatLogSummary(summaries: readonly ScenarioSummary[], since: n
         failure.status === status ? formatLoggedFailure(summary, failure) : [],
       ),
     )
-    return lines.length > 0 ? ['', heading, ...lines] : status === 'new' ? ['', 'No new failures.'] : []
+    return lines.length > 0
+      ? ['', heading, ...lines]
+      : status === 'new'
+        ? ['', 'No new failures.']
+        : []
   })
-  const columns = ['code', 'seeds', 'failed', 'new situations', 'on this code', 'all seeds', 'situations']
-  return [...formatColumns([[`Since ${formatTimestamp(since)}`, ...columns], ...rows]), ...sections].join(
-    '\n',
-  )
+  const columns = [
+    'code',
+    'seeds',
+    'failed',
+    'new situations',
+    'on this code',
+    'all seeds',
+    'situations',
+  ]
+  return [
+    ...formatColumns([[`Since ${formatTimestamp(since)}`, ...columns], ...rows]),
+    ...sections,
+  ].join('\n')
 }
 
 function formatLoggedFailure(
@@ -148,6 +165,8 @@ function formatLoggedFailure(
   return [
     `  ${scenario}: ${property} does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}`,
     // A guided run has no seed. It is replayed from its corpus file instead.
-    ...(seed.startsWith('game') ? [] : [`    ${formatCommand('replay', scenario, '--seed', seed)}`]),
+    ...(seed.startsWith('game')
+      ? []
+      : [`    ${formatCommand('replay', scenario, '--seed', seed)}`]),
   ]
 }

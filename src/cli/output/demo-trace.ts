@@ -12,7 +12,8 @@ import { rewind, simulate } from '../../simulation/simulate.ts'
  */
 export function formatDemoTimeline(scenario: Scenario, plan: Plan): string[] {
   const { trace, history } = simulate(scenario, { plan, record: true })
-  const rows: { readonly at: Micros; readonly description: string; readonly responder?: string }[] = []
+  const rows: { readonly at: Micros; readonly description: string; readonly responder?: string }[] =
+    []
   for (const { kind, at, cause, detail } of trace!.events) {
     if (kind === 'fault') rows.push({ at, description: describeFault(detail as Fault) })
     if (kind !== 'return' || cause === null) continue

@@ -12,7 +12,9 @@ export function formatDivergence(
   const nameWidth = Math.max(nameA.length, nameB.length)
   const width = String(parted + Math.max(a.length, b.length)).length + 1
   const numberLines = (name: string, first: number, texts: readonly string[]) =>
-    texts.map((text, index) => `${name.padEnd(nameWidth)}  ${`#${first + index}`.padStart(width)}${text}`)
+    texts.map(
+      (text, index) => `${name.padEnd(nameWidth)}  ${`#${first + index}`.padStart(width)}${text}`,
+    )
   const formatBranch = (name: string, texts: readonly string[]) =>
     texts.length === 0 ? [`${name.padEnd(nameWidth)}  ends`] : numberLines(name, parted, texts)
   return [...numberLines('', from, before), ...formatBranch(nameA, a), ...formatBranch(nameB, b)]

@@ -23,7 +23,13 @@ export function describeViolation({
  * @param stoppedEarly whether `--until` ended the run
  */
 export function formatRunSummary(
-  { verdict, endedAt, events, hash, stats }: Pick<Run, 'verdict' | 'endedAt' | 'events' | 'hash' | 'stats'>,
+  {
+    verdict,
+    endedAt,
+    events,
+    hash,
+    stats,
+  }: Pick<Run, 'verdict' | 'endedAt' | 'events' | 'hash' | 'stats'>,
   stoppedEarly: boolean,
 ): string {
   let [sent, delivered] = [0, 0]
@@ -56,7 +62,8 @@ export function abbreviateScript(lines: readonly string[], due: number): string 
     } else if (kind === 'fault' && Number(number) > due) omitted.fault.push(line)
     else output.push(line)
   }
-  if (omitted.fault.length > 0) output.push(`${formatLabelRange(omitted.fault)} would come after the end`)
+  if (omitted.fault.length > 0)
+    output.push(`${formatLabelRange(omitted.fault)} would come after the end`)
   return output.join('\n')
 }
 

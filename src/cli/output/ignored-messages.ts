@@ -1,6 +1,6 @@
 import { findNearest } from '../../kernel/nearest.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { IgnoredMessages } from '../../simulation/recording/statistics.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { formatCount } from './number-format.ts'
 
 /**
@@ -10,7 +10,9 @@ import { formatCount } from './number-format.ts'
 export function describeIgnoredMessages(scenario: Scenario, ignored: IgnoredMessages): string[] {
   const definitions = [...Object.values(scenario.nodes), ...Object.values(scenario.versions)]
   return Object.entries(ignored).flatMap(([kind, types]) => {
-    const known = definitions.flatMap((spec) => (spec.kind === kind ? [...spec.definition.on.keys()] : []))
+    const known = definitions.flatMap((spec) =>
+      spec.kind === kind ? [...spec.definition.on.keys()] : [],
+    )
     if (known.length === 0) return []
     return Object.entries(types).map(([type, count]) => {
       const suggestion = findNearest(type, [...new Set(known)])

@@ -11,7 +11,11 @@ export interface ExerciseStatus {
 }
 
 /** Formats an exercise's task, revealed hints and file path. */
-export function formatLesson(course: CourseFolder, workspace: Workspace, exercise: ExerciseFolder): string {
+export function formatLesson(
+  course: CourseFolder,
+  workspace: Workspace,
+  exercise: ExerciseFolder,
+): string {
   const { title, task, hints } = exercise.text
   const number = course.exercises.indexOf(exercise) + 1
   const revealedHints = hints.slice(0, workspace.countRevealedHints(exercise))
@@ -36,9 +40,13 @@ export function formatStatus({ attempt, typeErrors }: ExerciseStatus): string {
     lines.push(colorize('yellow', 'Type errors:'), ...typeErrors.map((text) => `  ${text}`), '')
   if (attempt === null) return lines.join('\n')
   const { verdict, printed } = attempt
-  if (printed.length > 0) lines.push(colorize('dim', 'Printed:'), ...printed.map((text) => `  ${text}`), '')
+  if (printed.length > 0)
+    lines.push(colorize('dim', 'Printed:'), ...printed.map((text) => `  ${text}`), '')
   const [first = '', ...rest] = verdict.found.split('\n')
-  lines.push(colorize(verdict.passed ? 'green' : 'red', `${verdict.passed ? '✓' : '✗'} ${first}`), ...rest)
+  lines.push(
+    colorize(verdict.passed ? 'green' : 'red', `${verdict.passed ? '✓' : '✗'} ${first}`),
+    ...rest,
+  )
   if (verdict.run !== null) {
     const { story, diagram } = verdict.run
     lines.push('', ...story.map((text) => `  ${text}`))

@@ -14,7 +14,9 @@ export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): strin
     // Properties over all seeds cannot be decided if the run was interrupted.
     const judgements = complete ? evaluateBatch(scenario, batch).judgements : {}
     const expected = new Set(scenario.violates.map(({ name }) => name))
-    const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) => formatRow(name, overview))
+    const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) =>
+      formatRow(name, overview),
+    )
     if (rows.length + Object.keys(judgements).length === 0) return []
     return [
       '',
@@ -28,10 +30,15 @@ export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): strin
 
 /** Summarizes the distribution of every metric, by name. */
 export function summarizeMetrics({ measures }: Batch): Record<string, MetricOverview> {
-  return Object.fromEntries(Object.entries(measures).map(([name, tally]) => [name, aggregateMetric(tally)]))
+  return Object.fromEntries(
+    Object.entries(measures).map(([name, tally]) => [name, aggregateMetric(tally)]),
+  )
 }
 
-function formatRow(name: string, { unit, count, mean, median, p90, p99, max }: MetricOverview): string[] {
+function formatRow(
+  name: string,
+  { unit, count, mean, median, p90, p99, max }: MetricOverview,
+): string[] {
   return [
     `  ${name}`,
     formatEstimate(mean, unit),

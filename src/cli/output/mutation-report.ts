@@ -25,7 +25,12 @@ export function collectTestedMutants(
     if (result === undefined) return []
     const { original, changed } = mutant
     return [
-      { location: locator.locate(mutant), original, changed: changed === REMOVED ? null : changed, result },
+      {
+        location: locator.locate(mutant),
+        original,
+        changed: changed === REMOVED ? null : changed,
+        result,
+      },
     ]
   })
 }

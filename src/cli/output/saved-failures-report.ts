@@ -1,6 +1,6 @@
-import { formatCommand } from '../../corpus/shell-command.ts'
 import type { UnreadableFile } from '../../corpus/corpus.ts'
 import { hasExpectedOutcome, type SavedOutcome } from '../../corpus/replay-saved.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { colorize } from './colors.ts'
 
 /** Formats the outcomes of the saved failures that were replayed at the start of a run. */
@@ -21,14 +21,21 @@ export function formatSavedReport(
   ]
 }
 
-function formatUnexpectedOutcome({ path, property, outcome, message, declared }: SavedOutcome): string[] {
+function formatUnexpectedOutcome({
+  path,
+  property,
+  outcome,
+  message,
+  declared,
+}: SavedOutcome): string[] {
   if (outcome === 'undecided') return [`${colorize('yellow', '?')} ${path}: ${message}`]
   if (outcome === 'unfit')
     return [
       `${colorize('yellow', '?')} ${path} cannot be replayed: ${message}`,
       `  ${formatCommand('corpus', 'prune')}`,
     ]
-  if (declared) return [`${colorize('red', '✗')} ${path}: ${property} holds, but is expected to be violated`]
+  if (declared)
+    return [`${colorize('red', '✗')} ${path}: ${property} holds, but is expected to be violated`]
   return [
     `${colorize('red', '✗')} ${path}: ${property} still does not hold`,
     ...(message ?? '').split('\n').map((line) => `  ${line}`),

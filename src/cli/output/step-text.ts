@@ -7,7 +7,8 @@ export function formatStep({ type, node, from, message, timer, file, over }: Hap
   if (type === 'tick') return 'time passes'
   if (type === 'accept') return `connection ${over} reaches ${node}`
   if (type === 'break') return `connection ${over} breaks at ${node}`
-  if (type === 'disconnect') return `connection ${over} ends at ${node}: ${getDisconnectReason(message)}`
+  if (type === 'disconnect')
+    return `connection ${over} ends at ${node}: ${getDisconnectReason(message)}`
   if (message !== undefined)
     return `${type} ${from} → ${node} ${shortJson(message)}${over === undefined ? '' : ` over ${over}`}`
   if (timer !== undefined) return `${type} ${node} ${timer.replace('\n', ' of ')}`

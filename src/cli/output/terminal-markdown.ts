@@ -20,7 +20,9 @@ export function renderMarkdown(markdown: string, columns = MAX_WIDTH): string {
             .trim()
             .split(/\n(?=\n|[-*] |\d+\. )/)
             .map((block) =>
-              block.startsWith('\n') ? `\n${wrapBlock(block.trim(), width)}` : wrapBlock(block, width),
+              block.startsWith('\n')
+                ? `\n${wrapBlock(block.trim(), width)}`
+                : wrapBlock(block, width),
             )
             .join('\n'),
     )

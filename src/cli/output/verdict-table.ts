@@ -1,5 +1,5 @@
-import { formatCommand } from '../../corpus/shell-command.ts'
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { type Batch, type BatchVerdict, evaluateBatch, firstFailures } from '../../explore/batch.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
@@ -21,7 +21,10 @@ export interface TableOptions {
 export type Status = 'passed' | 'failed' | 'undecided'
 
 /** One row for each scenario, and a summary line. */
-export function formatVerdictTable(outcomes: readonly ScenarioOutcome[], options: TableOptions): string {
+export function formatVerdictTable(
+  outcomes: readonly ScenarioOutcome[],
+  options: TableOptions,
+): string {
   const width = Math.max(8, ...outcomes.map(({ file }) => file.name.length))
   const rows = outcomes.map((outcome) => {
     const { batch, file } = outcome
@@ -40,7 +43,8 @@ export function getStatus(outcome: ScenarioOutcome, saved: readonly SavedOutcome
   const { scenario, batch, trouble, complete } = outcome
   const verdict = evaluateBatch(scenario, batch)
   const unexpected = findUnexpected(outcome, saved)
-  if (trouble !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive)) return 'failed'
+  if (trouble !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive))
+    return 'failed'
   if (!complete || batch.undecided + verdict.open.length > 0) return 'undecided'
   if (!verdict.asDeclared) return 'failed'
   return unexpected.length > 0 ? 'undecided' : 'passed'
@@ -61,13 +65,16 @@ function formatResult(
   { scenario, batch, trouble, complete }: ScenarioOutcome,
   unexpectedSaved: number,
 ): string {
-  if (trouble?.type === 'difference') return `seed ${trouble.seed} is nondeterministic: ${trouble.sentence}`
+  if (trouble?.type === 'difference')
+    return `seed ${trouble.seed} is nondeterministic: ${trouble.sentence}`
   if (trouble !== null)
     return `${typeof trouble.seed === 'number' ? 'seed ' : ''}${trouble.seed}: ${trouble.sentence}`
   const verdict = evaluateBatch(scenario, batch)
   const parts: string[] = []
   if (verdict.violated.length > 0)
-    parts.push(`violated ${verdict.violated.join(', ')}${batch.failed > 0 ? ` (${batch.failed} seeds)` : ''}`)
+    parts.push(
+      `violated ${verdict.violated.join(', ')}${batch.failed > 0 ? ` (${batch.failed} seeds)` : ''}`,
+    )
   if (batch.undecided > 0) parts.push(`${batch.undecided} undecided`)
   if (verdict.open.length > 0) parts.push(`not decided: ${verdict.open.join(', ')}`)
   if (complete && verdict.notShown.length > 0)
@@ -75,7 +82,9 @@ function formatResult(
   if (complete && verdict.notReached.length > 0)
     parts.push(`no seed reaches ${verdict.notReached.join(', ')}`)
   if (unexpectedSaved > 0)
-    parts.push(`${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`)
+    parts.push(
+      `${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`,
+    )
   if (!complete) parts.push('stopped')
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
@@ -99,7 +108,10 @@ function formatPassed(held: number, expectedViolations: readonly string[]): stri
     : `expected failure: ${expectedViolations.join(', ')}${held > 0 ? `; ${holds}` : ''}`
 }
 
-function formatTotals(outcomes: readonly ScenarioOutcome[], { scenarios, saved }: TableOptions): string {
+function formatTotals(
+  outcomes: readonly ScenarioOutcome[],
+  { scenarios, saved }: TableOptions,
+): string {
   const passedCount = outcomes.filter((outcome) => getStatus(outcome, saved) === 'passed').length
   const seeds = outcomes.reduce((sum, { batch }) => sum + batch.seeds, 0)
   const events = outcomes.reduce((sum, { batch }) => sum + batch.events, 0)
@@ -115,7 +127,9 @@ export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): strin
   return outcomes.flatMap(({ scenario, batch, file }) => {
     const { notExercised, neverMet }: BatchVerdict = evaluateBatch(scenario, batch)
     return [
-      ...(notExercised.length === 0 ? [] : [`${file.name}: not exercised: ${notExercised.join(', ')}`]),
+      ...(notExercised.length === 0
+        ? []
+        : [`${file.name}: not exercised: ${notExercised.join(', ')}`]),
       ...neverMet.map((message) => `${file.name}: ${message}`),
     ]
   })
@@ -191,7 +205,9 @@ export function formatFailureReport(
  * some.
  */
 function getAlsoArgs({ seeds, failed, failures }: Batch, property: string): string[] {
-  const others = failures.filter((failure) => failure.property === property && !failure.plan).slice(1, 5)
+  const others = failures
+    .filter((failure) => failure.property === property && !failure.plan)
+    .slice(1, 5)
   return others.length === 0 || 100 * failed > seeds
     ? []
     : ['--also', others.map(({ seed }) => seed).join(',')]

@@ -3,7 +3,10 @@ import { version } from '../../corpus/version.ts'
 import { toJsonValue } from '../../data/serialize.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { createFailureRecord, recordFromExplanation } from '../../explore/replay/create-failure-record.ts'
+import {
+  createFailureRecord,
+  recordFromExplanation,
+} from '../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
@@ -56,7 +59,9 @@ export function formatVerification(
   for (const violation of violations) {
     const isExplained = explanation?.violation.property === violation.property
     const isExpected = expected.has(violation.property)
-    lines.push(`  ${violation.property}, violated after ${violation.depth} steps: ${violation.message}`)
+    lines.push(
+      `  ${violation.property}, violated after ${violation.depth} steps: ${violation.message}`,
+    )
     if (!isExpected && !isExplained) lines.push(...formatCounterexample(violation))
     if (!violation.replays && violation.property !== deadlock)
       lines.push(`  ${explainReplayMismatch(violation)}`)
@@ -83,10 +88,13 @@ function formatVerdict(scenario: Scenario, verification: Verification): string {
   if (verdict === 'verified' && verification.properties.length === 0)
     return `no property is checked, only that no handler throws within its bounds (${formatBounds(scenario)}); list properties under holds`
   if (verdict === 'verified') {
-    const caveats = (verification.assumptions ?? []).map((assumption) => `, assuming that ${assumption}`)
+    const caveats = (verification.assumptions ?? []).map(
+      (assumption) => `, assuming that ${assumption}`,
+    )
     return `verified within its bounds (${formatBounds(scenario)})${caveats.join('')}`
   }
-  if (verdict === 'shown') return `expected failure: ${violations.map(({ property }) => property).join(', ')}`
+  if (verdict === 'shown')
+    return `expected failure: ${violations.map(({ property }) => property).join(', ')}`
   const expected = new Set(scenario.violates.map(({ name }) => name))
   const broken = violations.map(({ property }) => property).filter((name) => !expected.has(name))
   const unreached = Object.keys(reached).filter((name) => reached[name] === null)
@@ -105,8 +113,10 @@ function formatUndecided({ exhausted, unsettled }: Verification): string {
   if (exhausted === 'stopped') return 'stopped before the search was complete'
   if (exhausted === 'walks') return 'undecided: random walks cover only part of the state space'
   const names = Object.keys(unsettled)
-  const suffix = names.length === 0 ? '' : ` before it was clear whether ${names.join(', ')} eventually holds`
-  if (exhausted === 'within') return `undecided: the search needed states that within excludes${suffix}`
+  const suffix =
+    names.length === 0 ? '' : ` before it was clear whether ${names.join(', ')} eventually holds`
+  if (exhausted === 'within')
+    return `undecided: the search needed states that within excludes${suffix}`
   if (exhausted === 'synchronous')
     return `undecided: the search needed timers that synchronous mode delays behind shorter ones${suffix}`
   return `undecided: the bound on ${exhausted} ran out${suffix}`
@@ -146,8 +156,19 @@ function formatBounds({ verify }: Scenario): string {
 }
 
 function formatSearchStats(verification: Verification, elapsedMs: number): string {
-  const { states, generated, unchanged, depth, bytes, ends, handlerRuns, collision, queued, walks, seed } =
-    verification
+  const {
+    states,
+    generated,
+    unchanged,
+    depth,
+    bytes,
+    ends,
+    handlerRuns,
+    collision,
+    queued,
+    walks,
+    seed,
+  } = verification
   const perSecond = Math.round((generated * 1000) / Math.max(1, elapsedMs))
   const estimate = verification.verdict === 'undecided' ? formatEstimate(verification) : ''
   return [
@@ -179,9 +200,15 @@ function createToken({ name }: ScenarioFile, explanation: Explanation): string {
 }
 
 /** Returns the replay token of a liveness counterexample, which is not shrunk. */
-function createLassoToken({ name }: ScenarioFile, scenario: Scenario, violation: Counterexample): string {
+function createLassoToken(
+  { name }: ScenarioFile,
+  scenario: Scenario,
+  violation: Counterexample,
+): string {
   const { plan, property } = violation
-  return encodeToken(createFailureRecord(scenario, plan, property, { engine: version, scenario: name }))
+  return encodeToken(
+    createFailureRecord(scenario, plan, property, { engine: version, scenario: name }),
+  )
 }
 
 /** Converts a search result to its `--json` form. */

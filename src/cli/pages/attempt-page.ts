@@ -19,7 +19,8 @@ export async function showAttempt(
   const folder = join(workspace.path, '.attempt')
   mkdirSync(folder, { recursive: true })
   const path = join(folder, 'scenario.ts')
-  const toImportPath = (file: string) => JSON.stringify(relative(folder, file).replaceAll('\\', '/'))
+  const toImportPath = (file: string) =>
+    JSON.stringify(relative(folder, file).replaceAll('\\', '/'))
   writeFileSync(
     path,
     [
@@ -33,5 +34,7 @@ export async function showAttempt(
   const reportPath = join(folder, 'run.html')
   const task = { file, plan, property, explanation: null, commands: [] }
   const message = await writeReport(task, reportPath, { scenario: { nodes: {} }, stall: 10_000 })
-  return (await openInBrowser(pathToFileURL(reportPath).href)) ? 'It opens in your browser.' : message
+  return (await openInBrowser(pathToFileURL(reportPath).href))
+    ? 'It opens in your browser.'
+    : message
 }

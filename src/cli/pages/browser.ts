@@ -12,7 +12,11 @@ export interface DisplayEnvironment {
  * Returns the command that opens a URL, or `null` in a headless or non-interactive session (SSH,
  * CI).
  */
-export function findBrowserCommand({ platform, isTerminal, env }: DisplayEnvironment): string | null {
+export function findBrowserCommand({
+  platform,
+  isTerminal,
+  env,
+}: DisplayEnvironment): string | null {
   if (!isTerminal || env.CI || env.SSH_CONNECTION || env.SSH_TTY) return null
   if (platform === 'darwin') return 'open'
   if (platform === 'win32') return 'explorer.exe'

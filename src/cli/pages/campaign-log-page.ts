@@ -27,7 +27,11 @@ export function validateReportPath(target: string): void {
 }
 
 /** Writes the campaign log's charts and summary as an HTML report. Returns the message to print. */
-export function writeLogReport(target: string, entries: readonly LogEntry[], summary: string): string {
+export function writeLogReport(
+  target: string,
+  entries: readonly LogEntry[],
+  summary: string,
+): string {
   writeFileAtomically(
     target,
     [Buffer.from(renderSweepHtml('What has been tried', createLogCharts(entries), summary))],
@@ -48,7 +52,10 @@ export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
     ).values(),
   ]
   const toSeries = (getValue: (group: readonly LogEntry[]) => number): Point[] =>
-    groups.map((group) => ({ x: (Date.parse(group.at(-1)!.at) - begin) / size, y: getValue(group) }))
+    groups.map((group) => ({
+      x: (Date.parse(group.at(-1)!.at) - begin) / size,
+      y: getValue(group),
+    }))
   const chart = (title: string, name: string, points: readonly Point[]): Chart => ({
     title,
     x: { label: `${unit} since ${formatTimestamp(begin)}`, unit: '' },

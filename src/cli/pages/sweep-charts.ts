@@ -65,9 +65,13 @@ export function createSweepCharts(
   })
   const [firstChart] = charts
   const isComparable = charts.every(({ y }) => y.unit === firstChart?.y.unit)
-  if (firstChart === undefined || statistic === 'all' || others.length > 0 || !isComparable) return charts
+  if (firstChart === undefined || statistic === 'all' || others.length > 0 || !isComparable)
+    return charts
   // One statistic of several metrics with the same unit: plot them in one chart for comparison.
   const title = titles[statistic]
-  const curves = charts.map((chart, index) => ({ name: measures[index]!, points: chart.curves[0]!.points }))
+  const curves = charts.map((chart, index) => ({
+    name: measures[index]!,
+    points: chart.curves[0]!.points,
+  }))
   return [{ ...firstChart, title, y: { ...firstChart.y, label: title }, curves }]
 }

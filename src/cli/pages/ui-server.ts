@@ -71,7 +71,10 @@ export class UiServer {
   private handleRequest({ url, headers }: IncomingMessage, response: ServerResponse): void {
     const end = (status: number, type: string, text: string) =>
       response
-        .writeHead(status, { 'content-type': `${type}; charset=utf-8`, 'cache-control': 'no-store' })
+        .writeHead(status, {
+          'content-type': `${type}; charset=utf-8`,
+          'cache-control': 'no-store',
+        })
         .end(text)
     // Check the Host header to prevent DNS rebinding attacks.
     const names = [host, 'localhost'].map((name) => `${name}:${this.port}`)

@@ -1,13 +1,13 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Peril } from '../../simulation/faults/fault-coverage.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { drawParameters, selectVariant } from '../../simulation/scenario/swarm.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { drawParameters, selectVariant } from '../../simulation/scenario/swarm.ts'
-import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
-import { FaultInjectionRun } from './fault-injection-run.ts'
-import { LateDeliveryRun } from './late-delivery-run.ts'
 import { AllowedFaults } from './allowed-faults.ts'
+import { FaultInjectionRun } from './fault-injection-run.ts'
+import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
+import { LateDeliveryRun } from './late-delivery-run.ts'
 
 /** The outcome of a guided run. */
 export interface GuidedRunResult {
@@ -53,15 +53,26 @@ export class Adversary {
     const { withholds, repeats } = allowedFaults.lateDelivery
     const deliversLate = runNumber % lateDeliveryOneIn === 0 && (withholds || repeats)
     const create = (isRecorded: boolean): GuidedRun =>
-      new (deliversLate ? LateDeliveryRun : FaultInjectionRun)(scenario, allowedFaults, seed, isRecorded)
+      new (deliversLate ? LateDeliveryRun : FaultInjectionRun)(
+        scenario,
+        allowedFaults,
+        seed,
+        isRecorded,
+      )
     const until = this.until ?? scenario.until
-    const { events, violations, perils: faultCoverage = [] } = create(false).execute({ ...options, until })
+    const {
+      events,
+      violations,
+      perils: faultCoverage = [],
+    } = create(false).execute({ ...options, until })
     if (violations.length === 0) return { events, faultCoverage, failingRun: null }
 
     const progressOptions = options.vitals && { vitals: options.vitals }
     const recorded = create(true)
     const plan = recorded.toPlan(recorded.execute({ ...progressOptions, until }))
-    const replayed = allowedFaults.allows(plan) ? simulate(scenario, { plan, ...progressOptions }) : null
+    const replayed = allowedFaults.allows(plan)
+      ? simulate(scenario, { plan, ...progressOptions })
+      : null
     return { events, faultCoverage, failingRun: replayed?.verdict === 'violated' ? replayed : null }
   }
 }

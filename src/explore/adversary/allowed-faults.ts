@@ -6,7 +6,12 @@ import type { Micros } from '../../kernel/time.ts'
 import { createLatencySampler } from '../../network/latency.ts'
 import { defaultLink } from '../../network/link.ts'
 import { namedNodes } from '../../network/partition.ts'
-import { createPlanWithout, drawFaults, getFaultContext, type Plan } from '../../simulation/scenario/plan.ts'
+import {
+  createPlanWithout,
+  drawFaults,
+  getFaultContext,
+  type Plan,
+} from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 
 /**
@@ -30,7 +35,8 @@ export function supportsGuidedSearch({ faults, violates }: Scenario): boolean {
     violates.length === 0 &&
     faults.some(
       (source) =>
-        'generate' in source && source.kinds.some((kind) => kind in kindByLabel || kind === 'delay'),
+        'generate' in source &&
+        source.kinds.some((kind) => kind in kindByLabel || kind === 'delay'),
     )
   )
 }
@@ -64,7 +70,11 @@ export class AllowedFaults {
   /**
    * Whether a late-delivery run may withhold or duplicate messages, and the maximum delay in µs.
    */
-  readonly lateDelivery: { readonly withholds: boolean; readonly repeats: boolean; readonly delayMax: Micros }
+  readonly lateDelivery: {
+    readonly withholds: boolean
+    readonly repeats: boolean
+    readonly delayMax: Micros
+  }
   /** Median message latency in µs. */
   readonly medianLatency: Micros
   /** The end of the fault period in µs. */
@@ -79,7 +89,9 @@ export class AllowedFaults {
     const { nodes, until } = getFaultContext(scenario)
     this.scenario = scenario
     this.generators = faults.filter((source) => 'generate' in source)
-    this.replaced = this.generators.filter(({ kinds }) => kinds.every((kind) => standaloneKinds.test(kind)))
+    this.replaced = this.generators.filter(({ kinds }) =>
+      kinds.every((kind) => standaloneKinds.test(kind)),
+    )
     this.servers = nodes
     this.end = until
     this.medianLatency = createLatencySampler(network.latency ?? defaultLink.latency)(0x8000_0000)
@@ -117,12 +129,15 @@ export class AllowedFaults {
 
     const delays = drawn.filter((fault) => fault.type === 'delay')
     const delayMax =
-      this.delaysMessages || this.repeatsMessages ? until : Math.max(0, ...delays.map(({ by }) => by))
+      this.delaysMessages || this.repeatsMessages
+        ? until
+        : Math.max(0, ...delays.map(({ by }) => by))
     const holdsBack = delays.some(({ duplicate }) => !duplicate)
     this.lateDelivery = {
       delayMax,
       // A message that is withheld for longer than it may be delayed is lost, as in a partition.
-      withholds: this.delaysMessages || (holdsBack && (delayMax >= until || this.targets.cut.length > 0)),
+      withholds:
+        this.delaysMessages || (holdsBack && (delayMax >= until || this.targets.cut.length > 0)),
       repeats: this.repeatsMessages || delays.some(({ duplicate }) => duplicate),
     }
   }
@@ -163,7 +178,8 @@ export class AllowedFaults {
   }
 
   private computeDownMax(): number {
-    return this.filterAdmitted(this.targets.crash.map((node) => ({ at: 0, fault: crash(node) }))).length
+    return this.filterAdmitted(this.targets.crash.map((node) => ({ at: 0, fault: crash(node) })))
+      .length
   }
 }
 

@@ -33,7 +33,9 @@ export class ChangedArrivals {
   toPins(sent: readonly SentMessage[], nodes: readonly string[]): Pin[] {
     return sent.flatMap((message) => {
       const { from, to, nth, at, arrivals } = message
-      const late = this.times.get(formatKey({ from: nodes.indexOf(from), to: nodes.indexOf(to), nth }))
+      const late = this.times.get(
+        formatKey({ from: nodes.indexOf(from), to: nodes.indexOf(to), nth }),
+      )
       if (late === undefined) return []
       return { ...toPin(message), arrivals: [...arrivals, ...late.map((time) => time - at)] }
     })

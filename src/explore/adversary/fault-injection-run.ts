@@ -16,11 +16,14 @@ import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
 import { ChangeDetector, kindsUnderTest } from '../search/change-detector.ts'
-import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
-import { HeldMessages } from './held-messages.ts'
 import { AlignedTimers } from './aligned-timers.ts'
 import type { AllowedFaults, NodeFaultKind } from './allowed-faults.ts'
-import { drawFaultInjectionStrategy, type FaultInjectionStrategy } from './fault-injection-strategy.ts'
+import {
+  drawFaultInjectionStrategy,
+  type FaultInjectionStrategy,
+} from './fault-injection-strategy.ts'
+import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
+import { HeldMessages } from './held-messages.ts'
 
 /** The run ends once no abstract state has changed for this percentage of the fault period. */
 const idleLimitPercent = 12
@@ -101,7 +104,8 @@ export class FaultInjectionRun implements GuidedRun {
   toPlan({ endedAt, sent = [] }: Run): Plan {
     const pins = this.messages.toPins(sent, this.nodes)
     const { pins: timers } = this.timers
-    const last = this.openFault === null ? [] : [{ at: this.openFault.at, fault: this.openFault.fault }]
+    const last =
+      this.openFault === null ? [] : [{ at: this.openFault.at, fault: this.openFault.fault }]
     return {
       ...this.basePlan,
       faults: sortByTime([...this.basePlan.faults, ...this.faults, ...last]),
@@ -207,7 +211,9 @@ export class FaultInjectionRun implements GuidedRun {
       case 'cut':
         return partition([[node], others])
       case 'cut one way':
-        return this.random.chance(1, 2) ? partitionOneWay([node], others) : partitionOneWay(others, [node])
+        return this.random.chance(1, 2)
+          ? partitionOneWay([node], others)
+          : partitionOneWay(others, [node])
       default:
         return kind satisfies never
     }

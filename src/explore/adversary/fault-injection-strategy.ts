@@ -81,7 +81,11 @@ function drawBriefFaultStrategy(
     targetsBusiestPercent: 0,
     injectionsMax: faultKinds.length === 0 ? 0 : 40,
     holdsOneIn: delaysMessages || repeatsMessages ? random.pick([1, 1, 1, 2, 4]) : 0,
-    withholdsPercent: !repeatsMessages ? 100 : delaysMessages ? random.pick([0, 0, 0, 10, 10, 40]) : 0,
+    withholdsPercent: !repeatsMessages
+      ? 100
+      : delaysMessages
+        ? random.pick([0, 0, 0, 10, 10, 40])
+        : 0,
     releasesOneIn: random.pick([1, 1, 1, 2]),
     timerLevels: random.chance(1, 8) ? 2 : 1,
     unalignedTimerOneIn: random.pick([8, 16]),

@@ -33,7 +33,9 @@ export function countAffordableGuidedRuns(scenario: Scenario, tally: Tally): num
   const cost = guidedEventCost * eventsOfGames + guidedRunOverhead * games
   const remaining = budgetFraction * (events + seedOverhead * seeds) - cost
   if (remaining <= 0) return 0
-  return games === 0 ? firstBatchSize : Math.min(batchSizeMax, Math.floor((remaining * games) / cost))
+  return games === 0
+    ? firstBatchSize
+    : Math.min(batchSizeMax, Math.floor((remaining * games) / cost))
 }
 
 /** Executes guided runs on this thread, within the budget that ordinary runs have accrued. */

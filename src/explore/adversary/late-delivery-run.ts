@@ -14,25 +14,27 @@ import { drawLogUniform, sortByTime } from '../../faults/generator.ts'
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage } from '../../node/context.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { type Run, Simulation } from '../../simulation/simulation.ts'
 import {
   type DeliveryDecision,
   type DeliveryPolicy,
   LinkMessageCounter,
 } from '../../simulation/transport/pinned-network.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { type Run, Simulation } from '../../simulation/simulation.ts'
+import type { AllowedFaults } from './allowed-faults.ts'
 import { ChangedArrivals } from './changed-arrivals.ts'
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
 import { drawLateDeliveryStrategy, type LateDeliveryStrategy } from './late-delivery-strategy.ts'
 import { MessageArchive } from './message-archive.ts'
-import type { AllowedFaults } from './allowed-faults.ts'
 
 /** The length of a run, and how often its scheduled actions are polled, relative to the timeout. */
 const timeoutsPerRun = 24
 const pollsPerTimeout = 40
 
-/** A late message may change a role, which triggers another burst. This limit ends that feedback. */
+/**
+ * A late message may change a role, which triggers another burst. This limit ends that feedback.
+ */
 const lateDeliveriesMax = 1_500
 
 /** Per-server tracking state. */
@@ -196,7 +198,11 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     else if (this.oneIn(2)) this.isolate(target)
     else this.schedule(this.drawDuration(0.05, 0.5), () => this.isolate(target))
     this.schedule(
-      drawLogUniform(random, Math.ceil(strategy.disruptionInterval / 2), 2 * strategy.disruptionInterval),
+      drawLogUniform(
+        random,
+        Math.ceil(strategy.disruptionInterval / 2),
+        2 * strategy.disruptionInterval,
+      ),
       () => this.disrupt(),
     )
   }
@@ -209,7 +215,10 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     this.deliveriesLeft -= count
     for (const sent of this.archive.sample(random, index, count, strategy.isBurstOneType)) {
       const delay = this.drawDuration(0.005, 0.2)
-      if (simulation.now + delay - sent.sentAt > delayMax || (!repeats && arrivals.arrivesLate(sent)))
+      if (
+        simulation.now + delay - sent.sentAt > delayMax ||
+        (!repeats && arrivals.arrivesLate(sent))
+      )
         continue
       simulation.deliverLater(delay, sent)
       arrivals.add(sent, simulation.now + delay)
@@ -221,7 +230,8 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
   private crash({ id }: Server): void {
     const { simulation, allowedFaults } = this
     const isWipe = id === this.strategy.wipedNode && this.wipesLeft > 0
-    if (simulation.now < this.downUntil || !(isWipe || allowedFaults.targets.crash.includes(id))) return
+    if (simulation.now < this.downUntil || !(isWipe || allowedFaults.targets.crash.includes(id)))
+      return
     if (isWipe) this.wipesLeft--
     const lasts = this.drawDuration(0.005, 0.5)
     const fault = (isWipe ? wipe : crash)(id, { lasts })
@@ -230,7 +240,10 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     simulation.strikeLater(1, fault)
   }
 
-  /** Replaces the partition by one that isolates a server; in a large cluster, perhaps with a second. */
+  /**
+   * Replaces the partition by one that isolates a server; in a large cluster, perhaps with a
+   * second.
+   */
   private isolate(target: Server): void {
     const { random, strategy, servers } = this
     const { now } = this.simulation
@@ -243,7 +256,9 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
       for (const b of servers) {
         if (side.includes(b) || this.oneIn(strategy.sparesLinkOneIn)) continue
         const from = now + (this.oneIn(2) ? random.int(0, strategy.stagger) : 0)
-        cut.links.set(this.linkNumber(a.index, b.index), from).set(this.linkNumber(b.index, a.index), from)
+        cut.links
+          .set(this.linkNumber(a.index, b.index), from)
+          .set(this.linkNumber(b.index, a.index), from)
       }
     for (let burst = 0; burst < strategy.burstsPerCut; burst++)
       this.schedule(random.int(0, lasts), () => {

@@ -8,7 +8,9 @@ import type { AllowedFaults } from './allowed-faults.ts'
  * probability 1/n; 0 means never.
  */
 export interface LateDeliveryStrategy {
-  /** A guess at the protocol's failure-detection timeout in µs. All durations are relative to it. */
+  /**
+   * A guess at the protocol's failure-detection timeout in µs. All durations are relative to it.
+   */
   readonly timeout: Micros
   /** The typical time between two disruptions in µs. */
   readonly disruptionInterval: Micros
@@ -37,16 +39,25 @@ export interface LateDeliveryStrategy {
 }
 
 /** Draws a strategy that stays within what the scenario allows. */
-export function drawLateDeliveryStrategy(random: Random, allowedFaults: AllowedFaults): LateDeliveryStrategy {
+export function drawLateDeliveryStrategy(
+  random: Random,
+  allowedFaults: AllowedFaults,
+): LateDeliveryStrategy {
   const { medianLatency, end, targets, wipes, lateDelivery } = allowedFaults
   const longest = Math.max(1, Math.floor(end / 12))
-  const timeout = drawLogUniform(random, Math.min(longest, Math.max(1, 24 * medianLatency)), longest)
+  const timeout = drawLogUniform(
+    random,
+    Math.min(longest, Math.max(1, 24 * medianLatency)),
+    longest,
+  )
   const wipedNode = wipes.nodes.length > 0 && random.chance(2, 3) ? random.pick(wipes.nodes) : null
   return {
     timeout,
     disruptionInterval: Math.ceil(timeout * random.pick([0.5, 0.5, 1, 2])),
     archivesTypeOneIn: random.pick([1, 1, 2, 3]),
-    withholdsOneIn: lateDelivery.withholds ? random.pick(lateDelivery.repeats ? [0, 0, 2, 4] : [2, 4]) : 0,
+    withholdsOneIn: lateDelivery.withholds
+      ? random.pick(lateDelivery.repeats ? [0, 0, 2, 4] : [2, 4])
+      : 0,
     burstMax: random.pick([2, 6, 20]),
     isBurstOneType: random.chance(1, 2),
     burstsPerCut: random.pick([0, 3, 10]),

@@ -9,12 +9,16 @@ export interface ArchivedMessage extends IndexedMessage {
 }
 
 /**
- * Keeps one message for each type, link and epoch of the sender, so that rare types and short epochs
- * are sampled as often as heartbeats. An epoch ends when the sender restarts or changes its role.
+ * Keeps one message for each type, link and epoch of the sender, so that rare types and short
+ * epochs are sampled as often as heartbeats. An epoch ends when the sender restarts or changes its
+ * role.
  */
 export class MessageArchive {
   /** By type, then by link: the latest message of each epoch, oldest first. */
-  private readonly byType = new Map<string, Map<string, { epoch: number; sent: ArchivedMessage }[]>>()
+  private readonly byType = new Map<
+    string,
+    Map<string, { epoch: number; sent: ArchivedMessage }[]>
+  >()
 
   /** Whether no message of this type has been archived on this link in this epoch. */
   isFirst({ from, to, message }: IndexedMessage, epoch: number): boolean {

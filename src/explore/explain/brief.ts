@@ -1,9 +1,9 @@
 import { formatTime } from '../../kernel/time.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { getChangePath } from '../../trace/state-changes.ts'
+import type { AnnotatedEvent } from './causal-trace.ts'
 import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatEventSummary, formatTimeColumn } from './event-text.ts'
-import type { AnnotatedEvent } from './causal-trace.ts'
 
 /**
  * A one-screen summary of a causal trace: the events closest to the failure, with repeated events
@@ -46,7 +46,9 @@ export function createBrief(
   // Ties in distance go to the later event.
   const ranked = groups
     .toReversed()
-    .sort((a, b) => Number(removesEntries(b)) - Number(removesEntries(a)) || a.distance - b.distance)
+    .sort(
+      (a, b) => Number(removesEntries(b)) - Number(removesEntries(a)) || a.distance - b.distance,
+    )
   const selectTop = (count: number) => {
     const selected = new Set(ranked.slice(0, count))
     return groups.filter((group) => selected.has(group))
@@ -55,7 +57,10 @@ export function createBrief(
   const times = formatTimeColumn(shown.map(({ first }) => first.event.at))
   return {
     story: shown.map((group, row) => `${times[row]}  ${formatGroup(group)}`),
-    steps: selectTop(stepsMax).map((group) => ({ event: group.first.event.index, text: formatGroup(group) })),
+    steps: selectTop(stepsMax).map((group) => ({
+      event: group.first.event.index,
+      text: formatGroup(group),
+    })),
     diagram: renderDiagram(
       shown.map(({ first }) => first),
       nodes,
@@ -105,7 +110,8 @@ function mergeNodeFaults(causalTrace: readonly AnnotatedEvent[]): AnnotatedEvent
   return causalTrace.flatMap((annotated, row) => {
     const { kind, index, cause } = annotated.event
     const [before, next] = [causalTrace[row - 1], causalTrace[row + 1]?.event]
-    if (kind === 'fault' && next !== undefined && isCrashOrJoin(next) && next.cause === index) return []
+    if (kind === 'fault' && next !== undefined && isCrashOrJoin(next) && next.cause === index)
+      return []
     const isCausedByFault =
       isCrashOrJoin(annotated.event) && before !== undefined && before.event.index === cause
     return isCausedByFault ? { ...annotated, scriptEntry: before.scriptEntry } : annotated

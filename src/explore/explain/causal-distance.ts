@@ -9,12 +9,16 @@ const faultDistance = 3
  * are its cause and the previous writers of the fields it changes. The failure also depends on
  * events that made the same change as the failing node's last event.
  */
-export function computeCausalDistances(causalTrace: readonly AnnotatedEvent[]): ReadonlyMap<number, number> {
+export function computeCausalDistances(
+  causalTrace: readonly AnnotatedEvent[],
+): ReadonlyMap<number, number> {
   const distances = new Map<number, number>()
   const predecessors = new Map<number, readonly number[]>()
   const lastWriters = new Map<string, { readonly index: number; readonly change: string }>()
   const end = causalTrace.at(-1)
-  const last = causalTrace.findLast(({ event }) => event !== end?.event && event.node === end?.event.node)
+  const last = causalTrace.findLast(
+    ({ event }) => event !== end?.event && event.node === end?.event.node,
+  )
   for (const { event, changes } of causalTrace) {
     const { index, node, cause, kind } = event
     const earlier = cause === null ? [] : [cause]
@@ -34,7 +38,8 @@ export function computeCausalDistances(causalTrace: readonly AnnotatedEvent[]): 
       : [],
   )
   // A history violation depends on all client responses.
-  const responses = end.event.node === null ? causalTrace.filter(({ event }) => event.kind === 'return') : []
+  const responses =
+    end.event.node === null ? causalTrace.filter(({ event }) => event.kind === 'return') : []
   predecessors.set(end.event.index, [
     ...(predecessors.get(end.event.index) ?? []),
     ...responses.map(({ event }) => event.index),

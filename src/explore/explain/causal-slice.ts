@@ -8,10 +8,10 @@ import { cloneGraph } from '../../data/clone.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { InterceptedEvent, Interceptor } from '../../simulation/interceptor.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulation/simulation.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { minimise } from '../shrink/minimise.ts'
 import { EffectReplayer } from './effect-replayer.ts'
@@ -41,7 +41,9 @@ export function computeCausalSlice(
 ): ReadonlySet<number> | undefined {
   if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined
   const candidates = listSuppressibleEvents(scenario, events)
-  const programs = Object.values(scenario.nodes).filter(({ definition }) => definition.isReal).length
+  const programs = Object.values(scenario.nodes).filter(
+    ({ definition }) => definition.isReal,
+  ).length
   const replayer = new EffectReplayer()
   let handled = 0
   const failsWith = (needed: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
@@ -135,7 +137,8 @@ export function runWithSuppression(
           : !isProgram && name !== null && !isKept(name)
       if (isDropped && isProgram) return
       // A suppressed handler still runs, so that it draws its random numbers and sets its timers.
-      const isReal = instance.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
+      const isReal =
+        instance.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
       const before = isDropped ? cloneGraph(instance.state).copy : instance.state
       isSuppressing = isDropped
       try {
@@ -154,7 +157,13 @@ export function runWithSuppression(
       return message
     },
   }
-  const options = { plan, until, messages: 'trusted', interceptor, ...(vitals && { vitals }) } as const
+  const options = {
+    plan,
+    until,
+    messages: 'trusted',
+    interceptor,
+    ...(vitals && { vitals }),
+  } as const
   const { violations, events } = new Simulation(scenario, options).run()
   replayer.finish()
   return { violationFound: violations[0], count: events }

@@ -1,10 +1,10 @@
 // Builds the causal trace of a failure: reruns the plan, annotates each event with its state
 // changes, and selects the events worth showing.
 
-import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
+import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { describeStateChanges, getChangePath } from '../../trace/state-changes.ts'
 import { findHandler } from './event-handler.ts'
@@ -121,7 +121,13 @@ const handlerKinds: ReadonlySet<string> = new Set([
   'worked',
   'crash',
 ])
-const alwaysShownKinds: ReadonlySet<string> = new Set(['fault', 'heal', 'violation', 'invoke', 'return'])
+const alwaysShownKinds: ReadonlySet<string> = new Set([
+  'fault',
+  'heal',
+  'violation',
+  'invoke',
+  'return',
+])
 
 /** The events relevant to a failure, and the number of events omitted. */
 export interface CausalTrace {
@@ -138,7 +144,8 @@ export function traceFromSlice({ events }: AnnotatedRun, needed: ReadonlySet<num
   for (const annotated of events) {
     const { index, kind, cause } = annotated.event
     if (isAlwaysShown(annotated) || needed.has(index)) relevant.add(index)
-    if ((kind === 'deliver' || kind === 'worked') && cause !== null && needed.has(index)) relevant.add(cause)
+    if ((kind === 'deliver' || kind === 'worked') && cause !== null && needed.has(index))
+      relevant.add(cause)
   }
   for (const index of findUndoingEvents(events, relevant)) relevant.add(index)
   return selectEvents(events, relevant)
@@ -148,7 +155,10 @@ export function traceFromSlice({ events }: AnnotatedRun, needed: ReadonlySet<num
  * Where the trace shows the same change twice, finds the event that undid the first: for example,
  * the release between two grants of a lock.
  */
-function findUndoingEvents(events: readonly AnnotatedEvent[], relevant: ReadonlySet<number>): number[] {
+function findUndoingEvents(
+  events: readonly AnnotatedEvent[],
+  relevant: ReadonlySet<number>,
+): number[] {
   const latest = new Map<string, number>()
   const seenChanges = new Set<string>()
   const found: number[] = []
@@ -183,7 +193,8 @@ export function traceFromMessages(
     if (kind === 'deliver' || kind === 'corrupted') {
       const isNecessary = necessary
         ? [...necessary].some(
-            (sent) => sent.message === event.detail && sent.to === event.node && sent.from === event.peer,
+            (sent) =>
+              sent.message === event.detail && sent.to === event.node && sent.from === event.peer,
           )
         : changes.length > 0
       if (!isNecessary) continue
@@ -191,7 +202,9 @@ export function traceFromMessages(
       if (cause !== null) relevant.add(cause)
     }
   }
-  const last = events.findLast(({ event }) => event.node === violation?.node && handlerKinds.has(event.kind))
+  const last = events.findLast(
+    ({ event }) => event.node === violation?.node && handlerKinds.has(event.kind),
+  )
   if (last && violation?.node) relevant.add(last.event.index)
   for (const index of findPreviousWriters(events, relevant, last)) relevant.add(index)
   return selectEvents(events, relevant)
@@ -203,7 +216,10 @@ function isAlwaysShown({ event: { kind, at, detail }, scriptEntry }: AnnotatedEv
   return alwaysShownKinds.has(kind) || scriptEntry !== null || kind === 'crash'
 }
 
-function selectEvents(events: readonly AnnotatedEvent[], relevant: ReadonlySet<number>): CausalTrace {
+function selectEvents(
+  events: readonly AnnotatedEvent[],
+  relevant: ReadonlySet<number>,
+): CausalTrace {
   const selected = events.filter(({ event }) => relevant.has(event.index))
   return { selected, omitted: events.length - selected.length }
 }

@@ -1,12 +1,15 @@
-import { formatTimeColumn } from './event-text.ts'
 import type { AnnotatedEvent } from './causal-trace.ts'
+import { formatTimeColumn } from './event-text.ts'
 
 /**
  * Renders a text space-time diagram with one lane per node and time flowing down. A message is an
  * arrow to its receiver, ending in `✕` if it is lost. `●` marks a handled event, `✕` a crash, `○` a
  * start and `✗` the violation.
  */
-export function renderDiagram(causalTrace: readonly AnnotatedEvent[], nodes: readonly string[]): string[] {
+export function renderDiagram(
+  causalTrace: readonly AnnotatedEvent[],
+  nodes: readonly string[],
+): string[] {
   const involved = nodes.filter((node) =>
     causalTrace.some(({ event }) => event.node === node || event.peer === node),
   )
@@ -36,7 +39,12 @@ export function renderDiagram(causalTrace: readonly AnnotatedEvent[], nodes: rea
   ]
 }
 
-const marks: Readonly<Record<string, string>> = { crash: '✕', boot: '○', violation: '✗', invoke: '◆' }
+const marks: Readonly<Record<string, string>> = {
+  crash: '✕',
+  boot: '○',
+  violation: '✗',
+  invoke: '◆',
+}
 
 function laneCharacters(lanes: number, width: number): string[] {
   const characters: string[] = []

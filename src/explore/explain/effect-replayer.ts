@@ -27,7 +27,12 @@ export class EffectReplayer {
     this.currentSends?.push(send)
   }
 
-  handle<Result>(instance: NodeInstance, event: string, isSuppressed: boolean, body: () => Result): Result {
+  handle<Result>(
+    instance: NodeInstance,
+    event: string,
+    isSuppressed: boolean,
+    body: () => Result,
+  ): Result {
     const streams = [instance.ctx.random, instance.disk.random]
     const effects = this.effectsByEvent.get(event)
     this.currentSends = this.isRecordingDone ? null : []

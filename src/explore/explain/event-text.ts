@@ -17,7 +17,8 @@ export function formatAnnotatedEvent(
   if (event.kind === 'fault') pieces[0] = `${scriptEntry ?? 'fault'}: ${pieces[0]}`
   else if (scriptEntry !== null) pieces.push(`, by ${scriptEntry}`)
   if (source !== null) pieces.push(` (${source})`)
-  if (changes.length > 0) pieces.push(`: ${changes.slice(0, 4).join(', ')}${changes.length > 4 ? ', …' : ''}`)
+  if (changes.length > 0)
+    pieces.push(`: ${changes.slice(0, 4).join(', ')}${changes.length > 4 ? ', …' : ''}`)
   return pieces.join('')
 }
 

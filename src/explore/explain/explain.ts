@@ -1,8 +1,8 @@
 import * as is from '../../options/checks.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import { createSavedTrail } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
@@ -10,13 +10,18 @@ import { shrink, shrinkShape } from '../shrink/shrink.ts'
 import type { ShrinkOptions } from '../shrink/shrink-session.ts'
 import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
 import { type Brief, createBrief } from './brief.ts'
-import { renderDiagram } from './diagram.ts'
 import { computeCausalDistances } from './causal-distance.ts'
-import { findNecessaryEntries, findNecessaryMessages } from './necessity.ts'
 import { computeCausalSlice } from './causal-slice.ts'
-import { formatScript } from './script.ts'
+import {
+  annotateRun,
+  type SourceLocator,
+  traceFromMessages,
+  traceFromSlice,
+} from './causal-trace.ts'
+import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from './event-text.ts'
-import { annotateRun, type SourceLocator, traceFromMessages, traceFromSlice } from './causal-trace.ts'
+import { findNecessaryEntries, findNecessaryMessages } from './necessity.ts'
+import { formatScript } from './script.ts'
 
 /** A minimized counterexample with its causal trace. */
 export interface Explanation {
@@ -85,7 +90,13 @@ export function explain(
   const trials = new TrialRunner(scenario, property, options.vitals)
   const events = [...annotatedRun.run.trace!.events]
   const parts = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
-  const needed = computeCausalSlice(singlePropertyScenario, shrunk.plan, events, violation, options.vitals)
+  const needed = computeCausalSlice(
+    singlePropertyScenario,
+    shrunk.plan,
+    events,
+    violation,
+    options.vitals,
+  )
   const { selected: causalTrace, omitted } = needed
     ? traceFromSlice(annotatedRun, needed)
     : traceFromMessages(

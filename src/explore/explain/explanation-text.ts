@@ -20,14 +20,19 @@ const screenRows = 45
  * Formats an explanation as text. Unless `full` is set, long output is cut to one screen by keeping
  * the events closest to the failure and collapsing repetitions.
  */
-export function explanationText(explanation: Explanation, options: ExplanationTextOptions = {}): string {
+export function explanationText(
+  explanation: Explanation,
+  options: ExplanationTextOptions = {},
+): string {
   const { full } = is.settings({ full: is.boolean(false) })(options, 'explanationText()')
   const { violation, script, necessary, story, diagram, omitted, brief } = explanation
   const badge = (line: string) => (necessary.includes(line.split(':')[0]!) ? '! ' : '  ')
   const marked = script.map((line) => badge(line) + line)
   const omittedNote = `${omitted} events omitted that do not affect the failure`
   // The heading already shows the violation's full message.
-  const storyLines = story.map((line) => (/^ *[\d.]+ \S+ {2}✗ /.test(line) ? line.split('\n')[0]! : line))
+  const storyLines = story.map((line) =>
+    /^ *[\d.]+ \S+ {2}✗ /.test(line) ? line.split('\n')[0]! : line,
+  )
   const fullText = [
     formatHeading(violation, violation.message),
     formatSection(`Counterexample (${describeShrinking(explanation)}):`, marked),
@@ -60,7 +65,14 @@ function formatHeading({ property, node, at }: Violation, message: string): stri
   return `✗ ${property} is violated${node ? ` at ${node}` : ''} after ${formatTime(at)}:\n${indent(message)}`
 }
 
-function describeShrinking({ instead, before, after, necessary, minimal, trials }: Explanation): string {
+function describeShrinking({
+  instead,
+  before,
+  after,
+  necessary,
+  minimal,
+  trials,
+}: Explanation): string {
   const details = [
     ...(instead === null ? [] : [`of ${instead}, which shrinks further`]),
     `shrunk from ${formatPlanSize(before, 'messages')} to ${formatPlanSize(after, 'pinned messages')}`,
@@ -95,8 +107,11 @@ function abbreviateScript(script: readonly string[], mentioned: readonly string[
     line.startsWith('!') ? -mentioned.length - 1 : -mentioned.indexOf(getEntryName(line))
   return [...new Set(script.map(getEntryKind))].flatMap((kind) => {
     const lines = script.filter((line) => getEntryKind(line) === kind)
-    if (kind === '' || lines.length <= linesPerKindMax) return lines.map((line) => truncateLine(line))
-    const shown = new Set([...lines].sort((a, b) => rank(a) - rank(b)).slice(0, linesPerKindMax - 1))
+    if (kind === '' || lines.length <= linesPerKindMax)
+      return lines.map((line) => truncateLine(line))
+    const shown = new Set(
+      [...lines].sort((a, b) => rank(a) - rank(b)).slice(0, linesPerKindMax - 1),
+    )
     return [
       ...lines.filter((line) => shown.has(line)).map((line) => truncateLine(line)),
       `  … ${lines.length - shown.size} ${kind}s more`,
@@ -115,7 +130,9 @@ function formatPlanSize({ faults, operations, pins }: PlanSize, messages: string
     .filter(([count]) => count > 0)
     .map(([count, noun]) => `${count} ${count === 1 ? noun.slice(0, -1) : noun}`)
   if (phrases.length === 0) return 'only its nodes'
-  return phrases.length === 1 ? phrases[0]! : `${phrases.slice(0, -1).join(', ')} and ${phrases.at(-1)}`
+  return phrases.length === 1
+    ? phrases[0]!
+    : `${phrases.slice(0, -1).join(', ')} and ${phrases.at(-1)}`
 }
 
 function indent(text: string): string {

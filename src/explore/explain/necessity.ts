@@ -1,11 +1,11 @@
-import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { applyWhatIf } from '../replay/what-if.ts'
 import type { TrialRunner } from '../shrink/trial-runner.ts'
-import { listScriptEntries, type ScriptEntries } from './script.ts'
 import { ReplayedTimers } from './replayed-timers.ts'
+import { listScriptEntries, type ScriptEntries } from './script.ts'
 
 /**
  * Finds the messages without which the property holds, by dropping each delivered message in turn

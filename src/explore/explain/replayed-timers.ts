@@ -21,10 +21,19 @@ export class ReplayedTimers implements TimerPolicy {
     }
   }
 
-  next(node: NodeId, timer: string, _key: string, delay: Micros, range: Delay, now: Micros): Micros {
+  next(
+    node: NodeId,
+    timer: string,
+    _key: string,
+    delay: Micros,
+    range: Delay,
+    now: Micros,
+  ): Micros {
     if (typeof range === 'number') return delay
     const [min, max] = range
-    const at = this.fired.get(`${node} ${timer}`)?.find((time) => time >= now + min && time <= now + max)
+    const at = this.fired
+      .get(`${node} ${timer}`)
+      ?.find((time) => time >= now + min && time <= now + max)
     return at === undefined ? max : at - now
   }
 }

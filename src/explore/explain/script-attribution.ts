@@ -1,6 +1,6 @@
-import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { listScriptEntries } from './script.ts'
 
@@ -14,7 +14,9 @@ export function createScriptAttributor(
   sent: readonly SentMessage[],
 ): (event: TraceEvent) => string | null {
   const { fault, condition, pin } = listScriptEntries(plan)
-  const links = new Map(pin.map(({ from, to, nth }, index) => [`${from}>${to}#${nth}`, `pin#${index + 1}`]))
+  const links = new Map(
+    pin.map(({ from, to, nth }, index) => [`${from}>${to}#${nth}`, `pin#${index + 1}`]),
+  )
   const pinned = new Map<unknown, Map<string, string>>()
   for (const { from, to, nth, message } of links.size === 0 ? [] : sent) {
     const name = links.get(`${from}>${to}#${nth}`)

@@ -1,11 +1,11 @@
 import { describeFault, describeTimedFault } from '../../faults/describe.ts'
 import type { TimedFault } from '../../faults/fault.ts'
 import { formatTime } from '../../kernel/time.ts'
-import type { Pin } from '../../simulation/transport/pinned-network.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
+import type { Pin } from '../../simulation/transport/pinned-network.ts'
 import { shortJson } from '../../trace/short-json.ts'
 
 /** The removable entries of a plan. A script numbers each kind from 1. */
@@ -40,8 +40,12 @@ export function formatScript(scenario: Scenario, plan: Plan): string[] {
   const nodes = plan.nodes ?? all
   const { network } = plan
   const { operation, condition, fault, pin, timer } = listScriptEntries(plan)
-  const lines = [`nodes ${nodes.join(' ')}${nodes.length < all.length ? ` (of ${all.length})` : ''}`]
-  const parameters = Object.entries(plan.parameters ?? {}).map(([name, value]) => `${name}=${value}`)
+  const lines = [
+    `nodes ${nodes.join(' ')}${nodes.length < all.length ? ` (of ${all.length})` : ''}`,
+  ]
+  const parameters = Object.entries(plan.parameters ?? {}).map(
+    ([name, value]) => `${name}=${value}`,
+  )
   if (parameters.length > 0) lines.push(`parameters ${parameters.join(' ')}`)
   if (network) lines.push(`every message takes ${formatTime(network.latency)}`)
   else lines.push(`the scenario's random network, with seed ${plan.seed}`)
@@ -75,7 +79,8 @@ export function describePin({ from, to, nth, arrivals, damage, over, fails }: Pi
       : `${over} is ${fails} at ${to} after ${formatTime(arrivals[0]!)}`
   const message = `${from} → ${to} #${nth}${over === undefined ? '' : ` over ${over}`}`
   if (arrivals.length === 0) return `${message} ${over === undefined ? 'dropped' : 'is held up'}`
-  const damaged = damage === undefined ? '' : damage === 'detected' ? ', damaged' : ', silently damaged'
+  const damaged =
+    damage === undefined ? '' : damage === 'detected' ? ', damaged' : ', silently damaged'
   const times = arrivals.map(formatTime).join(' and ')
   return `${message} ${arrivals.length > 1 ? 'arrives after' : 'takes'} ${times}${damaged}`
 }
@@ -100,5 +105,7 @@ function describeCondition({ faults }: Scenario, index: number): string {
 }
 
 function collapseSource(source: string): string {
-  return source.replace(/\s+/g, ' ').replace(/^\((.*?)\) => /, (_, parameters: string) => `${parameters} => `)
+  return source
+    .replace(/\s+/g, ' ')
+    .replace(/^\((.*?)\) => /, (_, parameters: string) => `${parameters} => `)
 }

@@ -28,7 +28,8 @@ export function liveScenario(scenario: Scenario, property: string | null): LiveS
     record: (plan) => recordRun(checked, plan),
     hash: (plan) => simulate(checked, { plan }).hash,
     fails: (plan, property) =>
-      simulate(restrictToProperty(checked, property), { plan, messages: 'trusted' }).violations.length > 0,
+      simulate(restrictToProperty(checked, property), { plan, messages: 'trusted' }).violations
+        .length > 0,
     rewinder: (plan) => new Rewinder(checked, plan),
     plan: (seed) => planOf(checked, seed),
   }

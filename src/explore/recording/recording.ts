@@ -3,12 +3,12 @@ import type { HistoryPicture } from '../../checkers/history-diagram.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Charts } from '../../metrics/rendered-charts.ts'
 import type { NodeId } from '../../node/context.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { PropertyReport } from '../../simulation/properties/property-checker.ts'
-import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import { eventKinds, type Journal } from '../../trace/journal.ts'
 
 /** A node's description in a recording. */
@@ -88,7 +88,11 @@ export interface SentColumns {
  * Runs a plan and records it in full.
  * @param draw Builds the metric charts. The viewer omits it to keep its bundle small.
  */
-export function recordRun(scenario: Scenario, plan: Plan, draw?: (run: Run) => Charts | null): Recording {
+export function recordRun(
+  scenario: Scenario,
+  plan: Plan,
+  draw?: (run: Run) => Charts | null,
+): Recording {
   const simulation = new Simulation(scenario, { plan, record: true, recordSent: true })
   scenario = simulation.scenario
   const journal = simulation.journal!
@@ -125,7 +129,10 @@ export function recordRun(scenario: Scenario, plan: Plan, draw?: (run: Run) => C
   }
 }
 
-function createHistoryDiagrams({ holds, violates }: Scenario, history: History): Recording['pictures'] {
+function createHistoryDiagrams(
+  { holds, violates }: Scenario,
+  history: History,
+): Recording['pictures'] {
   return [...holds, ...violates].flatMap(({ name, depict }) => {
     const picture = depict?.(history) ?? null
     return picture === null ? [] : [{ property: name, picture }]
@@ -141,7 +148,8 @@ function findLateNodes(
   const late = new Map<NodeId, NonNullable<RecordedNode['comes']>>()
   for (const id of nodes) if (scenario.nodes[id]!.isLater) late.set(id, 'never')
   if (late.size > 0)
-    for (const { kind, node } of journal) if (kind === 'boot' && late.has(node!)) late.set(node!, 'later')
+    for (const { kind, node } of journal)
+      if (kind === 'boot' && late.has(node!)) late.set(node!, 'later')
   return late
 }
 
@@ -175,7 +183,11 @@ class DetailTable {
   }
 }
 
-function toJournalColumns(journal: Journal, nodes: readonly NodeId[], details: DetailTable): JournalColumns {
+function toJournalColumns(
+  journal: Journal,
+  nodes: readonly NodeId[],
+  details: DetailTable,
+): JournalColumns {
   const columns = {
     at: [] as number[],
     kind: [] as number[],

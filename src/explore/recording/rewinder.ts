@@ -80,7 +80,9 @@ export class Rewinder {
       const isPast = this.cursor === this.leading || this.cursor.steps > steps
       if (isPast || (nearest !== null && nearest.position > this.cursor.steps))
         this.cursor =
-          nearest === null ? this.startRun() : { simulation: nearest.resume(), steps: nearest.position }
+          nearest === null
+            ? this.startRun()
+            : { simulation: nearest.resume(), steps: nearest.position }
     }
     const { cursor, leading } = this
     for (;;) {

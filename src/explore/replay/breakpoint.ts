@@ -7,7 +7,10 @@ import { describeEvent } from '../../trace/transcript.ts'
  * Where to stop a run: at a time in µs, after a 1-based event number, or after the first event
  * whose description contains `text`.
  */
-export type Breakpoint = { readonly at: Micros } | { readonly event: number } | { readonly text: string }
+export type Breakpoint =
+  | { readonly at: Micros }
+  | { readonly event: number }
+  | { readonly text: string }
 
 /**
  * Parses a time (`412ms`), a transcript line number (`#120`) or text to search for in the
@@ -39,7 +42,8 @@ export function runTo(simulation: Simulation, breakpoint: Breakpoint): void {
   const isReached = () => {
     if ('event' in breakpoint) return journal.length >= breakpoint.event
     for (; seen < journal.length; seen++)
-      if (normalizeWhitespace(describeEvent(journal.at(seen)!)).includes(breakpoint.text)) return true
+      if (normalizeWhitespace(describeEvent(journal.at(seen)!)).includes(breakpoint.text))
+        return true
     return false
   }
   // Boot the nodes without handling any event.

@@ -24,14 +24,25 @@ export function createFailureRecord(
   property: string,
   source: FailureSource,
 ): FailureRecord {
-  const { violations, hash, trace } = simulate(restrictToProperty(scenario, property), { plan, record: true })
+  const { violations, hash, trace } = simulate(restrictToProperty(scenario, property), {
+    plan,
+    record: true,
+  })
   const violation = violations.find((candidate) => candidate.property === property)
   if (violation === undefined)
     throw new UsageError(
       `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
     )
   const trail = createSavedTrail(trace!.events)
-  return { format: failureFormat, ...source, property, plan, hash, message: violation.message, trail }
+  return {
+    format: failureFormat,
+    ...source,
+    property,
+    plan,
+    hash,
+    message: violation.message,
+    trail,
+  }
 }
 
 /** Creates a failure record from an explanation, with the shrunk plan. */

@@ -30,8 +30,17 @@ export function findDrift({ trail }: FailureRecord, events: Journal): Drift | nu
   }
   const saved = savedLines.slice(sharedEvents, sharedEvents + rangeLength)
   const from = sharedEvents + 1
-  const to = Math.max(from, Math.min(sharedEvents + rangeLength, Math.max(events.length, trail.events)))
-  return { from, to, saved, now, sentence: describeDrift(sharedEvents, to, trail.events, saved, now) }
+  const to = Math.max(
+    from,
+    Math.min(sharedEvents + rangeLength, Math.max(events.length, trail.events)),
+  )
+  return {
+    from,
+    to,
+    saved,
+    now,
+    sentence: describeDrift(sharedEvents, to, trail.events, saved, now),
+  }
 }
 
 function describeDrift(
@@ -43,7 +52,9 @@ function describeDrift(
 ): string {
   const from = shared + 1
   const location =
-    from === to ? `The runs diverge at event #${from}` : `The runs diverge within events #${from} to #${to}`
+    from === to
+      ? `The runs diverge at event #${from}`
+      : `The runs diverge within events #${from} to #${to}`
   const savedText = shared >= savedLength ? 'the saved run had ended' : quoteEvents('it was', saved)
   const currentText = now.length === 0 ? 'now the run ends' : quoteEvents('now it is', now)
   return `${location}: ${[savedText, currentText].filter((part) => part !== null).join(', ')}.`

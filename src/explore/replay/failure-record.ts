@@ -37,7 +37,9 @@ const storedEventsMax = 500
 /** Computes the prefix hashes to store in a failure record. */
 export function createSavedTrail(events: Journal): Trail {
   const trail = computeTrail(events)
-  return events.length > storedEventsMax ? trail : { ...trail, told: [...events].map(formatEventLine) }
+  return events.length > storedEventsMax
+    ? trail
+    : { ...trail, told: [...events].map(formatEventLine) }
 }
 
 /**
@@ -55,7 +57,9 @@ export function parseFailure(text: string, where: string): FailureRecord {
       throw new UsageError(
         `${where} has a merge conflict marker in line ${marker + 1}. Resolve the conflict, or delete the file.`,
       )
-    throw new UsageError(`Expected ${where} to be the JSON of a failure, but ${(error as Error).message}.`)
+    throw new UsageError(
+      `Expected ${where} to be the JSON of a failure, but ${(error as Error).message}.`,
+    )
   }
   const record = value as Partial<Record<keyof FailureRecord, unknown>> | null
   const format = typeof record === 'object' ? record?.format : undefined
@@ -88,7 +92,9 @@ function validatePlan(plan: unknown, where: string): void {
   const { seed, faults, conditions, operations, nodes, network, pins, timers, chances } = (plan ??
     {}) as Record<string, unknown>
   const fail = (field: string, expected: string, got: unknown): never => {
-    throw new UsageError(`Expected plan.${field} in ${where} to be ${expected}, got ${JSON.stringify(got)}.`)
+    throw new UsageError(
+      `Expected plan.${field} in ${where} to be ${expected}, got ${JSON.stringify(got)}.`,
+    )
   }
   if (typeof seed !== 'string' || seed === '') fail('seed', 'a non-empty string', seed)
   if (!Array.isArray(faults)) fail('faults', 'a list of { at, fault }', faults)
@@ -103,12 +109,16 @@ function validatePlan(plan: unknown, where: string): void {
     !Object.values(operations).every(Array.isArray)
   )
     fail('operations', 'lists by the names of nodes', operations)
-  if (nodes !== undefined && !(Array.isArray(nodes) && nodes.every((node) => typeof node === 'string')))
+  if (
+    nodes !== undefined &&
+    !(Array.isArray(nodes) && nodes.every((node) => typeof node === 'string'))
+  )
     fail('nodes', 'a list of names', nodes)
   if (network !== undefined && !Array.isArray((network as { pins?: unknown } | null)?.pins))
     fail('network', '{ latency, pins }', network)
   if (timers !== undefined && !Array.isArray(timers)) fail('timers', 'a list of pins', timers)
-  if (chances !== undefined && !Array.isArray(chances)) fail('chances', 'a list of { at, seed }', chances)
+  if (chances !== undefined && !Array.isArray(chances))
+    fail('chances', 'a list of { at, seed }', chances)
   if (pins !== undefined && !Array.isArray(pins)) fail('pins', 'a list of pinned messages', pins)
 }
 

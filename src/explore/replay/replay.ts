@@ -2,9 +2,9 @@ import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { noCrash } from '../../simulation/properties/property-checker.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
-import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
 import { type Drift, findDrift } from './drift.ts'
 import type { FailureRecord } from './failure-record.ts'
@@ -35,7 +35,11 @@ export interface Replay {
  * @example
  * const { outcome } = replay(lock, parseToken(token)) // 'passes' once the bug is fixed
  */
-export function replay(scenario: Scenario, failure: FailureRecord, options: SimulationOptions = {}): Replay {
+export function replay(
+  scenario: Scenario,
+  failure: FailureRecord,
+  options: SimulationOptions = {},
+): Replay {
   const run = simulate(restrictToFailure(scenario, failure), { ...options, plan: failure.plan })
   return classifyReplay(failure, run, options.until !== undefined)
 }

@@ -16,8 +16,16 @@ export function isToken(text: string): boolean {
 const trailHashesMax = 32
 
 /** Encodes a failure as a replay token: one URL-safe word with a checksum. */
-export function encodeToken({ engine, scenario, property, plan, hash, trail }: FailureRecord): string {
-  const trailFields = trail === undefined ? [] : toTrailFields(downsampleTrail(trail, trailHashesMax))
+export function encodeToken({
+  engine,
+  scenario,
+  property,
+  plan,
+  hash,
+  trail,
+}: FailureRecord): string {
+  const trailFields =
+    trail === undefined ? [] : toTrailFields(downsampleTrail(trail, trailHashesMax))
   const fields = [engine, scenario, property, hash, plan, ...trailFields]
   const body = encode(serialize(fields))
   return `${prefix}${body}${computeChecksum(body)}`
@@ -66,9 +74,11 @@ function encode(text: string): string {
   const bytes = encodeUtf8(text)
   let encoded = ''
   for (let offset = 0; offset < bytes.length; offset += 3) {
-    const group = (bytes[offset]! << 16) | ((bytes[offset + 1] ?? 0) << 8) | (bytes[offset + 2] ?? 0)
+    const group =
+      (bytes[offset]! << 16) | ((bytes[offset + 1] ?? 0) << 8) | (bytes[offset + 2] ?? 0)
     const digits = Math.min(4, bytes.length - offset + 1)
-    for (let digit = 0; digit < digits; digit++) encoded += base64url[(group >> (18 - 6 * digit)) & 63]
+    for (let digit = 0; digit < digits; digit++)
+      encoded += base64url[(group >> (18 - 6 * digit)) & 63]
   }
   return encoded
 }

@@ -2,10 +2,10 @@ import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
+import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
-import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
 import { listScriptEntries, type ScriptEntries } from '../explain/script.ts'
 
 /** Edits to a plan. */
@@ -46,7 +46,9 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
       )
   }
   if (nodes.size === all.length)
-    throw new UsageError(`Expected at least one node to remain, but all were removed (${all.join(', ')}).`)
+    throw new UsageError(
+      `Expected at least one node to remain, but all were removed (${all.join(', ')}).`,
+    )
   const keepRemaining = <Entry>(kind: keyof ScriptEntries, list: readonly Entry[]) =>
     list.filter((_, index) => !removed[kind].has(index))
   const faults = keepRemaining('fault', entries.fault).flatMap(({ at, fault }) => {
@@ -63,7 +65,9 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
   for (const { node, operation } of keepRemaining('operation', entries.operation))
     operations[node]?.push(operation)
   const { network } = plan
-  const pins = keepRemaining('pin', entries.pin).filter(({ from, to }) => !nodes.has(from) && !nodes.has(to))
+  const pins = keepRemaining('pin', entries.pin).filter(
+    ({ from, to }) => !nodes.has(from) && !nodes.has(to),
+  )
   return {
     ...plan,
     operations,
@@ -81,7 +85,11 @@ function resolveEntryIndex(entries: ScriptEntries, kind: string, number: number)
   const { length } = entries[kind as keyof ScriptEntries]
   if (number >= 1 && number <= length) return number - 1
   const available =
-    length === 0 ? `no ${kind}` : length === 1 ? `${kind}#1 alone` : `${kind}#1 to ${kind}#${length}`
+    length === 0
+      ? `no ${kind}`
+      : length === 1
+        ? `${kind}#1 alone`
+        : `${kind}#1 to ${kind}#${length}`
   throw new UsageError(
     `Expected the item to remove to be in the script, got ${kind}#${number}; it has ${available}.`,
   )
@@ -112,7 +120,9 @@ function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | 
         }
         case 'oneWay': {
           const [from, to] = [rest(cut.from), rest(cut.to)]
-          return from.length === 0 || to.length === 0 ? null : { ...fault, cut: { ...cut, from, to } }
+          return from.length === 0 || to.length === 0
+            ? null
+            : { ...fault, cut: { ...cut, from, to } }
         }
         case 'ring': {
           const ring = rest(cut.ring)

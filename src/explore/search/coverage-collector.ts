@@ -2,12 +2,12 @@ import { hashText } from '../../kernel/text-hash.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { NodeWatcher } from '../../simulation/simulation-options.ts'
-import type { RunCoverage } from './run-coverage.ts'
 import { ChangeDetector, kindsUnderTest } from './change-detector.ts'
+import type { RunCoverage } from './run-coverage.ts'
 
 /**
- * Collects the abstract states that one run reaches: those of each server and of all servers together,
- * or those that the scenario's `abstract` distinguishes.
+ * Collects the abstract states that one run reaches: those of each server and of all servers
+ * together, or those that the scenario's `abstract` distinguishes.
  */
 export class CoverageCollector {
   private readonly reached = new Set<number>()
@@ -26,6 +26,9 @@ export class CoverageCollector {
 
   /** Returns the finished run's coverage: its abstract states and its note labels. */
   toRunCoverage(number: number, { stats }: Run): RunCoverage {
-    return { number, situations: [...new Set([...this.reached, ...Object.keys(stats.notes).map(hashText)])] }
+    return {
+      number,
+      situations: [...new Set([...this.reached, ...Object.keys(stats.notes).map(hashText)])],
+    }
   }
 }

@@ -122,7 +122,12 @@ export class StateAbstraction {
         (shape +
           mix(
             inner,
-            this.hashShape((record as Record<string, unknown>)[field], inner, suffixHash, depth + 1),
+            this.hashShape(
+              (record as Record<string, unknown>)[field],
+              inner,
+              suffixHash,
+              depth + 1,
+            ),
           )) |
         0
     }

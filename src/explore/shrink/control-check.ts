@@ -37,9 +37,13 @@ export class ControlCheck {
         network: { latency, pins: [] },
       })
     const { operations, nodes } = plan
-    if (!fails({ operations, ...(nodes && { nodes }), ...(until !== undefined && { until }) })) return true
+    if (!fails({ operations, ...(nodes && { nodes }), ...(until !== undefined && { until }) }))
+      return true
     // If the original workload also fails without faults, the removals are not the cause.
     const { original } = this
-    return fails({ operations: original.operations, ...(original.nodes && { nodes: original.nodes }) })
+    return fails({
+      operations: original.operations,
+      ...(original.nodes && { nodes: original.nodes }),
+    })
   }
 }

@@ -2,12 +2,12 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import type { Run } from '../../simulation/simulation.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
-import { TrialLog } from './trial-log.ts'
+import type { Run } from '../../simulation/simulation.ts'
 import { ControlCheck } from './control-check.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
 import { listFixedLatencies, Shrinker } from './shrinker.ts'
+import { TrialLog } from './trial-log.ts'
 import { TrialRunner } from './trial-runner.ts'
 
 /** The result of shrinking: a failing plan with everything unnecessary removed. */
@@ -126,8 +126,15 @@ export class ShrinkSession {
   private createShrinker(shouldStop: () => boolean): Shrinker {
     const { scenario, original, fixedLatencies, trials, controlTrials, trialLog, options } = this
     const control = new ControlCheck(original, fixedLatencies[0]!, controlTrials)
-    return new Shrinker(scenario, original, fixedLatencies, trials, control, trialLog, shouldStop, (better) =>
-      options.progress?.(this.measure(better), trials.count),
+    return new Shrinker(
+      scenario,
+      original,
+      fixedLatencies,
+      trials,
+      control,
+      trialLog,
+      shouldStop,
+      (better) => options.progress?.(this.measure(better), trials.count),
     )
   }
 

@@ -27,11 +27,14 @@ export function shrink(
 ): Shrunk {
   is.options<ShrinkOptions>(shrinkShape)(options, 'shrink()')
   const { others = () => [], stop = () => false } = options
-  const createSession = (candidate: Plan) => new ShrinkSession(scenario, candidate, property, options)
+  const createSession = (candidate: Plan) =>
+    new ShrinkSession(scenario, candidate, property, options)
   const primary = createSession(plan)
   primary.resume(firstRoundBudget)
   const sessions =
-    primary.scriptLength <= shortScriptLines ? [primary] : [primary, ...others(stop).map(createSession)]
+    primary.scriptLength <= shortScriptLines
+      ? [primary]
+      : [primary, ...others(stop).map(createSession)]
   const shrunk = selectBest(sessions).getResult()
   return { ...shrunk, trials: sessions.reduce((sum, { trialCount }) => sum + trialCount, 0) }
 }
@@ -47,7 +50,9 @@ function selectBest(sessions: readonly ShrinkSession[]): ShrinkSession {
   let remaining = sessions
   for (let budget = firstRoundBudget; remaining.length > 1; budget *= 2) {
     for (const candidate of remaining) candidate.resume(budget)
-    remaining = [...remaining].sort((a, b) => a.scriptLength - b.scriptLength).slice(0, remaining.length >> 1)
+    remaining = [...remaining]
+      .sort((a, b) => a.scriptLength - b.scriptLength)
+      .slice(0, remaining.length >> 1)
   }
   const [best] = remaining as [ShrinkSession]
   best.resume()

@@ -6,18 +6,24 @@
 // `TrialLog`.
 
 import { serialize } from '../../data/serialize.ts'
-import { extendsAnyFault, getEndTime, isRecovery } from '../../faults/recovery.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
+import { extendsAnyFault, getEndTime, isRecovery } from '../../faults/recovery.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
+import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
-import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
-import type { TrialLog } from './trial-log.ts'
+import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
 import type { ControlCheck } from './control-check.ts'
 import { minimise } from './minimise.ts'
-import { simplerFaults, simplerOperations, simplerPins, simplerTimers, simplerTimes } from './simplifications.ts'
+import {
+  simplerFaults,
+  simplerOperations,
+  simplerPins,
+  simplerTimers,
+  simplerTimes,
+} from './simplifications.ts'
+import type { TrialLog } from './trial-log.ts'
 import { restrictToProperty, type TrialRunner } from './trial-runner.ts'
 
 /** One shrinking attempt. `plan` is the best result so far. */
@@ -108,7 +114,10 @@ export class Shrinker {
   }
 
   private isBetter(plan: Plan): boolean {
-    if (this.faultsMustEnd && extendsAnyFault(this.worstCaseFaults(this.plan), this.worstCaseFaults(plan)))
+    if (
+      this.faultsMustEnd &&
+      extendsAnyFault(this.worstCaseFaults(this.plan), this.worstCaseFaults(plan))
+    )
       return false
     const at = this.trials.failsAt(plan)
     if (at === null) return false
@@ -125,7 +134,10 @@ export class Shrinker {
    */
   private worstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
     const armed = conditions.map((index) => (this.scenario.faults[index] as ConditionalFault).fault)
-    const worst = armed.map((fault) => ({ at: isRecovery(fault) ? Number.POSITIVE_INFINITY : 0, fault }))
+    const worst = armed.map((fault) => ({
+      at: isRecovery(fault) ? Number.POSITIVE_INFINITY : 0,
+      fault,
+    }))
     return [...faults, ...worst]
   }
 
@@ -144,7 +156,10 @@ export class Shrinker {
     for (const [index] of plan.faults.entries())
       candidates.push(() => ({ ...plan, faults: plan.faults.toSpliced(index, 1) }))
     for (const [index] of (network?.pins ?? []).entries())
-      candidates.push(() => ({ ...plan, network: { ...network!, pins: network!.pins.toSpliced(index, 1) } }))
+      candidates.push(() => ({
+        ...plan,
+        network: { ...network!, pins: network!.pins.toSpliced(index, 1) },
+      }))
     for (const candidate of listEarlierVariants(plan, 2)) candidates.push(() => candidate)
     if (candidates.length === 0) return false
     const attempts = Math.ceil(seedAttemptsMax / candidates.length)
@@ -182,7 +197,9 @@ export class Shrinker {
     const { plan } = this
     const timed = plan.faults.map((fault) => ({ fault }))
     const armed = plan.conditions.map((condition) => ({ condition }))
-    const withParts = (parts: readonly ({ fault: Plan['faults'][number] } | { condition: number })[]) => ({
+    const withParts = (
+      parts: readonly ({ fault: Plan['faults'][number] } | { condition: number })[],
+    ) => ({
       ...plan,
       faults: parts.flatMap((part) => ('fault' in part ? [part.fault] : [])),
       conditions: parts.flatMap((part) => ('condition' in part ? [part.condition] : [])),
@@ -231,7 +248,9 @@ export class Shrinker {
    */
   private pinNetwork(): void {
     if (this.tryFixedLatency() || this.isStopped) return
-    const sent = this.trialLog.replayOrCompute(() => this.trials.run(this.plan, { recordSent: true })?.sent)
+    const sent = this.trialLog.replayOrCompute(
+      () => this.trials.run(this.plan, { recordSent: true })?.sent,
+    )
     if (sent === undefined) return
     this.accept({ ...this.plan, network: { latency: medianLatency(sent), pins: sent.map(toPin) } })
   }
@@ -340,7 +359,9 @@ const seedAttemptsMax = 500
  * network could violate properties that hold in the scenario.
  */
 export function listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
-  const seen = sent.flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals)).sort((a, b) => a - b)
+  const seen = sent
+    .flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals))
+    .sort((a, b) => a - b)
   const [min = 0, max = ms(1)] = [seen[0], seen.at(-1)]
   const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
     (latency) => latency >= Math.floor(min / ms(1)) * ms(1) && latency <= max,

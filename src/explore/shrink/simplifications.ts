@@ -2,8 +2,8 @@ import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { expandOutage } from '../../faults/outage.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { Location } from '../../network/topology.ts'
-import type { Pin } from '../../simulation/transport/pinned-network.ts'
 import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
+import type { Pin } from '../../simulation/transport/pinned-network.ts'
 
 /**
  * Returns simpler candidates for a time: zero, rounded fractions of it, then rounded values near
@@ -11,7 +11,10 @@ import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
  */
 export function simplerTimes(time: Micros): Micros[] {
   const units = [seconds(10), seconds(1), ms(100), ms(50), ms(10), ms(5), ms(1), 100]
-  const round = units.flatMap((unit) => [Math.floor(time / unit) * unit, Math.ceil(time / unit) * unit])
+  const round = units.flatMap((unit) => [
+    Math.floor(time / unit) * unit,
+    Math.ceil(time / unit) * unit,
+  ])
   const halves = [Math.floor(time / 8), Math.floor(time / 4), Math.floor(time / 2)].map(
     (half) => units.map((unit) => Math.floor(half / unit) * unit).find((value) => value > 0) ?? 0,
   )
@@ -43,7 +46,11 @@ export function simplerFaults(
 ): TimedFault[] {
   const variants: TimedFault[] = []
   if (fault.type === 'outage')
-    for (const part of expandOutage(fault, nodes ?? Object.keys(locations), (node) => locations[node]!))
+    for (const part of expandOutage(
+      fault,
+      nodes ?? Object.keys(locations),
+      (node) => locations[node]!,
+    ))
       variants.push({ at, fault: part })
   if ('lasts' in fault && fault.lasts !== undefined) {
     const { lasts, ...permanent } = fault
@@ -52,7 +59,8 @@ export function simplerFaults(
       if (time > 0) variants.push({ at, fault: { ...fault, lasts: time } })
   }
   if (fault.type === 'delay')
-    for (const by of simplerTimes(fault.by)) if (by > 0) variants.push({ at, fault: { ...fault, by } })
+    for (const by of simplerTimes(fault.by))
+      if (by > 0) variants.push({ at, fault: { ...fault, by } })
   if (fault.type === 'replay' && fault.back !== undefined) {
     const { back, ...last } = fault
     variants.push({ at, fault: last })
@@ -83,7 +91,10 @@ export function simplerPins(pin: Pin): Pin[] {
       variants.push({ ...pin, arrivals: pin.arrivals.filter((_, other) => other !== copy) })
   for (const [copy, after] of pin.arrivals.entries())
     for (const time of simplerTimes(after))
-      variants.push({ ...pin, arrivals: pin.arrivals.map((other, index) => (index === copy ? time : other)) })
+      variants.push({
+        ...pin,
+        arrivals: pin.arrivals.map((other, index) => (index === copy ? time : other)),
+      })
   return variants
 }
 

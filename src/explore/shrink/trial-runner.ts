@@ -2,11 +2,11 @@ import { serialize } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { TraceHash } from '../../kernel/trace-hash.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
 
 /** The fixed cost of a run, in events. */
 const runOverhead = 1_000
@@ -66,7 +66,8 @@ export class TrialRunner {
       const run = simulate(bounded, { ...this.vitals, ...options, plan })
       this.cost += run.events
       return run.violations.some(
-        (violation) => violation.property === this.property && !this.isCausedByRemovedNode(violation),
+        (violation) =>
+          violation.property === this.property && !this.isCausedByRemovedNode(violation),
       )
         ? run
         : null
@@ -91,5 +92,10 @@ export class TrialRunner {
 /** Returns the scenario with `property` as its only property, so that violating it ends the run. */
 export function restrictToProperty(scenario: Scenario, property: string): Scenario {
   const all = [...scenario.holds, ...scenario.violates]
-  return { ...scenario, holds: all.filter(({ name }) => name === property), violates: [], reaches: [] }
+  return {
+    ...scenario,
+    holds: all.filter(({ name }) => name === property),
+    violates: [],
+    reaches: [],
+  }
 }

@@ -5,12 +5,19 @@ import { invalid } from '../../options/messages.ts'
 import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
 import type { Fault, TimedFault } from '../fault.ts'
-import { drawLogUniform, type FaultGenerator, listPossibleKinds, type Span, substream } from '../generator.ts'
+import {
+  drawLogUniform,
+  type FaultGenerator,
+  listPossibleKinds,
+  type Span,
+  substream,
+} from '../generator.ts'
 import { clockSkews } from './clock-skews.ts'
 import { clogs } from './clogs.ts'
 import { crashes } from './crashes.ts'
 import { type DegradationKind, degradationKinds, degradations } from './degradations.ts'
 import { diskFaults } from './disk-faults.ts'
+import type { FaultTiming } from './fault-windows.ts'
 import { intrusionKinds, intrusions } from './intrusions.ts'
 import {
   budgetShape,
@@ -22,10 +29,14 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { locationPartitionKinds, type PartitionKind, partitionKinds, partitions } from './partitions.ts'
+import {
+  locationPartitionKinds,
+  type PartitionKind,
+  partitionKinds,
+  partitions,
+} from './partitions.ts'
 import { pauses } from './pauses.ts'
 import { slowdowns } from './slowdowns.ts'
-import type { FaultTiming } from './fault-windows.ts'
 import { upgrades } from './upgrades.ts'
 
 /** Faults of the asynchronous crash-recovery model, under which every protocol must be safe. */
@@ -120,7 +131,9 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       if (nodes.length === 0) return []
       const { every, lastFor } = resolveTiming(options, context.until)
       const swarm = substream(random, 'swarm')
-      const targetNodes = swarm.chance(1, 2) ? nodes : swarm.sample(nodes, swarm.int(1, nodes.length))
+      const targetNodes = swarm.chance(1, 2)
+        ? nodes
+        : swarm.sample(nodes, swarm.int(1, nodes.length))
       const shapes = drawSubset(swarm, partitionKinds)
       const changes = drawSubset(swarm, defaultDegradations)
       const selectedKinds = new Set(drawSubset(swarm, kinds))
@@ -158,7 +171,11 @@ interface SeedProfile {
 
 const defaultDegradations = degradationKinds.filter((kind) => kind !== 'silentCorruption')
 
-function createGenerator(kind: ChaosFault, options: ChaosOptions, profile: SeedProfile): FaultGenerator {
+function createGenerator(
+  kind: ChaosFault,
+  options: ChaosOptions,
+  profile: SeedProfile,
+): FaultGenerator {
   const { timing, targetNodes } = profile
   const budget = options.atMost === undefined ? {} : { atMost: options.atMost }
   const targets = options.nodes ? { nodes: options.nodes } : {}
@@ -207,7 +224,10 @@ function createGenerator(kind: ChaosFault, options: ChaosOptions, profile: SeedP
  * Only some shapes apply between locations. If the seed selected none of those, all of them are
  * used.
  */
-function selectShapes({ partitions: shapes }: SeedProfile, { by }: ChaosOptions): readonly PartitionKind[] {
+function selectShapes(
+  { partitions: shapes }: SeedProfile,
+  { by }: ChaosOptions,
+): readonly PartitionKind[] {
   if (by === undefined) return shapes
   const possible = locationPartitionKinds.filter((shape) => shapes.includes(shape))
   return possible.length > 0 ? possible : locationPartitionKinds
@@ -249,7 +269,14 @@ function clusterInTime(
 }
 
 /** Faults that can move independently. Clock and disk faults come in related sequences. */
-const movableTypes: ReadonlySet<string> = new Set(['crash', 'wipe', 'outage', 'pause', 'partition', 'clog'])
+const movableTypes: ReadonlySet<string> = new Set([
+  'crash',
+  'wipe',
+  'outage',
+  'pause',
+  'partition',
+  'clog',
+])
 
 function getDuration(fault: Fault): Micros {
   return ('lasts' in fault ? fault.lasts : undefined) ?? 0

@@ -2,9 +2,15 @@ import type { Random } from '../../kernel/random.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { clockDrift, clockJump, type TimedFault, at as timed } from '../fault.ts'
-import { drawLogUniform, type FaultGenerator, type Span, sortByTime, substream } from '../generator.ts'
-import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import {
+  drawLogUniform,
+  type FaultGenerator,
+  type Span,
+  sortByTime,
+  substream,
+} from '../generator.ts'
 import { drawNodeWindows } from './fault-windows.ts'
+import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 
 const clockFaults = ['clockJump', 'clockDrift'] as const
 
@@ -58,7 +64,9 @@ export function clockSkews(options: ClockSkewOptions): FaultGenerator {
       const jumpStream = substream(random, 'clockJump')
       const driftStream = substream(random, 'clockDrift')
       return sortByTime([
-        ...(kinds.includes('clockJump') ? drawJumps(jumpStream, options, nodes, context.until, offset) : []),
+        ...(kinds.includes('clockJump')
+          ? drawJumps(jumpStream, options, nodes, context.until, offset)
+          : []),
         ...(kinds.includes('clockDrift')
           ? drawDrifts(driftStream, options, nodes, context.until, drift)
           : []),
@@ -75,12 +83,14 @@ function drawJumps(
   offsetMax: Micros,
 ): TimedFault[] {
   const offsets = new Map<string, Micros>()
-  return drawNodeWindows(random, { every, lastFor: [1, 1] }, nodes, until).flatMap(({ at, node }) => {
-    const offset = drawSigned(random, offsetMax)
-    const by = offset - (offsets.get(node) ?? 0)
-    offsets.set(node, offset)
-    return by === 0 ? [] : [timed(at, clockJump(node, by))]
-  })
+  return drawNodeWindows(random, { every, lastFor: [1, 1] }, nodes, until).flatMap(
+    ({ at, node }) => {
+      const offset = drawSigned(random, offsetMax)
+      const by = offset - (offsets.get(node) ?? 0)
+      offsets.set(node, offset)
+      return by === 0 ? [] : [timed(at, clockJump(node, by))]
+    },
+  )
 }
 
 function drawDrifts(

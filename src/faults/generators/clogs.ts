@@ -3,8 +3,8 @@ import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { clog, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
-import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 import { drawWindows } from './fault-windows.ts'
+import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 
 /** Options for {@link clogs}. */
 export interface ClogOptions extends Targets {
@@ -14,7 +14,10 @@ export interface ClogOptions extends Targets {
   readonly lastFor: Span
 }
 
-const checkOptions = is.options<ClogOptions>({ ...targetsShape, ...timingShape }, ['every', 'lastFor'])
+const checkOptions = is.options<ClogOptions>({ ...targetsShape, ...timingShape }, [
+  'every',
+  'lastFor',
+])
 
 /**
  * Generates clogs, which hold messages and deliver them all at once when the clog ends. A clog

@@ -6,6 +6,7 @@ import { createBudgetFilter } from '../budget.ts'
 import { crash, type Place, at as timed, wipe } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
 import { outageLabel } from '../label.ts'
+import { drawNodeWindows } from './fault-windows.ts'
 import {
   checkLocationKind,
   checkNodeCount,
@@ -16,7 +17,6 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { drawNodeWindows } from './fault-windows.ts'
 
 /** Options for {@link crashes}. */
 export interface CrashOptions extends Targets, LocationScope {
@@ -78,7 +78,9 @@ export function crashes(options: CrashOptions): FaultGenerator {
           const createFault = random.chance(wipeProbability) ? wipe : crash
           return timed(
             at,
-            by === undefined ? createFault(node, { lasts }) : createFault({ [by]: node } as Place, { lasts }),
+            by === undefined
+              ? createFault(node, { lasts })
+              : createFault({ [by]: node } as Place, { lasts }),
           )
         },
       )

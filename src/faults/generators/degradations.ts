@@ -7,8 +7,8 @@ import * as is from '../../options/checks.ts'
 import { degrade, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import { drawLinkSet } from './clogs.ts'
-import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 import { drawWindows } from './fault-windows.ts'
+import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 
 /**
  * Kinds of link degradation. `reordering` affects only non-FIFO links. Receivers detect
@@ -70,7 +70,10 @@ export function degradations(options: DegradationOptions): FaultGenerator {
       return drawWindows(random, options, context.until).map(({ at, lasts }) => {
         const change = drawChange(random, random.pick(kinds), latency)
         const everywhere = options.nodes === undefined && random.chance(1, 2)
-        return timed(at, degrade(change, { ...(everywhere ? {} : drawEndpoints(random, nodes)), lasts }))
+        return timed(
+          at,
+          degrade(change, { ...(everywhere ? {} : drawEndpoints(random, nodes)), lasts }),
+        )
       })
     },
   }

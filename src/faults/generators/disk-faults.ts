@@ -4,6 +4,7 @@ import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { createBudgetFilter } from '../budget.ts'
 import { crash, diskFault, restart, type TimedFault, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
+import { drawNodeWindows } from './fault-windows.ts'
 import {
   checkKinds,
   checkNodeCount,
@@ -12,7 +13,6 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { drawNodeWindows } from './fault-windows.ts'
 
 /** Options for {@link diskFaults}. */
 export interface DiskFaultOptions extends Targets {
@@ -75,7 +75,9 @@ export function diskFaults(options: DiskFaultOptions): FaultGenerator {
           drawn.push(
             timed(
               crashTime,
-              crash(node, { lasts: Math.min(drawLogUniform(random, ...crashFor), until - crashTime - 1) }),
+              crash(node, {
+                lasts: Math.min(drawLogUniform(random, ...crashFor), until - crashTime - 1),
+              }),
             ),
           )
       }

@@ -27,7 +27,11 @@ export interface FaultTiming {
  * of the faults start during or just after the previous one, because bugs cluster around recovery.
  * Durations are log-uniform.
  */
-export function drawWindows(random: Random, { every, lastFor }: FaultTiming, until: Micros): FaultWindow[] {
+export function drawWindows(
+  random: Random,
+  { every, lastFor }: FaultTiming,
+  until: Micros,
+): FaultWindow[] {
   const drawn: FaultWindow[] = []
   const [shortest, longest] = lastFor
   let at = random.int(0, every)

@@ -3,8 +3,8 @@ import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { type Endpoints, type Intrusion, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator } from '../generator.ts'
-import { checkKinds, resolveTargets, type Targets, targetsShape } from './options.ts'
 import { drawWindows } from './fault-windows.ts'
+import { checkKinds, resolveTargets, type Targets, targetsShape } from './options.ts'
 
 /** The actions of a man-in-the-middle attacker. */
 export const intrusionKinds = ['replay', 'alter', 'forge'] as const
@@ -41,10 +41,12 @@ export function intrusions(options: IntrusionOptions): FaultGenerator {
     generate(random, context) {
       const nodes = resolveTargets('intrusions', options, context)
       if (nodes.length === 0) return []
-      return drawWindows(random, { every: options.every, lastFor: [1, 1] }, context.until).map(({ at }) => {
-        const endpoints = options.nodes === undefined ? {} : drawEndpoint(random, nodes)
-        return timed(at, { ...drawIntrusion(random, random.pick(kinds)), ...endpoints })
-      })
+      return drawWindows(random, { every: options.every, lastFor: [1, 1] }, context.until).map(
+        ({ at }) => {
+          const endpoints = options.nodes === undefined ? {} : drawEndpoint(random, nodes)
+          return timed(at, { ...drawIntrusion(random, random.pick(kinds)), ...endpoints })
+        },
+      )
     },
   }
 }

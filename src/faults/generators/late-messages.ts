@@ -3,8 +3,8 @@ import * as is from '../../options/checks.ts'
 import type { Delay } from '../delay.ts'
 import { at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
-import { resolveTargets, type Targets } from './options.ts'
 import { drawWindows } from './fault-windows.ts'
+import { resolveTargets, type Targets } from './options.ts'
 
 /** Options for {@link lateMessages}. */
 export interface LateMessageOptions extends Targets {
@@ -25,9 +25,9 @@ const checkOptions = is.options<LateMessageOptions>({
 
 /**
  * Makes a few messages arrive very late, when their sender or receiver may have another role, term
- * or incarnation. Each fault picks a node, and delays the next message of each type that it sends or
- * receives on each link, so rare types are delayed as often as common ones. It also allows guided
- * runs to deliver messages late.
+ * or incarnation. Each fault picks a node, and delays the next message of each type that it sends
+ * or receives on each link, so rare types are delayed as often as common ones. It also allows
+ * guided runs to deliver messages late.
  * @throws UsageError for an unknown option or an invalid value.
  */
 export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {

@@ -50,7 +50,10 @@ export const timingShape: is.Shape<FaultTiming> = {
 
 export const checkNodeCount = is.integer(undefined, 0)
 
-export const budgetShape: is.Shape<Budget> = { atMost: checkNodeCount, countPartitions: is.boolean() }
+export const budgetShape: is.Shape<Budget> = {
+  atMost: checkNodeCount,
+  countPartitions: is.boolean(),
+}
 
 export const checkLocationKind = is.oneOf<LocationKind>(['machine', 'rack', 'site'])
 
@@ -58,7 +61,8 @@ export const checkLocationKind = is.oneOf<LocationKind>(['machine', 'rack', 'sit
 export const checkVersions = is.either(Array.isArray, is.list(is.name(), { min: 1 }), is.name())
 
 /** A list of at least one of the given kinds. */
-export const checkKinds = <const Kind>(kinds: readonly Kind[]) => is.list(is.oneOf(kinds), { min: 1 })
+export const checkKinds = <const Kind>(kinds: readonly Kind[]) =>
+  is.list(is.oneOf(kinds), { min: 1 })
 
 /** The nodes to inject faults into. @throws UsageError for a node that the system does not have. */
 export function resolveTargets(
@@ -69,6 +73,11 @@ export function resolveTargets(
   if (nodes === undefined) return context.nodes
   for (const node of nodes)
     if (!context.nodes.includes(node))
-      throw invalidValue(`${generator}({ nodes })`, `among ${context.nodes.join(', ')}`, node, context.nodes)
+      throw invalidValue(
+        `${generator}({ nodes })`,
+        `among ${context.nodes.join(', ')}`,
+        node,
+        context.nodes,
+      )
   return nodes
 }

@@ -7,6 +7,7 @@ import { at as timed } from '../fault.ts'
 import type { FaultGenerator, FaultOutlook, Span } from '../generator.ts'
 import { partitionLabel } from '../label.ts'
 import { defaultLocation, type LocationKind } from '../outage.ts'
+import { drawWindows } from './fault-windows.ts'
 import {
   checkKinds,
   checkLocationKind,
@@ -17,14 +18,21 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { drawWindows } from './fault-windows.ts'
 
 /**
  * Partition shapes: two `halves`; a `minority` and a majority; three or more `pieces`; a `oneWay`
  * cut; two sides with a `bridge` node; a `ring` of overlapping majorities; `isolate` for a single
  * node.
  */
-export const partitionKinds = ['halves', 'minority', 'pieces', 'oneWay', 'bridge', 'ring', 'isolate'] as const
+export const partitionKinds = [
+  'halves',
+  'minority',
+  'pieces',
+  'oneWay',
+  'bridge',
+  'ring',
+  'isolate',
+] as const
 
 /** One of {@link partitionKinds}. */
 export type PartitionKind = (typeof partitionKinds)[number]
@@ -60,7 +68,9 @@ export function partitions(options: PartitionOptions): FaultGenerator {
   if (by !== undefined) checkKinds(locationPartitionKinds)(shapes, 'partitions({ shapes })')
   const toLabels = (kinds: readonly PartitionKind[]) => [
     ...new Set(
-      kinds.map((kind) => partitionLabel(toShape(by !== undefined && kind === 'isolate' ? 'pieces' : kind))),
+      kinds.map((kind) =>
+        partitionLabel(toShape(by !== undefined && kind === 'isolate' ? 'pieces' : kind)),
+      ),
     ),
   ]
   const listFeasibleShapes = (nodes: readonly string[]) =>
@@ -70,7 +80,8 @@ export function partitions(options: PartitionOptions): FaultGenerator {
   return {
     name: 'partitions',
     kinds: toLabels(shapes),
-    possible: (context) => toLabels(listFeasibleShapes(listUnits(options.nodes ?? context.nodes, context))),
+    possible: (context) =>
+      toLabels(listFeasibleShapes(listUnits(options.nodes ?? context.nodes, context))),
     generate(random, context) {
       const nodes = resolveTargets('partitions', options, context)
       const units = listUnits(nodes, context)
@@ -98,7 +109,8 @@ function expandToNodes(
   const nodesIn = (locations: readonly string[]) =>
     nodes.filter((node) => locations.includes(locate(node)[by] ?? ''))
   if (cut.shape === 'groups') return { shape: 'groups', groups: cut.groups.map(nodesIn) }
-  if (cut.shape === 'oneWay') return { shape: 'oneWay', from: nodesIn(cut.from), to: nodesIn(cut.to) }
+  if (cut.shape === 'oneWay')
+    return { shape: 'oneWay', from: nodesIn(cut.from), to: nodesIn(cut.to) }
   if (cut.shape !== 'isolate') return cut
   const isolated = nodesIn([cut.node])
   return { shape: 'groups', groups: [isolated, nodes.filter((node) => !isolated.includes(node))] }
@@ -121,10 +133,15 @@ function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]):
     case 'halves':
       return { shape: 'groups', groups: splitAt(nodes, [Math.floor(nodes.length / 2)]) }
     case 'minority':
-      return { shape: 'groups', groups: splitAt(nodes, [random.int(1, Math.floor((nodes.length - 1) / 2))]) }
+      return {
+        shape: 'groups',
+        groups: splitAt(nodes, [random.int(1, Math.floor((nodes.length - 1) / 2))]),
+      }
     case 'pieces': {
       const boundaries = mapPacked(nodes, (_, index) => index).slice(1)
-      const chosen = random.sample(boundaries, random.int(2, boundaries.length)).sort((a, b) => a - b)
+      const chosen = random
+        .sample(boundaries, random.int(2, boundaries.length))
+        .sort((a, b) => a - b)
       return { shape: 'groups', groups: splitAt(nodes, chosen) }
     }
     case 'oneWay': {
@@ -132,7 +149,11 @@ function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]):
       return { shape: 'oneWay', from: from!, to: to! }
     }
     case 'bridge':
-      return { shape: 'bridge', bridge: first, sides: splitAt(others, [Math.ceil(others.length / 2)]) }
+      return {
+        shape: 'bridge',
+        bridge: first,
+        sides: splitAt(others, [Math.ceil(others.length / 2)]),
+      }
     case 'ring':
       return { shape: 'ring', ring: nodes }
     case 'isolate':
@@ -143,7 +164,9 @@ function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]):
 }
 
 function splitAt(nodes: readonly string[], boundaries: readonly number[]): string[][] {
-  return mapPacked([0, ...boundaries], (from, index) => nodes.slice(from, boundaries[index] ?? nodes.length))
+  return mapPacked([0, ...boundaries], (from, index) =>
+    nodes.slice(from, boundaries[index] ?? nodes.length),
+  )
 }
 
 function toShape(kind: PartitionKind): PartitionShape['shape'] {

@@ -3,8 +3,14 @@ import * as is from '../../options/checks.ts'
 import { createBudgetFilter } from '../budget.ts'
 import { pause, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
-import { checkNodeCount, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 import { drawNodeWindows } from './fault-windows.ts'
+import {
+  checkNodeCount,
+  resolveTargets,
+  type Targets,
+  targetsShape,
+  timingShape,
+} from './options.ts'
 
 /** Options for {@link pauses}. */
 export interface PauseOptions extends Targets {
@@ -19,10 +25,10 @@ export interface PauseOptions extends Targets {
   readonly atMost?: number
 }
 
-const checkOptions = is.options<PauseOptions>({ ...targetsShape, ...timingShape, atMost: checkNodeCount }, [
-  'every',
-  'lastFor',
-])
+const checkOptions = is.options<PauseOptions>(
+  { ...targetsShape, ...timingShape, atMost: checkNodeCount },
+  ['every', 'lastFor'],
+)
 
 /**
  * Generates process pauses, like long garbage collections, after which a node acts on stale state.
@@ -36,8 +42,8 @@ export function pauses(options: PauseOptions): FaultGenerator {
     within: applyBudget,
     generate(random, context) {
       const nodes = resolveTargets('pauses', options, context)
-      const drawn = drawNodeWindows(random, options, nodes, context.until).map(({ at, node, lasts }) =>
-        timed(at, pause(node, { lasts })),
+      const drawn = drawNodeWindows(random, options, nodes, context.until).map(
+        ({ at, node, lasts }) => timed(at, pause(node, { lasts })),
       )
       return applyBudget(drawn, context)
     },

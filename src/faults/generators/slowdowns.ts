@@ -2,8 +2,8 @@ import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { slow, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
-import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 import { drawNodeWindows } from './fault-windows.ts'
+import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
 
 /** Options for {@link slowdowns}. */
 export interface SlowdownOptions extends Targets {

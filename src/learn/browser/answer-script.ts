@@ -6,7 +6,10 @@ import { transform } from 'sucrase'
  * @throws Error if the source has a syntax error.
  */
 export function compileAnswer(text: string): string {
-  const { code } = transform(text, { transforms: ['typescript', 'imports'], disableESTransforms: true })
+  const { code } = transform(text, {
+    transforms: ['typescript', 'imports'],
+    disableESTransforms: true,
+  })
   return [
     'globalThis.answer = {}',
     'globalThis.problem = null',
@@ -23,5 +26,7 @@ export function compileAnswer(text: string): string {
 /** Formats a parser error: `Unexpected token (line 3, column 5)`. */
 export function formatParseError(error: unknown): string {
   const { message } = error as Error
-  return message.replace(/^.*?SyntaxError: /, '').replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)')
+  return message
+    .replace(/^.*?SyntaxError: /, '')
+    .replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)')
 }

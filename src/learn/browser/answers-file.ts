@@ -9,7 +9,9 @@ const progressFileName = 'progress.json'
 /** Zips all edited answers together with the student's progress. */
 export function exportAnswers({ exercises, store }: Classroom): Uint8Array<ArrayBuffer> {
   const files: Record<string, Uint8Array> = {
-    [`${folder}/${progressFileName}`]: strToU8(`${JSON.stringify(store.progress.value, null, 2)}\n`),
+    [`${folder}/${progressFileName}`]: strToU8(
+      `${JSON.stringify(store.progress.value, null, 2)}\n`,
+    ),
   }
   for (const { name } of exercises) {
     const answer = store.getAnswer(name)

@@ -24,7 +24,11 @@ export class AttemptRunner {
       }
       const timeout = setTimeout(
         () =>
-          finish(createFailedAttempt(`Timed out after ${timeoutMs / 1000} s. Is there an infinite loop?`)),
+          finish(
+            createFailedAttempt(
+              `Timed out after ${timeoutMs / 1000} s. Is there an infinite loop?`,
+            ),
+          ),
         timeoutMs,
       )
       this.stop = () => finish(createFailedAttempt('It was stopped.'))

@@ -33,7 +33,10 @@ async function loadTypeScriptSupport(): Promise<Extension> {
   return [
     autocompletion({ override: [(context) => complete(types, context)] }),
     linter(async ({ state }) =>
-      (await types.problems(state.doc.toString())).map((problem) => ({ ...problem, severity: 'warning' })),
+      (await types.problems(state.doc.toString())).map((problem) => ({
+        ...problem,
+        severity: 'warning',
+      })),
     ),
     hoverTooltip(async ({ state }, at) => {
       const found = await types.quickInfo(state.doc.toString(), at)
@@ -62,21 +65,29 @@ async function complete(
       info: async () => createTooltip(await types.about(text, context.pos, completion.label)),
     }),
   )
-  return { from: word === null || word.text === '.' ? context.pos : word.from, options, validFor: /^\w*$/ }
+  return {
+    from: word === null || word.text === '.' ? context.pos : word.from,
+    options,
+    validFor: /^\w*$/,
+  }
 }
 
 /** Fallback without TypeScript: completes lightcone's exports and the members of `ctx`. */
 function createNameCompletion({ exports, context }: SiteNames): Extension {
   const options = (names: readonly SiteName[]) =>
     names.map(
-      ({ name, about }): Completion => ({ label: name, ...(about && { info: () => createTooltip(about) }) }),
+      ({ name, about }): Completion => ({
+        label: name,
+        ...(about && { info: () => createTooltip(about) }),
+      }),
     )
   const [exportOptions, contextOptions] = [options(exports), options(context)]
   return autocompletion({
     override: [
       (cursor) => {
         const member = cursor.matchBefore(/\bctx\.\w*/)
-        if (member) return { from: member.from + 'ctx.'.length, options: contextOptions, validFor: /^\w*$/ }
+        if (member)
+          return { from: member.from + 'ctx.'.length, options: contextOptions, validFor: /^\w*$/ }
         const word = cursor.matchBefore(/(?<![.\w])\w+/)
         return word && { from: word.from, options: exportOptions, validFor: /^\w*$/ }
       },

@@ -1,12 +1,13 @@
-import type { Classroom } from './classroom.ts'
 import { AnswerTransfer } from './answer-transfer.tsx'
+import type { Classroom } from './classroom.ts'
 import { Markdown } from './markdown.tsx'
 
 /** The table of contents: exercises by topic, with the solved ones marked. */
 export function ContentsPage({ classroom }: { classroom: Classroom }) {
   const { contents, exercises, store, doneCount } = classroom
   const next = classroom.findNextUnsolved(-1)
-  const hasStarted = doneCount.value > 0 || exercises.some(({ name }) => store.getAnswer(name) !== null)
+  const hasStarted =
+    doneCount.value > 0 || exercises.some(({ name }) => store.getAnswer(name) !== null)
   return (
     <main class="contents">
       <header>
@@ -19,7 +20,11 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
             </a>
           )}
           <p>
-            <progress value={doneCount.value} max={exercises.length} aria-label="Exercises that are done" />
+            <progress
+              value={doneCount.value}
+              max={exercises.length}
+              aria-label="Exercises that are done"
+            />
             {next === null ? 'All is done.' : `${doneCount.value} of ${exercises.length} done`}
           </p>
         </div>

@@ -33,7 +33,8 @@ export function Editor({ contents, lesson }: { contents: SiteContents; lesson: L
     })
     let isOpen = true
     loadLanguageSupport(contents).then(
-      (extension) => isOpen && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(extension)) }),
+      (extension) =>
+        isOpen && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(extension)) }),
     )
     return () => {
       isOpen = false
@@ -48,7 +49,10 @@ export function Editor({ contents, lesson }: { contents: SiteContents; lesson: L
 export function Code({ text }: { text: string }) {
   const container = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const view = createEditorView(container.current!, text, [highlighting, EditorState.readOnly.of(true)])
+    const view = createEditorView(container.current!, text, [
+      highlighting,
+      EditorState.readOnly.of(true),
+    ])
     return () => view.destroy()
   }, [text])
   return <div class="editor" ref={container} />

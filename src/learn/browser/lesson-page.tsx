@@ -42,7 +42,11 @@ export function LessonPage({ classroom, lesson }: { classroom: Classroom; lesson
       </article>
       <section class="work">
         <div class="bar">
-          <button type="button" class="primary" onClick={() => (isRunning ? lesson.stop() : lesson.run())}>
+          <button
+            type="button"
+            class="primary"
+            onClick={() => (isRunning ? lesson.stop() : lesson.run())}
+          >
             {isRunning ? 'Stop' : 'Run'}
           </button>
           <kbd>{/Mac|iP/.test(navigator.platform) ? '⌘' : 'Ctrl'} Enter</kbd>

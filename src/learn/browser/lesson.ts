@@ -33,8 +33,17 @@ export class Lesson {
     this.hintsRevealed = computed(() => store.progress.value.hints[name] ?? 0)
   }
 
-  static async load(name: string, store: ProgressStore, attemptRunner: AttemptRunner): Promise<Lesson> {
-    return new Lesson(name, await loadChunk<SiteExercise>(getExerciseChunkName(name)), store, attemptRunner)
+  static async load(
+    name: string,
+    store: ProgressStore,
+    attemptRunner: AttemptRunner,
+  ): Promise<Lesson> {
+    return new Lesson(
+      name,
+      await loadChunk<SiteExercise>(getExerciseChunkName(name)),
+      store,
+      attemptRunner,
+    )
   }
 
   setText(text: string): void {

@@ -1,8 +1,8 @@
 import { render } from 'preact'
 import type { SiteContents } from '../exercises/site-parts.ts'
+import { loadChunk } from './chunk-loader.ts'
 import { Classroom } from './classroom.ts'
 import { Page } from './page.tsx'
-import { loadChunk } from './chunk-loader.ts'
 import './style/page.css'
 
 const root = document.getElementById('page')!

@@ -32,7 +32,9 @@ export function RunDialog({ contents, parts }: { contents: SiteContents; parts: 
           <iframe
             title="The run"
             src={page.url}
-            onLoad={({ currentTarget }) => currentTarget.contentWindow!.postMessage(page.scripts, '*')}
+            onLoad={({ currentTarget }) =>
+              currentTarget.contentWindow!.postMessage(page.scripts, '*')
+            }
           />
         </dialog>
       )}

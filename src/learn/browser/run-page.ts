@@ -28,7 +28,10 @@ export async function createRunPage(
   { engine: version }: SiteContents,
   { run, judge, answer, scenario }: RunPageInput,
 ): Promise<RunPage> {
-  const [engine, viewer] = await Promise.all([loadChunk<string>('engine'), loadChunk<SiteViewer>('studio')])
+  const [engine, viewer] = await Promise.all([
+    loadChunk<string>('engine'),
+    loadChunk<SiteViewer>('studio'),
+  ])
   const origin = { engine: version, scenario, commands: [], notLive: null, told: null }
   const { world, property, plan } = run
   const live = [

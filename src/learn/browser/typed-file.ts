@@ -84,7 +84,10 @@ export class TypedFile {
   }
 
   /** The type and documentation of the symbol at `offset`. */
-  quickInfo(text: string, offset: number): { from: number; to: number; description: string } | null {
+  quickInfo(
+    text: string,
+    offset: number,
+  ): { from: number; to: number; description: string } | null {
     const found = this.syncText(text).getQuickInfoAtPosition(path, offset)
     if (!found) return null
     const { start, length } = found.textSpan
@@ -95,7 +98,8 @@ export class TypedFile {
     displayParts,
     documentation,
   }: Pick<ts.QuickInfo, 'displayParts' | 'documentation'>): string {
-    const joinParts = (parts: readonly ts.SymbolDisplayPart[] = []) => parts.map((part) => part.text).join('')
+    const joinParts = (parts: readonly ts.SymbolDisplayPart[] = []) =>
+      parts.map((part) => part.text).join('')
     return `${joinParts(displayParts)}\n\n${joinParts(documentation)}`.trim()
   }
 

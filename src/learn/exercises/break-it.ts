@@ -4,10 +4,10 @@ import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
+import { createDemoRun } from './demo-run.ts'
 import type { Answer, Exercise } from './exercise.ts'
 import { describeViolation, explainFailure } from './failing-run.ts'
 import { formatTrace, listEvents } from './trace-text.ts'
-import { createDemoRun } from './demo-run.ts'
 
 /** A single fault. Generators are excluded because they could inject any number of faults. */
 type AnswerFault = TimedFault<never> | ConditionalFault<never, unknown>
@@ -38,7 +38,8 @@ export function breakIt(options: BreakItOptions): Exercise {
       if (faults.length === 0)
         return {
           passed: false,
-          found: 'Not answered yet. Write one fault or more: export default [at(ms(100), crash(…))].',
+          found:
+            'Not answered yet. Write one fault or more: export default [at(ms(100), crash(…))].',
           run: null,
         }
       const scenario = world(faults)
@@ -61,7 +62,8 @@ export function breakIt(options: BreakItOptions): Exercise {
             }
           : explainFailure(['world', scenario], plan, property, grading)
       const summary = `Broken, with ${faults.length === 1 ? 'one fault' : `${faults.length} faults`}.`
-      const minimality = faults.length <= fewest ? 'It takes no fewer.' : `${fewest} would do: which?`
+      const minimality =
+        faults.length <= fewest ? 'It takes no fewer.' : `${fewest} would do: which?`
       return { passed: true, found: `${summary} ${minimality}\n${reason}`, run }
     },
   }

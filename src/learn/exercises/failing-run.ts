@@ -1,12 +1,18 @@
-import { explain } from '../../explore/explain/explain.ts'
 import type { AnnotatedEvent } from '../../explore/explain/causal-trace.ts'
+import { explain } from '../../explore/explain/explain.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { Grading, ShownRun } from './exercise.ts'
-import { formatTrace, isSignificant, listEvents, simplifyLine, type TraceText } from './trace-text.ts'
+import {
+  formatTrace,
+  isSignificant,
+  listEvents,
+  simplifyLine,
+  type TraceText,
+} from './trace-text.ts'
 
 /** Runs up to this length are shown in full; longer ones show only their significant events. */
 const maxShownEvents = 16
@@ -23,7 +29,10 @@ export function explainFailure(
   const singleProperty = restrictToProperty(scenario, property)
   if (effort === 0) {
     const [violation] = simulate(singleProperty, { plan }).violations
-    return { run: { world, plan, property, story: [], diagram: [] }, reason: describeViolation(violation!) }
+    return {
+      run: { world, plan, property, story: [], diagram: [] },
+      reason: describeViolation(violation!),
+    }
   }
   // Element 0 is the event count of the current run.
   const counters = new Int32Array(2)
@@ -32,14 +41,20 @@ export function explainFailure(
     spent += counters[0]!
     return spent > effort
   }
-  const { violation, brief, ...shrunk } = explain(scenario, plan, property, { stop, vitals: counters })
+  const { violation, brief, ...shrunk } = explain(scenario, plan, property, {
+    stop,
+    vitals: counters,
+  })
   const all = listEvents(singleProperty, shrunk.plan)
   const events = all.length <= maxShownEvents ? all : all.filter(isSignificant)
   const trace =
     events.length > maxShownEvents && brief.story.length >= minCausalTraceLines
       ? { story: brief.story.map(simplifyLine), diagram: brief.diagram.map(simplifyLine) }
       : formatTruncated(events, scenario)
-  return { run: { world, plan: shrunk.plan, property, ...trace }, reason: describeViolation(violation) }
+  return {
+    run: { world, plan: shrunk.plan, property, ...trace },
+    reason: describeViolation(violation),
+  }
 }
 
 /**
@@ -48,7 +63,10 @@ export function explainFailure(
  */
 function formatTruncated(events: readonly AnnotatedEvent[], scenario: Scenario): TraceText {
   if (events.length <= maxShownEvents) return formatTrace(events, scenario)
-  const { story, diagram } = formatTrace([...events.slice(0, maxShownEvents - 1), events.at(-1)!], scenario)
+  const { story, diagram } = formatTrace(
+    [...events.slice(0, maxShownEvents - 1), events.at(-1)!],
+    scenario,
+  )
   for (const lines of [story, diagram]) lines.splice(-1, 0, '…')
   return { story, diagram }
 }

@@ -5,6 +5,10 @@ export function graded(exercise: Exercise, answer: Answer, grading: Grading): Ve
   try {
     return exercise.grade(answer, grading)
   } catch (error) {
-    return { passed: false, found: error instanceof Error ? error.message : String(error), run: null }
+    return {
+      passed: false,
+      found: error instanceof Error ? error.message : String(error),
+      run: null,
+    }
   }
 }

@@ -4,8 +4,8 @@ import { isScenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import type { Answer, Exercise } from './exercise.ts'
 import { createDemoRun } from './demo-run.ts'
+import type { Answer, Exercise } from './exercise.ts'
 
 interface PredictOptions {
   /** The scenario whose run with seed 1 the student predicts. */
@@ -24,7 +24,9 @@ export function predict(options: PredictOptions): Exercise {
     worlds: () => ({ world }),
     grade(answer) {
       const expected = Object.entries(truth(simulate(world, { seed: 1, record: true })))
-      const unanswered = expected.filter(([name]) => answer[name] === undefined).map(([name]) => name)
+      const unanswered = expected
+        .filter(([name]) => answer[name] === undefined)
+        .map(([name]) => name)
       if (unanswered.length > 0)
         return { passed: false, found: `Not answered yet: ${unanswered.join(', ')}.`, run: null }
       const wrong = expected
@@ -32,7 +34,10 @@ export function predict(options: PredictOptions): Exercise {
         .map(([name]) => `${name} is not ${shortJson(answer[name])}`)
       return {
         passed: wrong.length === 0,
-        found: wrong.length === 0 ? 'So it happens:' : `It happens otherwise: ${wrong.join(', ')}. Watch:`,
+        found:
+          wrong.length === 0
+            ? 'So it happens:'
+            : `It happens otherwise: ${wrong.join(', ')}. Watch:`,
         run: createDemoRun('world', world),
       }
     },

@@ -23,16 +23,22 @@ interface RepairOptions<A> {
  * hold and all its coverage goals are reached.
  */
 export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
-  const { world, seeds = 200 } = is.options<RepairOptions<A>>({ world: is.callback(), seeds: is.integer() }, [
-    'world',
-  ])(options, 'fillIn()')
+  const { world, seeds = 200 } = is.options<RepairOptions<A>>(
+    { world: is.callback(), seeds: is.integer() },
+    ['world'],
+  )(options, 'fillIn()')
   return {
     worlds: (answer) => ({ world: world(answer) }),
     grade(answer, grading) {
       const scenario = world(answer)
       const { runs, failing, failures, missed } = runTrials(scenario, seeds, grading)
       if (failing !== null) {
-        const { run, reason } = explainFailure(['world', scenario], failing.plan, failing.property, grading)
+        const { run, reason } = explainFailure(
+          ['world', scenario],
+          failing.plan,
+          failing.property,
+          grading,
+        )
         return {
           passed: false,
           found: `${reason}\n${formatFailureCount(failures, runs)}Minimal counterexample:`,
@@ -46,7 +52,11 @@ export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
           run: null,
         }
       return scenario.verify === null
-        ? { passed: true, found: runs === 1 ? 'It holds.' : `All ${runs} runs uphold it.`, run: null }
+        ? {
+            passed: true,
+            found: runs === 1 ? 'It holds.' : `All ${runs} runs uphold it.`,
+            run: null,
+          }
         : modelCheck(scenario, runs, grading)
     },
   }
@@ -64,7 +74,8 @@ function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict
   const search = verify(scenario, { bounds: { states: maxStates, ...scenario.verify } })
   const [violation] = search.violations
   if (violation === undefined) {
-    const extent = search.verdict === 'verified' ? 'everything that can happen' : 'much of what can happen'
+    const extent =
+      search.verdict === 'verified' ? 'everything that can happen' : 'much of what can happen'
     return {
       passed: true,
       found: `All ${runs} runs uphold it, and so does ${extent} within bounds: ${search.states} states.`,
@@ -78,6 +89,11 @@ function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict
       found: `'${violation.property}' does not hold: ${violation.message}.\n${summary}.`,
       run: null,
     }
-  const { run, reason } = explainFailure(['world', scenario], violation.plan, violation.property, grading)
+  const { run, reason } = explainFailure(
+    ['world', scenario],
+    violation.plan,
+    violation.property,
+    grading,
+  )
   return { passed: false, found: `${reason}\n${summary}:`, run }
 }

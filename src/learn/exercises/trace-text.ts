@@ -1,7 +1,7 @@
 import { payloadLengthMax, truncateLine } from '../../explore/explain/brief.ts'
+import { type AnnotatedEvent, annotateRun } from '../../explore/explain/causal-trace.ts'
 import { renderDiagram } from '../../explore/explain/diagram.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from '../../explore/explain/event-text.ts'
-import { type AnnotatedEvent, annotateRun } from '../../explore/explain/causal-trace.ts'
 import type { Fault } from '../../faults/fault.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'

@@ -10,7 +10,11 @@ import type { Grading } from './exercise.ts'
 export interface TrialResults {
   readonly runs: number
   /** The shortest failing run. */
-  readonly failing: { readonly plan: Plan; readonly property: string; readonly events: number } | null
+  readonly failing: {
+    readonly plan: Plan
+    readonly property: string
+    readonly events: number
+  } | null
   readonly failures: number
   /**
    * Properties in `holds` that were never exercised and goals in `reaches` that were never reached.

@@ -43,7 +43,9 @@ export function readCourse(folderPath: string): CourseFolder {
     throw new UsageError(
       `Expected a course, a folder with a course.md that lists its exercises, got ${relative(process.cwd(), path) || path}.`,
     )
-  const [first = '', ...sections] = readFileSync(contents, 'utf8').replaceAll('\r\n', '\n').split(/^## /m)
+  const [first = '', ...sections] = readFileSync(contents, 'utf8')
+    .replaceAll('\r\n', '\n')
+    .split(/^## /m)
   const topics = sections.map((section) => {
     const title = section.slice(0, section.indexOf('\n')).trim()
     const names = [...section.matchAll(/^- \[[^\]]*\]\(([^)]+)\)/gm)].map(([, name = '']) => name)

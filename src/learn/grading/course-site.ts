@@ -1,16 +1,24 @@
 import { randomUUID } from 'node:crypto'
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join, resolve } from 'node:path'
 import { version } from '../../corpus/version.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import { escapeMarkup } from '../../kernel/markup.ts'
+import { findViewerAsset, readProtocolViews } from '../../runner/reports/page-assets.ts'
 import {
   getExerciseChunkName,
   type SiteContents,
   type SiteExercise,
   type SiteViewer,
 } from '../exercises/site-parts.ts'
-import { UsageError } from '../../kernel/errors.ts'
-import { escapeMarkup } from '../../kernel/markup.ts'
-import { findViewerAsset, readProtocolViews } from '../../runner/reports/page-assets.ts'
 import type { CourseFolder } from './course-folder.ts'
 import { bundleChecker, bundleEngine } from './sandbox-bundles.ts'
 import { EXPLAIN_EVENT_BUDGET } from './sandbox-pool.ts'
@@ -49,17 +57,24 @@ export async function writeSite(
       write('typescript', types.compiler)
       write('types', types.files)
     }
-    const readViewerAsset = (name: string) => readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
+    const readViewerAsset = (name: string) =>
+      readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
     write('studio', {
       script: readViewerAsset('page.js'),
       style: readViewerAsset('page.css'),
       views: readProtocolViews(),
     } satisfies SiteViewer)
     write('engine', await bundleEngine({ isSmall: true }))
-    for (const [index, { name, text, start, solution, checkerPath }] of course.exercises.entries()) {
+    for (const [
+      index,
+      { name, text, start, solution, checkerPath },
+    ] of course.exercises.entries()) {
       onExercise(index)
       const { task, hints, afterwards } = text
-      const checkerScript = await bundleChecker(checkerPath, { salt: null, effort: EXPLAIN_EVENT_BUDGET })
+      const checkerScript = await bundleChecker(checkerPath, {
+        salt: null,
+        effort: EXPLAIN_EVENT_BUDGET,
+      })
       write(getExerciseChunkName(name), {
         task,
         hints,

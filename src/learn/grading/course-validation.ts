@@ -22,12 +22,15 @@ async function validateExercise(
   if (starterVerdict.passed)
     problems.push(`${name} passes without any work: the code under '## Start' is a solution.`)
   const solutionVerdict = await grade(solution)
-  if (!solutionVerdict.passed) problems.push(`${name} rejects its own solution: ${solutionVerdict.found}`)
+  if (!solutionVerdict.passed)
+    problems.push(`${name} rejects its own solution: ${solutionVerdict.found}`)
   for (const { found, answer } of wrong) {
     const verdict = await grade(answer)
     if (verdict.passed) problems.push(`${name} accepts the wrong answer '${found}'.`)
     else if (!verdict.found.includes(found))
-      problems.push(`${name} fails a wrong answer for another reason than '${found}': ${verdict.found}`)
+      problems.push(
+        `${name} fails a wrong answer for another reason than '${found}': ${verdict.found}`,
+      )
   }
   return problems
 }

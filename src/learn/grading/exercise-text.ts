@@ -31,10 +31,13 @@ export function parseExerciseText(text: string): ExerciseText {
     const at = section.indexOf('\n')
     return at < 0 ? [section, ''] : [section.slice(0, at).trim(), section.slice(at + 1).trim()]
   }) as [heading: string, body: string][]
-  const getSections = (name: string) => parts.filter(([heading]) => heading === name).map(([, body]) => body)
+  const getSections = (name: string) =>
+    parts.filter(([heading]) => heading === name).map(([, body]) => body)
   const unknown = parts.find(([heading]) => !/^(?:Start|Hint|Afterwards|Wrong: .+)$/.test(heading))
   if (unknown !== undefined)
-    throw new Error(`'## ${unknown[0]}' is none of '## Start', '## Hint', '## Afterwards' and '## Wrong: …'`)
+    throw new Error(
+      `'## ${unknown[0]}' is none of '## Start', '## Hint', '## Afterwards' and '## Wrong: …'`,
+    )
   const [start] = getSections('Start')
   if (start === undefined) throw new Error("it has no '## Start', which gives the starter code")
   return {
@@ -49,7 +52,10 @@ export function parseExerciseText(text: string): ExerciseText {
     start: parseRegions(start),
     wrong: parts
       .filter(([heading]) => heading.startsWith('Wrong: '))
-      .map(([heading, body]) => ({ found: heading.slice('Wrong: '.length), regions: parseRegions(body) })),
+      .map(([heading, body]) => ({
+        found: heading.slice('Wrong: '.length),
+        regions: parseRegions(body),
+      })),
   }
 }
 

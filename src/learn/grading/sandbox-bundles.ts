@@ -1,8 +1,8 @@
 import { dirname, relative, resolve } from 'node:path'
 import { type RolldownPluginOption, rolldown } from 'rolldown'
-import type { Grading } from '../exercises/exercise.ts'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
+import type { Grading } from '../exercises/exercise.ts'
 
 /** Maps each importable module to the global that holds it in the sandbox. */
 const globals = Object.fromEntries(
@@ -14,7 +14,8 @@ export async function bundleEngine({ isSmall = false } = {}): Promise<string> {
   const modules = Object.entries(browserModules)
   const code = [
     ...modules.map(
-      ([, name], index) => `import * as module${index} from ${JSON.stringify(resolveLibraryModule(name))}`,
+      ([, name], index) =>
+        `import * as module${index} from ${JSON.stringify(resolveLibraryModule(name))}`,
     ),
     `const lightconeModules = Object.freeze({ ${modules.map(([id], index) => `${JSON.stringify(id)}: module${index}`).join(', ')} })`,
     `import { graded } from ${JSON.stringify(resolveLibraryModule('learn/exercises/graded'))}`,
@@ -56,7 +57,11 @@ export async function bundleSandbox(): Promise<string> {
  * Bundles an answer with its checker, as a script that evaluates to the attempt as JSON.
  * @throws Error if the answer has a syntax error or a forbidden import.
  */
-export async function bundleAttempt(checkerPath: string, answer: string, grading: Grading): Promise<string> {
+export async function bundleAttempt(
+  checkerPath: string,
+  answer: string,
+  grading: Grading,
+): Promise<string> {
   const code = [
     `import exercise from ${JSON.stringify(checkerPath)}`,
     `import * as answer from '${answerName}'`,
@@ -143,7 +148,11 @@ async function bundle(
     },
   })
   try {
-    const { output } = await build.generate({ format: 'iife', globals, minify: isSmall && MINIFY_OPTIONS })
+    const { output } = await build.generate({
+      format: 'iife',
+      globals,
+      minify: isSmall && MINIFY_OPTIONS,
+    })
     return output[0].code
   } catch (error) {
     throw new Error(formatBuildError(error as BuildError))

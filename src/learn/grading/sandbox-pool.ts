@@ -55,7 +55,8 @@ export class SandboxPool {
       time,
     )
     const memoryPoll = setInterval(() => {
-      if (readRssMegabytes(child.pid!) > memory) guard.abort(`It needed more than ${memory} MB of memory.`)
+      if (readRssMegabytes(child.pid!) > memory)
+        guard.abort(`It needed more than ${memory} MB of memory.`)
     }, 200)
     try {
       send(child, script)

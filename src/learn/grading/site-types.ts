@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, join, relative } from 'node:path'
-import type { SiteName, SiteNames } from '../exercises/site-parts.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
+import type { SiteName, SiteNames } from '../exercises/site-parts.ts'
 
 interface TypeScriptAssets {
   /** The compiler's source, as a script. */
@@ -31,7 +31,9 @@ export function loadTypeScriptAssets(project: string): TypeScriptAssets | null {
     const compiler = join(library, 'typescript.js')
     const { version } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version: string }
     if (!/^[56]\./.test(version) || !existsSync(compiler)) continue
-    const libFiles = readdirSync(library).filter((file) => /^lib\.(es|decorators).*\.d\.ts$/.test(file))
+    const libFiles = readdirSync(library).filter((file) =>
+      /^lib\.(es|decorators).*\.d\.ts$/.test(file),
+    )
     return {
       compiler: readFileSync(compiler, 'utf8'),
       files: {
@@ -53,7 +55,9 @@ export function extractCompletions(): SiteNames {
   const files = collectDeclarations('lightcone')
   const entries = [...files['/lightcone/lightcone.d.ts']!.matchAll(/'\.\/(.+)\.ts'/g)]
   const exports = entries.flatMap(([, entry]) => [
-    ...files[`/lightcone/${entry}.d.ts`]!.matchAll(/^export (?!type).*\{(.+)\} from '\.\.?\/(.+)\.ts'/gm),
+    ...files[`/lightcone/${entry}.d.ts`]!.matchAll(
+      /^export (?!type).*\{(.+)\} from '\.\.?\/(.+)\.ts'/gm,
+    ),
   ])
   return {
     exports: exports.flatMap(([, names = '', file = '']) =>
@@ -63,9 +67,9 @@ export function extractCompletions(): SiteNames {
         .filter((name) => /^\w+$/.test(name))
         .map((name) => {
           const text = files[`/lightcone/${file}.d.ts`]!
-          const declared = new RegExp(`${docstring}export declare (?:function|const|class) ${name}\\b`).exec(
-            text,
-          )
+          const declared = new RegExp(
+            `${docstring}export declare (?:function|const|class) ${name}\\b`,
+          ).exec(text)
           return { name, about: stripCommentMarkers(declared?.[1]) }
         }),
     ),

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { version } from '../../corpus/version.ts'
 import { writeFileAtomically } from '../../corpus/atomic-write.ts'
-import { progressFormat as format, type Progress } from '../exercises/progress.ts'
+import { version } from '../../corpus/version.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { progressFormat as format, type Progress } from '../exercises/progress.ts'
 import type { ExerciseFolder } from './course-folder.ts'
 
 const PROGRESS_FILE = 'progress.json'
@@ -25,7 +25,9 @@ export class Workspace {
    */
   static at(folder: string | undefined): Workspace {
     const cwd = process.cwd()
-    return new Workspace(resolve(folder ?? (existsSync(join(cwd, PROGRESS_FILE)) ? cwd : 'lightcone-course')))
+    return new Workspace(
+      resolve(folder ?? (existsSync(join(cwd, PROGRESS_FILE)) ? cwd : 'lightcone-course')),
+    )
   }
 
   /** Creates the folder and the project files that editors need, unless they exist. */

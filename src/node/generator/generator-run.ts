@@ -2,9 +2,9 @@ import { cloneGraph } from '../../data/clone.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Caller, Connection, NodeId, Suspension } from '../context.ts'
 import type { NodeDefinition } from '../definition.ts'
-import { UnstartedWaits } from './unstarted-waits.ts'
-import { GeneratorTape } from './generator-tape.ts'
 import type { RunningNode } from '../world.ts'
+import { GeneratorTape } from './generator-tape.ts'
+import { UnstartedWaits } from './unstarted-waits.ts'
 
 const wakeUpTimer = 'wake-up'
 
@@ -71,7 +71,11 @@ export class GeneratorRun {
       if (this.replies.length >= waiting.enough) this.finish(this.replies)
       return true
     }
-    this.mailbox.push({ from, caller: { node: connection === '' ? from : connection, call }, message })
+    this.mailbox.push({
+      from,
+      caller: { node: connection === '' ? from : connection, call },
+      message,
+    })
     if (waiting.type === 'receive') this.finish(this.mailbox.shift())
     return true
   }

@@ -6,8 +6,8 @@ import { isConnection } from '../connection.ts'
 import type { NodeId } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
 import { NodeInstance } from '../instance/node-instance.ts'
-import type { GeneratorTape } from './generator-tape.ts'
 import type { MessageHandlers, NodeEnvironment, WorkScheduler } from '../world.ts'
+import type { GeneratorTape } from './generator-tape.ts'
 
 /**
  * Recreates a node's generator by replaying the first `count` inputs of a tape, without side

@@ -65,7 +65,10 @@ export class NodeClock {
     const wholeSeconds = Math.floor(elapsed / 1_000_000)
     const rest = elapsed - wholeSeconds * 1_000_000
     return (
-      this.originLocal + elapsed + wholeSeconds * this.drift + Math.floor((rest * this.drift) / 1_000_000)
+      this.originLocal +
+      elapsed +
+      wholeSeconds * this.drift +
+      Math.floor((rest * this.drift) / 1_000_000)
     )
   }
 

@@ -19,12 +19,12 @@ import type {
   Removal,
   Wait,
 } from '../context.ts'
-import { InstanceDisk } from './instance-disk.ts'
 import { operationIndexes } from '../generator/unstarted-waits.ts'
 import type { SameKindCheck } from '../parts/part-context.ts'
-import { type ClusterView, isOfKind } from './cluster-view.ts'
 import type { Cost, Load, SettledCost } from '../work.ts'
 import { type NodeEnvironment, type RunningNode, submitWork } from '../world.ts'
+import { type ClusterView, isOfKind } from './cluster-view.ts'
+import { InstanceDisk } from './instance-disk.ts'
 
 /** The simulator's implementation of `ctx`. Each node has one, reused for every event. */
 export class InstanceContext implements Context, ProgramContext, RoutedConnect, SameKindCheck {
@@ -156,7 +156,8 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
     const { instance, environment } = this
     const type = message?.type
-    if (to.length === 0 && to === this.cachedPeers) environment.checkEmptyBroadcast(instance, message)
+    if (to.length === 0 && to === this.cachedPeers)
+      environment.checkEmptyBroadcast(instance, message)
     for (const node of to)
       environment.send(instance, environment.resolveAddress(instance, node), type, message, 0)
   }
@@ -186,7 +187,8 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
         : timerOverrides.next(this.self, timeout, key, requested, after, environment.now)
     checkDelay(delay, timeout)
     const deadline = instance.localNow + delay
-    const at = instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, environment.now)
+    const at =
+      instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, environment.now)
     const id = instance.timers.getId(timeout, key)
     if (instance.timers.set(id, deadline, at)) environment.setTimer(instance, at, id)
   }
@@ -204,10 +206,13 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     const wait = nextArrival(arrivals, Math.max(0, localNow - lateness), this.random) - localNow
     const requested = Math.max(0, wait)
     const delay =
-      environment.timerOverrides?.next(this.self, timeout, key, requested, requested, now) ?? requested
+      environment.timerOverrides?.next(this.self, timeout, key, requested, requested, now) ??
+      requested
     const deadline = localNow + (delay === requested ? wait : delay)
     const at =
-      clock === null || deadline < localNow ? now + deadline - localNow : clock.toTrueTime(deadline, now)
+      clock === null || deadline < localNow
+        ? now + deadline - localNow
+        : clock.toTrueTime(deadline, now)
     if (timers.set(id, deadline, at)) environment.setTimer(instance, Math.max(at, now), id)
   }
 
@@ -293,7 +298,8 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   work(cost: Cost, message: AnyMessage): boolean
   work(cost: Cost, message?: AnyMessage): boolean | Wait<boolean> {
     const { instance, sender, callId, connection } = this
-    if (instance.generator !== null) return this.runWork(this.trackWait(operationIndexes.work), cost)
+    if (instance.generator !== null)
+      return this.runWork(this.trackWait(operationIndexes.work), cost)
     return submitWork(instance, {
       cost: this.drawCost(cost),
       message: message!,
@@ -304,7 +310,9 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   }
 
   private drawCost(cost: Cost): SettledCost {
-    return typeof cost === 'object' && 'type' in cost ? createLatencySampler(cost)(this.random.bits()) : cost
+    return typeof cost === 'object' && 'type' in cost
+      ? createLatencySampler(cost)(this.random.bits())
+      : cost
   }
 
   private *runSleep(waitId: number, delay: Micros | Arrivals): Wait<void> {
@@ -334,13 +342,18 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     this.startWait(waitId)
     validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
     if (!Number.isInteger(enough))
-      throw new UsageError(`Expected enough of ctx.gather to be a number of answers, got ${enough}.`)
+      throw new UsageError(
+        `Expected enough of ctx.gather to be a number of answers, got ${enough}.`,
+      )
     const calls = new Set<number>()
     for (const node of to) calls.add(this.request(node, message))
     // Never wait for more replies than there are requests.
     enough = Math.min(enough, calls.size)
     if (enough <= 0) return []
-    return (yield { type: 'answers', calls, enough, timeout }) as { from: NodeId; message: AnyMessage }[]
+    return (yield { type: 'answers', calls, enough, timeout }) as {
+      from: NodeId
+      message: AnyMessage
+    }[]
   }
 
   private *runReceive(
@@ -364,7 +377,13 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   private *runWork(waitId: number, cost: Cost): Wait<boolean> {
     this.startWait(waitId)
     const { instance, sender } = this
-    const workItem = { cost: this.drawCost(cost), message: null, from: sender, call: 0, connection: '' }
+    const workItem = {
+      cost: this.drawCost(cost),
+      message: null,
+      from: sender,
+      call: 0,
+      connection: '',
+    }
     const isAccepted = submitWork(instance, workItem)
     instance.generator?.tape?.numbers.push(isAccepted ? 1 : 0)
     if (isAccepted) yield { type: 'work' }
@@ -372,7 +391,9 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   }
 
   private trackWait(operationIndex: number): number {
-    return this.instance.generator === null ? -1 : this.instance.generator.waits.create(operationIndex)
+    return this.instance.generator === null
+      ? -1
+      : this.instance.generator.waits.create(operationIndex)
   }
 
   private startWait(waitId: number): void {
@@ -395,7 +416,13 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     const { instance, environment } = this
     const call = environment.newCall()
     instance.generator?.tape?.numbers.push(call)
-    environment.send(instance, environment.resolveAddress(instance, to), message?.type, message, call)
+    environment.send(
+      instance,
+      environment.resolveAddress(instance, to),
+      message?.type,
+      message,
+      call,
+    )
     return call
   }
 }

@@ -3,18 +3,24 @@ import type { Micros } from '../../kernel/time.ts'
 import { DiskImage } from '../../storage/disk.ts'
 import { LongLogs } from '../../storage/long-logs.ts'
 import { type Snapshot, snapshotFields } from '../../storage/snapshot.ts'
-import type { NodeClock } from './clock.ts'
 import type { AnyMessage, Connection, NodeId, Synced } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
-import { InstanceContext } from './instance-context.ts'
-import type { News } from './dirty-tracker.ts'
-import type { ClusterView } from './cluster-view.ts'
 import { GeneratorRun } from '../generator/generator-run.ts'
-import { statusBits } from './status.ts'
-import { createState, type NodeInput, recoverState, step } from '../step.ts'
 import { getPersistentState, readDurable } from '../persistent-state.ts'
+import { createState, type NodeInput, recoverState, step } from '../step.ts'
+import type {
+  MessageHandler,
+  MessageHandlers,
+  NodeEnvironment,
+  RunningNode,
+  WorkItem,
+} from '../world.ts'
+import type { NodeClock } from './clock.ts'
+import type { ClusterView } from './cluster-view.ts'
+import type { News } from './dirty-tracker.ts'
+import { InstanceContext } from './instance-context.ts'
+import { statusBits } from './status.ts'
 import { Timers } from './timers.ts'
-import type { MessageHandler, MessageHandlers, NodeEnvironment, RunningNode, WorkItem } from '../world.ts'
 
 /** A message type and its number. Types are numbered from 0 in order of first use in a run. */
 export interface NumberedType {
@@ -62,7 +68,13 @@ export class NodeInstance implements RunningNode {
   /** Whether handlers get proxies in place of its long logs. */
   private usesLogProxies = false
 
-  constructor(environment: NodeEnvironment, id: NodeId, index: number, spec: NodeSpec, view: ClusterView) {
+  constructor(
+    environment: NodeEnvironment,
+    id: NodeId,
+    index: number,
+    spec: NodeSpec,
+    view: ClusterView,
+  ) {
     this.environment = environment
     this.id = id
     this.index = index
@@ -169,7 +181,9 @@ export class NodeInstance implements RunningNode {
       return
     }
     this.ctx.beginEvent(from, call)
-    this.withConnection(connection, () => this.handle({ type: 'message', name: message.type, message }))
+    this.withConnection(connection, () =>
+      this.handle({ type: 'message', name: message.type, message }),
+    )
   }
 
   /** Discards volatile state and timers, and prepares the state for a restart. */
@@ -221,7 +235,8 @@ export class NodeInstance implements RunningNode {
 
   private snapshot(): Snapshot {
     const { definition, options } = this.spec
-    const state = definition.holding === null ? this.state : definition.holding.shed(this.state, options)
+    const state =
+      definition.holding === null ? this.state : definition.holding.shed(this.state, options)
     return snapshotFields(state, this.persistent, definition.entries, this.durable, definition.logs)
   }
 
@@ -229,7 +244,9 @@ export class NodeInstance implements RunningNode {
   mustWait(): boolean {
     if (this.status === 0) return false
     this.setStatus(statusBits.perhapsBusy, this.busyUntil > this.environment.now)
-    return (this.status & (statusBits.paused | statusBits.perhapsBusy | statusBits.backlogged)) !== 0
+    return (
+      (this.status & (statusBits.paused | statusBits.perhapsBusy | statusBits.backlogged)) !== 0
+    )
   }
 
   pushBacklog(entry: number): void {
@@ -302,7 +319,9 @@ export class NodeInstance implements RunningNode {
   }
 
   private handleWithLogs(input: NodeInput): void {
-    this.logs!.withProxies(this.state, () => step(this.spec.definition, this.state, input, this.ctx))
+    this.logs!.withProxies(this.state, () =>
+      step(this.spec.definition, this.state, input, this.ctx),
+    )
   }
 
   private stop(): void {
@@ -321,7 +340,8 @@ export class NodeInstance implements RunningNode {
 
   private createRecoveredState(spec: NodeSpec): Record<string, unknown> {
     const { state: before, durable } = this
-    const persisted = durable === null ? getPersistentState(this.spec, before) : readDurable(durable, this.id)
+    const persisted =
+      durable === null ? getPersistentState(this.spec, before) : readDurable(durable, this.id)
     return recoverState(spec, this.id, persisted)
   }
 }

@@ -2,9 +2,9 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, PartInstance } from '../definition.ts'
 import { ignore } from '../ignore.ts'
-import { runWithTaskQueue } from './task-queue.ts'
 import type { PartMessage } from './part-context.ts'
 import type { ParentState, PartKind } from './part-kind.ts'
+import { runWithTaskQueue } from './task-queue.ts'
 
 type MessageSize = NodeDefinition['sizes'] extends ReadonlyMap<string, infer Size> ? Size : never
 type Handler = (state: unknown, ...rest: never[]) => unknown
@@ -22,7 +22,10 @@ export function unwrapHandler(handler: unknown): unknown {
  * with the protocol's name, and routed by that prefix.
  * @throws UsageError if two protocols, or a protocol and the node, share a name.
  */
-export function composeDefinition(parent: NodeDefinition, kinds: readonly PartKind[]): NodeDefinition {
+export function composeDefinition(
+  parent: NodeDefinition,
+  kinds: readonly PartKind[],
+): NodeDefinition {
   const { kind, boot, corrupted } = parent
   const names = kinds.map(({ name }) => name)
   const duplicate = names.find((name, index) => names.indexOf(name) < index)
@@ -36,16 +39,28 @@ export function composeDefinition(parent: NodeDefinition, kinds: readonly PartKi
   for (const part of kinds) {
     const { definition, name } = part
     for (const [type, handler] of definition.on)
-      addHandler(on, `${name}.${type}`, handler, (state: unknown, message: AnyMessage, ctx: Context) =>
-        runWithTaskQueue(ctx, () => part.deliver(state, message as PartMessage, ctx)),
+      addHandler(
+        on,
+        `${name}.${type}`,
+        handler,
+        (state: unknown, message: AnyMessage, ctx: Context) =>
+          runWithTaskQueue(ctx, () => part.deliver(state, message as PartMessage, ctx)),
       )
     for (const [timer, handler] of definition.timeout)
-      addHandler(timeout, `${name}.${timer}`, handler, (state: unknown, ctx: Context, key: string) =>
-        runWithTaskQueue(ctx, () => part.timeout(state, ctx, timer, key)),
+      addHandler(
+        timeout,
+        `${name}.${timer}`,
+        handler,
+        (state: unknown, ctx: Context, key: string) =>
+          runWithTaskQueue(ctx, () => part.timeout(state, ctx, timer, key)),
       )
     for (const [completion, handler] of definition.disk)
-      addHandler(disk, `${name}.${completion}`, handler, (state: unknown, synced: Synced, ctx: Context) =>
-        runWithTaskQueue(ctx, () => part.synced(state, ctx, completion, synced)),
+      addHandler(
+        disk,
+        `${name}.${completion}`,
+        handler,
+        (state: unknown, synced: Synced, ctx: Context) =>
+          runWithTaskQueue(ctx, () => part.synced(state, ctx, completion, synced)),
       )
   }
   // Messages from other node kinds, such as a server's replies to a nested client, have no prefix.
@@ -68,7 +83,9 @@ export function composeDefinition(parent: NodeDefinition, kinds: readonly PartKi
           `Expected the state of the node '${kind}' to leave the field parts to the parts that it holds; rename the node's own field.`,
         )
       const createInitial = (part: PartKind) =>
-        Object.fromEntries(part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]))
+        Object.fromEntries(
+          part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]),
+        )
       state.parts = Object.fromEntries(kinds.map((part) => [part.name, createInitial(part)]))
       return state
     },
@@ -132,7 +149,8 @@ function noBoot(): void {}
 /** Lists the message types that exactly one singleton nested protocol handles. */
 function listUnambiguousTypes(kinds: readonly PartKind[]): [type: string, part: PartKind][] {
   const single = kinds.filter(({ isSingle }) => isSingle)
-  const countHandlers = (type: string) => single.filter(({ definition }) => definition.on.has(type)).length
+  const countHandlers = (type: string) =>
+    single.filter(({ definition }) => definition.on.has(type)).length
   return single.flatMap((part) =>
     [...part.definition.on.keys()]
       .filter((type) => countHandlers(type) === 1)
@@ -170,7 +188,9 @@ function wrapHandlers(handlers: ReadonlyMap<string, Handler>): [string, Handler]
     // `ctx` is the second argument of timer handlers, and the third of the others.
     registerWrapper(handler, (state: unknown, second: unknown, third: unknown) => {
       const ctx = (typeof third === 'object' ? third : second) as Context
-      return runWithTaskQueue(ctx, () => (handler as (...given: unknown[]) => unknown)(state, second, third))
+      return runWithTaskQueue(ctx, () =>
+        (handler as (...given: unknown[]) => unknown)(state, second, third),
+      )
     }),
   ])
 }
@@ -182,7 +202,9 @@ function addHandler(
   handler: (...given: never[]) => void,
 ): void {
   if (handlers.has(name))
-    throw new UsageError(`Expected no handler named like those of a part, got '${name}'; rename it.`)
+    throw new UsageError(
+      `Expected no handler named like those of a part, got '${name}'; rename it.`,
+    )
   handlers.set(name, registerWrapper(original, handler as Handler))
 }
 

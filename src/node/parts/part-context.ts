@@ -77,7 +77,13 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   private readonly outer: Context
   private readonly parent: ParentCallbacks
 
-  constructor(name: PartName, options: unknown, caller: PartCaller, outer: Context, parent: ParentCallbacks) {
+  constructor(
+    name: PartName,
+    options: unknown,
+    caller: PartCaller,
+    outer: Context,
+    parent: ParentCallbacks,
+  ) {
     this.name = name
     this.options = options
     this.caller = caller
@@ -148,7 +154,8 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   broadcast(message: AnyMessage, to: readonly (NodeId | Connection)[] = this.peers): void {
-    if (to.every((node) => this.runsSameProtocol(node))) this.outer.broadcast(this.wrap(message), to)
+    if (to.every((node) => this.runsSameProtocol(node)))
+      this.outer.broadcast(this.wrap(message), to)
     else for (const node of to) this.send(node, message)
   }
 

@@ -3,10 +3,15 @@ import { UsageError } from '../../kernel/errors.ts'
 import { pickFields } from '../../storage/snapshot.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, NodeSpec, PartDescriptor, PartInstance } from '../definition.ts'
-import { type NodeInput, step } from '../step.ts'
 import { listModifiedPersistentFields } from '../persistent-state.ts'
+import { type NodeInput, step } from '../step.ts'
+import {
+  decodeTimerKey,
+  type ParentCallbacks,
+  PartContext,
+  type PartMessage,
+} from './part-context.ts'
 import { getTaskQueue } from './task-queue.ts'
-import { decodeTimerKey, type ParentCallbacks, PartContext, type PartMessage } from './part-context.ts'
 
 /** The field of a parent's state that holds nested protocols, by protocol name and instance id. */
 export interface ParentState {
@@ -69,12 +74,18 @@ export class PartKind implements PartDescriptor {
   /** Returns the part of an instance that survives a crash. */
   kept(id: string, { state, given }: PartInstance, options: unknown): PartInstance {
     const fields = this.definition.persistent(this.resolveOptions(id, given, options))
-    const kept = this.definition.holding?.shed(state, this.resolveOptions(id, given, options)) ?? state
+    const kept =
+      this.definition.holding?.shed(state, this.resolveOptions(id, given, options)) ?? state
     return { state: pickFields(kept, fields), ...(given !== undefined && { given }) }
   }
 
   /** Rebuilds an instance from its persisted part after a crash. */
-  revived(id: string, { state, given }: PartInstance, options: unknown, self: string): PartInstance {
+  revived(
+    id: string,
+    { state, given }: PartInstance,
+    options: unknown,
+    self: string,
+  ): PartInstance {
     const unborn = this.unborn(id, given, options, self)
     Object.assign(unborn.state, state)
     this.definition.holding?.revive(unborn.state, this.resolveOptions(id, given, options), self)
@@ -95,7 +106,11 @@ export class PartKind implements PartDescriptor {
   }
 
   /** Delivers a message from the same protocol on another node. */
-  deliver(parentState: unknown, { part: id = '', message, caller }: PartMessage, ctx: Context): void {
+  deliver(
+    parentState: unknown,
+    { part: id = '', message, caller }: PartMessage,
+    ctx: Context,
+  ): void {
     if (this.of(parentState)[id] === undefined) {
       // A disconnect notice must not create an instance.
       if (message.type === 'disconnected') return
@@ -184,7 +199,8 @@ export class PartKind implements PartDescriptor {
       },
       onKeyedTimer: (timeout, key) => {
         const keyed = (instance as { keyed?: (readonly [string, string])[] }).keyed ?? []
-        if (!keyed.some(([name, other]) => name === timeout && other === key)) keyed.push([timeout, key])
+        if (!keyed.some(([name, other]) => name === timeout && other === key))
+          keyed.push([timeout, key])
         ;(instance as { keyed?: readonly unknown[] }).keyed = keyed
       },
     }
@@ -201,7 +217,8 @@ export class PartKind implements PartDescriptor {
       this.optionsCache.set(options as object, cache)
     }
     const key = given === undefined ? id : `${id} ${formatValue(given)}`
-    if (!cache.has(key)) cache.set(key, this.node(this.handlers.options(options, id, given)).options)
+    if (!cache.has(key))
+      cache.set(key, this.node(this.handlers.options(options, id, given)).options)
     return cache.get(key)
   }
 }

@@ -2,8 +2,8 @@ import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { AnyMessage, Context } from '../context.ts'
 import type { NodeFactory, NodeSpec } from '../definition.ts'
-import { getTaskQueue } from './task-queue.ts'
 import { type ParentHandlers, PartKind } from './part-kind.ts'
+import { getTaskQueue } from './task-queue.ts'
 
 /** The context of any node, whatever its message and timer types. */
 type AnyContext = Pick<Context<never>, 'self' | 'options' | 'caller'>
@@ -39,7 +39,12 @@ export interface Part<PartState> extends AnyPart {
    * Sends it a request from the parent node. The reply goes to `answered` together with `about`,
    * which must be plain data.
    */
-  ask<Message extends AnyMessage>(state: object, ctx: AnyContext, message: Message, about?: unknown): void
+  ask<Message extends AnyMessage>(
+    state: object,
+    ctx: AnyContext,
+    message: Message,
+    about?: unknown,
+  ): void
   /**
    * Forwards a message as if the current sender had sent it to the protocol, which replies
    * directly.
@@ -71,7 +76,12 @@ export interface Parts<PartState, Given> extends AnyPart {
     message: Message,
     about?: unknown,
   ): void
-  pass<Message extends AnyMessage>(state: object, ctx: AnyContext, id: string, message: Message): void
+  pass<Message extends AnyMessage>(
+    state: object,
+    ctx: AnyContext,
+    id: string,
+    message: Message,
+  ): void
 }
 
 const handlerShape = { options: is.callback(), answered: is.callback(), changed: is.callback() }
@@ -198,7 +208,10 @@ function createPartKind(
     )
   const defaults = { options: () => ({}), answered: null, changed: null, missing: null }
   const createSpec = node as unknown as (options: unknown) => NodeSpec
-  return new PartKind(name, definition, createSpec, initial, { ...defaults, ...handlers } as ParentHandlers)
+  return new PartKind(name, definition, createSpec, initial, {
+    ...defaults,
+    ...handlers,
+  } as ParentHandlers)
 }
 
 function ask(
@@ -214,7 +227,13 @@ function ask(
   getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
 }
 
-function pass(kind: PartKind, state: object, ctx: AnyContext, id: string, message: AnyMessage): void {
+function pass(
+  kind: PartKind,
+  state: object,
+  ctx: AnyContext,
+  id: string,
+  message: AnyMessage,
+): void {
   const parentCtx = toContext(ctx)
   const caller = { ...parentCtx.caller, asker: 'other' } as const
   getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))

@@ -13,7 +13,9 @@ export type Balances = Record<string, number>
  * Creates a state machine of bank accounts that cannot be overdrawn. A transfer returns whether it
  * succeeded.
  */
-export function bank(accounts: Readonly<Balances>): StateMachine<Balances, BankInput, boolean | Balances> {
+export function bank(
+  accounts: Readonly<Balances>,
+): StateMachine<Balances, BankInput, boolean | Balances> {
   return {
     name: 'bank',
     initial: () => ({ ...accounts }),
@@ -22,7 +24,8 @@ export function bank(accounts: Readonly<Balances>): StateMachine<Balances, BankI
       const { from, to, amount } = command
       const source = getField(balances, from)
       const target = getField(balances, to)
-      if (source === undefined || target === undefined || from === to || source < amount) return false
+      if (source === undefined || target === undefined || from === to || source < amount)
+        return false
       balances[from] = source - amount
       balances[to] = target + amount
       return true

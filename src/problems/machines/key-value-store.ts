@@ -9,20 +9,21 @@ export type KeyValueLists = Record<string, unknown[]>
  * A map from keys to lists that can be read, overwritten or appended to. Implements
  * `keyValueModel()`.
  */
-export const keyValueStore: StateMachine<KeyValueLists, KeyValueInput, readonly unknown[] | null> = {
-  name: 'key-value store',
-  initial: () => ({}),
-  apply(lists, command) {
-    if (command.f === 'read') return readList(lists, command)
-    const key = getKey(command)
-    const list = getField(lists, key)
-    if (command.f === 'write') setField(lists, key, [...command.value])
-    else if (list === undefined) setField(lists, key, [command.value])
-    else list.push(command.value)
-    return null
-  },
-  read: readList,
-}
+export const keyValueStore: StateMachine<KeyValueLists, KeyValueInput, readonly unknown[] | null> =
+  {
+    name: 'key-value store',
+    initial: () => ({}),
+    apply(lists, command) {
+      if (command.f === 'read') return readList(lists, command)
+      const key = getKey(command)
+      const list = getField(lists, key)
+      if (command.f === 'write') setField(lists, key, [...command.value])
+      else if (list === undefined) setField(lists, key, [command.value])
+      else list.push(command.value)
+      return null
+    },
+    read: readList,
+  }
 
 function readList(lists: KeyValueLists, command: KeyValueInput): readonly unknown[] {
   return [...(getField(lists, getKey(command)) ?? [])]

@@ -5,7 +5,11 @@ import type { StateMachine } from '../state-machine.ts'
 type Lists = Record<string, readonly Json[]>
 
 /** Keyed lists with atomic read/append transactions. Check its histories with `checkListAppend`. */
-export const listAppendStore: StateMachine<Lists, Transaction<ListAppend>, readonly ListAppend[]> = {
+export const listAppendStore: StateMachine<
+  Lists,
+  Transaction<ListAppend>,
+  readonly ListAppend[]
+> = {
   name: 'lists under transactions',
   initial: () => ({}),
   apply: transact,

@@ -11,7 +11,8 @@ export const lockTable: StateMachine<Record<string, string>, MutexInput, boolean
   initial: () => ({}),
   apply(owners, { f, key, owner = '' }) {
     const lock = String(key ?? '')
-    const granted = f === 'acquire' ? !Object.hasOwn(owners, lock) : getField(owners, lock) === owner
+    const granted =
+      f === 'acquire' ? !Object.hasOwn(owners, lock) : getField(owners, lock) === owner
     if (!granted) return false
     if (f === 'acquire') setField(owners, lock, owner)
     else delete owners[lock]

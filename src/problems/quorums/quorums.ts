@@ -16,7 +16,11 @@ export type QuorumPhase = 1 | 2
  */
 export type Quorums = (
   | { readonly type: 'groups'; readonly groups: readonly Weights[] }
-  | { readonly type: 'grid'; readonly rows: readonly (readonly NodeId[])[]; readonly crossed: boolean }
+  | {
+      readonly type: 'grid'
+      readonly rows: readonly (readonly NodeId[])[]
+      readonly crossed: boolean
+    }
   | {
       readonly type: 'sizes'
       readonly servers: readonly NodeId[]
@@ -51,8 +55,8 @@ export function weighted(weights: Weights): Quorums {
 }
 
 /**
- * A majority by weight in each of a majority of groups, such as zones (Kumar, "Hierarchical quorum consensus", 1991), as in
- * ZooKeeper's `QuorumHierarchical`: groups without weight don't count.
+ * A majority by weight in each of a majority of groups, such as zones (Kumar, "Hierarchical quorum
+ * consensus", 1991), as in ZooKeeper's `QuorumHierarchical`: groups without weight don't count.
  */
 export function hierarchical(
   groups: readonly (readonly NodeId[] | Weights)[],
@@ -111,8 +115,13 @@ export function brokenOnPurpose(quorums: Quorums): Quorums {
 }
 
 /** Returns whether `members`, which must be distinct, form a quorum for `phase`. */
-export function isQuorum(quorums: Quorums, phase: QuorumPhase, members: readonly NodeId[]): boolean {
-  const areAllMembers = (servers: readonly NodeId[]) => servers.every((server) => members.includes(server))
+export function isQuorum(
+  quorums: Quorums,
+  phase: QuorumPhase,
+  members: readonly NodeId[],
+): boolean {
+  const areAllMembers = (servers: readonly NodeId[]) =>
+    servers.every((server) => members.includes(server))
   switch (quorums.type) {
     case 'groups':
       return hasMajorityInMostGroups(quorums.groups, members, quorums.bug)
@@ -177,5 +186,7 @@ export function listQuorumServers(quorums: Quorums): readonly NodeId[] {
 /** Returns the voting servers. As in ZooKeeper, a server with weight 0 never votes or leads. */
 export function listQuorumVoters(quorums: Quorums): readonly NodeId[] {
   if (quorums.type !== 'groups') return listQuorumServers(quorums)
-  return quorums.groups.flatMap((group) => Object.keys(group).filter((server) => group[server]! > 0))
+  return quorums.groups.flatMap((group) =>
+    Object.keys(group).filter((server) => group[server]! > 0),
+  )
 }

@@ -18,7 +18,10 @@ export interface QuorumRequirements {
  * @throws UsageError if the quorums are malformed, or do not intersect and are not marked
  *   `brokenOnPurpose`.
  */
-export function validateQuorums(quorums: Quorums, { option, oneLeader = false }: QuorumRequirements): void {
+export function validateQuorums(
+  quorums: Quorums,
+  { option, oneLeader = false }: QuorumRequirements,
+): void {
   const problem = findShapeError(quorums)
   if (problem !== null) throw invalid(`Expected ${option} ${problem}.`)
   if (quorums.isBrokenOnPurpose) return
@@ -37,7 +40,8 @@ export function validateQuorums(quorums: Quorums, { option, oneLeader = false }:
 
 type QuorumPair = readonly [readonly NodeId[], readonly NodeId[]]
 
-const formatPair = ([first, second]: QuorumPair) => `[${first.join(', ')}] and [${second.join(', ')}]`
+const formatPair = ([first, second]: QuorumPair) =>
+  `[${first.join(', ')}] and [${second.join(', ')}]`
 
 /**
  * Returns a phase 1 quorum and a quorum of `phase` that are disjoint, or `null` if all such pairs
@@ -88,7 +92,9 @@ function findShapeError(quorums: Quorums): string | null {
       const badWeight = weights.find(([, weight]) => !(Number.isSafeInteger(weight) && weight >= 0))
       if (badWeight !== undefined)
         return `to have whole weights, 0 or more, got ${badWeight[1]} for ${badWeight[0]}`
-      return quorums.groups.some(hasWeight) ? null : 'to give some server a weight above 0, got none'
+      return quorums.groups.some(hasWeight)
+        ? null
+        : 'to give some server a weight above 0, got none'
     }
     case 'grid': {
       const { length } = quorums.rows[0]!
@@ -98,7 +104,8 @@ function findShapeError(quorums: Quorums): string | null {
         : `to have rows of one length, got one of ${length} and one of ${badRow.length}`
     }
     case 'sizes': {
-      const isSize = (size: number) => Number.isSafeInteger(size) && size >= 1 && size <= servers.length
+      const isSize = (size: number) =>
+        Number.isSafeInteger(size) && size >= 1 && size <= servers.length
       const { phase1, phase2 } = quorums
       return isSize(phase1) && isSize(phase2)
         ? null

@@ -23,7 +23,8 @@ export const chainReplicationBugs = {
   },
   'admitted-before-it-has-caught-up': {
     id: 'RP8',
-    brokenRule: 'A new tail serves as soon as a new predecessor admits it, before Sent has arrived.',
+    brokenRule:
+      'A new tail serves as soon as a new predecessor admits it, before Sent has arrived.',
     violates: 'linearizability',
     rules: { needsCopyToBeAdmitted: () => false },
   },
@@ -41,7 +42,8 @@ export const chainReplicationBugs = {
   },
   'takes-a-second-copy': {
     id: 'RP11',
-    brokenRule: 'An inner server takes a late second copy, and treats uncommitted updates as clean.',
+    brokenRule:
+      'An inner server takes a late second copy, and treats uncommitted updates as clean.',
     violates: 'linearizability',
     rules: { takesCopy: () => true },
   },

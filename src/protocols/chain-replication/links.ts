@@ -51,7 +51,13 @@ function leaveChain(state: ChainServer, ctx: Ctx): void {
     // Its predecessor may never hear of the removal, and must send *Sent* again.
     if (state.upstream !== null) ctx.close(state.upstream)
   }
-  Object.assign(state, { applied: 0, latest: null, replica: newReplica(machine), sent: [], upstream: null })
+  Object.assign(state, {
+    applied: 0,
+    latest: null,
+    replica: newReplica(machine),
+    sent: [],
+    upstream: null,
+  })
   state.clean &&= newReplica(machine)
   state.isComplete = false
   state.isAdmitted = false

@@ -26,7 +26,11 @@ export interface ChainMaster {
 type Ctx = Context<ChainMessage, ChainMasterOptions, 'look'>
 
 function reconfigure(state: ChainMaster, changes: Partial<Configuration>, ctx: Ctx): void {
-  state.configuration = { ...state.configuration, ...changes, number: state.configuration.number + 1 }
+  state.configuration = {
+    ...state.configuration,
+    ...changes,
+    number: state.configuration.number + 1,
+  }
   ctx.broadcast({ type: 'configure', configuration: state.configuration }, ctx.options.servers)
 }
 
@@ -50,7 +54,11 @@ function checkServers(state: ChainMaster, ctx: Ctx): void {
   const { configuration } = state
   const next = servers.find((server) => !configuration.chain.includes(server) && isAlive(server))
   if (configuration.joining === null && next !== undefined && state.heard[next] !== undefined)
-    reconfigure(state, { joining: next, starts: { ...starts, [next]: state.heard[next].starts } }, ctx)
+    reconfigure(
+      state,
+      { joining: next, starts: { ...starts, [next]: state.heard[next].starts } },
+      ctx,
+    )
   ctx.after(getHeartbeatInterval(ctx.options), 'look')
 }
 
@@ -73,7 +81,8 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
   on: {
     alive(state, { starts, number, needsConfirmation }: Messages['alive'], ctx) {
       // `heard` is lost in a restart, so the configuration also identifies dead incarnations.
-      if (starts < (state.heard[ctx.from]?.starts ?? state.configuration.starts[ctx.from] ?? 0)) return
+      if (starts < (state.heard[ctx.from]?.starts ?? state.configuration.starts[ctx.from] ?? 0))
+        return
       state.heard[ctx.from] = { at: ctx.steadyNow, starts }
       const { configuration } = state
       if (needsConfirmation) ctx.reply({ type: 'confirm', configuration })

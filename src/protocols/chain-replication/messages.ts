@@ -55,7 +55,11 @@ export type ChainMessage =
    * From a predecessor, before any updates. The tail has acknowledged all updates up to
    * `acknowledged`.
    */
-  | { readonly type: 'succeed'; readonly configuration: Configuration; readonly acknowledged: number }
+  | {
+      readonly type: 'succeed'
+      readonly configuration: Configuration
+      readonly acknowledged: number
+    }
   | ({ readonly type: 'update' } & Update)
   /** Up the chain: the tail has all updates up to this one. */
   | { readonly type: 'ack'; readonly index: number }

@@ -1,6 +1,11 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import { type Answer, createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
@@ -55,7 +60,8 @@ export const updatePropagation: Property = createMemoryProperty(
         if (configuration?.starts[id] !== starts) return null
         for (const other of servers) {
           const otherStep = histories[other.id]?.steps[applied]
-          if (otherStep === undefined || !configuration.chain.includes(other.id) || !other.up) continue
+          if (otherStep === undefined || !configuration.chain.includes(other.id) || !other.up)
+            continue
           if (histories[other.id]!.starts !== configuration.starts[other.id]) continue
           if (state && otherStep.state && state !== otherStep.state)
             return `after ${applied} updates ${id} has state ${state}, but ${other.id} has ${otherStep.state}`

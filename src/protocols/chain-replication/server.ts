@@ -1,6 +1,6 @@
-import { monotonicOrigin } from '../../node/instance/clock.ts'
 import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { monotonicOrigin } from '../../node/instance/clock.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
@@ -8,7 +8,12 @@ import { checkStateMachine } from '../../problems/state-machine.ts'
 import { chainReplicationBugs, selectRules } from './bugs.ts'
 import { linkHandlers, reportReady } from './links.ts'
 import type { ChainMessage } from './messages.ts'
-import { type ChainServer, type ChainServerOptions, type Ctx, getHeartbeatInterval } from './state.ts'
+import {
+  type ChainServer,
+  type ChainServerOptions,
+  type Ctx,
+  getHeartbeatInterval,
+} from './state.ts'
 import { updateHandlers } from './updates.ts'
 
 const checkOptions = is.options<ChainServerOptions>(
@@ -43,37 +48,40 @@ function sendHeartbeat(state: ChainServer, ctx: Ctx): void {
   ctx.after(getHeartbeatInterval(ctx.options), 'heartbeat')
 }
 
-const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartbeat'>('chain-server', {
-  initial: ({ machine = keyValueStore, reads }) => ({
-    starts: 0,
-    configuration: null,
-    applied: 0,
-    replica: newReplica(machine),
-    latest: null,
-    clean: reads === 'any' ? newReplica(machine) : null,
-    isComplete: false,
-    isAdmitted: false,
-    upstream: null,
-    downstream: null,
-    sent: [],
-  }),
-  persistent: ['starts'],
-  boot(state, ctx) {
-    state.starts++
-    // The first chain has no history yet.
-    const isFirstStart = state.starts === 1
-    state.isComplete = isFirstStart
-    state.isAdmitted = isFirstStart
-    // After a crash before `starts` was durable, the next start counts as the first. The master
-    // may have removed the server since, while configurations that list it are still in flight.
-    // That is ruled out only for a server that starts at time 0, together with the master.
-    if (selectRules(ctx.options.bug).needsConfirmation(isFirstStart && !isStartOfRun(ctx)))
-      state.needsConfirmation = true
-    sendHeartbeat(state, ctx)
+const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartbeat'>(
+  'chain-server',
+  {
+    initial: ({ machine = keyValueStore, reads }) => ({
+      starts: 0,
+      configuration: null,
+      applied: 0,
+      replica: newReplica(machine),
+      latest: null,
+      clean: reads === 'any' ? newReplica(machine) : null,
+      isComplete: false,
+      isAdmitted: false,
+      upstream: null,
+      downstream: null,
+      sent: [],
+    }),
+    persistent: ['starts'],
+    boot(state, ctx) {
+      state.starts++
+      // The first chain has no history yet.
+      const isFirstStart = state.starts === 1
+      state.isComplete = isFirstStart
+      state.isAdmitted = isFirstStart
+      // After a crash before `starts` was durable, the next start counts as the first. The master
+      // may have removed the server since, while configurations that list it are still in flight.
+      // That is ruled out only for a server that starts at time 0, together with the master.
+      if (selectRules(ctx.options.bug).needsConfirmation(isFirstStart && !isStartOfRun(ctx)))
+        state.needsConfirmation = true
+      sendHeartbeat(state, ctx)
+    },
+    on: { ...updateHandlers, ...linkHandlers },
+    timeout: { heartbeat: sendHeartbeat },
   },
-  on: { ...updateHandlers, ...linkHandlers },
-  timeout: { heartbeat: sendHeartbeat },
-})
+)
 
 /**
  * A server of a chain (van Renesse & Schneider, "Chain Replication for Supporting High Throughput

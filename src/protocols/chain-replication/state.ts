@@ -50,14 +50,22 @@ export interface ChainServer {
   removedIn?: number
   upstream: Connection | null
   /** The connection to the successor's current incarnation. */
-  downstream: { readonly to: NodeId; readonly starts: number; readonly connection: Connection } | null
+  downstream: {
+    readonly to: NodeId
+    readonly starts: number
+    readonly connection: Connection
+  } | null
   /** *Sent*: passed on, but not acknowledged by the tail (§3.2). */
   sent: (Update & { readonly answer: Applied })[]
 }
 
 export type Ctx = Context<ChainMessage, ChainServerOptions, 'heartbeat'>
 
-export function getHeartbeatInterval({ heartbeat = ms(50) }: { readonly heartbeat?: Micros }): Micros {
+export function getHeartbeatInterval({
+  heartbeat = ms(50),
+}: {
+  readonly heartbeat?: Micros
+}): Micros {
   return heartbeat
 }
 

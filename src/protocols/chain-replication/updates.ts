@@ -53,7 +53,11 @@ function isDirty({ sent }: ChainServer, query: unknown, ctx: Ctx): boolean {
   )
 }
 
-function respondToRead({ clean, replica }: ChainServer, { command, caller }: DirtyRead, ctx: Ctx): void {
+function respondToRead(
+  { clean, replica }: ChainServer,
+  { command, caller }: DirtyRead,
+  ctx: Ctx,
+): void {
   const { machine = keyValueStore } = ctx.options
   ctx.replyTo(caller, { type: 'result', output: machine.read((clean ?? replica).machine, command) })
 }
@@ -78,8 +82,10 @@ function applyUpdate(state: ChainServer, update: Update, ctx: Ctx): void {
   state.latest = { entry, after: state.applied }
   state.applied = index
   const isTailServer = isTail(state, ctx.self)
-  if (selectRules(bug).answersUpdates(isHead(state, ctx.self), isTailServer)) ctx.replyTo(caller, answer)
-  if (state.downstream !== null) ctx.send(state.downstream.connection, { type: 'update', ...update })
+  if (selectRules(bug).answersUpdates(isHead(state, ctx.self), isTailServer))
+    ctx.replyTo(caller, answer)
+  if (state.downstream !== null)
+    ctx.send(state.downstream.connection, { type: 'update', ...update })
   state.sent.push({ index, entry, caller, answer })
   if (isTailServer) acknowledge(state, ctx)
 }
@@ -102,7 +108,8 @@ export const updateHandlers = {
   command: handleRequest,
   query: handleRequest,
   forward(state: ChainServer, { request: message, caller }: Messages['forward'], ctx: Ctx): void {
-    if (!serve(state, message, caller, ctx)) ctx.replyTo(caller, { type: 'notLeader', leader: null })
+    if (!serve(state, message, caller, ctx))
+      ctx.replyTo(caller, { type: 'notLeader', leader: null })
   },
   update: fromPredecessor<Messages['update']>((state, { index, entry, caller }, ctx) => {
     if (!state.isComplete) return

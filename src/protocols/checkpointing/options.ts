@@ -3,7 +3,8 @@ import type { Process } from './process.ts'
 
 export const checkProcess = is.satisfying<Process>(
   'a process with initial(), act() and receive(), such as payments()',
-  ({ initial, act, receive }) => [initial, act, receive].every((method) => typeof method === 'function'),
+  ({ initial, act, receive }) =>
+    [initial, act, receive].every((method) => typeof method === 'function'),
 )
 
 /** The interval of a repeating timer: a time, or a range to draw it from. */

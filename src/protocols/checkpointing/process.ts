@@ -27,5 +27,9 @@ export interface Process<State = unknown, Message = unknown> {
 /** A global state: the state of every process, and the messages in flight. */
 export interface GlobalState<State = unknown, Message = unknown> {
   readonly states: Readonly<Record<NodeId, State>>
-  readonly messages: readonly { readonly from: NodeId; readonly to: NodeId; readonly message: Message }[]
+  readonly messages: readonly {
+    readonly from: NodeId
+    readonly to: NodeId
+    readonly message: Message
+  }[]
 }

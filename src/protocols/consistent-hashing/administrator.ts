@@ -37,27 +37,30 @@ export interface Administrator {
   accepted: number
 }
 
-const definition = defineProgram<Administrator, StoreMessage, AdministratorOptions>('administrator', {
-  client: true,
-  initial: () => ({ accepted: 0 }),
-  operations({ changes }, random, { nodes }) {
-    const planned = 'members' in changes ? generateChanges(changes, random) : changes
-    for (const change of planned) {
-      const node = 'join' in change ? change.join.id : change.leave
-      is.node(nodes)(node, 'each node in administrator({ changes })')
-    }
-    return planned
+const definition = defineProgram<Administrator, StoreMessage, AdministratorOptions>(
+  'administrator',
+  {
+    client: true,
+    initial: () => ({ accepted: 0 }),
+    operations({ changes }, random, { nodes }) {
+      const planned = 'members' in changes ? generateChanges(changes, random) : changes
+      for (const change of planned) {
+        const node = 'join' in change ? change.join.id : change.leave
+        is.node(nodes)(node, 'each node in administrator({ changes })')
+      }
+      return planned
+    },
+    *run(state, ctx) {
+      const { membership } = ctx.options
+      for (const { after, ...change } of ctx.operations as readonly TimedMembershipChange[]) {
+        yield* ctx.sleep(after)
+        const request = { type: 'change', sequence: state.accepted + 1, change } as const
+        while ((yield* ctx.call(membership, request, ms(200))) === null);
+        state.accepted++
+      }
+    },
   },
-  *run(state, ctx) {
-    const { membership } = ctx.options
-    for (const { after, ...change } of ctx.operations as readonly TimedMembershipChange[]) {
-      yield* ctx.sleep(after)
-      const request = { type: 'change', sequence: state.accepted + 1, change } as const
-      while ((yield* ctx.call(membership, request, ms(200))) === null);
-      state.accepted++
-    }
-  },
-})
+)
 
 const checkTimedChange = is.either(
   (value) => is.isObject(value) && 'leave' in value,
@@ -74,7 +77,10 @@ const checkRandomChanges = is.settings<RandomMembershipChanges>({
 })
 
 const checkOptions = is.options<AdministratorOptions>(
-  { membership: is.name(), changes: is.either(Array.isArray, is.list(checkTimedChange), checkRandomChanges) },
+  {
+    membership: is.name(),
+    changes: is.either(Array.isArray, is.list(checkTimedChange), checkRandomChanges),
+  },
   ['membership', 'changes'],
 )
 

@@ -27,7 +27,10 @@ export function startAntiEntropy(state: StoreNode, ctx: StoreContext): void {
 
 export function repairDifferences(
   state: StoreNode,
-  { view, versions }: { readonly view: number; readonly versions: Readonly<Record<string, Version>> },
+  {
+    view,
+    versions,
+  }: { readonly view: number; readonly versions: Readonly<Record<string, Version>> },
   ctx: StoreContext,
 ): void {
   const cells: Record<string, Cell> = {}
@@ -39,7 +42,8 @@ export function repairDifferences(
   const wanted = Object.keys(versions).filter(
     (key) => compareVersions(versions[key]!, getCell(state, key)) > 0,
   )
-  if (wanted.length > 0 || Object.keys(cells).length > 0) ctx.reply({ type: 'repair', view, cells, wanted })
+  if (wanted.length > 0 || Object.keys(cells).length > 0)
+    ctx.reply({ type: 'repair', view, cells, wanted })
 }
 
 export function repair(

@@ -25,7 +25,9 @@ export interface ConsistentHashingMutant extends PlantedBug {
  * Every planted bug by name. `membershipService({ bug })` plants `trusts-a-late-hello`, and
  * `storeNode({ bug })` the others.
  */
-export const consistentHashingBugs: Readonly<Record<ConsistentHashingBug, ConsistentHashingMutant>> = {
+export const consistentHashingBugs: Readonly<
+  Record<ConsistentHashingBug, ConsistentHashingMutant>
+> = {
   ...placementBugs,
   'write-during-handoff-is-lost': {
     id: 'H2',

@@ -1,7 +1,18 @@
 import { ms } from '../../kernel/time.ts'
-import { type Cell, compareVersions, type KeyValueRequest, neverWritten } from '../../problems/key-value.ts'
+import {
+  type Cell,
+  compareVersions,
+  type KeyValueRequest,
+  neverWritten,
+} from '../../problems/key-value.ts'
 import { selectRules } from './bugs.ts'
-import { cloneCell, getReplicas, type Operation, type StoreContext, type StoreNode } from './store-state.ts'
+import {
+  cloneCell,
+  getReplicas,
+  type Operation,
+  type StoreContext,
+  type StoreNode,
+} from './store-state.ts'
 
 const RETRY_AFTER = ms(40)
 /** After this many retries, the client has long since moved on to another node. */
@@ -12,7 +23,11 @@ const RETRIES_MAX = 50
  * phases (Attiya, Bar-Noy & Dolev 1995, §3): query a read quorum for the newest version, then store
  * the value read or written on a write quorum.
  */
-export function startOperation(state: StoreNode, request: KeyValueRequest, ctx: StoreContext): void {
+export function startOperation(
+  state: StoreNode,
+  request: KeyValueRequest,
+  ctx: StoreContext,
+): void {
   if (state.view === null) {
     ctx.reply({ type: 'unavailable' })
     return
@@ -43,7 +58,9 @@ function findOperation({ operations }: StoreNode, id: string): Operation | undef
 function sendPhaseRequests(state: StoreNode, operation: Operation, ctx: StoreContext): void {
   const { id, key, view, phase, cell } = operation
   const responded = phase === 'query' ? operation.answered : operation.holders
-  const recipients = getReplicas(state, state.view!, key).filter((node) => !responded.includes(node))
+  const recipients = getReplicas(state, state.view!, key).filter(
+    (node) => !responded.includes(node),
+  )
   if (phase === 'query') ctx.broadcast({ type: 'query', operation: id, view, key }, recipients)
   else ctx.broadcast({ type: 'store', operation: id, view, key, cell }, recipients)
   ctx.after(RETRY_AFTER, 'retry', id)

@@ -30,7 +30,12 @@ import { isMember, isNewer, type View } from './view.ts'
  *
  * The membership service starts a view only when the last is complete, so these steps chain.
  */
-export function install(state: StoreNode, view: View, ctx: StoreContext, wasAdmitted = state.admitted): void {
+export function install(
+  state: StoreNode,
+  view: View,
+  ctx: StoreContext,
+  wasAdmitted = state.admitted,
+): void {
   const before = state.view
   if (before !== null && !isNewer(view, before)) return
   // A node is admitted by the view that rebuilds it. If it was admitted earlier, the rebuild is
@@ -88,7 +93,10 @@ function reportTransfer(state: StoreNode, view: View, ctx: StoreContext): boolea
   return state.transferred
 }
 
-function hasEnoughReplies({ id: self, settings, handedOver, emptySources }: StoreNode, view: View): boolean {
+function hasEnoughReplies(
+  { id: self, settings, handedOver, emptySources }: StoreNode,
+  view: View,
+): boolean {
   const withoutData = view.base.filter(({ id }) => !handedOver.includes(id))
   const unfenced = withoutData.filter(({ id }) => id !== self && !emptySources?.includes(id))
   return withoutData.length < settings.writeQuorum && unfenced.length < settings.readQuorum
@@ -104,8 +112,15 @@ function mustPull({ id, settings }: StoreNode, view: View): boolean {
   return mustFenceLeaver || mayReceiveKeys(settings, view, id)
 }
 
-/** Replies to a pull with the keys that the sender newly holds. Installing the view fences this node. */
-export function handOver(state: StoreNode, { view }: { readonly view: View }, ctx: StoreContext): void {
+/**
+ * Replies to a pull with the keys that the sender newly holds. Installing the view fences this
+ * node.
+ */
+export function handOver(
+  state: StoreNode,
+  { view }: { readonly view: View },
+  ctx: StoreContext,
+): void {
   install(state, view, ctx)
   const installed = state.view!
   if (installed.number !== view.number || installed.complete) {

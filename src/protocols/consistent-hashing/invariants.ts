@@ -26,14 +26,18 @@ export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
     // The first view has no transfer.
     const finished = latest?.incarnation === incarnation ? latest.view : 1
     const served = findServedView(state, view)
-    if (finished < served) return `${id} serves the keys of view ${served} without having received them`
+    if (finished < served)
+      return `${id} serves the keys of view ${served} without having received them`
     if (transferred && finished < view.number) transfers[id] = { incarnation, view: view.number }
     return true
   },
 )
 
 /** The number of the complete view whose keys the node claims to have, or 0 if it claims none. */
-function findServedView({ id }: StoreNode, { number, members, base, rebuilding, complete }: View): number {
+function findServedView(
+  { id }: StoreNode,
+  { number, members, base, rebuilding, complete }: View,
+): number {
   if (complete) return isMember(members, id) ? number : 0
   return isMember(base, id) && !rebuilding.includes(id) ? number - 1 : 0
 }

@@ -53,46 +53,50 @@ type Ctx = Context<StoreMessage, MembershipOptions>
  * that is not admitted shows that it was alive after all admitted ones were born, so those are
  * dead: a node's incarnations never overlap.
  */
-const definition = defineNode<MembershipService, StoreMessage, MembershipOptions>('membership-service', {
-  initial: ({ members }) => ({
-    view: createFirstView(members),
-    queue: [],
-    transferred: [],
-    admitted: {},
-    sequences: {},
-  }),
-  persistent: ['view', 'queue', 'transferred', 'admitted', 'sequences'],
-  boot(state, ctx) {
-    for (const { id } of state.view.members) is.node(ctx.nodes)(id, 'each of membershipService({ members })')
+const definition = defineNode<MembershipService, StoreMessage, MembershipOptions>(
+  'membership-service',
+  {
+    initial: ({ members }) => ({
+      view: createFirstView(members),
+      queue: [],
+      transferred: [],
+      admitted: {},
+      sequences: {},
+    }),
+    persistent: ['view', 'queue', 'transferred', 'admitted', 'sequences'],
+    boot(state, ctx) {
+      for (const { id } of state.view.members)
+        is.node(ctx.nodes)(id, 'each of membershipService({ members })')
+    },
+    on: {
+      hello(state, message, ctx) {
+        admit(state, ctx.from, message.incarnation)
+        advanceViews(state, ctx)
+        if (isNewer(state.view, message) || !message.admitted) sendView(state, ctx.from, ctx)
+      },
+      lossConfirmed(state, { incarnation, admissions }, ctx) {
+        const admitted = state.admitted[ctx.from]
+        if (admitted?.length !== admissions || admitted.includes(incarnation)) return
+        queueRebuild(state, { rebuild: ctx.from, incarnation, confirmed: true })
+        advanceViews(state, ctx)
+      },
+      transferred(state, { incarnation, view }, ctx) {
+        if (view !== state.view.number || state.view.complete) return
+        if (!state.admitted[ctx.from]?.includes(incarnation)) return
+        if (!state.transferred.includes(ctx.from)) state.transferred.push(ctx.from)
+        advanceViews(state, ctx)
+      },
+      change(state, { sequence, change }, ctx) {
+        if (sequence > (state.sequences[ctx.from] ?? 0)) {
+          state.sequences[ctx.from] = sequence
+          state.queue.push(change)
+        }
+        ctx.reply({ type: 'accepted', sequence })
+        advanceViews(state, ctx)
+      },
+    },
   },
-  on: {
-    hello(state, message, ctx) {
-      admit(state, ctx.from, message.incarnation)
-      advanceViews(state, ctx)
-      if (isNewer(state.view, message) || !message.admitted) sendView(state, ctx.from, ctx)
-    },
-    lossConfirmed(state, { incarnation, admissions }, ctx) {
-      const admitted = state.admitted[ctx.from]
-      if (admitted?.length !== admissions || admitted.includes(incarnation)) return
-      queueRebuild(state, { rebuild: ctx.from, incarnation, confirmed: true })
-      advanceViews(state, ctx)
-    },
-    transferred(state, { incarnation, view }, ctx) {
-      if (view !== state.view.number || state.view.complete) return
-      if (!state.admitted[ctx.from]?.includes(incarnation)) return
-      if (!state.transferred.includes(ctx.from)) state.transferred.push(ctx.from)
-      advanceViews(state, ctx)
-    },
-    change(state, { sequence, change }, ctx) {
-      if (sequence > (state.sequences[ctx.from] ?? 0)) {
-        state.sequences[ctx.from] = sequence
-        state.queue.push(change)
-      }
-      ctx.reply({ type: 'accepted', sequence })
-      advanceViews(state, ctx)
-    },
-  },
-})
+)
 
 const checkOptions = is.options<MembershipOptions>(
   {
@@ -129,7 +133,8 @@ function admit(state: MembershipService, node: NodeId, incarnation: number): voi
   if (incarnations?.includes(incarnation)) return
   if (incarnations === undefined || !listInvolvedNodes(state.view).includes(node))
     state.admitted[node] = [...(incarnations ?? []), incarnation]
-  else if (findRebuild(state, node)?.confirmed !== true) queueRebuild(state, { rebuild: node, incarnation })
+  else if (findRebuild(state, node)?.confirmed !== true)
+    queueRebuild(state, { rebuild: node, incarnation })
 }
 
 /** Rebuilds go before joins and leaves, and each node has at most one. */
@@ -163,7 +168,8 @@ function tryToComplete(state: MembershipService, ctx: Ctx): boolean {
     if (!skipsMember(rebuild.confirmed === true)) unconfirmed.push(id)
   }
   // No timer repeats this: the periodic `hello`s lead back here.
-  for (const id of unconfirmed) ctx.send(id, { type: 'confirmLoss', admissions: state.admitted[id]!.length })
+  for (const id of unconfirmed)
+    ctx.send(id, { type: 'confirmLoss', admissions: state.admitted[id]!.length })
   if (unconfirmed.length > 0) return false
   state.view = { ...cloneView(state.view), complete: true }
   announce(state, ctx)
@@ -206,7 +212,8 @@ function beginView(
 }
 
 function cloneView({ number, members, base, rebuilding, complete }: View): View {
-  const cloneMembers = (list: readonly Member[]) => list.map(({ id, weight = 1 }): Member => ({ id, weight }))
+  const cloneMembers = (list: readonly Member[]) =>
+    list.map(({ id, weight = 1 }): Member => ({ id, weight }))
   return {
     number,
     members: cloneMembers(members),
@@ -221,12 +228,18 @@ function announce(state: MembershipService, ctx: Ctx): void {
 }
 
 function sendView(state: MembershipService, node: NodeId, ctx: Ctx): void {
-  ctx.send(node, { type: 'view', view: cloneView(state.view), admitted: [...(state.admitted[node] ?? [])] })
+  ctx.send(node, {
+    type: 'view',
+    view: cloneView(state.view),
+    admitted: [...(state.admitted[node] ?? [])],
+  })
 }
 
 function createFirstView(members: MembershipOptions['members']): View {
   const list = members.map((member) =>
-    typeof member === 'string' ? { id: member, weight: 1 } : { id: member.id, weight: member.weight ?? 1 },
+    typeof member === 'string'
+      ? { id: member, weight: 1 }
+      : { id: member.id, weight: member.weight ?? 1 },
   )
   return { number: 1, members: list, base: [], rebuilding: [], complete: true }
 }

@@ -18,7 +18,9 @@ export const placements = {
   jump: (members) => jump(members),
   maglev: (members) => maglev(members),
   modulo: (members) => modulo(members),
-} as const satisfies Readonly<Record<string, (members: readonly Member[], virtualNodes: number) => Placement>>
+} as const satisfies Readonly<
+  Record<string, (members: readonly Member[], virtualNodes: number) => Placement>
+>
 
 /** The name of a placement algorithm. */
 export type PlacementName = keyof typeof placements
@@ -40,8 +42,8 @@ export class Partitioning {
   readonly placement: Placement
   /** A canonical, order-independent string of the members and their weights. */
   readonly members: string
-  readonly #lists = new Map<string, readonly NodeId[]>()
-  readonly #changes = new WeakMap<Partitioning, Repartitioning>()
+  private readonly lists = new Map<string, readonly NodeId[]>()
+  private readonly changes = new WeakMap<Partitioning, Repartitioning>()
 
   constructor(settings: PlacementSettings, placement: Placement, members: string) {
     this.settings = settings
@@ -51,21 +53,21 @@ export class Partitioning {
 
   /** The nodes that hold `key`, the primary first (§4.3). */
   preferenceList(key: string): readonly NodeId[] {
-    let list = this.#lists.get(key)
+    let list = this.lists.get(key)
     if (list === undefined) {
-      if (this.#lists.size >= LISTS_MAX) this.#lists.clear()
+      if (this.lists.size >= LISTS_MAX) this.lists.clear()
       list = this.placement.place(key, this.settings.replicas)
-      this.#lists.set(key, list)
+      this.lists.set(key, list)
     }
     return list
   }
 
   /** Returns the change from an earlier partitioning to this one. */
   getChangeFrom(before: Partitioning): Repartitioning {
-    let change = this.#changes.get(before)
+    let change = this.changes.get(before)
     if (change === undefined) {
       change = new Repartitioning(before, this)
-      this.#changes.set(before, change)
+      this.changes.set(before, change)
     }
     return change
   }
@@ -75,7 +77,7 @@ export class Partitioning {
 export class Repartitioning {
   readonly before: Partitioning
   readonly after: Partitioning
-  #receivers: ReadonlySet<NodeId> | null = null
+  private receivers: ReadonlySet<NodeId> | null = null
 
   constructor(before: Partitioning, after: Partitioning) {
     this.before = before
@@ -84,7 +86,10 @@ export class Repartitioning {
 
   /** Returns whether `node` holds `key` after the change but not before. */
   assignsNewKey(node: NodeId, key: string): boolean {
-    return this.after.preferenceList(key).includes(node) && !this.before.preferenceList(key).includes(node)
+    return (
+      this.after.preferenceList(key).includes(node) &&
+      !this.before.preferenceList(key).includes(node)
+    )
   }
 
   /**
@@ -92,8 +97,8 @@ export class Repartitioning {
    * member.
    */
   mayAssignNewKeys(node: NodeId): boolean {
-    this.#receivers ??= new Set(findReceivers(this))
-    return this.#receivers.has(node)
+    this.receivers ??= new Set(findReceivers(this))
+    return this.receivers.has(node)
   }
 }
 
@@ -106,7 +111,8 @@ function findReceivers({ before, after }: Repartitioning): readonly NodeId[] {
 }
 
 /** The planted bugs that affect placement. */
-const placementMutants: Readonly<Partial<Record<ConsistentHashingBug, PlacementMutant>>> = placementBugs
+const placementMutants: Readonly<Partial<Record<ConsistentHashingBug, PlacementMutant>>> =
+  placementBugs
 
 /**
  * A cache keyed by settings and members, so that equal memberships share one partitioning. Cleared
@@ -123,7 +129,10 @@ const partitioningByMemberList = new WeakMap<readonly Member[], Partitioning>()
 /**
  * Returns the partitioning for `members`. Their order does not matter, except under a planted bug.
  */
-export function getPartitioning(settings: PlacementSettings, members: readonly Member[]): Partitioning {
+export function getPartitioning(
+  settings: PlacementSettings,
+  members: readonly Member[],
+): Partitioning {
   const cached = partitioningByMemberList.get(members)
   if (cached !== undefined && areSettingsEqual(cached.settings, settings)) return cached
   const { placement, virtualNodes, replicas, bug } = settings
@@ -137,7 +146,11 @@ export function getPartitioning(settings: PlacementSettings, members: readonly M
     const builtPlacement = plant
       ? plant(members, { virtualNodes })
       : placements[placement](createMembership(members), virtualNodes)
-    partitioning = new Partitioning({ placement, virtualNodes, replicas, bug }, builtPlacement, sortedNames)
+    partitioning = new Partitioning(
+      { placement, virtualNodes, replicas, bug },
+      builtPlacement,
+      sortedNames,
+    )
     partitionings.set(cacheKey, partitioning)
   }
   partitioningByMemberList.set(members, partitioning)

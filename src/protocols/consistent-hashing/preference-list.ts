@@ -9,7 +9,8 @@ export function placementOf(settings: PlacementSettings, members: readonly Membe
 }
 
 /**
- * The preference list of `key` (DeCandia et al. 2007, §4.3): the nodes among `members` that hold it, the primary first.
+ * The preference list of `key` (DeCandia et al. 2007, §4.3): the nodes among `members` that hold
+ * it, the primary first.
  */
 export function preferenceList(
   settings: PlacementSettings,
@@ -20,13 +21,22 @@ export function preferenceList(
 }
 
 /** Returns the change in partitioning from a view's base to its members. */
-export function getRepartitioning(settings: PlacementSettings, { base, members }: View): Repartitioning {
+export function getRepartitioning(
+  settings: PlacementSettings,
+  { base, members }: View,
+): Repartitioning {
   return getPartitioning(settings, members).getChangeFrom(getPartitioning(settings, base))
 }
 
 /** Returns whether `node` must fetch `key` from its previous replicas in an incomplete view. */
-export function receivesKey(settings: PlacementSettings, view: View, node: NodeId, key: string): boolean {
-  if (view.rebuilding.includes(node)) return preferenceList(settings, view.members, key).includes(node)
+export function receivesKey(
+  settings: PlacementSettings,
+  view: View,
+  node: NodeId,
+  key: string,
+): boolean {
+  if (view.rebuilding.includes(node))
+    return preferenceList(settings, view.members, key).includes(node)
   return getRepartitioning(settings, view).assignsNewKey(node, key)
 }
 

@@ -85,7 +85,9 @@ export function checkStoreOptions(options: StoreOptions): StoreOptions {
 /** The settings for valid options, with the changes that a planted bug makes. */
 export function resolveStoreOptions(options: StoreOptions): StoreSettings {
   const settings = withDefaults(options)
-  return settings.bug === null ? settings : { ...settings, ...consistentHashingBugs[settings.bug].changes }
+  return settings.bug === null
+    ? settings
+    : { ...settings, ...consistentHashingBugs[settings.bug].changes }
 }
 
 function withDefaults(options: StoreOptions): StoreSettings {

@@ -19,12 +19,18 @@ export class StoreChangeDetector implements News {
   private acknowledged: StoreNode['acknowledged'] = null
 
   of(state: unknown): number {
-    const { view, incarnation = 0, acknowledged = null } = state as MembershipService & Partial<StoreNode>
+    const {
+      view,
+      incarnation = 0,
+      acknowledged = null,
+    } = state as MembershipService & Partial<StoreNode>
     const number = view === null ? 0 : view.number
     const complete = view?.complete ?? false
     const dirtyMask =
       (number !== this.number ? dirtyBits.view : 0) |
-      (complete !== this.complete || incarnation !== this.incarnation || acknowledged !== this.acknowledged
+      (complete !== this.complete ||
+      incarnation !== this.incarnation ||
+      acknowledged !== this.acknowledged
         ? dirtyBits.acknowledgements
         : 0)
     this.number = number

@@ -14,8 +14,18 @@ export type StoreMessage =
   | KeyValueRequest
   | KeyValueResponse
   // A coordinator and the replicas of a key.
-  | { readonly type: 'query'; readonly operation: string; readonly view: number; readonly key: string }
-  | { readonly type: 'queried'; readonly operation: string; readonly view: number; readonly cell: Cell }
+  | {
+      readonly type: 'query'
+      readonly operation: string
+      readonly view: number
+      readonly key: string
+    }
+  | {
+      readonly type: 'queried'
+      readonly operation: string
+      readonly view: number
+      readonly cell: Cell
+    }
   | {
       readonly type: 'store'
       readonly operation: string
@@ -27,7 +37,11 @@ export type StoreMessage =
   | { readonly type: 'newerView'; readonly view: View }
   // A node that receives keys in a new view, and those that held them before.
   | { readonly type: 'pull'; readonly view: View }
-  | { readonly type: 'handedOver'; readonly view: number; readonly cells: Readonly<Record<string, Cell>> }
+  | {
+      readonly type: 'handedOver'
+      readonly view: number
+      readonly cells: Readonly<Record<string, Cell>>
+    }
   /** The reply to a pull by a node that has installed the view but lost its data. */
   | { readonly type: 'empty'; readonly view: number }
   // Anti-entropy between two replicas.

@@ -31,7 +31,8 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
   persistent: ['incarnation', 'admitted', 'boots', 'view', 'cells'],
   logs: ['cells'],
   boot(state, ctx) {
-    if (state.incarnation === 0) state.incarnation = ctx.options.incarnation ?? ctx.random.bits() + 1
+    if (state.incarnation === 0)
+      state.incarnation = ctx.options.incarnation ?? ctx.random.bits() + 1
     state.boots++
     sendHello(state, ctx)
     ctx.after(HELLO_EVERY, 'hello')

@@ -10,7 +10,12 @@ import { compareVersions, neverWritten, noAcknowledgedWriteLost } from '../../pr
 import { type MembershipService, membershipService } from './membership-service.ts'
 import { getPartitioning, type Partitioning, type Repartitioning } from './partitioning.ts'
 import type { Member } from './placement/placement.ts'
-import { type Breach, boundedMovement, loadSpread, replicationFactor } from './placement/properties.ts'
+import {
+  type Breach,
+  boundedMovement,
+  loadSpread,
+  replicationFactor,
+} from './placement/properties.ts'
 import { getRepartitioning, preferenceList } from './preference-list.ts'
 import { dirtyBits, StoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
@@ -55,7 +60,10 @@ function createViewProperty<Memory extends object>(
 }
 
 /** Creates a property that checks the repartitioning of each new view once. */
-function createViewChangeProperty(name: string, findViolation: (change: Repartitioning) => Breach): Property {
+function createViewChangeProperty(
+  name: string,
+  findViolation: (change: Repartitioning) => Breach,
+): Property {
   return createViewProperty(
     name,
     () => ({ seen: 0 }),
@@ -72,9 +80,13 @@ const checkReplicationFactor = memoize(({ placement, settings }: Partitioning) =
   replicationFactor(placement, fewKeys, settings.replicas),
 )
 
-/** Replication factor: in every view each key has N distinct members as replicas (DeCandia et al. 2007, §4.3). */
-export const replicationFactorKept: Property = createViewChangeProperty('replication factor', ({ after }) =>
-  checkReplicationFactor(after),
+/**
+ * Replication factor: in every view each key has N distinct members as replicas (DeCandia et al.
+ * 2007, §4.3).
+ */
+export const replicationFactorKept: Property = createViewChangeProperty(
+  'replication factor',
+  ({ after }) => checkReplicationFactor(after),
 )
 
 /** Bounded movement: each view change moves only about K/n of K keys to a new primary. */
@@ -89,9 +101,13 @@ export const movementBounded: Property = createViewChangeProperty(
 
 const checkLoadSpread = memoize(({ placement }: Partitioning) => loadSpread(placement, sampleKeys))
 
-/** Load spread: in every view no node is the primary of more keys than its weight and the placement's bound allow. */
-export const loadSpreadWithinBound: Property = createViewChangeProperty('load spread', ({ after }) =>
-  checkLoadSpread(after),
+/**
+ * Load spread: in every view no node is the primary of more keys than its weight and the
+ * placement's bound allow.
+ */
+export const loadSpreadWithinBound: Property = createViewChangeProperty(
+  'load spread',
+  ({ after }) => checkLoadSpread(after),
 )
 
 /** Formats the replicas of the sample keys as a string, for comparison. */
@@ -107,7 +123,10 @@ export const sameMembersPlaceAlike: Property = createViewProperty(
   'same members, same placement',
   () => ({
     seen: {} as Record<string, number>,
-    places: {} as Record<string, { readonly list: string; readonly by: string; readonly view: number }>,
+    places: {} as Record<
+      string,
+      { readonly list: string; readonly by: string; readonly view: number }
+    >,
   }),
   ({ seen, places }, { id, settings }, view) => {
     if (seen[id] === view.number) return true
@@ -178,11 +197,15 @@ export function allReachTheLastView(options: DeadlineOptions = {}): Property {
     { services: membershipService, stores: storeNode },
     ({ services, stores }) => {
       const { view, queue } = services[0]!
-      if (!view.complete) return `view ${view.number} waits for ${formatPendingMembers(services[0]!)}`
+      if (!view.complete)
+        return `view ${view.number} waits for ${formatPendingMembers(services[0]!)}`
       if (queue.length > 0) return `${queue.length} changes wait`
-      const behind = stores.filter((store) => store.view?.number !== view.number || !store.view.complete)
+      const behind = stores.filter(
+        (store) => store.view?.number !== view.number || !store.view.complete,
+      )
       return (
-        behind.length === 0 || `${behind.map(({ id }) => id).join(', ')} have not reached view ${view.number}`
+        behind.length === 0 ||
+        `${behind.map(({ id }) => id).join(', ')} have not reached view ${view.number}`
       )
     },
     options,
@@ -191,7 +214,8 @@ export function allReachTheLastView(options: DeadlineOptions = {}): Property {
 
 function formatPendingMembers({ view, transferred }: MembershipService): string {
   let waiting = ''
-  for (const { id } of view.members) if (!transferred.includes(id)) waiting += waiting === '' ? id : `, ${id}`
+  for (const { id } of view.members)
+    if (!transferred.includes(id)) waiting += waiting === '' ? id : `, ${id}`
   return waiting
 }
 
@@ -221,7 +245,8 @@ function findMisplacedKey(stores: readonly StoreNode[], members: readonly Member
         return `${store.id} still has ${key}, which is on ${replicas.join(', ')}`
       for (const id of replicas) {
         const other = getField(byId.get(id)?.cells ?? {}, key) ?? neverWritten
-        if (compareVersions(other, cell) < 0) return `${id} lacks the version of ${key} that ${store.id} has`
+        if (compareVersions(other, cell) < 0)
+          return `${id} lacks the version of ${key} that ${store.id} has`
       }
     }
   return null

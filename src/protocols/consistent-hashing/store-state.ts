@@ -39,7 +39,9 @@ export interface StoreNode {
   cells: Record<string, Cell>
   operations: Operation[]
   operationCount: number
-  /** The nodes of the view's base whose data has been merged, with this one if it has kept its own. */
+  /**
+   * The nodes of the view's base whose data has been merged, with this one if it has kept its own.
+   */
   handedOver: NodeId[]
   /** The nodes of the view's base that have installed the view but lost their data. */
   emptySources?: NodeId[]
@@ -65,7 +67,10 @@ export function getReplicas(state: StoreNode, view: View, key: string): readonly
 export function servesKey(state: StoreNode, view: View, key: string): boolean {
   if (!state.admitted) return false
   if (view.complete) return getReplicas(state, view, key).includes(state.id)
-  return getReplicas(state, view, key).includes(state.id) && !receivesKey(state.settings, view, state.id, key)
+  return (
+    getReplicas(state, view, key).includes(state.id) &&
+    !receivesKey(state.settings, view, state.id, key)
+  )
 }
 
 export function getCell(state: StoreNode, key: string): Cell {

@@ -15,7 +15,8 @@ type Handler<Message> = (state: StoreNode, message: Message, ctx: StoreContext) 
 export function inCurrentView<Message>(handler: Handler<Message>): Handler<Message & ViewMessage> {
   return (state, message, ctx) => {
     if (isCurrent(state, message)) handler(state, message, ctx)
-    else if (message.type === 'query' || message.type === 'store') synchronizeViews(state, message.view, ctx)
+    else if (message.type === 'query' || message.type === 'store')
+      synchronizeViews(state, message.view, ctx)
   }
 }
 
@@ -23,13 +24,15 @@ function isCurrent({ view, settings }: StoreNode, message: ViewMessage): boolean
   if (view === null) return false
   if (view.number === message.view) return true
   return (
-    message.type === 'store' && selectRules(settings.bug ?? undefined).takesWrites(view.number, message.view)
+    message.type === 'store' &&
+    selectRules(settings.bug ?? undefined).takesWrites(view.number, message.view)
   )
 }
 
 /** Updates whichever of the coordinator and this node is behind, so that the retry succeeds. */
 function synchronizeViews(state: StoreNode, coordinatorView: number, ctx: StoreContext): void {
   const { view } = state
-  if (view !== null && view.number > coordinatorView) ctx.send(ctx.from, { type: 'newerView', view })
+  if (view !== null && view.number > coordinatorView)
+    ctx.send(ctx.from, { type: 'newerView', view })
   else sendHello(state, ctx)
 }

@@ -18,7 +18,10 @@ export interface View {
 }
 
 /** Whether `a` is a later view than `b`, or the same one but complete. */
-export function isNewer(a: Pick<View, 'number' | 'complete'>, b: Pick<View, 'number' | 'complete'>): boolean {
+export function isNewer(
+  a: Pick<View, 'number' | 'complete'>,
+  b: Pick<View, 'number' | 'complete'>,
+): boolean {
   return a.number > b.number || (a.number === b.number && a.complete && !b.complete)
 }
 

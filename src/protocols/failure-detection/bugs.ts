@@ -24,7 +24,8 @@ export const swimBugs = {
   },
   'gives-up-where-nobody-helps': {
     id: 'FD6',
-    brokenRule: 'A failed probe raises no suspicion if no other member is available for an indirect probe.',
+    brokenRule:
+      'A failed probe raises no suspicion if no other member is available for an indirect probe.',
     violates: 'everybody knows who has gone',
     rules: { isSilent: (helpers) => helpers > 0 },
   },
@@ -37,7 +38,8 @@ export const swimBugs = {
   },
   'counts-a-witness-twice': {
     id: 'FD8',
-    brokenRule: 'Repeated confirmations from one member shorten a suspicion as if they were independent.',
+    brokenRule:
+      'Repeated confirmations from one member shorten a suspicion as if they were independent.',
     violates: 'only different witnesses shorten a suspicion',
     rules: { isNewWitness: () => true },
   },

@@ -52,7 +52,13 @@ export function applyUpdates(updates: readonly News[], state: Swim, ctx: Ctx): v
  * Sets a member's status and queues it for dissemination. For a suspicion, `by` is the member that
  * raised it.
  */
-export function setStatus(member: NodeId, status: Opinion, state: Swim, ctx: Ctx, by?: NodeId): void {
+export function setStatus(
+  member: NodeId,
+  status: Opinion,
+  state: Swim,
+  ctx: Ctx,
+  by?: NodeId,
+): void {
   state.opinions[member] = status
   queueUpdate(member, state)
   delete state.suspicions[member]

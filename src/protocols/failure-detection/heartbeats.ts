@@ -4,7 +4,12 @@ import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { type HeartbeatBug, heartbeatBugs, selectHeartbeatRules } from './heartbeat-bugs.ts'
-import { addInterval, computeDistribution, createInitialIntervals, type Intervals } from './intervals.ts'
+import {
+  addInterval,
+  computeDistribution,
+  createInitialIntervals,
+  type Intervals,
+} from './intervals.ts'
 import type { Standing } from './member-status.ts'
 import { phi } from './phi.ts'
 import type { Verdict } from './state.ts'
@@ -162,12 +167,17 @@ function computePhi(
   const history = heard[member]
   if (history === undefined) return 0
   const { mean, deviation } = computeDistribution(history.intervals, period)
-  return phi(steadyNow - Math.max(history.last, awakeSince), mean, Math.max(deviation, deviationMin))
+  return phi(
+    steadyNow - Math.max(history.last, awakeSince),
+    mean,
+    Math.max(deviation, deviationMin),
+  )
 }
 
 function isSilent(member: NodeId, state: Heartbeats, ctx: Ctx): boolean {
   const { period = seconds(1), timeout = 5 * period, threshold } = ctx.options
-  if (threshold !== undefined) return computePhi(state, member, ctx.steadyNow, ctx.options) >= threshold
+  if (threshold !== undefined)
+    return computePhi(state, member, ctx.steadyNow, ctx.options) >= threshold
   return ctx.steadyNow - Math.max(state.heard[member]!.last, state.awakeSince) >= timeout
 }
 

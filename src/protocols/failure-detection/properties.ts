@@ -78,7 +78,10 @@ const checkAccuracyOptions = is.options<AccuracyOptions>({
  * guarantee this with unbounded delays. Gossip also misses a member occasionally; allow for that
  * with `exceptions`.
  */
-export function nobodyIsGivenUp(detector: NodeKind<Opinions>, options: AccuracyOptions = {}): Property {
+export function nobodyIsGivenUp(
+  detector: NodeKind<Opinions>,
+  options: AccuracyOptions = {},
+): Property {
   const { by, of, exceptions = 0 } = checkAccuracyOptions(options, 'nobodyIsGivenUp()')
   const name = `nobody is given up who is there${by === undefined ? '' : `, by ${by.join(', ')}`}`
   const listFalseVerdicts = ({ opinions }: Opinions, id: NodeId): string[] => {
@@ -103,8 +106,12 @@ export function nobodyIsGivenUp(detector: NodeKind<Opinions>, options: AccuracyO
     (counts, state, { id }) => {
       const verdicts = listFalseVerdicts(state, id)
       counts[id] = verdicts.length
-      const total = verdicts.length === 0 ? 0 : Object.values(counts).reduce((sum, count) => sum + count)
-      return total <= exceptions || `${total} false verdicts stand, where ${exceptions} may: ${verdicts[0]}`
+      const total =
+        verdicts.length === 0 ? 0 : Object.values(counts).reduce((sum, count) => sum + count)
+      return (
+        total <= exceptions ||
+        `${total} false verdicts stand, where ${exceptions} may: ${verdicts[0]}`
+      )
     },
   )
 }

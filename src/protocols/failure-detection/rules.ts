@@ -4,7 +4,8 @@ import { getCurrentIndex, type Random, type Round } from './round.ts'
 /** The rules of SWIM that planted bugs break. */
 export const rules = {
   /** With Lifeguard, only confirmations from distinct members shorten a suspicion. */
-  isNewWitness: (witnesses: readonly string[], witness: string): boolean => !witnesses.includes(witness),
+  isNewWitness: (witnesses: readonly string[], witness: string): boolean =>
+    !witnesses.includes(witness),
   /** Whether an update replaces the current status (§4.2). */
   overrides,
   /**

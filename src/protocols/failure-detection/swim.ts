@@ -50,7 +50,12 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
       state.isKnown = true
       if (asked !== null) {
         ctx.cancel('nack', `${number} ${asked}`)
-        ctx.send(asked, { type: 'ack', number, asked: null, news: takePiggybackUpdates(asked, state, ctx) })
+        ctx.send(asked, {
+          type: 'ack',
+          number,
+          asked: null,
+          news: takePiggybackUpdates(asked, state, ctx),
+        })
       } else if (state.probe?.number === number) {
         state.probe = null
         adjustLocalHealth(-1, state, ctx)
@@ -102,7 +107,9 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
     pushPull(state, ctx) {
       const list = createMemberList(state, ctx)
       ctx.after(scalePushPullInterval(ctx.options.pushPullEvery!, list.members.length), 'pushPull')
-      const alive = list.members.filter((other) => other !== ctx.self && standingOf(state, other) === 'alive')
+      const alive = list.members.filter(
+        (other) => other !== ctx.self && standingOf(state, other) === 'alive',
+      )
       if (alive.length > 0) ctx.send(ctx.random.pick(alive), { type: 'push', ...list })
     },
     suspicion(state, ctx, suspect) {
@@ -122,7 +129,13 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
  */
 export const swim = withParsedOptions(definition, resolveSwimOptions)
 
-function sendPing(to: NodeId, number: number, requester: NodeId | null, state: Swim, ctx: Ctx): void {
+function sendPing(
+  to: NodeId,
+  number: number,
+  requester: NodeId | null,
+  state: Swim,
+  ctx: Ctx,
+): void {
   ctx.send(to, {
     type: 'ping',
     number,
@@ -136,7 +149,8 @@ function sendPing(to: NodeId, number: number, requester: NodeId | null, state: S
 function pickProbeTarget(state: Swim, ctx: Ctx): NodeId | null {
   const size = ctx.peers.length + state.newcomers.length
   if (size === 0) return null
-  if (state.round === null || state.round.turns === state.round.size) state.round = newRound(size, ctx.random)
+  if (state.round === null || state.round.turns === state.round.size)
+    state.round = newRound(size, ctx.random)
   const index = ctx.options.rules.target(state.round, ctx.random)
   state.round.turns++
   return getMemberAt(index, state, ctx)

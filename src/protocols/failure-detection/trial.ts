@@ -37,7 +37,8 @@ const definition = defineNode<Trial, Verdict, DetectorTrialOptions, 'strike'>('d
   on: {
     verdict(state, { member, standing }, ctx) {
       const previous = state.victims[member]
-      if (previous === undefined) ctx.note(standing === 'faulty' ? 'a false verdict' : 'a false suspicion')
+      if (previous === undefined)
+        ctx.note(standing === 'faulty' ? 'a false verdict' : 'a false suspicion')
       if (previous === undefined || previous === standing || previous === 'faulty') return
       state.victims[member] = standing
       ctx.measure(

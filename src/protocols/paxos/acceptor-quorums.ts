@@ -23,8 +23,14 @@ export function checkDeciders(deciders: Deciders, where: string): void {
 }
 
 /** Returns whether `members` form a quorum for `phase`. */
-export function formsQuorum(deciders: Deciders, phase: QuorumPhase, members: readonly NodeId[]): boolean {
-  return typeof deciders === 'number' ? 2 * members.length > deciders : isQuorum(deciders, phase, members)
+export function formsQuorum(
+  deciders: Deciders,
+  phase: QuorumPhase,
+  members: readonly NodeId[],
+): boolean {
+  return typeof deciders === 'number'
+    ? 2 * members.length > deciders
+    : isQuorum(deciders, phase, members)
 }
 
 /** Like `formsQuorum`, for acceptors given by node index. */

@@ -33,7 +33,10 @@ export const acceptorHandlers = {
     state.promised = ballot
     ctx.reply({ type: 'promise', ballot, accepted: state.accepted })
   },
-  /** Phase 2b: accepts, "unless it has already responded to a prepare request having a number greater". */
+  /**
+   * Phase 2b: accepts, "unless it has already responded to a prepare request having a number
+   * greater".
+   */
   accept(state: Acceptor, { ballot, value }: Messages['accept'], ctx: Ctx): void {
     const { rules, learners } = resolvePaxosOptions(ctx)
     if (!rules.mayAccept(state.promised, ballot)) {

@@ -10,5 +10,10 @@ import { paxosRules } from './proposal-properties.ts'
  */
 export function paxosInvariants(acceptors: Deciders): readonly Property[] {
   checkDeciders(acceptors, 'paxosInvariants(acceptors)')
-  return [paxosAgreement, paxosPromisesKept, oneValueChosenByPaxos(acceptors), ...paxosRules(acceptors)]
+  return [
+    paxosAgreement,
+    paxosPromisesKept,
+    oneValueChosenByPaxos(acceptors),
+    ...paxosRules(acceptors),
+  ]
 }

@@ -50,7 +50,10 @@ export const learnerHandlers = {
       compareBallots(proposal.ballot, ballot) === 0 ? [acceptor] : [],
     )
     // Continue only if this acceptor completes the quorum.
-    if (!isPhaseQuorum(settings, 2, inThisBallot) || isPhaseQuorum(settings, 2, inThisBallot.slice(0, -1)))
+    if (
+      !isPhaseQuorum(settings, 2, inThisBallot) ||
+      isPhaseQuorum(settings, 2, inThisBallot.slice(0, -1))
+    )
       return
     state.decided ??= value
     ctx.cancel('inquire')

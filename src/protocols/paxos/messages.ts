@@ -10,7 +10,10 @@ export interface Proposal {
   readonly value: Value
 }
 
-/** The messages of single-decree Paxos, by the names of "Paxos Made Simple" (Lamport 2001, §2.2–2.3). */
+/**
+ * The messages of single-decree Paxos, by the names of "Paxos Made Simple" (Lamport 2001,
+ * §2.2–2.3).
+ */
 export type PaxosMessage =
   /** Phase 1a: asks for a promise never again to accept a proposal numbered less than `ballot`. */
   | { readonly type: 'prepare'; readonly ballot: Ballot }
@@ -20,7 +23,10 @@ export type PaxosMessage =
   | { readonly type: 'accept'; readonly ballot: Ballot; readonly value: Value }
   /** Phase 2b, to the learners. */
   | { readonly type: 'accepted'; readonly ballot: Ballot; readonly value: Value }
-  /** Tells a proposer to abandon its proposal, as a higher number has been promised (§2.2, last paragraph). */
+  /**
+   * Tells a proposer to abandon its proposal, as a higher number has been promised (§2.2, last
+   * paragraph).
+   */
   | { readonly type: 'rejected'; readonly ballot: Ballot; readonly promised: Ballot }
   /** A learner asks what has been accepted, as it may have missed it (§2.3). */
   | { readonly type: 'inquire' }

@@ -20,7 +20,9 @@ export interface PaxosOptions {
   readonly learners?: readonly NodeId[]
   /** The quorums, which also name the acceptors. @defaultValue majorities of the acceptors */
   readonly quorums?: Quorums
-  /** The values that a proposer may propose; it picks one at each start. @defaultValue its own name */
+  /**
+   * The values that a proposer may propose; it picks one at each start. @defaultValue its own name
+   */
   readonly values?: readonly Value[]
   /**
    * The range from which each wait before a ballot is drawn, µs. Proposers with equal waits can
@@ -44,7 +46,8 @@ export function resolvePaxosOptions(ctx: Ctx) {
   const sameKindNodes = nodes.filter((node) => node === self || peers.includes(node))
   return {
     proposers: options.proposers ?? sameKindNodes,
-    acceptors: options.acceptors ?? (options.quorums ? listQuorumServers(options.quorums) : sameKindNodes),
+    acceptors:
+      options.acceptors ?? (options.quorums ? listQuorumServers(options.quorums) : sameKindNodes),
     quorums: options.quorums,
     learners: options.learners ?? sameKindNodes,
     values: options.values ?? [self],
@@ -94,7 +97,8 @@ export function withCheckedOptions<State>(
   return withParsedOptions(node, (options: PaxosOptions) => {
     const { quorums, acceptors } = is.options(shape)(options, `${kind}()`)
     for (const role of required)
-      if (role !== 'acceptors' || quorums === undefined) is.names()(options[role], `${kind}({ ${role} })`)
+      if (role !== 'acceptors' || quorums === undefined)
+        is.names()(options[role], `${kind}({ ${role} })`)
     if (quorums !== undefined && acceptors !== undefined) {
       const servers = listQuorumServers(quorums)
       is.ensure(

@@ -3,8 +3,19 @@ import { type Acceptor, acceptorHandlers, newAcceptor } from './acceptor.ts'
 import { selectRules } from './bugs.ts'
 import { inquire, type Learner, learnerHandlers, newLearner } from './learner.ts'
 import type { PaxosMessage } from './messages.ts'
-import { newProposer, type Proposer, propose, proposerHandlers, startProposing } from './proposer.ts'
-import { type PaxosOptions, resolvePaxosOptions, type Timeout, withCheckedOptions } from './options.ts'
+import {
+  type PaxosOptions,
+  resolvePaxosOptions,
+  type Timeout,
+  withCheckedOptions,
+} from './options.ts'
+import {
+  newProposer,
+  type Proposer,
+  propose,
+  proposerHandlers,
+  startProposing,
+} from './proposer.ts'
 
 /** A node that plays all three roles, as servers usually do (Lamport 2001, §2.5). */
 export interface PaxosNode extends Proposer, Acceptor, Learner {}

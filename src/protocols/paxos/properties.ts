@@ -6,8 +6,8 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
-import { compareBallots, formatBallot } from './ballot.ts'
 import { checkDeciders, type Deciders, formsQuorum } from './acceptor-quorums.ts'
+import { compareBallots, formatBallot } from './ballot.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
 
@@ -37,8 +37,14 @@ export const everyLearnerDecides = (options: { readonly within?: Micros } = {}):
  * value v" (P2, Lamport 2001, §2.2). Checked on acceptor state, before any learner knows.
  * @param acceptors The number of acceptors, or their quorums.
  */
-function oneValueIsChosen<State extends Acceptor>(kind: NodeKind<State>, acceptors: Deciders): Property {
-  checkDeciders(acceptors, 'the acceptors of oneValueChosenByPaxos() or oneValueChosenByAcceptors()')
+function oneValueIsChosen<State extends Acceptor>(
+  kind: NodeKind<State>,
+  acceptors: Deciders,
+): Property {
+  checkDeciders(
+    acceptors,
+    'the acceptors of oneValueChosenByPaxos() or oneValueChosenByAcceptors()',
+  )
   return alwaysWithMemory(
     'one value is chosen',
     kind,
@@ -64,14 +70,16 @@ function oneValueIsChosen<State extends Acceptor>(kind: NodeKind<State>, accepto
 }
 
 /** At most one value is ever accepted by a quorum of `paxos()` nodes. */
-export const oneValueChosenByPaxos = (acceptors: Deciders): Property => oneValueIsChosen(paxos, acceptors)
+export const oneValueChosenByPaxos = (acceptors: Deciders): Property =>
+  oneValueIsChosen(paxos, acceptors)
 /** At most one value is ever accepted by a quorum of standalone acceptors. */
 export const oneValueChosenByAcceptors = (acceptors: Deciders): Property =>
   oneValueIsChosen(acceptor, acceptors)
 
 /**
- * "An acceptor can accept a proposal numbered n iff it has not responded to a prepare request having a number greater than n"
- * (P1a, Lamport 2001, §2.2), and remembers over a crash what it has promised and accepted (§2.5).
+ * "An acceptor can accept a proposal numbered n iff it has not responded to a prepare request
+ * having a number greater than n" (P1a, Lamport 2001, §2.2), and remembers over a crash what it has
+ * promised and accepted (§2.5).
  */
 function promisesAreKept<State extends Acceptor>(kind: NodeKind<State>): Property {
   return alwaysStep(

@@ -1,8 +1,8 @@
 import type { Answer, WatchedNodes } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
-import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
 import { type Deciders, hasQuorumWithout } from './acceptor-quorums.ts'
+import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
 
 interface Accepted {
   readonly ballot: Ballot
@@ -26,7 +26,10 @@ export const newProposalHistory = (): ProposalHistory => ({ values: {}, accepted
 /** Returns whether a phase 1 quorum exists without the acceptors at the given node indexes. */
 type QuorumWithoutCheck = (excluded: readonly number[]) => boolean
 
-export function createQuorumWithoutCheck(nodes: WatchedNodes, deciders: Deciders): QuorumWithoutCheck {
+export function createQuorumWithoutCheck(
+  nodes: WatchedNodes,
+  deciders: Deciders,
+): QuorumWithoutCheck {
   return (excluded) => hasQuorumWithout(nodes, deciders, excluded)
 }
 
@@ -42,14 +45,19 @@ export function checkAcceptedProposal(
   quorumExistsWithout: QuorumWithoutCheck,
 ): Answer | null {
   const acceptorHistory = (accepted[acceptorIndex] ??= [])
-  if (acceptorHistory.length > 0 && compareBallots(acceptorHistory.at(-1)!.ballot, proposal.ballot) === 0)
+  if (
+    acceptorHistory.length > 0 &&
+    compareBallots(acceptorHistory.at(-1)!.ballot, proposal.ballot) === 0
+  )
     return null
   acceptorHistory.push(proposal)
   const ballot = formatBallot(proposal.ballot)
   const value = fingerprint(proposal.value)
   const firstValue = values[ballot]
   if (firstValue !== undefined)
-    return firstValue === value || `${value} is proposed in ballot ${ballot}, and so is ${firstValue}`
+    return (
+      firstValue === value || `${value} is proposed in ballot ${ballot}, and so is ${firstValue}`
+    )
   values[ballot] = value
   const earlier = Object.entries(accepted).flatMap(([index, history]) =>
     history

@@ -3,11 +3,20 @@ import { createMemoryProperty, type NodeView, type Property } from '../../checke
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
+import {
+  checkDeciders,
+  type Deciders,
+  formsQuorum,
+  formsQuorumByIndex,
+} from './acceptor-quorums.ts'
 import { compareBallots, formatBallot } from './ballot.ts'
-import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from './acceptor-quorums.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
-import { checkAcceptedProposal, createQuorumWithoutCheck, newProposalHistory } from './proposal-history.ts'
+import {
+  checkAcceptedProposal,
+  createQuorumWithoutCheck,
+  newProposalHistory,
+} from './proposal-history.ts'
 import { type Proposer, proposer } from './proposer.ts'
 
 /**
@@ -41,19 +50,23 @@ function createRuleProperties(
 }
 
 /**
- * "Each proposer remembers (in stable storage) the highest-numbered proposal it has tried to issue, and begins phase 1 with a
- * higher proposal number than any it has already used" (§2.5).
+ * "Each proposer remembers (in stable storage) the highest-numbered proposal it has tried to issue,
+ * and begins phase 1 with a higher proposal number than any it has already used" (§2.5).
  */
 function ballotsIncrease(proposers: NodeKind<Proposer>): Property {
   return alwaysStep(
     'ballots increase',
     proposers,
     ({ round }) => round,
-    (before, round) => round >= before || `the proposer's round went back from ${before} to ${round}`,
+    (before, round) =>
+      round >= before || `the proposer's round went back from ${before} to ${round}`,
   )
 }
 
-/** A proposer proposes only once a majority of the acceptors has promised to accept nothing below its ballot (§2.2, phase 2a). */
+/**
+ * A proposer proposes only once a majority of the acceptors has promised to accept nothing below
+ * its ballot (§2.2, phase 2a).
+ */
 function majorityPromisesFirst(
   proposers: NodeKind<Proposer>,
   acceptors: NodeKind<Acceptor>,
@@ -128,7 +141,9 @@ function onlyChosenIsLearned(
           }
           if (decided === null || decided === undefined) return null
           const learned = fingerprint(decided)
-          return memory.chosen.includes(learned) || `${id} has learned ${learned}, which is not chosen`
+          return (
+            memory.chosen.includes(learned) || `${id} has learned ${learned}, which is not chosen`
+          )
         },
     },
   )

@@ -79,7 +79,10 @@ export const proposerHandlers = {
     const proposals = attempt.promises.flatMap((promise) => promise.accepted ?? [])
     if (proposals.length > 0) ctx.note('a proposer takes over an accepted value')
     attempt.promises = null
-    ctx.broadcast({ type: 'accept', ballot, value: rules.valueToPropose(proposals, state.own!) }, acceptors)
+    ctx.broadcast(
+      { type: 'accept', ballot, value: rules.valueToPropose(proposals, state.own!) },
+      acceptors,
+    )
   },
   /**
    * Abandons the attempt. After the backoff, the next one uses a round above the acceptor's

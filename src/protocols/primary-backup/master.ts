@@ -38,7 +38,12 @@ function changeRoles(state: PrimaryBackupMaster, changes: Partial<Roles>, ctx: C
   for (const server of ctx.options.servers) sendRoles(state, server, 0, ctx)
 }
 
-function sendRoles({ roles }: PrimaryBackupMaster, server: NodeId, heartbeatSentAt: Micros, ctx: Ctx): void {
+function sendRoles(
+  { roles }: PrimaryBackupMaster,
+  server: NodeId,
+  heartbeatSentAt: Micros,
+  ctx: Ctx,
+): void {
   ctx.send(server, { type: 'roles', roles, heard: heartbeatSentAt })
 }
 
@@ -76,7 +81,11 @@ function checkServers(state: PrimaryBackupMaster, ctx: Ctx): void {
     (server) => server !== roles.primary && !roles.backups.includes(server) && isAlive(server),
   )
   if (state.roles.joining === null && next !== undefined && state.heard[next] !== undefined)
-    changeRoles(state, { joining: next, starts: { ...roles.starts, [next]: state.heard[next].starts } }, ctx)
+    changeRoles(
+      state,
+      { joining: next, starts: { ...roles.starts, [next]: state.heard[next].starts } },
+      ctx,
+    )
 }
 
 /**
@@ -99,53 +108,57 @@ function replacePrimary(state: PrimaryBackupMaster, backups: readonly NodeId[], 
   changeRoles(state, { reign: roles.number + 1, primary, backups: others, joining: null }, ctx)
 }
 
-const master = defineNode<PrimaryBackupMaster, PrimaryBackupMessage, PrimaryBackupMasterOptions, 'look'>(
-  'primary-backup-master',
-  {
-    initial({ servers }) {
-      return {
-        roles: {
-          number: 1,
-          reign: 1,
-          primary: servers[0] ?? '',
-          backups: servers.slice(1),
-          joining: null,
-          starts: Object.fromEntries(servers.map((server) => [server, 1])),
-        },
-        heard: {},
-        suspended: null,
-      }
-    },
-    // Suspended backups never follow the old term again, so a takeover must survive a restart.
-    persistent: ['roles', 'suspended'],
-    boot(_state, ctx) {
-      ctx.after(ctx.options.timeout ?? ms(200), 'look')
-    },
-    on: {
-      alive(state, { starts, at }, ctx) {
-        // `heard` is lost in a restart, so the roles also identify dead incarnations.
-        if (starts < (state.heard[ctx.from]?.starts ?? state.roles.starts[ctx.from] ?? 0)) return
-        state.heard[ctx.from] = { at: ctx.steadyNow, starts }
-        // Do not renew the lease of a primary that is being replaced.
-        if (state.suspended === null || ctx.from !== state.roles.primary) sendRoles(state, ctx.from, at, ctx)
+const master = defineNode<
+  PrimaryBackupMaster,
+  PrimaryBackupMessage,
+  PrimaryBackupMasterOptions,
+  'look'
+>('primary-backup-master', {
+  initial({ servers }) {
+    return {
+      roles: {
+        number: 1,
+        reign: 1,
+        primary: servers[0] ?? '',
+        backups: servers.slice(1),
+        joining: null,
+        starts: Object.fromEntries(servers.map((server) => [server, 1])),
       },
-      suspended(state, { number, applied }, ctx) {
-        if (state.suspended === null || number !== state.roles.number + 1) return
-        state.suspended[ctx.from] = applied
-        const { backups } = state.roles
-        if (backups.every((server) => state.suspended![server] !== undefined)) checkServers(state, ctx)
-      },
-      ready(state, { number, server }, ctx) {
-        const { roles, suspended } = state
-        if (suspended !== null || number !== roles.number || roles.joining !== server) return
-        ctx.note('there is a new backup')
-        changeRoles(state, { backups: [...roles.backups, server], joining: null }, ctx)
-      },
-    },
-    timeout: { look: checkServers },
-    steady: ['look'],
+      heard: {},
+      suspended: null,
+    }
   },
-)
+  // Suspended backups never follow the old term again, so a takeover must survive a restart.
+  persistent: ['roles', 'suspended'],
+  boot(_state, ctx) {
+    ctx.after(ctx.options.timeout ?? ms(200), 'look')
+  },
+  on: {
+    alive(state, { starts, at }, ctx) {
+      // `heard` is lost in a restart, so the roles also identify dead incarnations.
+      if (starts < (state.heard[ctx.from]?.starts ?? state.roles.starts[ctx.from] ?? 0)) return
+      state.heard[ctx.from] = { at: ctx.steadyNow, starts }
+      // Do not renew the lease of a primary that is being replaced.
+      if (state.suspended === null || ctx.from !== state.roles.primary)
+        sendRoles(state, ctx.from, at, ctx)
+    },
+    suspended(state, { number, applied }, ctx) {
+      if (state.suspended === null || number !== state.roles.number + 1) return
+      state.suspended[ctx.from] = applied
+      const { backups } = state.roles
+      if (backups.every((server) => state.suspended![server] !== undefined))
+        checkServers(state, ctx)
+    },
+    ready(state, { number, server }, ctx) {
+      const { roles, suspended } = state
+      if (suspended !== null || number !== roles.number || roles.joining !== server) return
+      ctx.note('there is a new backup')
+      changeRoles(state, { backups: [...roles.backups, server], joining: null }, ctx)
+    },
+  },
+  timeout: { look: checkServers },
+  steady: ['look'],
+})
 
 const checkOptions = is.options<PrimaryBackupMasterOptions>(
   { servers: is.names(), timeout: is.time(), heartbeat: is.time() },
@@ -156,6 +169,7 @@ const checkOptions = is.options<PrimaryBackupMasterOptions>(
  * Promotes a backup when the primary is dead. It may restart, but must keep its disk.
  * @throws UsageError for invalid options.
  */
-export const primaryBackupMaster = withParsedOptions(master, (options: PrimaryBackupMasterOptions) =>
-  checkOptions(options, 'primaryBackupMaster()'),
+export const primaryBackupMaster = withParsedOptions(
+  master,
+  (options: PrimaryBackupMasterOptions) => checkOptions(options, 'primaryBackupMaster()'),
 )

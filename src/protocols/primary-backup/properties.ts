@@ -6,7 +6,10 @@ import type { NodeId } from '../../node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupServer, primaryBackup } from './server.ts'
 
-function isPrimaryOfCurrentTerm({ roles, reign, starts }: PrimaryBackupServer, id: NodeId): boolean {
+function isPrimaryOfCurrentTerm(
+  { roles, reign, starts }: PrimaryBackupServer,
+  id: NodeId,
+): boolean {
   return roles?.primary === id && roles.reign === reign && roles.starts[id] === starts
 }
 
@@ -52,7 +55,12 @@ export const backupCompleteness: Property = createMemoryProperty(
         } of masters)
           for (const { id, up, state } of servers) {
             const isMember = id === roles.primary || roles.backups.includes(id)
-            if (up && isMember && state.starts === roles.starts[id] && state.applied < memory.answered)
+            if (
+              up &&
+              isMember &&
+              state.starts === roles.starts[id] &&
+              state.applied < memory.answered
+            )
               return `${id} is a member with ${state.applied} updates, but ${memory.answered} were answered`
           }
         return true
@@ -62,7 +70,10 @@ export const backupCompleteness: Property = createMemoryProperty(
 )
 
 /** The invariants of primary–backup replication. */
-export const primaryBackupInvariants: readonly Property[] = [onlyThePrimaryWrites, backupCompleteness]
+export const primaryBackupInvariants: readonly Property[] = [
+  onlyThePrimaryWrites,
+  backupCompleteness,
+]
 
 /** Liveness: every recovered server becomes a backup again. */
 export function allServersServe(options: { readonly within?: Micros } = {}): Property {
@@ -71,7 +82,9 @@ export function allServersServe(options: { readonly within?: Micros } = {}): Pro
     primaryBackupMaster,
     ([master]) => {
       const { primary, backups, starts } = master!.roles
-      const missing = Object.keys(starts).filter((server) => server !== primary && !backups.includes(server))
+      const missing = Object.keys(starts).filter(
+        (server) => server !== primary && !backups.includes(server),
+      )
       return missing.length === 0 || `${missing.join(', ')} are not backups`
     },
     options,

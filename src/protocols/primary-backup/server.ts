@@ -61,71 +61,73 @@ export interface PrimaryBackupServer {
 
 type Ctx = Context<PrimaryBackupMessage, PrimaryBackupOptions, 'heartbeat'>
 
-const definition = defineNode<PrimaryBackupServer, PrimaryBackupMessage, PrimaryBackupOptions, 'heartbeat'>(
-  'primary-backup',
-  {
-    initial({ machine = keyValueStore }) {
-      return {
-        starts: 0,
-        roles: null,
-        suspendedFor: 0,
-        reign: 0,
-        applied: 0,
-        replica: newReplica(machine),
-        leaseUntil: 0,
-        acknowledged: {},
-        appliedBefore: 0,
-        recent: [],
-        waiting: [],
-      }
-    },
-    persistent: ['starts'],
-    boot(state, ctx) {
-      state.starts++
-      sendHeartbeat(state, ctx)
-    },
-    on: {
-      register: handleRequest,
-      command: handleRequest,
-      query: handleRequest,
-      roles(state, { roles, heard }, ctx) {
-        state.leaseUntil = Math.max(state.leaseUntil, heard + (ctx.options.lease ?? ms(150)))
-        if (roles.number > (state.roles?.number ?? 0)) adoptRoles(state, roles, ctx)
-        sendReadyResponses(state, ctx)
-      },
-      suspend(state, { number }, ctx) {
-        state.suspendedFor = Math.max(state.suspendedFor, number)
-        // The master is asking the incarnation in its roles. A later one has lost that data.
-        if ((state.roles?.starts[ctx.self] ?? 1) === state.starts)
-          ctx.reply({ type: 'suspended', number, applied: state.applied })
-      },
-      update(state, { reign, index, entry }, ctx) {
-        // A term's updates apply only on top of that term's state copy.
-        if (isStale(state, reign) || reign > state.reign) return
-        if (index === state.applied + 1) apply(state, entry, ctx)
-        acknowledge(state, ctx)
-      },
-      copy(state, { reign, applied, replica }, ctx) {
-        if (isStale(state, reign)) return
-        // A copy may be a duplicate, or older than the updates since.
-        if (reign > state.reign || applied > state.applied)
-          Object.assign(state, { reign, applied, replica: clone(replica) })
-        acknowledge(state, ctx)
-      },
-      ack(state, { reign, starts, applied }, ctx) {
-        const { roles } = state
-        if (roles === null || !isPrimary(state, ctx) || reign !== roles.reign) return
-        if (starts !== roles.starts[ctx.from]) return
-        const ack = state.acknowledged[ctx.from]
-        if (ack?.starts === starts && ack.applied >= applied) return
-        state.acknowledged[ctx.from] = { starts, applied }
-        sendReadyResponses(state, ctx)
-      },
-    },
-    timeout: { heartbeat: sendHeartbeat },
-    steady: ['heartbeat'],
+const definition = defineNode<
+  PrimaryBackupServer,
+  PrimaryBackupMessage,
+  PrimaryBackupOptions,
+  'heartbeat'
+>('primary-backup', {
+  initial({ machine = keyValueStore }) {
+    return {
+      starts: 0,
+      roles: null,
+      suspendedFor: 0,
+      reign: 0,
+      applied: 0,
+      replica: newReplica(machine),
+      leaseUntil: 0,
+      acknowledged: {},
+      appliedBefore: 0,
+      recent: [],
+      waiting: [],
+    }
   },
-)
+  persistent: ['starts'],
+  boot(state, ctx) {
+    state.starts++
+    sendHeartbeat(state, ctx)
+  },
+  on: {
+    register: handleRequest,
+    command: handleRequest,
+    query: handleRequest,
+    roles(state, { roles, heard }, ctx) {
+      state.leaseUntil = Math.max(state.leaseUntil, heard + (ctx.options.lease ?? ms(150)))
+      if (roles.number > (state.roles?.number ?? 0)) adoptRoles(state, roles, ctx)
+      sendReadyResponses(state, ctx)
+    },
+    suspend(state, { number }, ctx) {
+      state.suspendedFor = Math.max(state.suspendedFor, number)
+      // The master is asking the incarnation in its roles. A later one has lost that data.
+      if ((state.roles?.starts[ctx.self] ?? 1) === state.starts)
+        ctx.reply({ type: 'suspended', number, applied: state.applied })
+    },
+    update(state, { reign, index, entry }, ctx) {
+      // A term's updates apply only on top of that term's state copy.
+      if (isStale(state, reign) || reign > state.reign) return
+      if (index === state.applied + 1) apply(state, entry, ctx)
+      acknowledge(state, ctx)
+    },
+    copy(state, { reign, applied, replica }, ctx) {
+      if (isStale(state, reign)) return
+      // A copy may be a duplicate, or older than the updates since.
+      if (reign > state.reign || applied > state.applied)
+        Object.assign(state, { reign, applied, replica: clone(replica) })
+      acknowledge(state, ctx)
+    },
+    ack(state, { reign, starts, applied }, ctx) {
+      const { roles } = state
+      if (roles === null || !isPrimary(state, ctx) || reign !== roles.reign) return
+      if (starts !== roles.starts[ctx.from]) return
+      const ack = state.acknowledged[ctx.from]
+      if (ack?.starts === starts && ack.applied >= applied) return
+      state.acknowledged[ctx.from] = { starts, applied }
+      sendReadyResponses(state, ctx)
+    },
+  },
+  timeout: { heartbeat: sendHeartbeat },
+  steady: ['heartbeat'],
+})
 
 const checkOptions = is.options<PrimaryBackupOptions>(
   {
@@ -170,7 +172,10 @@ function listFollowers({ backups, joining }: Roles): readonly NodeId[] {
  * Returns the update count acknowledged by a server's current incarnation, or `null` if it needs a
  * full copy.
  */
-function getAcknowledgedIndex({ acknowledged, roles }: PrimaryBackupServer, server: NodeId): number | null {
+function getAcknowledgedIndex(
+  { acknowledged, roles }: PrimaryBackupServer,
+  server: NodeId,
+): number | null {
   const ack = acknowledged[server]
   return ack !== undefined && ack.starts === roles!.starts[server] ? ack.applied : null
 }
@@ -180,7 +185,8 @@ function adoptRoles(state: PrimaryBackupServer, roles: Roles, ctx: Ctx): void {
   state.roles = roles
   state.appliedBefore = state.applied
   if (isNewTerm) {
-    for (const { caller } of state.waiting) ctx.replyTo(caller, { type: 'notLeader', leader: roles.primary })
+    for (const { caller } of state.waiting)
+      ctx.replyTo(caller, { type: 'notLeader', leader: roles.primary })
     Object.assign(state, { waiting: [], recent: [], acknowledged: {} })
     if (isPrimary(state, ctx)) state.reign = roles.reign
   }
@@ -205,7 +211,9 @@ function handleRequest(state: PrimaryBackupServer, message: LogRequest, ctx: Ctx
     const index = state.applied
     state.waiting.push({ index, caller, answer })
     state.recent.push({ index, entry })
-    const followers = listFollowers(roles).filter((server) => getAcknowledgedIndex(state, server) !== null)
+    const followers = listFollowers(roles).filter(
+      (server) => getAcknowledgedIndex(state, server) !== null,
+    )
     ctx.broadcast({ type: 'update', reign: roles.reign, index, entry }, followers)
   }
   sendReadyResponses(state, ctx)
@@ -237,7 +245,8 @@ function sendReadyResponses(state: PrimaryBackupServer, ctx: Ctx): void {
     followers.some((server) => (getAcknowledgedIndex(state, server) ?? 0) < index),
   )
   if (!mayServe(ctx.steadyNow, state.leaseUntil)) return
-  for (const { index, caller, answer } of waiting) if (index <= acknowledgedIndex) ctx.replyTo(caller, answer)
+  for (const { index, caller, answer } of waiting)
+    if (index <= acknowledgedIndex) ctx.replyTo(caller, answer)
   state.waiting = waiting.filter(({ index }) => index > acknowledgedIndex)
 }
 
@@ -254,7 +263,11 @@ function resend(state: PrimaryBackupServer, ctx: Ctx): void {
     else
       for (const { index, entry } of recent)
         if (index > acknowledgedIndex) ctx.send(server, { type: 'update', reign, index, entry })
-    if (server === joining && acknowledgedIndex !== null && acknowledgedIndex >= state.appliedBefore)
+    if (
+      server === joining &&
+      acknowledgedIndex !== null &&
+      acknowledgedIndex >= state.appliedBefore
+    )
       ctx.send(ctx.options.master, { type: 'ready', number, server })
   }
 }

@@ -16,7 +16,8 @@ const persistentFieldsExcept = (...fields: readonly string[]) =>
 export const raftBugs = {
   'commits-older-term-by-count': {
     id: 'R1',
-    brokenRule: 'A leader commits an entry of an older term as soon as a majority has it (Figure 8).',
+    brokenRule:
+      'A leader commits an entry of an older term as soon as a majority has it (Figure 8).',
     violates: 'leader completeness',
     rules: {
       commitIndex: (server, leader, self) =>
@@ -31,7 +32,8 @@ export const raftBugs = {
   },
   'forgets-its-vote': {
     id: 'R3',
-    brokenRule: 'votedFor is not on stable storage: a server that restarts votes again in the same term.',
+    brokenRule:
+      'votedFor is not on stable storage: a server that restarts votes again in the same term.',
     violates: 'election safety',
     rules: { persistent: persistentFieldsExcept('votedFor') },
   },
@@ -78,13 +80,15 @@ export const raftBugs = {
   },
   'lease-ignores-drift': {
     id: 'R12b',
-    brokenRule: 'A lease lasts a whole election timeout of the leader’s clock, as if no clock ever drifted.',
+    brokenRule:
+      'A lease lasts a whole election timeout of the leader’s clock, as if no clock ever drifted.',
     violates: 'linearizability',
     rules: { leaseTime: (electionTimeoutMin) => electionTimeoutMin },
   },
   'counts-votes-as-a-list': {
     id: 'R13',
-    brokenRule: 'Votes are counted as a list instead of a set of voters, so a duplicate counts twice.',
+    brokenRule:
+      'Votes are counted as a list instead of a set of voters, so a duplicate counts twice.',
     violates: 'election safety',
     rules: {
       countVote(votes, from) {

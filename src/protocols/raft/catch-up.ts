@@ -14,7 +14,9 @@ import { findProgress, type Progress, type Server } from './state.ts'
 
 /** Whether the server is a leader that has to keep its log and snapshot for a follower. */
 export function isCompactionPaused({ role }: Server): boolean {
-  return role.type === 'leader' && role.progress.some(({ catchUpIndex }) => catchUpIndex !== undefined)
+  return (
+    role.type === 'leader' && role.progress.some(({ catchUpIndex }) => catchUpIndex !== undefined)
+  )
 }
 
 /** Called after the follower has answered a chunk of the snapshot that ends at `snapshotIndex`. */
@@ -32,7 +34,9 @@ export function trackSnapshotTransfer(
   trackCatchUp(server, progress, ctx)
 }
 
-/** Called after any response. Ends the pause once a snapshot would not strand the follower again. */
+/**
+ * Called after any response. Ends the pause once a snapshot would not strand the follower again.
+ */
 export function trackCatchUp(server: Server, progress: Progress, ctx: Ctx): void {
   const { catchUpIndex, matchIndex, nextIndex } = progress
   if (catchUpIndex === undefined) return

@@ -1,8 +1,8 @@
 import type { Applied } from '../../problems/sessions.ts'
 import { isCompactionPaused } from './catch-up.ts'
-import { couldBeMajority } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { entryAt, getCurrentConfiguration, lastIndex } from './log.ts'
+import { couldBeMajority } from './membership/configuration.ts'
 import { advanceLeadershipTransfer, advanceMembershipChange } from './membership/membership.ts'
 import { serveReads } from './reads.ts'
 import { takeSnapshot } from './snapshots.ts'
@@ -46,7 +46,10 @@ export function applyCommitted(server: Server, ctx: Ctx): void {
     if (entry.type === 'register' || entry.type === 'command')
       respondToClient(server, index, rules.apply(server.replica, machine, index, entry), ctx)
   }
-  if (server.lastApplied - server.snapshot.lastIndex >= snapshotThreshold && !isCompactionPaused(server))
+  if (
+    server.lastApplied - server.snapshot.lastIndex >= snapshotThreshold &&
+    !isCompactionPaused(server)
+  )
     takeSnapshot(server, ctx)
 }
 

@@ -1,7 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
-import { isVoter, listServers, majoritySatisfies } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import {
   append,
@@ -11,6 +10,7 @@ import {
   getLogEnd,
   lastIndex,
 } from './log.ts'
+import { isVoter, listServers, majoritySatisfies } from './membership/configuration.ts'
 import type { Messages } from './messages.ts'
 import { newProgress } from './progress.ts'
 import {
@@ -47,7 +47,10 @@ function mayCampaign(server: Server, self: NodeId): boolean {
   const { configurationIndex, commitIndex } = server
   if (isVoter(getCurrentConfiguration(server), self)) return true
   if (configurationIndex <= commitIndex) return false
-  return isVoter(configurationAt(server, findLatestConfigurationIndex(server, configurationIndex - 1)), self)
+  return isVoter(
+    configurationAt(server, findLatestConfigurationIndex(server, configurationIndex - 1)),
+    self,
+  )
 }
 
 /**
@@ -59,7 +62,10 @@ function startPreVote(server: Server, ctx: Ctx): void {
   resetElectionTimer(ctx)
   const others = listOtherServers(server, ctx)
   const { lastLogIndex, lastLogTerm } = getLogEnd(server)
-  ctx.broadcast({ type: 'preVote', term: server.currentTerm + 1, lastLogIndex, lastLogTerm }, others)
+  ctx.broadcast(
+    { type: 'preVote', term: server.currentTerm + 1, lastLogIndex, lastLogTerm },
+    others,
+  )
   countPreVote(server, ctx.self, ctx)
 }
 
@@ -75,7 +81,11 @@ export function handlePreVote(server: Server, message: Messages['preVote'], ctx:
   })
 }
 
-export function handlePreVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
+export function handlePreVoteResponse(
+  server: Server,
+  message: Messages['preVoteResponse'],
+  ctx: Ctx,
+): void {
   if (message.voteGranted) countPreVote(server, ctx.from, ctx)
 }
 
@@ -83,10 +93,14 @@ function countPreVote(server: Server, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'preCandidate') return
   rules.countVote(server.role.votes, from)
-  if (rules.isElected(getCurrentConfiguration(server), server.role.votes)) startElection(server, false, ctx)
+  if (rules.isElected(getCurrentConfiguration(server), server.role.votes))
+    startElection(server, false, ctx)
 }
 
-/** Candidates (Figure 2): increment currentTerm, vote for self, reset the election timer, send RequestVote to all others. */
+/**
+ * Candidates (Figure 2): increment currentTerm, vote for self, reset the election timer, send
+ * RequestVote to all others.
+ */
 function startElection(server: Server, isTransfer: boolean, ctx: Ctx): void {
   enterTerm(server, server.currentTerm + 1)
   castVote(server, ctx.self, isTransfer, ctx)
@@ -100,10 +114,19 @@ function startElection(server: Server, isTransfer: boolean, ctx: Ctx): void {
 }
 
 /** RequestVote RPC, receiver implementation (Figure 2). */
-export function handleRequestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
+export function handleRequestVote(
+  server: Server,
+  message: Messages['requestVote'],
+  ctx: Ctx,
+): void {
   const { checkQuorum, rules } = ctx.options
   // Ignore the term too, or a removed server could depose one leader after another.
-  if (checkQuorum && !message.isTransfer && message.term > server.currentTerm && hasRecentLeader(server, ctx))
+  if (
+    checkQuorum &&
+    !message.isTransfer &&
+    message.term > server.currentTerm &&
+    hasRecentLeader(server, ctx)
+  )
     return
   observeTerm(server, message.term, ctx)
   const voteGranted =
@@ -129,7 +152,12 @@ function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: C
  * The remaining time of a lease that this vote would break, µs, or 0. A leader gives up its lease
  * before a transfer. A repeated vote, or one for the known winner of this term, changes nothing.
  */
-function getConflictingLease(server: Server, candidate: NodeId, isTransfer: boolean, ctx: Ctx): Micros {
+function getConflictingLease(
+  server: Server,
+  candidate: NodeId,
+  isTransfer: boolean,
+  ctx: Ctx,
+): Micros {
   const { role, votedFor } = server
   const hasWon = role.type === 'follower' && role.leader === candidate
   return isTransfer || hasWon || votedFor === candidate ? 0 : getRemainingLease(server, ctx)
@@ -150,7 +178,10 @@ function countVote(server: Server, from: string, ctx: Ctx): void {
   if (rules.isElected(getCurrentConfiguration(server), server.role.votes)) becomeLeader(server, ctx)
 }
 
-/** Leaders (Figure 2): upon election, send AppendEntries to each server, here with the term's no-op (§8). */
+/**
+ * Leaders (Figure 2): upon election, send AppendEntries to each server, here with the term's no-op
+ * (§8).
+ */
 function becomeLeader(server: Server, ctx: Ctx): void {
   const { electionTimeout, checkQuorum } = ctx.options
   const nextIndex = lastIndex(server) + 1

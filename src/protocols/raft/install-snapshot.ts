@@ -10,7 +10,11 @@ import { restoreReplica } from './snapshots.ts'
 import type { Leader, Server, Snapshot } from './state.ts'
 
 /** InstallSnapshot RPC, receiver implementation (Figure 13). */
-export function handleInstallSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
+export function handleInstallSnapshot(
+  server: Server,
+  message: Messages['installSnapshot'],
+  ctx: Ctx,
+): void {
   const { term, lastIncludedIndex, lastIncludedTerm, round, sentAt } = message
   const respond = (received: number, isInstalled: boolean) =>
     ctx.reply({
@@ -48,7 +52,8 @@ export function handleInstallSnapshot(server: Server, message: Messages['install
 function received(server: Server, message: Messages['installSnapshot']): string | null {
   const { lastIncludedIndex, lastIncludedTerm, offset } = message
   const { incoming } = server
-  const isSameSnapshot = incoming?.lastIndex === lastIncludedIndex && incoming.lastTerm === lastIncludedTerm
+  const isSameSnapshot =
+    incoming?.lastIndex === lastIncludedIndex && incoming.lastTerm === lastIncludedTerm
   const before = isSameSnapshot ? incoming.data : ''
   if (offset !== before.length) {
     if (!isSameSnapshot) server.incoming = null

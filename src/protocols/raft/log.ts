@@ -16,7 +16,9 @@ export function lastIndex({ log, snapshot = noSnapshot }: LogView): number {
   return snapshot.lastIndex + log.length
 }
 
-/** The entry at an index; `undefined` when the log ends before it, or a snapshot has replaced it. */
+/**
+ * The entry at an index; `undefined` when the log ends before it, or a snapshot has replaced it.
+ */
 export function entryAt<LogEntry extends { readonly term: number }>(
   { log, snapshot = noSnapshot }: LogView<LogEntry>,
   index: number,
@@ -87,7 +89,10 @@ export function lastIndexOfTerm(server: Log, term: number, index: number): numbe
   return null
 }
 
-/** The index of the latest configuration at or below an index; the snapshot's last if the log has none. */
+/**
+ * The index of the latest configuration at or below an index; the snapshot's last if the log has
+ * none.
+ */
 export function findLatestConfigurationIndex(server: Log, index: number): number {
   for (let i = index; i > server.snapshot.lastIndex; i--)
     if (entryAt(server, i)?.type === 'configuration') return i
@@ -95,7 +100,9 @@ export function findLatestConfigurationIndex(server: Log, index: number): number
 }
 
 /** The configuration that a server uses: the latest in its log, whether committed or not (§6). */
-export function getCurrentConfiguration(server: Log & Pick<Server, 'configurationIndex'>): Configuration {
+export function getCurrentConfiguration(
+  server: Log & Pick<Server, 'configurationIndex'>,
+): Configuration {
   return configurationAt(server, server.configurationIndex)
 }
 

@@ -44,7 +44,9 @@ type ElectionMessage =
 /** The round in the refusal of a request from an older term. A leader's rounds start at 1. */
 export const noRound = 0
 
-/** Identifies a leader's broadcast within its term; responses echo it. `sentAt` is leader time, µs. */
+/**
+ * Identifies a leader's broadcast within its term; responses echo it. `sentAt` is leader time, µs.
+ */
 export interface Round {
   readonly round: number
   readonly sentAt: Micros
@@ -112,7 +114,10 @@ export type AdministratorRequest =
   | {
       readonly type: 'changeMembership'
       readonly members: readonly NodeId[]
-      /** Numbers the sender's changes from 1, so that none runs again once it or a later one is done. */
+      /**
+       * Numbers the sender's changes from 1, so that none runs again once it or a later one is
+       * done.
+       */
       readonly sequence?: number
     }
   | { readonly type: 'transferLeadership'; readonly to: NodeId }

@@ -29,7 +29,10 @@ export interface RaftOptions {
   readonly electionTimeout?: readonly [min: Micros, max: Micros]
   /** The heartbeat interval, µs. @defaultValue a third of the minimum election timeout */
   readonly heartbeat?: Micros
-  /** Whether a server polls the others before it raises its term (dissertation §9.6). @defaultValue true */
+  /**
+   * Whether a server polls the others before it raises its term (dissertation §9.6). @defaultValue
+   * true
+   */
   readonly preVote?: boolean
   /**
    * Whether a leader without a majority steps down, and a server that hears a leader ignores
@@ -43,7 +46,9 @@ export interface RaftOptions {
    * @defaultValue 'read-index'
    */
   readonly reads?: 'read-index' | 'lease'
-  /** The maximum drift of any clock that leases allow for, in millionths. @defaultValue 10,000 (1%) */
+  /**
+   * The maximum drift of any clock that leases allow for, in millionths. @defaultValue 10,000 (1%)
+   */
   readonly driftBound?: number
   /** The number of applied entries at which a snapshot replaces them. @defaultValue 100 */
   readonly snapshotThreshold?: number

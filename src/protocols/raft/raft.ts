@@ -3,14 +3,19 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { handleCatchUpTimeout } from './catch-up.ts'
-import { createConfiguration, createQuorumConfiguration } from './membership/configuration.ts'
 import type { Ctx, TimeoutName } from './context.ts'
 import { handleCheckQuorumTimeout, handleElectionTimeout } from './election.ts'
 import { findLatestConfigurationIndex, lastIndex } from './log.ts'
+import { createConfiguration, createQuorumConfiguration } from './membership/configuration.ts'
 import { handleTransferTimeout } from './membership/membership.ts'
 import type { Message } from './messages.ts'
 import { type RaftOptions, resolveRaftOptions, type Settings } from './options.ts'
-import { handleChangeMembership, handleCommand, handleQuery, handleTransferLeadership } from './requests.ts'
+import {
+  handleChangeMembership,
+  handleCommand,
+  handleQuery,
+  handleTransferLeadership,
+} from './requests.ts'
 import { resetElectionTimer } from './roles.ts'
 import { handleHeartbeatTimeout } from './sending.ts'
 import { restoreReplica } from './snapshots.ts'
@@ -52,7 +57,10 @@ const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
  *   holds: [...raftInvariants, linearizable(keyValueModel())],
  * })
  */
-export const raft: NodeFactory<Server, RaftOptions> = withParsedOptions(definition, resolveRaftOptions)
+export const raft: NodeFactory<Server, RaftOptions> = withParsedOptions(
+  definition,
+  resolveRaftOptions,
+)
 
 /** Starts as a follower, from what is on stable storage (§5.2). */
 function boot(server: Server, ctx: Ctx): void {
@@ -74,7 +82,9 @@ function listRaftServers({ nodes, peers, self }: Ctx): string[] {
 }
 
 export function newServer({ members, quorums, machine }: Settings): Server {
-  const configuration = quorums ? createQuorumConfiguration(quorums) : createConfiguration(members ?? [])
+  const configuration = quorums
+    ? createQuorumConfiguration(quorums)
+    : createConfiguration(members ?? [])
   return {
     currentTerm: 0,
     votedFor: null,

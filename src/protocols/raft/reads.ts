@@ -1,6 +1,6 @@
-import { majoritySatisfies } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
+import { majoritySatisfies } from './membership/configuration.ts'
 import { findProgress, type Leader, type Server } from './state.ts'
 
 /**
@@ -16,7 +16,10 @@ export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
     const isConfirmed = rules.isConfirmed(read, server, leader, ctx.self)
     if (!isConfirmed && !isLeased) return
     if (!isConfirmed) ctx.note('a read is answered under a lease')
-    ctx.replyTo(read.caller, { type: 'result', output: machine.read(server.replica.machine, read.command) })
+    ctx.replyTo(read.caller, {
+      type: 'result',
+      output: machine.read(server.replica.machine, read.command),
+    })
     leader.reads.shift()
   }
 }

@@ -1,7 +1,15 @@
 import { trackCatchUp } from './catch-up.ts'
 import { advanceCommitIndex, applyCommitted } from './commitment.ts'
 import type { Ctx } from './context.ts'
-import { append, deleteFrom, entryAt, firstIndexOfTerm, lastIndex, lastIndexOfTerm, termAt } from './log.ts'
+import {
+  append,
+  deleteFrom,
+  entryAt,
+  firstIndexOfTerm,
+  lastIndex,
+  lastIndexOfTerm,
+  termAt,
+} from './log.ts'
 import type { AppendEntriesFailure, Entry, Messages } from './messages.ts'
 import { recordResponse } from './progress.ts'
 import { serveReads } from './reads.ts'
@@ -10,7 +18,11 @@ import { sendEntries } from './sending.ts'
 import type { Leader, Server } from './state.ts'
 
 /** AppendEntries RPC, receiver implementation (Figure 2). */
-export function handleAppendEntries(server: Server, message: Messages['appendEntries'], ctx: Ctx): void {
+export function handleAppendEntries(
+  server: Server,
+  message: Messages['appendEntries'],
+  ctx: Ctx,
+): void {
   const { term, prevLogIndex, prevLogTerm, entries, leaderCommit, round, sentAt } = message
   recordLeaderContact(server, term, ctx)
   const isInSnapshot = prevLogIndex <= server.snapshot.lastIndex
@@ -94,7 +106,10 @@ export function handleAppendEntriesResponse(
     progress.matchIndex = ctx.options.rules.matchIndex(progress, message)
     progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1)
     if (progress.nextIndex <= lastIndex(server)) sendEntries(server, leader, progress, ctx)
-  } else if (message.prevLogIndex > progress.matchIndex && message.prevLogIndex < progress.nextIndex) {
+  } else if (
+    message.prevLogIndex > progress.matchIndex &&
+    message.prevLogIndex < progress.nextIndex
+  ) {
     progress.nextIndex = Math.max(progress.matchIndex + 1, backUpNextIndex(server, message))
     sendEntries(server, leader, progress, ctx)
   }

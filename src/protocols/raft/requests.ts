@@ -2,9 +2,9 @@ import { equal } from '../../data/equal.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { LogRequest } from '../../problems/replicated-log.ts'
 import { advanceCommitIndex } from './commitment.ts'
-import { isCompleted, isVoter } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration, lastIndex } from './log.ts'
+import { isCompleted, isVoter } from './membership/configuration.ts'
 import type { Entry, Messages } from './messages.ts'
 import { hasLease } from './reads.ts'
 import { appendAndSend, broadcastEntries } from './sending.ts'
@@ -26,7 +26,10 @@ export function handleCommand(
   advanceCommitIndex(server, leader, ctx)
 }
 
-function toEntry(message: Extract<LogRequest, { type: 'register' | 'command' }>, term: number): Entry {
+function toEntry(
+  message: Extract<LogRequest, { type: 'register' | 'command' }>,
+  term: number,
+): Entry {
   if (message.type === 'register') return { term, type: 'register' }
   // Hot path: copying field by field is faster than a spread.
   const { type, session, sequence, command } = message
@@ -40,8 +43,14 @@ export function handleQuery(server: Server, message: Messages['query'], ctx: Ctx
   // The commit index is not known to be current until the no-op commits (step 1). The next
   // broadcast confirms leadership (step 3).
   const readIndex = Math.max(server.commitIndex, leader.noOpIndex)
-  leader.reads.push({ caller: ctx.caller, command: message.command, readIndex, round: leader.round + 1 })
-  if (ctx.options.reads !== 'lease' || !hasLease(server, leader, ctx)) broadcastEntries(server, leader, ctx)
+  leader.reads.push({
+    caller: ctx.caller,
+    command: message.command,
+    readIndex,
+    round: leader.round + 1,
+  })
+  if (ctx.options.reads !== 'lease' || !hasLease(server, leader, ctx))
+    broadcastEntries(server, leader, ctx)
   advanceCommitIndex(server, leader, ctx)
 }
 

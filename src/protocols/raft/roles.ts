@@ -21,7 +21,12 @@ export function enterTerm(server: Server, term: number): void {
 }
 
 /** Follows a leader, or waits for one. */
-export function becomeFollower(server: Server, term: number, leader: string | null, ctx: Ctx): void {
+export function becomeFollower(
+  server: Server,
+  term: number,
+  leader: string | null,
+  ctx: Ctx,
+): void {
   const { role } = server
   if (role.type === 'leader') stepDown(role, term > server.currentTerm, ctx)
   if (term > server.currentTerm) enterTerm(server, term)
@@ -29,7 +34,11 @@ export function becomeFollower(server: Server, term: number, leader: string | nu
   else server.role = { type: 'follower', leader }
 }
 
-function stepDown({ waiting, reads, change, transfer }: Leader, isSuperseded: boolean, ctx: Ctx): void {
+function stepDown(
+  { waiting, reads, change, transfer }: Leader,
+  isSuperseded: boolean,
+  ctx: Ctx,
+): void {
   ctx.note('a leader steps down')
   ctx.cancel('heartbeat')
   ctx.cancel('checkQuorum')

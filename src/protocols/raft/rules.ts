@@ -2,6 +2,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { computeSafeLeaseDuration } from '../../problems/leases.ts'
 import { applyOnce } from '../../problems/sessions.ts'
+import { getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import {
   type Configuration,
   couldBeMajority,
@@ -9,7 +10,6 @@ import {
   isMajority,
   majoritySatisfies,
 } from './membership/configuration.ts'
-import { getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import { type AppendEntriesSuccess, type LogEnd, noRound } from './messages.ts'
 import { findProgress, type Leader, type PendingRead, type Progress, type Server } from './state.ts'
 
@@ -22,7 +22,8 @@ export const rules = {
 
   /** Whether a candidate's log is at least as up-to-date as the voter's (§5.4.1). */
   isUpToDate(candidate: LogEnd, voter: LogEnd): boolean {
-    if (candidate.lastLogTerm !== voter.lastLogTerm) return candidate.lastLogTerm > voter.lastLogTerm
+    if (candidate.lastLogTerm !== voter.lastLogTerm)
+      return candidate.lastLogTerm > voter.lastLogTerm
     return candidate.lastLogIndex >= voter.lastLogIndex
   },
 
@@ -39,7 +40,9 @@ export const rules = {
     return leaseLeft === 0
   },
 
-  /** The round to put in the refusal of a request from an older term (dissertation §6.4, step 3). */
+  /**
+   * The round to put in the refusal of a request from an older term (dissertation §6.4, step 3).
+   */
   staleRound(_round: number): number {
     return noRound
   },
@@ -53,24 +56,37 @@ export const rules = {
     return isMajority(configuration, votes, 1)
   },
 
-  /** The highest entry that the leader now knows to be replicated on a server (Figure 2, `matchIndex`). */
+  /**
+   * The highest entry that the leader now knows to be replicated on a server (Figure 2,
+   * `matchIndex`).
+   */
   matchIndex({ matchIndex }: Progress, response: AppendEntriesSuccess): number {
     return Math.max(matchIndex, response.matchIndex)
   },
 
-  /** How far the log is committed: replicated on a majority, up to an entry of the leader's own term (§5.4.2). */
+  /**
+   * How far the log is committed: replicated on a majority, up to an entry of the leader's own term
+   * (§5.4.2).
+   */
   commitIndex(server: Server, leader: Leader, self: NodeId): number {
     const replicated = findReplicatedIndex(server, leader, self)
-    const isCurrentTerm = replicated > server.commitIndex && termAt(server, replicated) === server.currentTerm
+    const isCurrentTerm =
+      replicated > server.commitIndex && termAt(server, replicated) === server.currentTerm
     return isCurrentTerm ? replicated : server.commitIndex
   },
 
-  /** A leader that changes the membership has committed an entry of its term (Ongaro, raft-dev, 10 July 2015). */
+  /**
+   * A leader that changes the membership has committed an entry of its term (Ongaro, raft-dev, 10
+   * July 2015).
+   */
   mayChangeMembership({ commitIndex }: Server, { noOpIndex }: Leader): boolean {
     return commitIndex >= noOpIndex
   },
 
-  /** Whether a majority has recognised the leader since it received the read (dissertation §6.4, step 3). */
+  /**
+   * Whether a majority has recognised the leader since it received the read (dissertation §6.4,
+   * step 3).
+   */
   isConfirmed(read: PendingRead, server: Server, leader: Leader, self: NodeId): boolean {
     const configuration = getCurrentConfiguration(server)
     let acks = 0

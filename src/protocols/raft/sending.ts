@@ -1,7 +1,7 @@
 import type { NodeId } from '../../node/context.ts'
-import { listServers } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
+import { listServers } from './membership/configuration.ts'
 import type { AppendEntries, Entry } from './messages.ts'
 import { newProgress } from './progress.ts'
 import { readClockIfNeeded } from './roles.ts'
@@ -67,7 +67,12 @@ export function sendEntries(
   return message
 }
 
-function createAppendEntries(prevLogIndex: number, server: Server, leader: Leader, ctx: Ctx): AppendEntries {
+function createAppendEntries(
+  prevLogIndex: number,
+  server: Server,
+  leader: Leader,
+  ctx: Ctx,
+): AppendEntries {
   return {
     type: 'appendEntries',
     term: server.currentTerm,

@@ -1,9 +1,9 @@
 import { deserialize, serialize } from '../../data/serialize.ts'
 import type { NodeId } from '../../node/context.ts'
 import { newReplica, type Replica } from '../../problems/sessions.ts'
-import { createConfiguration } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { compact, configurationAt, findLatestConfigurationIndex, termAt } from './log.ts'
+import { createConfiguration } from './membership/configuration.ts'
 import type { Server, Snapshot } from './state.ts'
 
 /** Replaces the applied entries with a snapshot of the state machine (§7). */
@@ -23,7 +23,11 @@ export function takeSnapshot(server: Server, ctx: Ctx): void {
  * splits off from another. It is stored as a snapshot at index 1, so later members receive it
  * through InstallSnapshot.
  */
-export function seedInitialSnapshot(server: Server, members: readonly NodeId[], machine: unknown): void {
+export function seedInitialSnapshot(
+  server: Server,
+  members: readonly NodeId[],
+  machine: unknown,
+): void {
   const replica: Replica = { machine, sessions: {} }
   const configuration = createConfiguration(members)
   server.snapshot = { lastIndex: 1, lastTerm: 0, configuration, data: serialize(replica) }

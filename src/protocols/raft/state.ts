@@ -9,7 +9,10 @@ export interface Server {
   // Persistent state on all servers
   currentTerm: number
   votedFor: NodeId | null
-  /** The entries after the snapshot's last: the entry at index i is `log[i - snapshot.lastIndex - 1]`. */
+  /**
+   * The entries after the snapshot's last: the entry at index i is
+   * `log[i - snapshot.lastIndex - 1]`.
+   */
   log: Entry[]
   snapshot: Snapshot
 
@@ -19,7 +22,10 @@ export interface Server {
   /** The state machine, with the sessions of its clients. */
   replica: Replica
   role: Role
-  /** The index of the latest configuration in the log, committed or not (§6); at most `snapshot.lastIndex` if none. */
+  /**
+   * The index of the latest configuration in the log, committed or not (§6); at most
+   * `snapshot.lastIndex` if none.
+   */
   configurationIndex: number
   /** When the last message from a leader arrived, in µs on this server's clock. */
   heardFromLeaderAt: Micros | null

@@ -69,7 +69,11 @@ export const serverMessageHandlers = {
       })
   },
 
-  appendEntriesResponse(server: Server, message: Messages['appendEntriesResponse'], ctx: Ctx): void {
+  appendEntriesResponse(
+    server: Server,
+    message: Messages['appendEntriesResponse'],
+    ctx: Ctx,
+  ): void {
     const leader = getLeaderForResponse(server, message, ctx)
     if (leader !== null) handleAppendEntriesResponse(server, leader, message, ctx)
   },
@@ -88,7 +92,11 @@ export const serverMessageHandlers = {
       })
   },
 
-  installSnapshotResponse(server: Server, message: Messages['installSnapshotResponse'], ctx: Ctx): void {
+  installSnapshotResponse(
+    server: Server,
+    message: Messages['installSnapshotResponse'],
+    ctx: Ctx,
+  ): void {
     const leader = getLeaderForResponse(server, message, ctx)
     if (leader !== null) handleInstallSnapshotResponse(server, leader, message, ctx)
   },

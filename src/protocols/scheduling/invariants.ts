@@ -20,10 +20,17 @@ const attemptsAreAccountedFor: Property = always(
       if (before === undefined) return `${id} runs on ${worker}, which is not registered`
       free.set(worker, addResources(before, sets[set]!.demand, -1))
     }
-    const mismatched = Object.values(workers).find((worker) => !equal(worker.free, free.get(worker.id)))
-    return mismatched === undefined || `the free resources of ${mismatched.id} do not match its attempts`
+    const mismatched = Object.values(workers).find(
+      (worker) => !equal(worker.free, free.get(worker.id)),
+    )
+    return (
+      mismatched === undefined || `the free resources of ${mismatched.id} do not match its attempts`
+    )
   }),
 )
 
 /** The invariants of a `resourceManager` and its `nodeManager`s. They hold under any fault. */
-export const schedulingInvariants: readonly Property[] = [capacityNeverExceeded(), attemptsAreAccountedFor]
+export const schedulingInvariants: readonly Property[] = [
+  capacityNeverExceeded(),
+  attemptsAreAccountedFor,
+]

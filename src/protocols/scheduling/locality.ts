@@ -24,7 +24,8 @@ export function enqueue({ tasks, queues }: TaskSet, index: number): void {
   }
   const { near } = tasks[index]!
   if (near.length === 0) push('anywhere')
-  for (const location of near) for (const level of localities.keys()) push(getQueueName(level, location))
+  for (const location of near)
+    for (const level of localities.keys()) push(getQueueName(level, location))
 }
 
 function peekIdleTask({ tasks, queues }: TaskSet, name: string): number | undefined {
@@ -58,7 +59,10 @@ export function findTaskWithinLocality(
   if (set.tasks[choice.index]!.near.every(({ machine }) => machines[machine] === 0)) return choice
   const { rules, localityWait } = ctx.options
   set.skippingSince ??= ctx.steadyNow
-  if (choice.level > set.level + rules.levelsGivenUp(ctx.steadyNow - set.skippingSince, localityWait))
+  if (
+    choice.level >
+    set.level + rules.levelsGivenUp(ctx.steadyNow - set.skippingSince, localityWait)
+  )
     return null
   set.level = choice.level
   set.skippingSince = null

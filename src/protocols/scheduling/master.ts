@@ -118,7 +118,15 @@ function schedulePing(ctx: SchedulerContext): void {
 function addWorker(scheduler: Scheduler, capacity: Resources, ctx: SchedulerContext): void {
   const { from: id, connection } = ctx
   const { machine, rack } = ctx.locate(id)
-  scheduler.workers[id] = { id, connection, machine, rack, capacity, free: capacity, unansweredPings: 0 }
+  scheduler.workers[id] = {
+    id,
+    connection,
+    machine,
+    rack,
+    capacity,
+    free: capacity,
+    unansweredPings: 0,
+  }
   scheduler.machines[machine] = (scheduler.machines[machine] ?? 0) + 1
   scheduler.total = addResources(scheduler.total, capacity)
   rankAll(scheduler, ctx.options)

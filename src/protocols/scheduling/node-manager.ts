@@ -56,7 +56,10 @@ const node = defineNode<TaskRunner, Message, WorkerSettings, 'register'>('node-m
 })
 
 function createNodeManager(options: NodeManagerOptions = {}) {
-  is.options({ master: checkName, cpus: is.integer(), memory: is.integer() })(options, 'nodeManager()')
+  is.options({ master: checkName, cpus: is.integer(), memory: is.integer() })(
+    options,
+    'nodeManager()',
+  )
   const { master = 'master', cpus = 2, memory = cpus } = options
   return node({ master, capacity: { cpus, memory } })
 }
@@ -65,6 +68,9 @@ function createNodeManager(options: NodeManagerOptions = {}) {
  * A worker that runs the tasks of a resource manager.
  * @throws UsageError for invalid options.
  */
-export const nodeManager: NodeFactory<TaskRunner, NodeManagerOptions> = Object.assign(createNodeManager, {
-  kind: node.kind,
-})
+export const nodeManager: NodeFactory<TaskRunner, NodeManagerOptions> = Object.assign(
+  createNodeManager,
+  {
+    kind: node.kind,
+  },
+)

@@ -15,7 +15,11 @@ export function mayRunOn(set: TaskSet, { id, capacity }: RegisteredWorker): bool
 }
 
 /** Assigns tasks to free workers in round-robin order, to spread them over the cluster. */
-export function makeOffers(scheduler: Scheduler, describe: DescribeTask, ctx: SchedulerContext): void {
+export function makeOffers(
+  scheduler: Scheduler,
+  describe: DescribeTask,
+  ctx: SchedulerContext,
+): void {
   const { toOffer, workers } = scheduler
   if (toOffer.length === 0) return
   scheduler.toOffer = []
@@ -23,7 +27,9 @@ export function makeOffers(scheduler: Scheduler, describe: DescribeTask, ctx: Sc
   const isFree = (id: string) => id in workers && workers[id]!.free.cpus > 0
   let candidates = ctx.random.shuffle(ids.filter(isFree))
   while (candidates.length > 0)
-    candidates = candidates.filter((id) => isFree(id) && offer(scheduler, workers[id]!, describe, ctx))
+    candidates = candidates.filter(
+      (id) => isFree(id) && offer(scheduler, workers[id]!, describe, ctx),
+    )
 }
 
 function offer(
@@ -43,7 +49,9 @@ function offer(
         continue
       }
       const choice =
-        idle > 0 ? findTaskWithinLocality(scheduler, set, worker, ctx) : takeStraggler(scheduler, set, worker)
+        idle > 0
+          ? findTaskWithinLocality(scheduler, set, worker, ctx)
+          : takeStraggler(scheduler, set, worker)
       if (choice !== null && launch(scheduler, set, choice, worker, describe, ctx)) return true
     }
   return false

@@ -58,7 +58,8 @@ export const checkFactor = is.satisfying<number>(
 
 export const checkName = is.satisfying(
   "a name of letters, digits and dashes that JavaScript's objects do not use, such as 'word-count'",
-  (value) => typeof value === 'string' && /^[a-z][\w-]*$/i.test(value) && !(value in Object.prototype),
+  (value) =>
+    typeof value === 'string' && /^[a-z][\w-]*$/i.test(value) && !(value in Object.prototype),
 )
 
 export const schedulerOptionChecks = {

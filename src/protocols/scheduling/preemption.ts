@@ -12,7 +12,10 @@ export function findNextSet({ sets }: Scheduler, user: User): TaskSet | undefine
   return sets[user.sets.find((name) => !sets[name]!.isHeld && sets[name]!.counts.idle > 0) ?? '']
 }
 
-function computeShares({ users, total }: Scheduler, settings: SchedulerSettings): Map<User, number> {
+function computeShares(
+  { users, total }: Scheduler,
+  settings: SchedulerSettings,
+): Map<User, number> {
   const userList = Object.values(users)
   const claims = userList.map(({ weight, minShare, used, waiting }) => ({
     weight,
@@ -45,12 +48,16 @@ export function preempt(scheduler: Scheduler, describe: DescribeTask, ctx: Sched
   for (const user of shares.keys()) {
     let set = findStarvedSet(user)
     user.starvedSince = set === null ? null : (user.starvedSince ?? ctx.steadyNow)
-    if (user.starvedSince === null || ctx.steadyNow - user.starvedSince < ctx.options.preemptAfter) continue
+    if (user.starvedSince === null || ctx.steadyNow - user.starvedSince < ctx.options.preemptAfter)
+      continue
     user.starvedSince = null
     for (const victim of Object.values(scheduler.attempts).reverse()) {
       if (set === null) break
       const worker = scheduler.workers[victim.worker]!
-      if (!mayRunOn(set, worker) || !exceedsShare(scheduler.users[scheduler.sets[victim.set]!.user]!))
+      if (
+        !mayRunOn(set, worker) ||
+        !exceedsShare(scheduler.users[scheduler.sets[victim.set]!.user]!)
+      )
         continue
       ctx.note('a task is preempted')
       killAttempt(scheduler, victim, ctx)

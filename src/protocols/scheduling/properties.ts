@@ -24,7 +24,10 @@ export function capacityNeverExceeded(workers: NodeKind<TaskRunner> = nodeManage
     'capacity is never exceeded',
     workers,
     each(({ attempts, capacity }, { id }) => {
-      const used = Object.values(attempts).reduce((all, { demand }) => addResources(all, demand), noResources)
+      const used = Object.values(attempts).reduce(
+        (all, { demand }) => addResources(all, demand),
+        noResources,
+      )
       return (
         fits(used, capacity) ||
         `${id} has ${formatValue(capacity)} and runs tasks that need ${formatValue(used)}`
@@ -55,7 +58,11 @@ export interface FairnessOptions {
 }
 
 /** Describes how a waiting user is treated unfairly, or returns `null` if it is not. */
-type UnfairnessCheck = (user: User, usageWithNextTask: Resources, scheduler: Scheduler) => string | null
+type UnfairnessCheck = (
+  user: User,
+  usageWithNextTask: Resources,
+  scheduler: Scheduler,
+) => string | null
 
 const checkFairness = is.options<FairnessOptions>(
   {
@@ -115,7 +122,10 @@ export function maxMinFairness(options: FairnessOptions): Property {
     ({ used, weight }, usageWithNextTask, { users }) => {
       for (const [name, other] of Object.entries(users)) {
         const remaining = other.used.cpus - (usageWithNextTask.cpus - used.cpus)
-        if (remaining >= other.minShare && remaining / other.weight >= usageWithNextTask.cpus / weight)
+        if (
+          remaining >= other.minShare &&
+          remaining / other.weight >= usageWithNextTask.cpus / weight
+        )
           return `with ${used.cpus} CPUs, while ${name} has ${other.used.cpus}`
       }
       return null

@@ -29,7 +29,10 @@ function computeRank(
 const compare = (a: User, b: User) => a.rank - b.rank || a.turn - b.turn
 
 /** Binary search: returns the number of leading items for which `isBefore` holds. */
-export function findInsertionIndex<Item>(sorted: readonly Item[], isBefore: (item: Item) => boolean): number {
+export function findInsertionIndex<Item>(
+  sorted: readonly Item[],
+  isBefore: (item: Item) => boolean,
+): number {
   let [low, high] = [0, sorted.length]
   while (low < high) {
     const middle = (low + high) >>> 1
@@ -43,7 +46,11 @@ function findRankingIndex({ ranking, users }: Scheduler, name: string): number {
   return findInsertionIndex(ranking, (other) => compare(users[other]!, users[name]!) < 0)
 }
 
-export function insertIntoRanking(scheduler: Scheduler, name: string, settings: SchedulerSettings): void {
+export function insertIntoRanking(
+  scheduler: Scheduler,
+  name: string,
+  settings: SchedulerSettings,
+): void {
   const user = scheduler.users[name]!
   user.rank = computeRank(user, scheduler.total, settings)
   scheduler.ranking.splice(findRankingIndex(scheduler, name), 0, name)

@@ -52,7 +52,10 @@ export interface ResourceManager {
   jobsLeft: number
 }
 
-type Settings = SchedulerSettings & { readonly jobs: readonly TimedJob[]; readonly remoteSlowdown: number }
+type Settings = SchedulerSettings & {
+  readonly jobs: readonly TimedJob[]
+  readonly remoteSlowdown: number
+}
 type Timeout = SchedulerTimeout | 'submit'
 
 const master = createMaster<ResourceManager, Context<SchedulingMessage, Settings, Timeout>, null>({
@@ -88,7 +91,10 @@ const node = defineNode<ResourceManager, SchedulingMessage, Settings, Timeout>('
     ...master.timeout,
     submit(state, ctx, key) {
       const submission = ctx.options.jobs[Number(key)]!
-      const near = Array.from({ length: submission.tasks }, (_, task) => submission.near?.(task) ?? [])
+      const near = Array.from(
+        { length: submission.tasks },
+        (_, task) => submission.near?.(task) ?? [],
+      )
       openSet(state.scheduler, { name: submission.name, job: Number(key), submission, near }, ctx)
       // Defer offers to the next tick, so that jobs submitted together share the cluster from the
       // start.
@@ -100,15 +106,22 @@ const node = defineNode<ResourceManager, SchedulingMessage, Settings, Timeout>('
 
 const isPositiveTime = (value: unknown) => Number.isSafeInteger(value) && Number(value) > 0
 
-const checkDuration = is.satisfying('a time, or a range such as [seconds(1), seconds(2)]', (value) =>
-  Array.isArray(value)
-    ? value.length === 2 && value.every(isPositiveTime) && value[0] <= value[1]
-    : isPositiveTime(value),
+const checkDuration = is.satisfying(
+  'a time, or a range such as [seconds(1), seconds(2)]',
+  (value) =>
+    Array.isArray(value)
+      ? value.length === 2 && value.every(isPositiveTime) && value[0] <= value[1]
+      : isPositiveTime(value),
 )
 
 function createResourceManager(options: ResourceManagerOptions) {
   is.options(
-    { ...schedulerOptionChecks, jobs: is.list(is.anything), remoteSlowdown: checkFactor, bug: checkName },
+    {
+      ...schedulerOptionChecks,
+      jobs: is.list(is.anything),
+      remoteSlowdown: checkFactor,
+      bug: checkName,
+    },
     ['jobs'],
   )(options, 'resourceManager()')
   const { jobs, remoteSlowdown = 2, bug } = options

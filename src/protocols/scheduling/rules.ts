@@ -10,7 +10,8 @@ export const rules = {
   /**
    * The number of locality levels that a job relaxes after skipping free workers for `waited` µs.
    */
-  levelsGivenUp: (waited: Micros, wait: Micros): number => (wait === 0 ? 2 : Math.floor(waited / wait)),
+  levelsGivenUp: (waited: Micros, wait: Micros): number =>
+    wait === 0 ? 2 : Math.floor(waited / wait),
 }
 
 export type Rules = typeof rules

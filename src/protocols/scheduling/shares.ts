@@ -1,4 +1,10 @@
-import { addResources, dominantShare, noResources, type Resources, resourceNames } from './resources.ts'
+import {
+  addResources,
+  dominantShare,
+  noResources,
+  type Resources,
+  resourceNames,
+} from './resources.ts'
 
 /** A user's weight and minimum share. */
 export interface Entitlement {
@@ -25,15 +31,19 @@ export const shareEpsilon = 1e-9
 const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
 
 /**
- * Weighted max-min fair shares of one resource: each user gets the same multiple of its weight, but no less than its minimum share
- * and no more than its demand. Minimum shares that exceed the total are scaled down.
+ * Weighted max-min fair shares of one resource: each user gets the same multiple of its weight, but
+ * no less than its minimum share and no more than its demand. Minimum shares that exceed the total
+ * are scaled down.
  */
 export function fairShares(total: number, claims: readonly Claim<number>[]): number[] {
   const sharesAtLevel = (level: number) =>
-    claims.map(({ demand, weight = 1, minShare = 0 }) => Math.min(demand, Math.max(minShare, level * weight)))
+    claims.map(({ demand, weight = 1, minShare = 0 }) =>
+      Math.min(demand, Math.max(minShare, level * weight)),
+    )
   const minimumTotal = sum(sharesAtLevel(0))
   if (minimumTotal > total) return sharesAtLevel(0).map((share) => (share * total) / minimumTotal)
-  // The sum of the shares is linear between the levels at which a user leaves its minimum or reaches its demand.
+  // The sum of the shares is linear between the levels at which a user leaves its minimum or
+  // reaches its demand.
   const breakpoints = claims
     .flatMap(({ demand, weight = 1, minShare = 0 }) => [
       { level: Math.min(minShare, demand, total) / weight, weight },
@@ -56,7 +66,10 @@ export function fairShares(total: number, claims: readonly Claim<number>[]): num
  * proportion to the weights, until a user's demand, which must be finite, is met or a resource that
  * it needs runs out.
  */
-export function dominantResourceShares(total: Resources, claims: readonly Claim<Resources>[]): Resources[] {
+export function dominantResourceShares(
+  total: Resources,
+  claims: readonly Claim<Resources>[],
+): Resources[] {
   const users = claims.map(({ demand, weight = 1 }) => ({
     demand,
     satisfiedAt: dominantShare(demand, total) / weight,
@@ -71,7 +84,10 @@ export function dominantResourceShares(total: Resources, claims: readonly Claim<
     )
     const exhaustionLevel = (name: keyof Resources) =>
       rate[name] > 0 ? level + remaining[name] / rate[name] : Infinity
-    const next = Math.min(...resourceNames.map(exhaustionLevel), ...rising.map((user) => user.satisfiedAt))
+    const next = Math.min(
+      ...resourceNames.map(exhaustionLevel),
+      ...rising.map((user) => user.satisfiedAt),
+    )
     const exhausted = resourceNames.filter((name) => exhaustionLevel(name) <= next)
     for (const user of rising)
       user.allocation = addResources(noResources, user.demand, next / user.satisfiedAt)

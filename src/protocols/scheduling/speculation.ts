@@ -11,7 +11,11 @@ export function findStragglers(scheduler: Scheduler, ctx: SchedulerContext): voi
     const { tasks, counts, durations, stragglers } = scheduler.sets[attempt.set]!
     if (attempt.isStraggler || tasks[attempt.index]!.attempts.length > 1) continue
     if (durations.length === 0 || counts.completed < Math.floor(0.75 * tasks.length)) continue
-    if (ctx.steadyNow - attempt.since <= Math.max(ms(100), 1.5 * durations[durations.length >>> 1]!)) continue
+    if (
+      ctx.steadyNow - attempt.since <=
+      Math.max(ms(100), 1.5 * durations[durations.length >>> 1]!)
+    )
+      continue
     attempt.isStraggler = true
     stragglers.push(attempt.id)
     scheduler.toOffer = 'all'
@@ -25,7 +29,9 @@ export function takeStraggler(
   { machine }: RegisteredWorker,
 ): TaskChoice | null {
   set.stragglers = set.stragglers.filter((id) => id in attempts)
-  const position = set.stragglers.findIndex((id) => workers[attempts[id]!.worker]!.machine !== machine)
+  const position = set.stragglers.findIndex(
+    (id) => workers[attempts[id]!.worker]!.machine !== machine,
+  )
   if (position < 0) return null
   const attempt = attempts[set.stragglers.splice(position, 1)[0]!]!
   // It may need another backup, should this one die.

@@ -88,7 +88,12 @@ export function setHeld(scheduler: Scheduler, set: TaskSet, isHeld: boolean): vo
   addWaiting(scheduler, set, isHeld ? -set.counts.idle : set.counts.idle)
 }
 
-export function setStatus(scheduler: Scheduler, set: TaskSet, index: number, status: Task['status']): void {
+export function setStatus(
+  scheduler: Scheduler,
+  set: TaskSet,
+  index: number,
+  status: Task['status'],
+): void {
   const task = set.tasks[index]!
   const { idle } = set.counts
   set.counts[task.status]--
@@ -108,7 +113,11 @@ function addWaiting(scheduler: Scheduler, set: TaskSet, tasks: number): void {
  * Records a successful attempt and kills the task's other attempts. Returns whether the whole set
  * is now complete.
  */
-export function completeAttempt(scheduler: Scheduler, attempt: Attempt, ctx: SchedulerContext): boolean {
+export function completeAttempt(
+  scheduler: Scheduler,
+  attempt: Attempt,
+  ctx: SchedulerContext,
+): boolean {
   const set = scheduler.sets[attempt.set]!
   const task = set.tasks[attempt.index]!
   if (task.attempts[0] !== attempt.id) ctx.note('a backup attempt wins')
@@ -127,7 +136,11 @@ export function killAttempt(scheduler: Scheduler, attempt: Attempt, ctx: Schedul
 }
 
 /** Frees an attempt's resources. An unfinished task with no attempts left becomes idle again. */
-export function releaseAttempt(scheduler: Scheduler, attempt: Attempt, ctx: SchedulerContext): void {
+export function releaseAttempt(
+  scheduler: Scheduler,
+  attempt: Attempt,
+  ctx: SchedulerContext,
+): void {
   const set = scheduler.sets[attempt.set]!
   const task = set.tasks[attempt.index]!
   delete scheduler.attempts[attempt.id]
@@ -155,7 +168,12 @@ export function chargeResources(
 }
 
 /** Stops scheduling a set's tasks on a worker where one has failed. */
-export function excludeWorker(scheduler: Scheduler, set: TaskSet, worker: NodeId, reason: string): void {
+export function excludeWorker(
+  scheduler: Scheduler,
+  set: TaskSet,
+  worker: NodeId,
+  reason: string,
+): void {
   scheduler.trouble = `${set.name} on ${worker}: ${reason}`
   set.shunned = [worker, ...set.shunned.filter((other) => other !== worker)]
   limitExcludedWorkers(scheduler, set)

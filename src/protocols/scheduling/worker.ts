@@ -33,7 +33,12 @@ export function abandonAttempt(
   ctx.cancelWork((message) => 'attempt' in message && message.attempt === attempt)
 }
 
-export function finishAttempt(state: TaskRunner, attempt: AttemptId, report: unknown, ctx: Ctx): void {
+export function finishAttempt(
+  state: TaskRunner,
+  attempt: AttemptId,
+  report: unknown,
+  ctx: Ctx,
+): void {
   delete state.attempts[attempt]
   ctx.send(state.master!, { type: 'statusUpdate', attempt, report })
 }

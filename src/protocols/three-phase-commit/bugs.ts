@@ -11,7 +11,9 @@ export type ThreePhaseCommitBug =
   | 'counts-everyone-who-recovered'
 
 /** Every planted bug by name, with the rules that it replaces. */
-export const threePhaseCommitBugs: Readonly<Record<ThreePhaseCommitBug, Mutant<ThreePhaseCommitRules>>> = {
+export const threePhaseCommitBugs: Readonly<
+  Record<ThreePhaseCommitBug, Mutant<ThreePhaseCommitRules>>
+> = {
   'aborts-when-committable': {
     id: '3PC-1',
     brokenRule: 'a participant that has received a pre-commit aborts on its own timeout',
@@ -38,7 +40,8 @@ export const threePhaseCommitBugs: Readonly<Record<ThreePhaseCommitBug, Mutant<T
   },
   'decides-without-the-last-to-fail': {
     id: '3PC-5',
-    brokenRule: 'after a total failure, recovered sites decide before the last site to fail has recovered',
+    brokenRule:
+      'after a total failure, recovered sites decide before the last site to fail has recovered',
     violates: 'AC1 agreement',
     rules: { lastToFail: (recovered) => Object.keys(recovered) },
   },
@@ -48,7 +51,9 @@ export const threePhaseCommitBugs: Readonly<Record<ThreePhaseCommitBug, Mutant<T
     violates: 'AC1 agreement',
     rules: {
       lastToFail(recovered, processes) {
-        const last = processes.filter((id) => Object.values(recovered).every(({ up }) => up.includes(id)))
+        const last = processes.filter((id) =>
+          Object.values(recovered).every(({ up }) => up.includes(id)),
+        )
         return last.every((id) => recovered[id] !== undefined) ? Object.keys(recovered) : null
       },
     },

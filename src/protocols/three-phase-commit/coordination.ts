@@ -2,7 +2,15 @@ import { type Micros, ms } from '../../kernel/time.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { selectRules } from './bugs.ts'
-import { becomeCommittable, canPromise, decide, prepare, readWork, sendToSites, voteNo } from './decision.ts'
+import {
+  becomeCommittable,
+  canPromise,
+  decide,
+  prepare,
+  readWork,
+  sendToSites,
+  voteNo,
+} from './decision.ts'
 import {
   type Ctx,
   getActiveTransaction,
@@ -36,7 +44,13 @@ export function beginTransaction(
     if (client) ctx.replyTo(client, { type: 'outcome', transaction, decision: 'abort', results })
     return
   }
-  const vote = { type: 'yes', transaction, coordinator: ctx.self, participants, work: ownWork } as const
+  const vote = {
+    type: 'yes',
+    transaction,
+    coordinator: ctx.self,
+    participants,
+    work: ownWork,
+  } as const
   site.log.push(vote)
   prepare(site, vote, ctx)
   if (hasWork) results[ctx.self] = readWork(site, ownWork, ctx)
@@ -62,7 +76,13 @@ function handleAllVotes(site: Site, transaction: TransactionId, ctx: Ctx): void 
   if (open.round?.awaits !== 'votes') return
   const { results, client } = open.round
   const missing = open.participants.filter((id) => id !== ctx.self)
-  startPreCommit(site, transaction, open, { awaits: 'acks', missing, results: { ...results }, client }, ctx)
+  startPreCommit(
+    site,
+    transaction,
+    open,
+    { awaits: 'acks', missing, results: { ...results }, client },
+    ctx,
+  )
 }
 
 type AcksRound = Extract<OpenTransaction['round'], { awaits: 'acks' }>
@@ -95,6 +115,7 @@ export function countAck(site: Site, transaction: TransactionId, ctx: Ctx): void
 
 function commitIfAcknowledged(site: Site, transaction: TransactionId, ctx: Ctx): void {
   const round = getActiveTransaction(site, transaction)?.round
-  if (round?.awaits !== 'acks' || !selectRules(ctx.options.bug).mayCommit(round.missing.length)) return
+  if (round?.awaits !== 'acks' || !selectRules(ctx.options.bug).mayCommit(round.missing.length))
+    return
   decide(site, transaction, 'commit', ctx)
 }

@@ -23,7 +23,8 @@ export function getResource({ resource, vote }: ThreePhaseCommitOptions): Transa
 export function canPromise({ locks, database }: Site, work: unknown, ctx: Ctx): boolean {
   const resource = getResource(ctx.options)
   return (
-    resource.locks(work).every((lock) => !Object.hasOwn(locks, lock)) && resource.canPromise(database, work)
+    resource.locks(work).every((lock) => !Object.hasOwn(locks, lock)) &&
+    resource.canPromise(database, work)
   )
 }
 
@@ -71,12 +72,18 @@ export function decide(site: Site, transaction: TransactionId, decision: Decisio
 }
 
 /** Records a decision in the volatile state, releasing the transaction's locks and timers. */
-export function applyDecision(site: Site, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
+export function applyDecision(
+  site: Site,
+  transaction: TransactionId,
+  decision: Decision,
+  ctx: Ctx,
+): void {
   const entry = site.transactions[transaction]
   if (entry !== undefined && isOpen(entry) && entry.participants.includes(ctx.self))
     for (const lock of getResource(ctx.options).locks(entry.work)) delete site.locks[lock]
   site.transactions[transaction] = { status: decision }
-  for (const timeout of ['answers', 'coordinator', 'others'] as const) ctx.cancel(timeout, transaction)
+  for (const timeout of ['answers', 'coordinator', 'others'] as const)
+    ctx.cancel(timeout, transaction)
 }
 
 /** Logs a pre-commit, which means that all sites have voted yes. */

@@ -6,8 +6,9 @@ import { threePhaseCommit } from './three-phase-commit.ts'
 
 /**
  * No site is dropped from another's UP set while it still takes part in the transaction. The
- * protocol relies on this perfect failure detection (Bernstein, Hadzilacos & Goodman 1987, §7.5), so
- * this fails at the first timeout that a slow or lost message causes, before a decision can split.
+ * protocol relies on this perfect failure detection (Bernstein, Hadzilacos & Goodman 1987, §7.5),
+ * so this fails at the first timeout that a slow or lost message causes, before a decision can
+ * split.
  */
 export const onlyFailedSitesAreExcluded: Property = always(
   'only failed sites are excluded',
@@ -20,15 +21,20 @@ export const onlyFailedSitesAreExcluded: Property = always(
         const excluded = listSites(open).filter((site) => !open.up.includes(site))
         const running = nodes.find(
           (node) =>
-            node.up && excluded.includes(node.id) && getActiveTransaction(node.state, transaction) !== null,
+            node.up &&
+            excluded.includes(node.id) &&
+            getActiveTransaction(node.state, transaction) !== null,
         )
-        if (running) return `${id} considers ${running.id} failed during ${transaction}, but it is running`
+        if (running)
+          return `${id} considers ${running.id} failed during ${transaction}, but it is running`
       }
     return true
   },
 )
 
-/** The safety properties of three-phase commit that hold for any resource, under its assumptions. */
+/**
+ * The safety properties of three-phase commit that hold for any resource, under its assumptions.
+ */
 export const threePhaseCommitInvariants: readonly Property[] = [
   threePhaseCommitProperties.agreement,
   threePhaseCommitProperties.noReversal,

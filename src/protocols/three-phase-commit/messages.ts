@@ -18,9 +18,17 @@ export type ThreePhaseCommitMessage =
   | { readonly type: 'commit'; readonly transaction: TransactionId }
   | { readonly type: 'abort'; readonly transaction: TransactionId }
   /** Tells the first site in the sender's UP set that it is the new coordinator. */
-  | { readonly type: 'elected'; readonly transaction: TransactionId; readonly up: readonly NodeId[] }
+  | {
+      readonly type: 'elected'
+      readonly transaction: TransactionId
+      readonly up: readonly NodeId[]
+    }
   /** From an elected coordinator. */
-  | { readonly type: 'stateReq'; readonly transaction: TransactionId; readonly up: readonly NodeId[] }
+  | {
+      readonly type: 'stateReq'
+      readonly transaction: TransactionId
+      readonly up: readonly NodeId[]
+    }
   | {
       readonly type: 'state'
       readonly transaction: TransactionId

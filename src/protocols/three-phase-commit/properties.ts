@@ -1,5 +1,10 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { createMemoryProperty, filterByKind, type NodeView, type Property } from '../../checkers/property.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../checkers/property.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
@@ -36,12 +41,18 @@ function nobodyCommitsBeforeOthersCan(): Property {
       return (committed, state, { id }) => {
         const { transactions } = state as Site
         for (const transaction in transactions) {
-          if (transactions[transaction]!.status !== 'commit' || committed[transaction] !== undefined) continue
+          if (
+            transactions[transaction]!.status !== 'commit' ||
+            committed[transaction] !== undefined
+          )
+            continue
           committed[transaction] = id
           const uncertain = sites.find(
-            ({ up, state: other }) => up && getActiveTransaction(other, transaction)?.status === 'uncertain',
+            ({ up, state: other }) =>
+              up && getActiveTransaction(other, transaction)?.status === 'uncertain',
           )
-          if (uncertain) return `${id} commits ${transaction}, of which ${uncertain.id} is uncertain`
+          if (uncertain)
+            return `${id} commits ${transaction}, of which ${uncertain.id} is uncertain`
         }
         return true
       }

@@ -62,7 +62,12 @@ export function recordRecoveredSite(
  * Total failure: once the last sites to fail have recovered, applies the termination rule to their
  * states.
  */
-function decideIfLast(site: Site, transaction: TransactionId, open: OpenTransaction, ctx: Ctx): void {
+function decideIfLast(
+  site: Site,
+  transaction: TransactionId,
+  open: OpenTransaction,
+  ctx: Ctx,
+): void {
   const { lastToFail, terminate } = selectRules(ctx.options.bug)
   const recovered = open.recovered ?? {}
   const last = lastToFail(recovered, listSites(open))

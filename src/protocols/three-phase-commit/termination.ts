@@ -41,7 +41,12 @@ export function electNextCoordinator(site: Site, transaction: TransactionId, ctx
  * Takes over as coordinator. A site that already coordinates restarts its state request only if it
  * learns of new failures.
  */
-export function handleElected(site: Site, transaction: TransactionId, up: readonly NodeId[], ctx: Ctx): void {
+export function handleElected(
+  site: Site,
+  transaction: TransactionId,
+  up: readonly NodeId[],
+  ctx: Ctx,
+): void {
   const open = getActiveTransaction(site, transaction)
   if (open === null || !up.includes(ctx.self)) return
   const hasNewFailures = shrinkUpSet(site, transaction, open, up)
@@ -49,7 +54,12 @@ export function handleElected(site: Site, transaction: TransactionId, up: readon
     requestStates(site, transaction, open, ctx)
 }
 
-function requestStates(site: Site, transaction: TransactionId, open: OpenTransaction, ctx: Ctx): void {
+function requestStates(
+  site: Site,
+  transaction: TransactionId,
+  open: OpenTransaction,
+  ctx: Ctx,
+): void {
   ctx.note('an elected coordinator asks for states')
   ctx.cancel('coordinator', transaction)
   open.round = { awaits: 'states', reports: {} }
@@ -59,9 +69,15 @@ function requestStates(site: Site, transaction: TransactionId, open: OpenTransac
   else ctx.after(getResponseTimeout(ctx.options), 'answers', transaction)
 }
 
-export function reportState(site: Site, transaction: TransactionId, up: readonly NodeId[], ctx: Ctx): void {
+export function reportState(
+  site: Site,
+  transaction: TransactionId,
+  up: readonly NodeId[],
+  ctx: Ctx,
+): void {
   const open = getActiveTransaction(site, transaction)
-  if (open === null || open.round !== null || !up.includes(ctx.self) || !open.up.includes(ctx.from)) return
+  if (open === null || open.round !== null || !up.includes(ctx.self) || !open.up.includes(ctx.from))
+    return
   shrinkUpSet(site, transaction, open, up)
   ctx.reply({ type: 'state', transaction, status: open.status, up: [...open.up] })
   ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
@@ -116,14 +132,22 @@ function applyTerminationRule(
   reports: Readonly<Record<NodeId, UndecidedStatus>>,
   ctx: Ctx,
 ): void {
-  if (selectRules(ctx.options.bug).terminate([open.status, ...Object.values(reports)]) === 'abort') {
+  if (
+    selectRules(ctx.options.bug).terminate([open.status, ...Object.values(reports)]) === 'abort'
+  ) {
     ctx.note('all who are up are uncertain, and abort')
     decide(site, transaction, 'abort', ctx)
     return
   }
   const missing = open.up.filter((id) => reports[id] === 'uncertain')
   if (missing.length > 0) ctx.note('who is committable makes the uncertain so')
-  startPreCommit(site, transaction, open, { awaits: 'acks', missing, results: {}, client: null }, ctx)
+  startPreCommit(
+    site,
+    transaction,
+    open,
+    { awaits: 'acks', missing, results: {}, client: null },
+    ctx,
+  )
 }
 
 /** Intersects the UP set with `up` and logs any change. Returns whether it changed. */

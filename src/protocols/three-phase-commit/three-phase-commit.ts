@@ -68,8 +68,10 @@ const definition = defineNode<
       beginTransaction(site, work, ctx.caller, ctx)
     },
     voteReq(site, { transaction, participants, work }, ctx) {
-      if (site.transactions[transaction] === undefined) castVote(site, transaction, participants, work, ctx)
-      else if (site.transactions[transaction].status === 'abort') ctx.reply({ type: 'no', transaction })
+      if (site.transactions[transaction] === undefined)
+        castVote(site, transaction, participants, work, ctx)
+      else if (site.transactions[transaction].status === 'abort')
+        ctx.reply({ type: 'no', transaction })
     },
     yes(site, { transaction, result }, ctx) {
       if (!replyIfDecided(site, transaction, ctx)) countVote(site, transaction, result, ctx)
@@ -115,13 +117,15 @@ const definition = defineNode<
     answers(site, ctx, transaction) {
       const awaits = getActiveTransaction(site, transaction)?.round?.awaits
       if (awaits === 'votes') decide(site, transaction, 'abort', ctx)
-      else if (awaits === 'acks') decide(site, transaction, selectRules(ctx.options.bug).withoutAcks(), ctx)
+      else if (awaits === 'acks')
+        decide(site, transaction, selectRules(ctx.options.bug).withoutAcks(), ctx)
       else if (awaits === 'states') retryWithResponders(site, transaction, ctx)
     },
     coordinator(site, ctx, transaction) {
       const open = getActiveTransaction(site, transaction)
       if (open === null) return
-      if (selectRules(ctx.options.bug).mayAbortAlone(open.status)) decide(site, transaction, 'abort', ctx)
+      if (selectRules(ctx.options.bug).mayAbortAlone(open.status))
+        decide(site, transaction, 'abort', ctx)
       else electNextCoordinator(site, transaction, ctx)
     },
     others(site, ctx, transaction) {

@@ -5,7 +5,10 @@ import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 
-/** The messages of two-phase commit as Gray & Lamport specify it ("Consensus on Transaction Commit", 2006, §3). */
+/**
+ * The messages of two-phase commit as Gray & Lamport specify it ("Consensus on Transaction Commit",
+ * 2006, §3).
+ */
 export type TransactionCommitMessage =
   | { readonly type: 'prepared' }
   | { readonly type: 'commit' }
@@ -69,8 +72,9 @@ const checkResourceManagerOptions = is.options<ResourceManagerOptions>(
 )
 
 /** A resource manager node. It either prepares or, before that, spontaneously aborts. */
-export const resourceManager = withParsedOptions(resourceManagerNode, (options: ResourceManagerOptions) =>
-  checkResourceManagerOptions(options, 'resourceManager()'),
+export const resourceManager = withParsedOptions(
+  resourceManagerNode,
+  (options: ResourceManagerOptions) => checkResourceManagerOptions(options, 'resourceManager()'),
 )
 
 function leaveWorking(
@@ -143,7 +147,8 @@ const checkTransactionManagerOptions = is.options<TransactionManagerOptions>(
  */
 export const transactionManager = withParsedOptions(
   transactionManagerNode,
-  (options: TransactionManagerOptions) => checkTransactionManagerOptions(options, 'transactionManager()'),
+  (options: TransactionManagerOptions) =>
+    checkTransactionManagerOptions(options, 'transactionManager()'),
 )
 
 function decide(
@@ -159,6 +164,7 @@ function decide(
 
 /** TCConsistent (§2): no resource manager has aborted where another has committed. */
 export const transactionCommitConsistency = always('consistency', resourceManager, (managers) => {
-  const has = (state: ResourceManager['state']) => managers.some((manager) => manager.state === state)
+  const has = (state: ResourceManager['state']) =>
+    managers.some((manager) => manager.state === state)
   return !(has('committed') && has('aborted'))
 })

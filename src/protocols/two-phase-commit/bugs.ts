@@ -4,7 +4,10 @@ import { write } from './log.ts'
 import { rules, type TwoPhaseCommitRules } from './rules.ts'
 
 /** The names of the planted bugs of two-phase commit. */
-export type TwoPhaseCommitBug = 'broadcasts-before-logging' | 'votes-before-logging' | 'aborts-when-uncertain'
+export type TwoPhaseCommitBug =
+  | 'broadcasts-before-logging'
+  | 'votes-before-logging'
+  | 'aborts-when-uncertain'
 
 /** Every planted bug by name, with the rules that it replaces. */
 export const twoPhaseCommitBugs: Readonly<

@@ -49,61 +49,71 @@ type Ctx = Context<TwoPhaseCommitMessage, CoordinatorOptions, 'votes' | 'acks'>
 
 const defaultTimeout = ms(200)
 
-const definition = defineNode<Coordinator, TwoPhaseCommitMessage, CoordinatorOptions, 'votes' | 'acks'>(
-  'coordinator',
-  {
-    initial: () => ({ log: [], tail: [], lives: 0, requests: {}, begun: 0, voting: {}, committed: {} }),
-    persistent: ['log', 'lives', 'requests'],
-    logs: ['log'],
-    boot(state, ctx) {
-      state.lives++
-      recover(state, ctx)
-      const { participants } = ctx.options
-      if (state.lives > 1 || participants === undefined) return
-      beginTransaction(state, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
+const definition = defineNode<
+  Coordinator,
+  TwoPhaseCommitMessage,
+  CoordinatorOptions,
+  'votes' | 'acks'
+>('coordinator', {
+  initial: () => ({
+    log: [],
+    tail: [],
+    lives: 0,
+    requests: {},
+    begun: 0,
+    voting: {},
+    committed: {},
+  }),
+  persistent: ['log', 'lives', 'requests'],
+  logs: ['log'],
+  boot(state, ctx) {
+    state.lives++
+    recover(state, ctx)
+    const { participants } = ctx.options
+    if (state.lives > 1 || participants === undefined) return
+    beginTransaction(state, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
+  },
+  on: {
+    begin(state, { request, work }, ctx) {
+      if (request <= (state.requests[ctx.from] ?? 0)) return
+      state.requests[ctx.from] = request
+      beginTransaction(state, work, ctx.caller, ctx)
     },
-    on: {
-      begin(state, { request, work }, ctx) {
-        if (request <= (state.requests[ctx.from] ?? 0)) return
-        state.requests[ctx.from] = request
-        beginTransaction(state, work, ctx.caller, ctx)
-      },
-      yes(state, { transaction, result }, ctx) {
-        const voting = state.voting[transaction]
-        if (voting === undefined) {
-          replyWithDecision(state, transaction, ctx)
-          return
-        }
-        if (voting.yes.includes(ctx.from)) return
-        voting.yes.push(ctx.from)
-        voting.results[ctx.from] = result
-        if (voting.yes.length === voting.participants.length) commit(state, transaction, voting, ctx)
-      },
-      no(state, { transaction }, ctx) {
-        abort(state, transaction, ctx)
-      },
-      ack(state, { transaction }, ctx) {
-        const missing = state.committed[transaction]?.filter((id) => id !== ctx.from)
-        if (missing === undefined) return
-        state.committed[transaction] = missing
-        if (missing.length === 0) endTransaction(state, transaction, ctx)
-      },
-      decisionReq(state, { transaction }, ctx) {
-        if (state.voting[transaction] === undefined) replyWithDecision(state, transaction, ctx)
-      },
+    yes(state, { transaction, result }, ctx) {
+      const voting = state.voting[transaction]
+      if (voting === undefined) {
+        replyWithDecision(state, transaction, ctx)
+        return
+      }
+      if (voting.yes.includes(ctx.from)) return
+      voting.yes.push(ctx.from)
+      voting.results[ctx.from] = result
+      if (voting.yes.length === voting.participants.length) commit(state, transaction, voting, ctx)
     },
-    timeout: {
-      votes(state, ctx, transaction) {
-        ctx.note('the coordinator gives up waiting for votes')
-        abort(state, transaction, ctx)
-      },
-      acks(state, ctx, transaction) {
-        const missing = state.committed[transaction]
-        if (missing !== undefined) broadcastCommit(transaction, missing, ctx)
-      },
+    no(state, { transaction }, ctx) {
+      abort(state, transaction, ctx)
+    },
+    ack(state, { transaction }, ctx) {
+      const missing = state.committed[transaction]?.filter((id) => id !== ctx.from)
+      if (missing === undefined) return
+      state.committed[transaction] = missing
+      if (missing.length === 0) endTransaction(state, transaction, ctx)
+    },
+    decisionReq(state, { transaction }, ctx) {
+      if (state.voting[transaction] === undefined) replyWithDecision(state, transaction, ctx)
     },
   },
-)
+  timeout: {
+    votes(state, ctx, transaction) {
+      ctx.note('the coordinator gives up waiting for votes')
+      abort(state, transaction, ctx)
+    },
+    acks(state, ctx, transaction) {
+      const missing = state.committed[transaction]
+      if (missing !== undefined) broadcastCommit(transaction, missing, ctx)
+    },
+  },
+})
 
 const checkOptions = is.options<CoordinatorOptions>({
   participants: is.names([]),
@@ -152,11 +162,17 @@ function beginTransaction(
   const transaction = `${ctx.self}.${state.lives}.${++state.begun}`
   const participants = Object.keys(work)
   state.voting[transaction] = { participants, yes: [], results: {}, client }
-  for (const id of participants) ctx.send(id, { type: 'voteReq', transaction, participants, work: work[id] })
+  for (const id of participants)
+    ctx.send(id, { type: 'voteReq', transaction, participants, work: work[id] })
   ctx.after(ctx.options.timeout ?? defaultTimeout, 'votes', transaction)
 }
 
-function commit(state: Coordinator, transaction: TransactionId, voting: VoteCollection, ctx: Ctx): void {
+function commit(
+  state: Coordinator,
+  transaction: TransactionId,
+  voting: VoteCollection,
+  ctx: Ctx,
+): void {
   const participants = [...voting.participants]
   selectRules(ctx.options.bug).logCommit(state, { type: 'commit', transaction, participants })
   const { client, results } = voting

@@ -8,7 +8,10 @@ import { twoPhaseCommitProperties } from './properties.ts'
 type Log = readonly { readonly type: string; readonly transaction: TransactionId }[]
 
 function hasRecord(log: Log, type: string, transaction: TransactionId): boolean {
-  return log.findLast((record) => record.transaction === transaction && record.type === type) !== undefined
+  return (
+    log.findLast((record) => record.transaction === transaction && record.type === type) !==
+    undefined
+  )
 }
 
 /**
@@ -21,10 +24,14 @@ export const promisesAreLogged: Property = always(
   ({ coordinators, participants }) => {
     for (const { committed, log } of coordinators)
       for (const transaction in committed)
-        if (!hasRecord(log, 'commit', transaction)) return `the commit of ${transaction} is not on disk`
+        if (!hasRecord(log, 'commit', transaction))
+          return `the commit of ${transaction} is not on disk`
     for (const { transactions, log } of participants)
       for (const transaction in transactions)
-        if (transactions[transaction]!.status === 'uncertain' && !hasRecord(log, 'yes', transaction))
+        if (
+          transactions[transaction]!.status === 'uncertain' &&
+          !hasRecord(log, 'yes', transaction)
+        )
           return `a yes vote on ${transaction} is not on disk`
     return true
   },

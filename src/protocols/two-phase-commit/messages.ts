@@ -1,7 +1,10 @@
 import type { NodeId } from '../../node/context.ts'
 import type { CommitRequest, CommitResponse, TransactionId } from '../../problems/atomic-commit.ts'
 
-/** The messages of two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4) with presumed abort. */
+/**
+ * The messages of two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4) with presumed
+ * abort.
+ */
 export type TwoPhaseCommitMessage =
   | CommitRequest
   | CommitResponse

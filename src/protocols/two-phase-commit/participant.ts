@@ -76,7 +76,13 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
       voteReq(state, { transaction, participants, work }, ctx) {
         const entry = state.transactions[transaction]
         if (entry === undefined && canPromise(state, work, ctx)) {
-          const vote: CommitStep = { type: 'yes', transaction, coordinator: ctx.from, participants, work }
+          const vote: CommitStep = {
+            type: 'yes',
+            transaction,
+            coordinator: ctx.from,
+            participants,
+            work,
+          }
           selectRules(ctx.options.bug).logYes(state, vote)
           prepare(state, vote, ctx)
           ctx.after(ctx.options.timeout ?? defaultTimeout, 'decision', transaction)
@@ -138,13 +144,15 @@ function recover(state: Participant, ctx: Ctx): void {
   for (const record of state.log)
     if (record.type === 'yes') prepare(state, record, ctx)
     else applyDecision(state, record.transaction, record.type, ctx)
-  for (const transaction of listUncertainTransactions(state)) requestDecision(state, transaction, ctx)
+  for (const transaction of listUncertainTransactions(state))
+    requestDecision(state, transaction, ctx)
 }
 
 function canPromise({ locks, database }: Participant, work: unknown, ctx: Ctx): boolean {
   const resource = getResource(ctx.options)
   return (
-    resource.locks(work).every((lock) => !Object.hasOwn(locks, lock)) && resource.canPromise(database, work)
+    resource.locks(work).every((lock) => !Object.hasOwn(locks, lock)) &&
+    resource.canPromise(database, work)
   )
 }
 
@@ -172,7 +180,12 @@ function sendVote(state: Participant, transaction: TransactionId, ctx: Ctx): voi
 }
 
 /** Logs and applies a decision. A commit is forced and acknowledged; an abort is neither. */
-function decide(state: Participant, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
+function decide(
+  state: Participant,
+  transaction: TransactionId,
+  decision: Decision,
+  ctx: Ctx,
+): void {
   const entry = state.transactions[transaction]
   if (entry?.status !== 'uncertain') return
   if (ctx.from !== entry.coordinator && ctx.from !== ctx.self)
@@ -185,7 +198,12 @@ function decide(state: Participant, transaction: TransactionId, decision: Decisi
   applyDecision(state, transaction, decision, ctx)
 }
 
-function applyDecision(state: Participant, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
+function applyDecision(
+  state: Participant,
+  transaction: TransactionId,
+  decision: Decision,
+  ctx: Ctx,
+): void {
   const entry = state.transactions[transaction]
   if (entry?.status === 'uncertain')
     for (const lock of getResource(ctx.options).locks(entry.work)) delete state.locks[lock]

@@ -1,5 +1,10 @@
 import { eventually } from '../../checkers/eventually.ts'
-import { createMemoryProperty, filterByKind, type NodeView, type Property } from '../../checkers/property.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../checkers/property.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
@@ -20,7 +25,10 @@ export const twoPhaseCommitProperties = {
   votesBind: votesAreBinding(participant),
   requestsBeginOnce: requestsBeginOnce(coordinator),
   commitsAreRemembered: commitsAreRemembered(),
-  /** The coordinator forgets a commit that all have acknowledged (Mohan, Lindsay & Obermarck 1986, §3.1). */
+  /**
+   * The coordinator forgets a commit that all have acknowledged (Mohan, Lindsay & Obermarck 1986,
+   * §3.1).
+   */
   commitsAreForgotten: eventually('commits are forgotten', coordinator, (coordinators) => {
     const [transaction] = coordinators.flatMap(({ committed }) => Object.keys(committed))
     return transaction === undefined || `${transaction} is not forgotten`
@@ -59,8 +67,13 @@ function commitsAreRemembered(): Property {
   })
 }
 
-function hasLoggedCommit({ state: { log } }: NodeView<Participant>, transaction: TransactionId): boolean {
-  return log.findLastIndex((step) => step.type === 'commit' && step.transaction === transaction) >= 0
+function hasLoggedCommit(
+  { state: { log } }: NodeView<Participant>,
+  transaction: TransactionId,
+): boolean {
+  return (
+    log.findLastIndex((step) => step.type === 'commit' && step.transaction === transaction) >= 0
+  )
 }
 
 function getBalances({ state }: NodeView): Balances | null {

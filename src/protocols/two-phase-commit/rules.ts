@@ -2,7 +2,10 @@ import type { NodeId } from '../../node/context.ts'
 import type { CommitStep, TransactionId } from '../../problems/atomic-commit.ts'
 import { type DtLog, force } from './log.ts'
 
-/** Presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1): without a commit record, a transaction has aborted. */
+/**
+ * Presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1): without a commit record, a transaction
+ * has aborted.
+ */
 export type CoordinatorRecord =
   | { type: 'commit'; transaction: TransactionId; participants: readonly NodeId[] }
   | { type: 'abort'; transaction: TransactionId }

@@ -9,7 +9,8 @@ import { type Ctx, getOpNumber, type ViewstampedReplica } from './state.ts'
 export function getLogSuffix({ checkpoint, log }: ViewstampedReplica, opNumber: number): LogSuffix {
   const after = Math.max(opNumber, checkpoint.opNumber)
   return {
-    checkpoint: opNumber < checkpoint.opNumber ? { ...checkpoint, replica: clone(checkpoint.replica) } : null,
+    checkpoint:
+      opNumber < checkpoint.opNumber ? { ...checkpoint, replica: clone(checkpoint.replica) } : null,
     after,
     entries: log.slice(after - checkpoint.opNumber),
   }

@@ -32,8 +32,15 @@ export type ViewstampedReplicationMessage =
       readonly opNumber: number
       readonly commitNumber: number
     })
-  /** The sender has all operations up to `opNumber`; `round` is that of the Commit which this answers, or 0. */
-  | (WithViewNumber & { readonly type: 'prepareOk'; readonly opNumber: number; readonly round: number })
+  /**
+   * The sender has all operations up to `opNumber`; `round` is that of the Commit which this
+   * answers, or 0.
+   */
+  | (WithViewNumber & {
+      readonly type: 'prepareOk'
+      readonly opNumber: number
+      readonly round: number
+    })
   /**
    * The primary's heartbeat. A majority of responses to its `round` confirms that it is still the
    * primary.
@@ -55,10 +62,18 @@ export type ViewstampedReplicationMessage =
       readonly log: LogSuffix
       readonly commitNumber: number
     })
-  | (WithViewNumber & { readonly type: 'startView'; readonly log: LogSuffix; readonly commitNumber: number })
+  | (WithViewNumber & {
+      readonly type: 'startView'
+      readonly log: LogSuffix
+      readonly commitNumber: number
+    })
   /** A lagging replica requests the log after `opNumber` (§5.2). */
   | (WithViewNumber & { readonly type: 'getState'; readonly opNumber: number })
-  | (WithViewNumber & { readonly type: 'newState'; readonly log: LogSuffix; readonly commitNumber: number })
+  | (WithViewNumber & {
+      readonly type: 'newState'
+      readonly log: LogSuffix
+      readonly commitNumber: number
+    })
   /**
    * A restarted replica requests the full state (§4.3). It must not recover into a view before
    * `viewNumber`.

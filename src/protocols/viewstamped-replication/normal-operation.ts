@@ -20,7 +20,15 @@ export function resetPrimaryTimer(ctx: Ctx): void {
 /** Becomes the primary of the current view. */
 export function serveAsPrimary(state: ViewstampedReplica, ctx: Ctx): void {
   const barrier = getOpNumber(state)
-  state.status = { type: 'primary', prepared: {}, waiting: [], barrier, round: 0, heard: {}, reads: [] }
+  state.status = {
+    type: 'primary',
+    prepared: {},
+    waiting: [],
+    barrier,
+    round: 0,
+    heard: {},
+    reads: [],
+  }
   state.lastNormalView = state.viewNumber
   ctx.cancel('primary')
   ctx.after(getHeartbeatInterval(ctx.options), 'commit')
@@ -62,7 +70,10 @@ function findUncommitted(
   message: Extract<LogRequest, { type: 'register' | 'command' }>,
   ctx: Ctx,
 ): number | null {
-  if (message.type === 'register' || !selectRules(ctx.options.bug).recognizesRetries(message.session))
+  if (
+    message.type === 'register' ||
+    !selectRules(ctx.options.bug).recognizesRetries(message.session)
+  )
     return null
   for (let index = log.length - 1; index >= commitNumber - checkpoint.opNumber; index--) {
     const entry = log[index]!

@@ -56,7 +56,8 @@ export const viewsAreLeftForGood = alwaysStep(
   viewstampedReplication,
   ({ viewNumber }) => viewNumber,
   (before, after, { id, state }) =>
-    after >= before || `${id} had reached view ${before}, and is ${state.status.type} in view ${after}`,
+    after >= before ||
+    `${id} had reached view ${before}, and is ${state.status.type} in view ${after}`,
 )
 
 /** A replica enters a view only with every operation committed in earlier views (§4.2). */
@@ -135,9 +136,14 @@ export function viewstampedPrimary(options: { readonly within?: Micros } = {}): 
       const { viewNumber } = primary.state
       const others = nodes.filter(
         ({ up, id, state }) =>
-          up && id !== primary.id && !(state.status.type === 'backup' && state.viewNumber === viewNumber),
+          up &&
+          id !== primary.id &&
+          !(state.status.type === 'backup' && state.viewNumber === viewNumber),
       )
-      return others.length === 0 || `${others.map(({ id }) => id).join(', ')} do not follow ${primary.id}`
+      return (
+        others.length === 0 ||
+        `${others.map(({ id }) => id).join(', ')} do not follow ${primary.id}`
+      )
     },
     options,
   )

@@ -4,14 +4,21 @@ import { type Ctx, getPrimary, isMajority, type Primary, type ViewstampedReplica
 
 /** Replies `notLeader`, naming the primary if it is known. */
 export function redirectClient({ status, viewNumber }: ViewstampedReplica, ctx: Ctx): void {
-  ctx.reply({ type: 'notLeader', leader: status.type === 'backup' ? getPrimary(viewNumber, ctx) : null })
+  ctx.reply({
+    type: 'notLeader',
+    leader: status.type === 'backup' ? getPrimary(viewNumber, ctx) : null,
+  })
 }
 
 /**
  * Queues a read, which bypasses the log. The paper uses leases (§6.3). This implementation instead
  * has a majority confirm the view after the read arrives, and so needs no clocks.
  */
-export function handleQuery(state: ViewstampedReplica, { command }: Messages['query'], ctx: Ctx): void {
+export function handleQuery(
+  state: ViewstampedReplica,
+  { command }: Messages['query'],
+  ctx: Ctx,
+): void {
   const { status, commitNumber } = state
   if (status.type !== 'primary') {
     redirectClient(state, ctx)

@@ -30,15 +30,22 @@ export const recoveryHandlers = {
     const log = status.type === 'primary' ? getLogSuffix(state, 0) : null
     ctx.reply({ type: 'recoveryResponse', viewNumber: state.viewNumber, nonce, log, commitNumber })
   },
-  recoveryResponse(state: ViewstampedReplica, message: Messages['recoveryResponse'], ctx: Ctx): void {
+  recoveryResponse(
+    state: ViewstampedReplica,
+    message: Messages['recoveryResponse'],
+    ctx: Ctx,
+  ): void {
     const { status } = state
     if (status.type !== 'recovering' || message.nonce !== state.starts) return
     status.responses = status.responses.filter(({ from }) => from !== ctx.from)
     status.responses.push({ ...message, from: ctx.from })
     if (!isMajority(status.responses.length, ctx)) return
     const latest = Math.max(...status.responses.map(({ viewNumber }) => viewNumber))
-    const primary = status.responses.find(({ viewNumber, log }) => viewNumber === latest && log !== null)
-    if (!primary?.log || latest < selectRules(ctx.options.bug).earliestView(state.viewNumber)) return
+    const primary = status.responses.find(
+      ({ viewNumber, log }) => viewNumber === latest && log !== null,
+    )
+    if (!primary?.log || latest < selectRules(ctx.options.bug).earliestView(state.viewNumber))
+      return
     ctx.cancel('recovery')
     ctx.note('a replica recovers')
     enterView(state, { ...primary, log: primary.log }, ctx)

@@ -8,7 +8,9 @@ export interface LogSummary {
 export const rules = {
   /** The log from the later normal view wins, and within one view the longer log (§4.2, step 3). */
   isBetterLog: (a: LogSummary, b: LogSummary): boolean =>
-    a.lastNormalView === b.lastNormalView ? a.opNumber > b.opNumber : a.lastNormalView > b.lastNormalView,
+    a.lastNormalView === b.lastNormalView
+      ? a.opNumber > b.opNumber
+      : a.lastNormalView > b.lastNormalView,
   /** A restarted replica has lost its log, and must recover it before taking part (§4.3). */
   mustRecover: (starts: number): boolean => starts > 1,
   /** The earliest view that a replica may recover into, given the view that it had reached. */

@@ -9,7 +9,11 @@ import { enterView } from './view-change.ts'
  * in between may need its uncommitted operations.
  */
 export const stateTransferHandlers = {
-  getState(state: ViewstampedReplica, { viewNumber, opNumber }: Messages['getState'], ctx: Ctx): void {
+  getState(
+    state: ViewstampedReplica,
+    { viewNumber, opNumber }: Messages['getState'],
+    ctx: Ctx,
+  ): void {
     const { status, commitNumber } = state
     if (status.type !== 'primary' || viewNumber !== state.viewNumber) return
     ctx.reply({ type: 'newState', viewNumber, log: getLogSuffix(state, opNumber), commitNumber })
@@ -22,6 +26,11 @@ export const stateTransferHandlers = {
     // A response to a request from before a restart, which lost the log that it extends.
     if (log.checkpoint === null && log.after > commitNumber) return
     enterView(state, message, ctx)
-    ctx.reply({ type: 'prepareOk', viewNumber: message.viewNumber, opNumber: getOpNumber(state), round: 0 })
+    ctx.reply({
+      type: 'prepareOk',
+      viewNumber: message.viewNumber,
+      opNumber: getOpNumber(state),
+      round: 0,
+    })
   },
 }

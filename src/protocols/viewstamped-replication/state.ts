@@ -78,7 +78,9 @@ export type Timeout = 'primary' | 'commit' | 'recovery'
 
 export type Ctx = Context<ViewstampedReplicationMessage, ViewstampedReplicationOptions, Timeout>
 
-export function getHeartbeatInterval({ heartbeat = ms(50) }: ViewstampedReplicationOptions): Micros {
+export function getHeartbeatInterval({
+  heartbeat = ms(50),
+}: ViewstampedReplicationOptions): Micros {
   return heartbeat
 }
 
@@ -93,7 +95,10 @@ export function isMajority(count: number, ctx: Ctx): boolean {
 }
 
 /** The number of the last operation in the log. */
-export function getOpNumber({ checkpoint, log }: Pick<ViewstampedReplica, 'checkpoint' | 'log'>): number {
+export function getOpNumber({
+  checkpoint,
+  log,
+}: Pick<ViewstampedReplica, 'checkpoint' | 'log'>): number {
   return checkpoint.opNumber + log.length
 }
 

@@ -22,7 +22,12 @@ interface ViewState {
 export function changeView(state: ViewstampedReplica, viewNumber: number, ctx: Ctx): void {
   stopServing(state, null, ctx)
   state.viewNumber = viewNumber
-  const status: ViewChange = { type: 'viewChange', startedBy: [ctx.self], hasSentLog: false, logs: [] }
+  const status: ViewChange = {
+    type: 'viewChange',
+    startedBy: [ctx.self],
+    hasSentLog: false,
+    logs: [],
+  }
   state.status = status
   ctx.note('a view change starts')
   ctx.broadcast({ type: 'startViewChange', viewNumber })
@@ -106,7 +111,11 @@ function startView(state: ViewstampedReplica, { hasSentLog, logs }: ViewChange, 
  * Joins the change to `viewNumber` and records the sender as a supporter. Returns `null` if the
  * change is already over.
  */
-function joinViewChange(state: ViewstampedReplica, viewNumber: number, ctx: Ctx): ViewChange | null {
+function joinViewChange(
+  state: ViewstampedReplica,
+  viewNumber: number,
+  ctx: Ctx,
+): ViewChange | null {
   if (viewNumber > state.viewNumber) changeView(state, viewNumber, ctx)
   const { status } = state
   if (status.type !== 'viewChange') return null
@@ -115,7 +124,11 @@ function joinViewChange(state: ViewstampedReplica, viewNumber: number, ctx: Ctx)
 }
 
 export const viewChangeHandlers = {
-  startViewChange(state: ViewstampedReplica, { viewNumber }: Messages['startViewChange'], ctx: Ctx): void {
+  startViewChange(
+    state: ViewstampedReplica,
+    { viewNumber }: Messages['startViewChange'],
+    ctx: Ctx,
+  ): void {
     const change = joinViewChange(state, viewNumber, ctx)
     if (change !== null) sendDoViewChange(state, change, ctx)
   },
@@ -130,6 +143,11 @@ export const viewChangeHandlers = {
     const { status, viewNumber } = state
     if (message.viewNumber === viewNumber && status.type !== 'viewChange') return
     enterView(state, message, ctx)
-    ctx.reply({ type: 'prepareOk', viewNumber: message.viewNumber, opNumber: getOpNumber(state), round: 0 })
+    ctx.reply({
+      type: 'prepareOk',
+      viewNumber: message.viewNumber,
+      opNumber: getOpNumber(state),
+      round: 0,
+    })
   },
 }

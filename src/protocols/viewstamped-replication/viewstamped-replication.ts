@@ -87,6 +87,7 @@ const checkOptions = is.options<ViewstampedReplicationOptions>({
  * is fixed in advance, so there are no elections.
  * @throws UsageError for invalid options.
  */
-export const viewstampedReplication = withParsedOptions(replica, (options: ViewstampedReplicationOptions) =>
-  checkOptions(options, 'viewstampedReplication()'),
+export const viewstampedReplication = withParsedOptions(
+  replica,
+  (options: ViewstampedReplicationOptions) => checkOptions(options, 'viewstampedReplication()'),
 )

@@ -55,7 +55,9 @@ const count: Rule = ['a whole number', isCount]
 const timestamp: Rule = [
   'a time with its zone, such as "2030-01-31T22:00:00Z"',
   (value) =>
-    isText(value) && /^\d{4}-.*(?:Z|[+-]\d\d:?\d\d)$/.test(value) && !Number.isNaN(Date.parse(value)),
+    isText(value) &&
+    /^\d{4}-.*(?:Z|[+-]\d\d:?\d\d)$/.test(value) &&
+    !Number.isNaN(Date.parse(value)),
 ]
 
 function listOf<Item>(expected: string, isValid: (item: Item) => boolean): Rule {
@@ -66,7 +68,15 @@ function listOf<Item>(expected: string, isValid: (item: Item) => boolean): Rule 
 }
 
 const rules: Readonly<Record<Exclude<keyof LogEntry, 'until'>, Rule>> = {
-  ...{ run: timestamp, at: timestamp, scenario: text, code: text, engine: text, strategy: text, hash: text },
+  ...{
+    run: timestamp,
+    at: timestamp,
+    scenario: text,
+    code: text,
+    engine: text,
+    strategy: text,
+    hash: text,
+  },
   ...{ games: count, events: count, failed: count },
   seeds: listOf<SeedRange>(
     '{ first, last }',
@@ -85,7 +95,10 @@ const rules: Readonly<Record<Exclude<keyof LogEntry, 'until'>, Rule>> = {
  * @param warn called for each line that a killed run left incomplete; its seeds count as not run
  * @throws UsageError for any other invalid line.
  */
-export async function readCampaignLog(path: string, warn: (text: string) => void): Promise<LogEntry[]> {
+export async function readCampaignLog(
+  path: string,
+  warn: (text: string) => void,
+): Promise<LogEntry[]> {
   const description = 'a ledger that run --for wrote'
   const entries = new Map<string, LogEntry>()
   for await (const { text, location } of readRecords(path, description)) {
@@ -129,7 +142,10 @@ async function* readRepaired(path: string): AsyncGenerator<Uint8Array> {
       .toString('latin1')
       .replace(/(?<![^\n])\0+/g, '{')
       .replaceAll('\0', '')
-    yield Buffer.from(text.replace(/[\xc0-\xff][\x80-\xbf]{0,2}(?=\r?\n|\{"format"|$)/g, ''), 'latin1')
+    yield Buffer.from(
+      text.replace(/[\xc0-\xff][\x80-\xbf]{0,2}(?=\r?\n|\{"format"|$)/g, ''),
+      'latin1',
+    )
   }
 }
 
@@ -145,7 +161,8 @@ export function appendEntries(path: string, entries: readonly LogEntry[]): void 
       const { size } = fstatSync(file)
       if (size >= end.length) readSync(file, end, 0, end.length, size - end.length)
       readSync(file, start, 0, start.length, 0)
-      if (size >= start.length && detectEncoding(start) !== 'utf-8') throw new Error('it is not in UTF-8')
+      if (size >= start.length && detectEncoding(start) !== 'utf-8')
+        throw new Error('it is not in UTF-8')
       const lines = entries.map((entry) => `${JSON.stringify({ format, ...entry })}\n`)
       appendFileSync(file, (end.toString().endsWith('\n') ? '' : '\n') + lines.join(''))
       fsyncSync(file)

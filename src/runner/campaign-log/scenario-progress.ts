@@ -2,7 +2,11 @@ import { type Batch, evaluateBatch, firstFailures } from '../../explore/batch.ts
 import { DigestSum } from '../../kernel/trace-hash.ts'
 import type { ScenarioOutcome } from '../campaign/campaign.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
-import { createLaterGeneration, type Generation, SEEDS_PER_GENERATION } from '../campaign/generations.ts'
+import {
+  createLaterGeneration,
+  type Generation,
+  SEEDS_PER_GENERATION,
+} from '../campaign/generations.ts'
 import { mergeRanges, type SeedRange } from '../campaign/seed-range.ts'
 import type { RunError } from '../workers/run-worker.ts'
 import { CoverageSketch } from './coverage-sketch.ts'
@@ -35,7 +39,8 @@ export class ScenarioLog {
   constructor(header: EntryHeader, previousEntries: readonly LogEntry[]) {
     this.header = header
     this.coverage = new CoverageSketch(previousEntries)
-    this.nextSeed = (mergeRanges(previousEntries.flatMap(({ seeds }) => seeds)).at(-1)?.last ?? 0) + 1
+    this.nextSeed =
+      (mergeRanges(previousEntries.flatMap(({ seeds }) => seeds)).at(-1)?.last ?? 0) + 1
   }
 
   nextGeneration(): Generation {

@@ -1,6 +1,12 @@
 import { setMaxListeners } from 'node:events'
 import { countAffordableGuidedRuns } from '../../explore/adversary/guided-run-budget.ts'
-import { type Batch, emptyBatch, type Failure, firstFailures, mergeBatches } from '../../explore/batch.ts'
+import {
+  type Batch,
+  emptyBatch,
+  type Failure,
+  firstFailures,
+  mergeBatches,
+} from '../../explore/batch.ts'
 import { NoveltyEstimator } from '../../explore/search/novelty-estimator.ts'
 import type { StrategyName } from '../../explore/search/strategy-names.ts'
 import type { Micros } from '../../kernel/time.ts'
@@ -111,7 +117,9 @@ export class Campaign {
       watchEvery: this.novelty === null ? watchEvery : 1,
       ...(until !== undefined && { until }),
     }
-    return this.dispatcher.run(scenario, order, this.signal, (increment) => progress(increment, file))
+    return this.dispatcher.run(scenario, order, this.signal, (increment) =>
+      progress(increment, file),
+    )
   }
 
   /** Executes the guided runs budgeted by a generation's seeds, stopping at the first failure. */
@@ -120,7 +128,12 @@ export class Campaign {
     const { scenario } = this.loaded
     const isPassing = ({ batch, trouble }: RangeFindings) => batch.failed === 0 && trouble === null
     let guidedResults = concatFindings(scenario, [])
-    while (isPassing(seeds) && isPassing(guidedResults) && this.violated.size === 0 && !this.signal.aborted) {
+    while (
+      isPassing(seeds) &&
+      isPassing(guidedResults) &&
+      this.violated.size === 0 &&
+      !this.signal.aborted
+    ) {
       const { games, eventsOfGames } = guidedResults.batch
       const count = countAffordableGuidedRuns(scenario, { ...seeds.batch, games, eventsOfGames })
       if (count === 0) break
@@ -141,8 +154,10 @@ export class Campaign {
     const { novelty, partialSums, options } = this
     for (const discovery of seeds.discoveries) novelty?.add(discovery)
     const isComplete = seeds.trouble === null && !this.signal.aborted
-    this.isSaturated = isComplete && novelty !== null && novelty.nextRunProbability <= options.untilQuiet!
-    const counted = games === null || this.isSaturated || this.violated.size > 0 ? [seeds] : [seeds, games]
+    this.isSaturated =
+      isComplete && novelty !== null && novelty.nextRunProbability <= options.untilQuiet!
+    const counted =
+      games === null || this.isSaturated || this.violated.size > 0 ? [seeds] : [seeds, games]
     const { batch, trouble } = concatFindings(this.loaded.scenario, counted)
     this.trouble = trouble
     this.seeds += batch.seeds
@@ -163,7 +178,8 @@ export class Campaign {
     return {
       ...loaded,
       batch: mergeBatches(emptyBatch(loaded.scenario), ...this.partialSums),
-      trouble: trouble === null ? null : await describeRunError(trouble, loaded, this.options.stall),
+      trouble:
+        trouble === null ? null : await describeRunError(trouble, loaded, this.options.stall),
       complete: this.isSaturated || this.seeds >= requestedSeeds,
       novelty,
     }

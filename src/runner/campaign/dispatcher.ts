@@ -58,7 +58,10 @@ export class Dispatcher {
     progress: (increment: Batch) => void,
   ): Promise<RangeFindings> {
     const kind = order.areGames ? 'games' : 'seeds'
-    const taskSizes = this.taskSizes.get(scenario) ?? { seeds: INITIAL_TASK_SIZE, games: INITIAL_TASK_SIZE }
+    const taskSizes = this.taskSizes.get(scenario) ?? {
+      seeds: INITIAL_TASK_SIZE,
+      games: INITIAL_TASK_SIZE,
+    }
     this.taskSizes.set(scenario, taskSizes)
     const controllers = new Map<number, AbortController>()
     const tasks: Promise<RangeFindings[]>[] = []
@@ -78,12 +81,15 @@ export class Dispatcher {
           { ...order, seeds },
           controller.signal,
         )
-        taskSizes[kind] = Math.ceil((countSeeds(seeds) * this.workers.targetTaskMs) / Math.max(took, 1))
+        taskSizes[kind] = Math.ceil(
+          (countSeeds(seeds) * this.workers.targetTaskMs) / Math.max(took, 1),
+        )
         // Report the error of the lowest seed regardless of timing, so let tasks with lower seeds
         // finish.
         if (trouble !== null) stopAfter(trouble.seed)
         progress(batch)
-        const done = batch[kind] === 0 ? [] : [{ first: seeds.first, last: seeds.first + batch[kind] - 1 }]
+        const done =
+          batch[kind] === 0 ? [] : [{ first: seeds.first, last: seeds.first + batch[kind] - 1 }]
         return [{ batch, discoveries, trouble, done }]
       } catch (error) {
         if (controller.signal.aborted) return []

@@ -26,7 +26,10 @@ export async function checkReproducible(
   { seed, property, at, hash, plan }: Failure,
   { until, stall }: ReproduceOptions,
 ): Promise<string | null> {
-  const explicitPlan = { ...(plan ?? planOf(scenario, seed)), ...(until !== undefined && { until }) }
+  const explicitPlan = {
+    ...(plan ?? planOf(scenario, seed)),
+    ...(until !== undefined && { until }),
+  }
   const findViolation = ({ violations }: RunSummary) =>
     violations.find((violation) => violation.property === property)
   const isSame = (run: RunSummary) => run.hash === hash && findViolation(run)?.at === at
@@ -48,7 +51,8 @@ export async function checkReproducible(
     })
   const isolatedRun = await runIsolated()
   if (isSame(isolatedRun)) return null
-  const difference = findViolation(isolatedRun) === undefined ? `${property} holds` : 'the trace differs'
+  const difference =
+    findViolation(isolatedRun) === undefined ? `${property} holds` : 'the trace differs'
   const isStable = (await runIsolated()).hash === isolatedRun.hash
   return isStable
     ? `This does not replay: in an isolated run, ${difference}. So the protocol keeps something outside its state, such as a counter, a cache or a Set in a module, which carries over from one run to the next. Keep it in the state that initial returns; run --check-determinism names the first difference.`

@@ -13,7 +13,10 @@ export interface Generation {
 export const SEEDS_PER_GENERATION = 1_000
 
 /** Splits a seed range into generations. A range of one seed gets no guided runs. */
-export function* splitIntoGenerations(all: SeedRange, length = SEEDS_PER_GENERATION): Generator<Generation> {
+export function* splitIntoGenerations(
+  all: SeedRange,
+  length = SEEDS_PER_GENERATION,
+): Generator<Generation> {
   for (const seeds of splitRange(all, length))
     yield seeds.first > all.first
       ? createLaterGeneration(seeds)

@@ -1,6 +1,10 @@
-import { formatCommand } from '../../corpus/shell-command.ts'
 import { type SavedFailure, saveFailure } from '../../corpus/corpus.ts'
-import { createInconclusiveOutcome, isStillFailing, type SavedOutcome } from '../../corpus/replay-saved.ts'
+import {
+  createInconclusiveOutcome,
+  isStillFailing,
+  type SavedOutcome,
+} from '../../corpus/replay-saved.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
@@ -25,14 +29,21 @@ export async function replaySavedFailures(
       const results = await runInlineOrInWorker<CorpusTask, SavedOutcome, readonly SavedOutcome[]>(
         'corpus-worker',
         { file, saved: remaining },
-        { stall, nodes: Object.keys(scenario.nodes), onProgress: (outcome) => completed.push(outcome) },
+        {
+          stall,
+          nodes: Object.keys(scenario.nodes),
+          onProgress: (outcome) => completed.push(outcome),
+        },
       )
       outcomes.push(...results)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       // The replay after the completed ones did not finish. Mark it undecided and continue with the
       // rest.
-      outcomes.push(...completed, createInconclusiveOutcome(remaining[completed.length]!, 'undecided', error))
+      outcomes.push(
+        ...completed,
+        createInconclusiveOutcome(remaining[completed.length]!, 'undecided', error),
+      )
     }
   }
   return outcomes
@@ -48,12 +59,18 @@ export function saveFailures(
   folder: string,
 ): string[] {
   return outcomes.flatMap((outcome) =>
-    firstFailures(outcome.batch).flatMap((failure) => saveIfNew(outcome, failure, replayed, folder)),
+    firstFailures(outcome.batch).flatMap((failure) =>
+      saveIfNew(outcome, failure, replayed, folder),
+    ),
   )
 }
 
 /** Returns true if a saved failure already violates this property. */
-export function isKnown(replayed: readonly SavedOutcome[], scenario: string, property: string): boolean {
+export function isKnown(
+  replayed: readonly SavedOutcome[],
+  scenario: string,
+  property: string,
+): boolean {
   return replayed.some(
     (entry) => entry.scenario === scenario && entry.property === property && isStillFailing(entry),
   )
@@ -71,8 +88,12 @@ export function saveIfNew(
   try {
     const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, names)
     const { path, isNew } = saveFailure(folder, failure)
-    const commands = plan ? ['replay', 'explain'].map((name) => `  ${formatCommand(name, path)}`) : []
-    return isNew ? ['', `Saved as ${path}, to be replayed first from now on.`, ...commands] : commands
+    const commands = plan
+      ? ['replay', 'explain'].map((name) => `  ${formatCommand(name, path)}`)
+      : []
+    return isNew
+      ? ['', `Saved as ${path}, to be replayed first from now on.`, ...commands]
+      : commands
   } catch (error) {
     // The seed failed in a worker but passes here, so the scenario is nondeterministic.
     if (!(error instanceof UsageError)) throw error

@@ -1,5 +1,10 @@
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import { Campaign, type CampaignOptions, type GenerationResult, type ScenarioOutcome } from './campaign.ts'
+import {
+  Campaign,
+  type CampaignOptions,
+  type GenerationResult,
+  type ScenarioOutcome,
+} from './campaign.ts'
 import { Dispatcher, type Workers } from './dispatcher.ts'
 import { type Generation, SEEDS_PER_GENERATION, splitIntoGenerations } from './generations.ts'
 import { countSeeds, type SeedRange } from './seed-range.ts'
@@ -40,7 +45,11 @@ export async function* runScenarios(
     }
   }
   let unfinished: Campaign | null = null
-  for await (const { campaign, generation, result } of runGenerations(generations(), dispatcher, signal)) {
+  for await (const { campaign, generation, result } of runGenerations(
+    generations(),
+    dispatcher,
+    signal,
+  )) {
     campaign.add(result)
     unfinished = campaign.isFinished || generation.seeds.last === seeds.last ? null : campaign
     if (unfinished === null) yield await campaign.outcome(countSeeds(seeds))
@@ -63,7 +72,8 @@ export async function* runGenerations(
     const [oldest] = running
     const canStart = hasMore && running.length < dispatcher.workers.maxGenerationsAhead
     const result =
-      oldest && (await Promise.race([oldest.pending, ...(canStart ? [dispatcher.waitForCapacity()] : [])]))
+      oldest &&
+      (await Promise.race([oldest.pending, ...(canStart ? [dispatcher.waitForCapacity()] : [])]))
     if (oldest && result) {
       running.shift()
       if (!oldest.campaign.isFinished) yield { ...oldest, result }

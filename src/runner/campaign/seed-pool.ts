@@ -70,7 +70,10 @@ export class LocalWorkers implements Workers {
     }
     // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
     // not depend on task boundaries.
-    const before = await this.run({ ...order, seeds: { first: seeds.first, last: stuck.seed - 1 } }, signal)
+    const before = await this.run(
+      { ...order, seeds: { first: seeds.first, last: stuck.seed - 1 } },
+      signal,
+    )
     return { ...before, trouble: before.trouble ?? stuck }
   }
 

@@ -19,7 +19,8 @@ export function mergeRanges(ranges: readonly SeedRange[]): SeedRange[] {
   const merged: { first: number; last: number }[] = []
   for (const { first, last } of ranges.toSorted((a, b) => a.first - b.first)) {
     const previous = merged.at(-1)
-    if (previous !== undefined && first <= previous.last + 1) previous.last = Math.max(previous.last, last)
+    if (previous !== undefined && first <= previous.last + 1)
+      previous.last = Math.max(previous.last, last)
     else merged.push({ first, last })
   }
   return merged

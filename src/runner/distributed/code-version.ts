@@ -59,7 +59,11 @@ async function hashScenario(file: ScenarioFile): Promise<string> {
  */
 function engineVersion(): string {
   const hash = createHash('sha256')
-  for (const name of ['cli/main', 'runner/workers/run-worker', ...Object.values(publicModules).sort()])
+  for (const name of [
+    'cli/main',
+    'runner/workers/run-worker',
+    ...Object.values(publicModules).sort(),
+  ])
     hash.update(readFileSync(resolveLibraryModule(name)))
   return `${version}+${hash.digest('hex').slice(0, HASH_DIGITS)}`
 }

@@ -197,7 +197,9 @@ export class JobStream {
     await execute(
       completedEntry === undefined
         ? transaction
-        : transaction.xack(this.jobsKey, CONSUMER_GROUP, completedEntry).xdel(this.jobsKey, completedEntry),
+        : transaction
+            .xack(this.jobsKey, CONSUMER_GROUP, completedEntry)
+            .xdel(this.jobsKey, completedEntry),
     )
   }
 }
@@ -211,9 +213,11 @@ function parseEntries(entries: StreamEntries): ClaimedJob[] {
  * @throws the error of the first command that failed.
  */
 async function execute(commands: ChainableCommander): Promise<unknown[]> {
-  const results = await commands.exec().catch((error: Error & { readonly previousErrors?: Error[] }) => {
-    throw error.previousErrors?.[0] ?? error
-  })
+  const results = await commands
+    .exec()
+    .catch((error: Error & { readonly previousErrors?: Error[] }) => {
+      throw error.previousErrors?.[0] ?? error
+    })
   return results!.map(([error, result]) => {
     if (error !== null) throw error
     return result

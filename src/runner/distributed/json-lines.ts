@@ -17,7 +17,9 @@ export function toJson(value: unknown): string {
 export function fromJson<Value extends object>(text: string): Value | null {
   try {
     const value = text.includes('"$number"')
-      ? JSON.parse(text, (_, part) => (typeof part?.$number === 'string' ? Number(part.$number) : part))
+      ? JSON.parse(text, (_, part) =>
+          typeof part?.$number === 'string' ? Number(part.$number) : part,
+        )
       : JSON.parse(text)
     return typeof value === 'object' ? (fromJsonValue(value) as Value | null) : null
   } catch {
@@ -36,7 +38,8 @@ export async function* readLines(
   description: string,
   read: (path: string) => AsyncIterable<Uint8Array> = createReadStream,
 ): AsyncGenerator<{ readonly text: string; readonly location: string }> {
-  if (!isFile(path)) throw new UsageError(`Expected ${description}, got '${path}', which is no file.`)
+  if (!isFile(path))
+    throw new UsageError(`Expected ${description}, got '${path}', which is no file.`)
   const input = Readable.from(decodeText(read(path)))
   let number = 0
   try {

@@ -64,7 +64,10 @@ export class QueueWorkers implements Workers {
    * Times count the coordinator's heartbeats, so workers do not time out while this process is busy
    * or suspended.
    */
-  private readonly workers = new Map<string, { readonly threads: number; readonly lastHeartbeatAt: number }>()
+  private readonly workers = new Map<
+    string,
+    { readonly threads: number; readonly lastHeartbeatAt: number }
+  >()
   private readonly reportedFailures = new Set<string>()
   private now = 0
   private lastWorkerSeenAt = 0
@@ -106,7 +109,8 @@ export class QueueWorkers implements Workers {
     this.reportError = createErrorReporter(options.url, (text) => options.session.warn(text))
     const { signal } = this.ended
     const receive = async () => {
-      for (const message of await stream.receiveMessages(blockingConnection)) this.handleMessage(message)
+      for (const message of await stream.receiveMessages(blockingConnection))
+        this.handleMessage(message)
     }
     this.loops = [
       repeat(signal, 0, receive, this.onRedisError),
@@ -129,13 +133,18 @@ export class QueueWorkers implements Workers {
     const result = (await this.submit(file, { run }, signal)) as WorkResult
     for (const failure of firstFailures(result.batch)) {
       const key = `${file.path} ${failure.property}`
-      if (!this.reportedFailures.has(key)) this.options.session.warn(formatFailureLine(file.name, failure))
+      if (!this.reportedFailures.has(key))
+        this.options.session.warn(formatFailureLine(file.name, failure))
       this.reportedFailures.add(key)
     }
     return result
   }
 
-  async shrink(file: ScenarioFile, shrink: ShrinkRequest, signal: AbortSignal): Promise<ShrinkResult> {
+  async shrink(
+    file: ScenarioFile,
+    shrink: ShrinkRequest,
+    signal: AbortSignal,
+  ): Promise<ShrinkResult> {
     return (await this.submit(file, { shrink }, signal)) as ShrinkResult
   }
 
@@ -147,7 +156,11 @@ export class QueueWorkers implements Workers {
     await Promise.all(this.loops)
   }
 
-  private submit(file: ScenarioFile, work: Work, signal: AbortSignal): Promise<WorkResult | ShrinkResult> {
+  private submit(
+    file: ScenarioFile,
+    work: Work,
+    signal: AbortSignal,
+  ): Promise<WorkResult | ShrinkResult> {
     signal.throwIfAborted()
     const job = { ...work, number: this.nextJob++, scenario: this.options.files.indexOf(file) }
     return new Promise((resolve, reject) => {
@@ -170,7 +183,9 @@ export class QueueWorkers implements Workers {
     if (message.type === 'alive') {
       const { worker, threads } = message
       if (!this.workers.has(worker)) {
-        session.warn(`Worker ${worker} joins with ${threads} ${threads === 1 ? 'thread' : 'threads'}.`)
+        session.warn(
+          `Worker ${worker} joins with ${threads} ${threads === 1 ? 'thread' : 'threads'}.`,
+        )
         this.threads += threads
       }
       this.workers.set(worker, { threads, lastHeartbeatAt: this.now })
@@ -205,7 +220,9 @@ export class QueueWorkers implements Workers {
     const unfinished = await this.stream.refreshExpiry()
     if (unfinished !== 0 || this.openJobs.size === 0) this.lastActivityAt = this.now
     const isLost =
-      unfinished === null || this.mayHaveLostJobs || this.now - this.lastActivityAt >= GRACE_HEARTBEATS
+      unfinished === null ||
+      this.mayHaveLostJobs ||
+      this.now - this.lastActivityAt >= GRACE_HEARTBEATS
     if (!isLost || this.ended.signal.aborted) return
     this.mayHaveLostJobs = false
     const jobs = [...this.openJobs.values()].map(({ job }) => job)
@@ -224,6 +241,8 @@ export class QueueWorkers implements Workers {
         `Waiting for workers. In a checkout of the same code:\n  ${formatCommand('worker', redactUrl(url))}`,
       )
     if (ticksWithoutWorker === Math.ceil(wait / HEARTBEAT_MS) + 1)
-      session.giveUp(`Giving up: no worker for ${wait / 1000} s. Start some, or allow more time with --wait.`)
+      session.giveUp(
+        `Giving up: no worker for ${wait / 1000} s. Start some, or allow more time with --wait.`,
+      )
   }
 }

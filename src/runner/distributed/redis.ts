@@ -78,7 +78,10 @@ export async function repeat(
 }
 
 /** Returns an error handler that reports each Redis outage once instead of on every retry. */
-export function createErrorReporter(url: string, warn: (text: string) => void): (error: Error) => void {
+export function createErrorReporter(
+  url: string,
+  warn: (text: string) => void,
+): (error: Error) => void {
   let failedAt = Number.NEGATIVE_INFINITY
   return ({ name, message }) => {
     // The stream is gone: it is about to be republished, or its run has ended.

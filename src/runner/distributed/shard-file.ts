@@ -40,7 +40,11 @@ type Line = { readonly format: string; readonly check: string; readonly data: Sh
  * Returns the lines of a shard's result file. Each has a checksum, because the verdict depends on
  * files copied between machines.
  */
-export function serializeShardResult(run: ShardedRun, shard: number, slices: readonly Slice[]): string[] {
+export function serializeShardResult(
+  run: ShardedRun,
+  shard: number,
+  slices: readonly Slice[],
+): string[] {
   return [{ shard, run, slices: slices.length }, ...slices].map(
     (data) => `${toJson({ format, check: computeChecksum(data), data } satisfies Line)}\n`,
   )
@@ -117,7 +121,10 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
     if ('run' in data) shardResults.push({ ...data, path, results: new Map() })
     else if (shardResults.length > 0)
       shardResults.at(-1)!.results.set(sliceKey(data.scenario, data.first), data.harvest)
-    else throw new UsageError(`${location}: expected the first line of a part, got a later one; ${advice}.`)
+    else
+      throw new UsageError(
+        `${location}: expected the first line of a part, got a later one; ${advice}.`,
+      )
   }
   if (shardResults.length === 0)
     throw new UsageError(`Expected ${description}, got '${path}', which is empty; ${advice}.`)

@@ -1,4 +1,8 @@
-import { type Generation, SEEDS_PER_GENERATION, splitIntoGenerations } from '../campaign/generations.ts'
+import {
+  type Generation,
+  SEEDS_PER_GENERATION,
+  splitIntoGenerations,
+} from '../campaign/generations.ts'
 import { countSeeds, type SeedRange } from '../campaign/seed-range.ts'
 
 /** The work to divide and the number of shards. */
@@ -30,7 +34,8 @@ export function* assignGenerations(
   for (const generation of splitIntoGenerations(seeds)) {
     const length = countSeeds(generation.seeds)
     const count = Math.min(slicesPerGeneration, length)
-    const getSliceStart = (slice: number) => generation.seeds.first + Math.floor((slice * length) / count)
+    const getSliceStart = (slice: number) =>
+      generation.seeds.first + Math.floor((slice * length) / count)
     const slices = Array.from({ length: count }, (_, slice) => ({
       shard: ((turn * count + slice) % shards) + 1,
       seeds: { first: getSliceStart(slice), last: getSliceStart(slice + 1) - 1 },

@@ -171,11 +171,15 @@ async function shrinkFailure(
   const { engine, scenario, property } = failure
   const task = { file, seed: null, failure, property, also: [], alone: true, budget }
   try {
-    const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>('explain-worker', task, {
-      stall,
-      nodes,
-      kill,
-    })
+    const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(
+      'explain-worker',
+      task,
+      {
+        stall,
+        nodes,
+        kill,
+      },
+    )
     return {
       failure: recordFromExplanation(explanation, { engine, scenario }),
       text: explanationText(explanation, { full: false }),

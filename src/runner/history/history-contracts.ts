@@ -19,7 +19,9 @@ export interface ContractOptions {
 export interface Contract {
   readonly supportedOptions: readonly ('initial' | 'assume')[]
   /** @throws UsageError for an unknown assumption. */
-  createChecker(options: ContractOptions): (history: History<ReadOperation, unknown>) => HistoryVerdict
+  createChecker(
+    options: ContractOptions,
+  ): (history: History<ReadOperation, unknown>) => HistoryVerdict
 }
 
 /** The client-visible guarantees of specific systems, keyed by `--model` name. */
@@ -37,10 +39,21 @@ export const contracts: Readonly<Record<string, Contract>> = {
         drained: assume.includes('drained'),
         allow: assume.filter((name) => name !== 'drained') as LogAnomalyName[],
       }
-      const functions = ['send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions']
+      const functions = [
+        'send',
+        'poll',
+        'txn',
+        'assign',
+        'subscribe',
+        'crash',
+        'debug-topic-partitions',
+      ]
       return (history) => {
         const vocabulary = { functions, microOperations: ['send', 'poll'] }
-        const { verdict, anomalies } = checkLogs(normalizeHistory('kafka', vocabulary, history), options)
+        const { verdict, anomalies } = checkLogs(
+          normalizeHistory('kafka', vocabulary, history),
+          options,
+        )
         return {
           verdict,
           explanation: formatExplanation(verdict, formatAnomalies(anomalies)),
@@ -65,9 +78,15 @@ export const contracts: Readonly<Record<string, Contract>> = {
   convergence: { supportedOptions: [], createChecker: () => checkConvergence },
 }
 
-function formatExplanation(verdict: HistoryVerdict['verdict'], findings: readonly string[]): string {
+function formatExplanation(
+  verdict: HistoryVerdict['verdict'],
+  findings: readonly string[],
+): string {
   if (verdict === 'unknown')
-    return ['There were no reads, so this history could not have shown a violation.', ...findings].join('\n')
+    return [
+      'There were no reads, so this history could not have shown a violation.',
+      ...findings,
+    ].join('\n')
   return verdict === 'valid'
     ? ['The history satisfies the contract.', ...findings].join('\n')
     : findings.join('\n')

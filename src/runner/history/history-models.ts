@@ -1,12 +1,18 @@
 import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
-import { type ConsistencyModel, parseConsistencyModel } from '../../checkers/isolation/consistency-model.ts'
+import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
+import {
+  type ConsistencyModel,
+  parseConsistencyModel,
+} from '../../checkers/isolation/consistency-model.ts'
 import type { IsolationResult } from '../../checkers/isolation/findings.ts'
 import { checkListAppend } from '../../checkers/isolation/lists/list-append.ts'
-import { checkReadWriteRegister, type RegisterOptions } from '../../checkers/isolation/registers/read-write-register.ts'
+import {
+  checkReadWriteRegister,
+  type RegisterOptions,
+} from '../../checkers/isolation/registers/read-write-register.ts'
 import { checkBank } from '../../checkers/jepsen/bank.ts'
 import { checkSetFull } from '../../checkers/jepsen/set-full.ts'
-import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
 import { checkLinearizability } from '../../checkers/linearizability/check.ts'
 import type { Model } from '../../checkers/linearizability/model.ts'
 import { casRegister } from '../../checkers/models/cas-register.ts'
@@ -38,7 +44,10 @@ export interface CheckerHooks {
   readonly onEarlyVerdict: (result: HistoryVerdict) => void
 }
 
-export type HistoryChecker = (history: History<ReadOperation, unknown>, hooks: CheckerHooks) => HistoryVerdict
+export type HistoryChecker = (
+  history: History<ReadOperation, unknown>,
+  hooks: CheckerHooks,
+) => HistoryVerdict
 
 interface ModelEntry extends Vocabulary {
   readonly make: (initial: unknown, failures: 'ignored' | 'observed') => Model<never, never, never>
@@ -73,10 +82,11 @@ const models: Readonly<Record<string, ModelEntry>> = {
   'key-value': defineModelEntry(['read', 'write', 'append'], (initial) =>
     keyValue(initialOption(initial) as object),
   ),
-  'multi-register': defineModelEntry(['txn'], (initial) => multiRegister(initialOption(initial) as object), [
-    'r',
-    'w',
-  ]),
+  'multi-register': defineModelEntry(
+    ['txn'],
+    (initial) => multiRegister(initialOption(initial) as object),
+    ['r', 'w'],
+  ),
   counter: {
     ...defineModelEntry(['read', 'add'], (initial) => counter(initialOption(initial) as object)),
     argumentRules: { add: ['a number', Number.isFinite] },
@@ -133,7 +143,10 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
     )
   const contract = contracts[name]
   if (contract !== undefined) return createContractChecker(name, contract, checkOptions)
-  const failures = parseChoice('--failures', checkOptions.failures, ['ignored', 'observed'] as const)
+  const failures = parseChoice('--failures', checkOptions.failures, [
+    'ignored',
+    'observed',
+  ] as const)
   if (assume !== undefined && name !== 'rw-register' && name !== 'bank')
     throw new UsageError(
       `Expected --assume with --model rw-register or bank only, got it with ${name}, which needs no assumptions.`,
@@ -141,10 +154,13 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
   const isolation = isolationModels[name]
   if (isolation !== undefined) {
     if (initial !== undefined)
-      throw new UsageError(`Expected no --initial with --model ${name}, whose objects all begin empty.`)
+      throw new UsageError(
+        `Expected no --initial with --model ${name}, whose objects all begin empty.`,
+      )
     const level = parseConsistencyModel(consistency ?? isolation.level)
     const assumed = (assume?.split(',') ?? []).map(
-      (item) => assumptions[parseChoice('--assume', item.trim(), Object.keys(assumptions) as never[])],
+      (item) =>
+        assumptions[parseChoice('--assume', item.trim(), Object.keys(assumptions) as never[])],
     )
     const options: RegisterOptions = Object.assign({ level }, ...assumed)
     return (history, { onEarlyVerdict }) => {
@@ -159,7 +175,9 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
   }
   if (name === 'bank') {
     if (consistency !== undefined)
-      throw new UsageError('Expected no --consistency with --model bank, whose reads have to show one total.')
+      throw new UsageError(
+        'Expected no --consistency with --model bank, whose reads have to show one total.',
+      )
     if (assume !== undefined) parseChoice('--assume', assume, ['negative-balances'])
     const options = { initial: parseInitial(initial), negativeBalances: assume !== undefined }
     return (history) =>
@@ -172,11 +190,14 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
   if (name === 'set-full') {
     const linearizable = consistency !== undefined
     return (history) =>
-      checkSetFull(normalizeHistory(name, { functions: ['add', 'read'] }, history), { linearizable })
+      checkSetFull(normalizeHistory(name, { functions: ['add', 'read'] }, history), {
+        linearizable,
+      })
   }
   const { make, ...vocabulary } = models[name]!
   const model = make(parseInitial(initial), failures)
-  return (history, hooks) => checkLinearizable(normalizeHistory(name, vocabulary, history), model, hooks)
+  return (history, hooks) =>
+    checkLinearizable(normalizeHistory(name, vocabulary, history), model, hooks)
 }
 
 /** @throws UsageError for an option that the contract does not support. */
@@ -187,7 +208,9 @@ function createContractChecker(
 ): HistoryChecker {
   for (const [option, value] of Object.entries({ initial, assume, consistency }))
     if (value !== undefined && !contract.supportedOptions.some((supported) => supported === option))
-      throw new UsageError(`Expected no --${option} with --model ${name}, whose guarantees are fixed.`)
+      throw new UsageError(
+        `Expected no --${option} with --model ${name}, whose guarantees are fixed.`,
+      )
   return contract.createChecker({
     initial: parseInitial(initial),
     assume: assume?.split(',').map((item) => item.trim()) ?? [],
@@ -216,7 +239,8 @@ function checkLinearizable(
         return { verdict: 'valid', explanation: 'The history is linearizable.', details: { steps } }
       return {
         verdict: 'unknown',
-        explanation: 'No operation returned anything, so this history could not have shown a violation.',
+        explanation:
+          'No operation returned anything, so this history could not have shown a violation.',
         details: { steps },
       }
     case 'not-linearizable': {
@@ -240,14 +264,23 @@ function summarizeIsolationResult(result: IsolationResult): HistoryVerdict {
   const explanation = [
     reason,
     ...shown.map((anomaly) => anomaly.explanation),
-    ...(ruledOut.length > 0 ? [`Ruled out: ${ruledOut.join(', ')}, and all that is stronger.`] : []),
+    ...(ruledOut.length > 0
+      ? [`Ruled out: ${ruledOut.join(', ')}, and all that is stronger.`]
+      : []),
   ].join('\n')
   const explanations = anomalies.map(({ name, forbidden, explanation: text }) => ({
     name,
     forbidden,
     explanation: text,
   }))
-  const details = { consistency: level, reason, counts, ruledOut, strongestLeft, anomalies: explanations }
+  const details = {
+    consistency: level,
+    reason,
+    counts,
+    ruledOut,
+    strongestLeft,
+    anomalies: explanations,
+  }
   return { verdict, explanation, details }
 }
 

@@ -60,8 +60,12 @@ export function normalizeHistory(
   return history.map((operation) => {
     const { input, output, process } = operation
     // Jepsen's long-fork and multi-register tests call a transaction a read or a write.
-    const isTransaction = microOperations?.includes('r') && (input.f === 'read' || input.f === 'write')
-    const f = isTransaction && Array.isArray(input.value) ? 'txn' : normalizeName(input.f, functions, process)
+    const isTransaction =
+      microOperations?.includes('r') && (input.f === 'read' || input.f === 'write')
+    const f =
+      isTransaction && Array.isArray(input.value)
+        ? 'txn'
+        : normalizeName(input.f, functions, process)
     const [expected, isValid] = argumentRules?.[f] ?? []
     if (isValid?.(input.value) === false)
       throw new UsageError(

@@ -25,6 +25,9 @@ export function formatBuildError(
     .split('\n')[0]!
     .replace(/^\[[A-Z_]+\] /, '')
   if (first?.loc === undefined) return line
-  const position = findSource(first.id ?? '', { line: first.loc.line, column: first.loc.column + 1 })
+  const position = findSource(first.id ?? '', {
+    line: first.loc.line,
+    column: first.loc.column + 1,
+  })
   return `${line} (line ${position.line}, column ${position.column})`
 }

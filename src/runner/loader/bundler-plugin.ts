@@ -31,9 +31,10 @@ export function createCompilerPlugin(): Plugin {
 /** Maps a position that the bundler reports, which is in compiled code, to the source. */
 export function findBundledSource(path: string, position: Position): Position {
   if (!isCompiled(path)) return position
-  return new PositionMap(path, compileCached(path, 'bundle', readFileSync(path, 'utf8')).mappings).find(
-    position,
-  )
+  return new PositionMap(
+    path,
+    compileCached(path, 'bundle', readFileSync(path, 'utf8')).mappings,
+  ).find(position)
 }
 
 function isCompiled(path: string): boolean {

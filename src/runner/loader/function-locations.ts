@@ -29,18 +29,24 @@ export class SourceLocator {
     this.session.post('Runtime.evaluate', { expression: 'lightconeHandler' }, (_error, found) => {
       const objectId = found?.result.objectId
       if (objectId === undefined) return
-      this.session.post('Runtime.getProperties', { objectId, ownProperties: true }, (_failed, properties) => {
-        const location = properties?.internalProperties?.find(({ name }) => name === '[[FunctionLocation]]')
-        const found = location?.value?.value as Location | undefined
-        const url = found && this.scripts.get(found.scriptId)
-        if (!url) return
-        const path = url.startsWith('file:') ? fileURLToPath(url) : url
-        const { line, column } = findSourcePosition(path, {
-          line: found.lineNumber + 1,
-          column: found.columnNumber + 1,
-        })
-        result = this.sourceMapper.formatLocation(path, line - 1, column - 1)
-      })
+      this.session.post(
+        'Runtime.getProperties',
+        { objectId, ownProperties: true },
+        (_failed, properties) => {
+          const location = properties?.internalProperties?.find(
+            ({ name }) => name === '[[FunctionLocation]]',
+          )
+          const found = location?.value?.value as Location | undefined
+          const url = found && this.scripts.get(found.scriptId)
+          if (!url) return
+          const path = url.startsWith('file:') ? fileURLToPath(url) : url
+          const { line, column } = findSourcePosition(path, {
+            line: found.lineNumber + 1,
+            column: found.columnNumber + 1,
+          })
+          result = this.sourceMapper.formatLocation(path, line - 1, column - 1)
+        },
+      )
     })
     delete globals.lightconeHandler
     return result

@@ -23,7 +23,9 @@ export async function findImportedFiles(path: string): Promise<string[]> {
       return null
     },
     transform(code: string, id: string) {
-      for (const [, file] of code.matchAll(/\b(?:program|maelstrom)(?:<.*>)?\(\s*['"](\.[^'"]+)['"]/g))
+      for (const [, file] of code.matchAll(
+        /\b(?:program|maelstrom)(?:<.*>)?\(\s*['"](\.[^'"]+)['"]/g,
+      ))
         programs.add(resolve(dirname(id), file!))
       return null
     },

@@ -7,7 +7,9 @@ import * as essentials from './core-exports.ts'
 /**
  * Preloaded entry points when lightcone runs from TypeScript sources, which `require` cannot load.
  */
-const sources: Record<string, Exports> | null = resolveLibraryModule('index').endsWith('.ts') ? {} : null
+const sources: Record<string, Exports> | null = resolveLibraryModule('index').endsWith('.ts')
+  ? {}
+  : null
 // Import sequentially: vitest returns partially loaded modules to concurrent imports.
 if (sources !== null)
   for (const name of ['index', ...Object.values(publicModules)])
@@ -20,7 +22,10 @@ if (sources !== null)
  * @param names the names that the file uses; `null` for any
  * @returns `undefined` for other specifiers
  */
-export function importLightcone(specifier: string, names: readonly string[] | null): Exports | undefined {
+export function importLightcone(
+  specifier: string,
+  names: readonly string[] | null,
+): Exports | undefined {
   if (!Object.hasOwn(publicModules, specifier)) return undefined
   if (specifier === 'lightcone' && names !== null) {
     if (names.every((name) => name in essentials)) return { ...essentials }
@@ -30,5 +35,7 @@ export function importLightcone(specifier: string, names: readonly string[] | nu
 }
 
 function load(name: string): Exports {
-  return sources?.[name] ?? withoutDeterminismGuard(() => libraryRequire(resolveLibraryModule(name)))
+  return (
+    sources?.[name] ?? withoutDeterminismGuard(() => libraryRequire(resolveLibraryModule(name)))
+  )
 }

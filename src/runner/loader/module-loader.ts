@@ -1,7 +1,7 @@
 // Runs users' scenario files. A project's own files, and TypeScript anywhere, are compiled and run
 // here; the JavaScript of packages is left to Node. A compiled file with static imports is a
-// generator that yields the specifier of each, so `import` can drive it asynchronously and `require`
-// synchronously.
+// generator that yields the specifier of each, so `import` can drive it asynchronously and
+// `require` synchronously.
 import { realpathSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname } from 'node:path'
@@ -102,7 +102,9 @@ export class ModuleLoader {
       const body = this.start(module) as Generator<string, void, unknown> | undefined
       for (let step = body?.next(); step?.done === false; )
         step = body!.next(
-          module.compiled.isModule ? this.importSync(step.value, module) : this.require(step.value, module),
+          module.compiled.isModule
+            ? this.importSync(step.value, module)
+            : this.require(step.value, module),
         )
       module.loaded = true
     } finally {
@@ -111,7 +113,11 @@ export class ModuleLoader {
     return module
   }
 
-  private async importAsync(specifier: string, from: LoadedModule, isStatic: boolean): Promise<[Exports]> {
+  private async importAsync(
+    specifier: string,
+    from: LoadedModule,
+    isStatic: boolean,
+  ): Promise<[Exports]> {
     const names = isStatic ? listUsedNames(specifier, from.compiled) : null
     const lightconeExports = importLightcone(specifier, names)
     if (lightconeExports !== undefined) return [lightconeExports]
@@ -119,10 +125,16 @@ export class ModuleLoader {
     const { honoursEsModule } = from.compiled
     if (!isNative)
       return [
-        getNamespace(await this.evaluate(path, isStatic ? from : null), names === null, honoursEsModule),
+        getNamespace(
+          await this.evaluate(path, isStatic ? from : null),
+          names === null,
+          honoursEsModule,
+        ),
       ]
     if (/\.(json|node)$/.test(path)) return [this.importSync(specifier, from)]
-    const namespace = await import(/* @vite-ignore */ path === specifier ? path : pathToFileURL(path).href)
+    const namespace = await import(
+      /* @vite-ignore */ path === specifier ? path : pathToFileURL(path).href
+    )
     // Node finds the named exports of CommonJS by a scan of its text, which misses some.
     const script = libraryRequire.cache[path]
     const isScript = script !== undefined && !isModuleNamespaceObject(script.exports)
@@ -174,7 +186,8 @@ export class ModuleLoader {
    */
   private start(module: LoadedModule): Body | undefined {
     const { filename, exports, compiled } = module
-    const resolve = (specifier: string, kind: ImportKind) => findTarget(specifier, module, kind).path
+    const resolve = (specifier: string, kind: ImportKind) =>
+      findTarget(specifier, module, kind).path
     const meta = {
       url: pathToFileURL(filename).href,
       filename,
@@ -221,7 +234,9 @@ function createFunction(
   registerSourceMap(filename, map)
   const keyword = `${hasTopLevelAwait ? 'async ' : ''}function${isGenerator(compiled) ? '*' : ''}`
   try {
-    return runInThisContext(`(${parameters}) => ${keyword} () {${code}\n}\n${map.toComment()}`, { filename })
+    return runInThisContext(`(${parameters}) => ${keyword} () {${code}\n}\n${map.toComment()}`, {
+      filename,
+    })
   } catch (error) {
     // An error that only V8 detects, such as a duplicate declaration. Node.js prefixes the stack
     // with the line number, the line and a caret.
@@ -233,8 +248,13 @@ function createFunction(
 }
 
 /** @throws Error if the specifier cannot be resolved. */
-function findTarget(specifier: string, { filename, compiled }: LoadedModule, kind: ImportKind): Target {
-  if (Module.isBuiltin(specifier) || specifier.startsWith('data:')) return { path: specifier, isNative: true }
+function findTarget(
+  specifier: string,
+  { filename, compiled }: LoadedModule,
+  kind: ImportKind,
+): Target {
+  if (Module.isBuiltin(specifier) || specifier.startsWith('data:'))
+    return { path: specifier, isNative: true }
   const importer = { path: filename, aliases: compiled.aliases }
   const projectPath = resolveInProject(specifier, importer)
   const path = projectPath ?? resolveModule(specifier, importer, kind)
@@ -250,12 +270,19 @@ function findTarget(specifier: string, { filename, compiled }: LoadedModule, kin
     throw error
   }
   const isProjectFile =
-    (projectPath !== null || specifier.startsWith('#')) && (!isInstalled(path) || isInstalled(filename))
-  return { path, isNative: !isTypeScript(path) && !(isProjectFile && /\.([cm]?js|json)$/.test(path)) }
+    (projectPath !== null || specifier.startsWith('#')) &&
+    (!isInstalled(path) || isInstalled(filename))
+  return {
+    path,
+    isNative: !isTypeScript(path) && !(isProjectFile && /\.([cm]?js|json)$/.test(path)),
+  }
 }
 
 /** The imported names that are left once types are removed; `null` if any name may be used. */
-function listUsedNames(specifier: string, { importedNames, code }: CompiledFile): readonly string[] | null {
+function listUsedNames(
+  specifier: string,
+  { importedNames, code }: CompiledFile,
+): readonly string[] | null {
   const names = Object.hasOwn(importedNames, specifier) ? importedNames[specifier] : null
   return names?.filter((name) => new RegExp(`\\.${name.replace(/\W/g, '.')}\\b`).test(code)) ?? null
 }
@@ -264,9 +291,14 @@ function listUsedNames(specifier: string, { importedNames, code }: CompiledFile)
  * @param needsAllKeys whether the importer may enumerate the exports, rather than only read known
  *   names
  */
-function getNamespace(module: LoadedModule, needsAllKeys: boolean, honoursEsModule: boolean): Exports {
+function getNamespace(
+  module: LoadedModule,
+  needsAllKeys: boolean,
+  honoursEsModule: boolean,
+): Exports {
   const { exports, compiled, loaded } = module
-  if (!compiled?.isModule || !Object(exports).__esModule) return wrapCommonJs(exports, honoursEsModule)
+  if (!compiled?.isModule || !Object(exports).__esModule)
+    return wrapCommonJs(exports, honoursEsModule)
   if (!needsAllKeys || !loaded) return exports
   module.namespace ??= createNamespace(exports)
   return module.namespace

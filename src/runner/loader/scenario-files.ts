@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { formatCommand } from '../../corpus/shell-command.ts'
 import {
   getScenarioName,
   isFile,
@@ -9,6 +8,7 @@ import {
   projectFolder,
   scenarioFolder,
 } from '../../corpus/project.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import type { Parameters } from '../../simulation/scenario/scenario.ts'
@@ -83,7 +83,8 @@ export function requireProjectFiles(): FoundFile[] {
 
 function resolveArgument(argument: string): FoundFile[] {
   const path =
-    findFileOrFolder(getSearchPaths(argument)) ?? findFileOrFolder([resolve(builtInFolder, argument)])
+    findFileOrFolder(getSearchPaths(argument)) ??
+    findFileOrFolder([resolve(builtInFolder, argument)])
   if (path === undefined) {
     const names = [...listProjectFiles(), ...listBuiltInFiles()].map(({ name }) => name)
     throw new UsageError(
@@ -114,14 +115,19 @@ function findFileOrFolder(candidates: readonly string[]): string | undefined {
 
 /** Returns the first path that is a file, with or without an added extension. */
 function findFile(paths: readonly string[]): string | undefined {
-  return paths.flatMap((path) => ['', ...extensions].map((extension) => path + extension)).find(isFile)
+  return paths
+    .flatMap((path) => ['', ...extensions].map((extension) => path + extension))
+    .find(isFile)
 }
 
 const extensions = ['.ts', '.mts', '.js', '.mjs']
 
 function listFolder(folder: string): FoundFile[] {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /\.m?[jt]s$/.test(path) && !path.endsWith('.d.ts') && !path.includes('node_modules'))
+    .filter(
+      (path) =>
+        /\.m?[jt]s$/.test(path) && !path.endsWith('.d.ts') && !path.includes('node_modules'),
+    )
     .map((path) => ({ ...toScenarioFile(join(folder, path)), isNamed: false }))
   return sortByName(files)
 }
@@ -131,7 +137,8 @@ function sortByName(files: readonly FoundFile[]): FoundFile[] {
 }
 
 function toScenarioFile(path: string): ScenarioFile {
-  const name = nameWithin(scenarioFolder(), path) ?? nameWithin(builtInFolder, path) ?? getScenarioName(path)
+  const name =
+    nameWithin(scenarioFolder(), path) ?? nameWithin(builtInFolder, path) ?? getScenarioName(path)
   return { name, path: resolve(path) }
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
-import { quoteShellArgument } from '../../corpus/shell-command.ts'
 import { isFile } from '../../corpus/project.ts'
+import { quoteShellArgument } from '../../corpus/shell-command.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { withParameters } from '../../simulation/scenario/parameters.ts'
@@ -56,7 +56,8 @@ function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scen
  */
 export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
   const text = readSource(file)
-  if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || exportsByDefault(text))) return null
+  if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || exportsByDefault(text)))
+    return null
   try {
     const exported = await importDefault(file)
     return isScenario(exported) ? exported : null
@@ -117,7 +118,8 @@ export async function loadSingleScenario(argument: string): Promise<LoadedScenar
  * the resolved path instead of the specifier.
  */
 function describeMissingEntryPoint(error: unknown): string | null {
-  const entry = /^Cannot find module '(?:lightcone\/|.*[\\/]dist[\\/]entries[\\/])([\w-]+)(?:\.js)?'/
+  const entry =
+    /^Cannot find module '(?:lightcone\/|.*[\\/]dist[\\/]entries[\\/])([\w-]+)(?:\.js)?'/
   const name = entry.exec(firstLine(error))?.[1]
   if (name === undefined) return null
   const known = Object.keys(publicModules)
@@ -136,9 +138,13 @@ function firstLine(error: unknown): string {
 }
 
 /** Returns the innermost location in user code that appears in an error's message or stack. */
-function findUserSourceLocation(error: unknown): { readonly file: string; readonly position: string } | null {
+function findUserSourceLocation(
+  error: unknown,
+): { readonly file: string; readonly position: string } | null {
   const errorText = error instanceof Error ? `${error.message}\n${error.stack}` : ''
-  for (const [, path, position] of errorText.matchAll(/((?:\/|[A-Z]:\\)[^()\n]+?):(\d+:\d+)\)?$/gm)) {
+  for (const [, path, position] of errorText.matchAll(
+    /((?:\/|[A-Z]:\\)[^()\n]+?):(\d+:\d+)\)?$/gm,
+  )) {
     const file = resolve(path!)
     if (isFile(file) && !file.startsWith(libraryRoot) && !file.includes('node_modules'))
       return { file, position: position! }

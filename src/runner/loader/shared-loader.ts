@@ -9,7 +9,9 @@ import { type LoadedModule, ModuleLoader } from './module-loader.ts'
  * Runs each file once in this thread. It shares Node's cache, in case a package requires the file
  * too.
  */
-export const sharedLoader = new ModuleLoader(libraryRequire.cache as unknown as Record<string, LoadedModule>)
+export const sharedLoader = new ModuleLoader(
+  libraryRequire.cache as unknown as Record<string, LoadedModule>,
+)
 
 /**
  * Returns true if a second copy of a file would share no state with the first: it uses no globals

@@ -29,7 +29,9 @@ export async function resolveMutationTarget(args: readonly string[]): Promise<Mu
   const protocols = named.filter(isProtocol).map(({ path }) => path)
   if (scenarios.length > 0) return await instrumentTarget(scenarios, protocols)
   const neighbours = resolveArguments(protocols.map((path) => dirname(path)))
-  const others = [...neighbours, ...listProjectFiles()].filter(({ path }) => !protocols.includes(path))
+  const others = [...neighbours, ...listProjectFiles()].filter(
+    ({ path }) => !protocols.includes(path),
+  )
   const candidates = await filterScenarioFiles(others)
   const { imports } = await instrumentScenarios(candidates, {
     isMutated: () => false,
@@ -52,14 +54,19 @@ async function instrumentTarget(
 ): Promise<MutationTarget> {
   const isMutated = (path: string) => protocols.length === 0 || protocols.includes(path)
   const instrumented = await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: false })
-  if (instrumented.instrumenter.definesNodes || protocols.length > 0) return { scenarios, ...instrumented }
-  return { scenarios, ...(await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: true })) }
+  if (instrumented.instrumenter.definesNodes || protocols.length > 0)
+    return { scenarios, ...instrumented }
+  return {
+    scenarios,
+    ...(await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: true })),
+  }
 }
 
 /** Returns the files that export a scenario, without duplicates. */
 async function filterScenarioFiles(files: readonly FoundFile[]): Promise<ScenarioFile[]> {
   const found = new Map<string, ScenarioFile>()
   for (const { name, path } of files)
-    if (!found.has(path) && (await tryLoadScenario({ name, path })) !== null) found.set(path, { name, path })
+    if (!found.has(path) && (await tryLoadScenario({ name, path })) !== null)
+      found.set(path, { name, path })
   return [...found.values()]
 }

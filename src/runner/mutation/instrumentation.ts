@@ -51,7 +51,8 @@ export class Instrumenter {
   /** Returns a file's text with its mutants inserted. */
   instrument(path: string, text: string): string {
     const sites: MutationSite[] = []
-    for (const statement of parseStatements(path, text)) this.declare(statement, { path, text, sites })
+    for (const statement of parseStatements(path, text))
+      this.declare(statement, { path, text, sites })
     // Sort enclosing sites before the sites they contain.
     return insertSwitches(
       text,
@@ -59,7 +60,10 @@ export class Instrumenter {
     )
   }
 
-  private declare(root: SyntaxNode, file: { path: string; text: string; sites: MutationSite[] }): void {
+  private declare(
+    root: SyntaxNode,
+    file: { path: string; text: string; sites: MutationSite[] },
+  ): void {
     const declaration = this.declarations.length
     const uses = new Set<string>()
     this.declarations.push({ path: file.path, names: getDeclaredNames(root), uses })
@@ -67,7 +71,8 @@ export class Instrumenter {
       const name = getIdentifierName(node)
       if (name !== null && !isField(path)) uses.add(name)
       if (node !== root && isDefinition(node)) {
-        if (!/\bclient: true\b/.test(file.text.slice(node.start, node.end))) this.definesNodes = true
+        if (!/\bclient: true\b/.test(file.text.slice(node.start, node.end)))
+          this.definesNodes = true
         this.declare(node, file)
         return
       }
@@ -77,7 +82,13 @@ export class Instrumenter {
       if (mutations && (isInFunction || mutations.form === 'property')) {
         const { start, end } = node
         const isDefinitionProperty = isDefinition(path!.parentPath?.parent)
-        file.sites.push({ ...mutations, start, end, isDefinitionProperty, firstId: this.mutants.length + 1 })
+        file.sites.push({
+          ...mutations,
+          start,
+          end,
+          isDefinitionProperty,
+          firstId: this.mutants.length + 1,
+        })
         const original = file.text.slice(start, end)
         for (const changed of mutations.replacements)
           this.mutants.push({ path: file.path, start, original, changed, declaration })
@@ -93,7 +104,8 @@ export class Instrumenter {
 
 function isDefinition(node: SyntaxNode | undefined): boolean {
   return (
-    node?.type === 'CallExpression' && /^define(Node|Program)$/.test(getIdentifierName(node.callee) ?? '')
+    node?.type === 'CallExpression' &&
+    /^define(Node|Program)$/.test(getIdentifierName(node.callee) ?? '')
   )
 }
 
@@ -106,7 +118,9 @@ function getDeclaredNames(statement: SyntaxNode): string[] {
   const { id, declaration, declarations } = statement
   const parts = [
     id,
-    ...((declarations as readonly SyntaxNode[] | undefined) ?? []).map((declarator) => declarator.id),
+    ...((declarations as readonly SyntaxNode[] | undefined) ?? []).map(
+      (declarator) => declarator.id,
+    ),
   ]
   const names = parts.flatMap((child) => getIdentifierName(child) ?? [])
   return declaration ? [...names, ...getDeclaredNames(declaration as SyntaxNode)] : names
@@ -139,5 +153,7 @@ function renderSwitch(
   )
   const choice = `(${choices.join('')}${value(original)})`
   if (!isProperty) return choice
-  return isDefinitionProperty ? `persistent: () => ${choice}` : `get persistent() { return ${choice} }`
+  return isDefinitionProperty
+    ? `persistent: () => ${choice}`
+    : `get persistent() { return ${choice} }`
 }

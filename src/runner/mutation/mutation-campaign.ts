@@ -41,7 +41,8 @@ export class MutationCampaign {
     const number = seeds.first + runsStarted - 1
     return {
       runs: [],
-      failure: abortReason === null ? null : { scenario, type: 'seed', number, reason: abortReason },
+      failure:
+        abortReason === null ? null : { scenario, type: 'seed', number, reason: abortReason },
     }
   }
 
@@ -66,7 +67,10 @@ export class MutationCampaign {
     await (await this.pool).destroy()
   }
 
-  private async runMutant(mutant: number, originals: readonly BaselineRun[]): Promise<MutantResult | null> {
+  private async runMutant(
+    mutant: number,
+    originals: readonly BaselineRun[],
+  ): Promise<MutantResult | null> {
     const notCovering = originals.filter(({ reached }) => reached[mutant] === 0)
     const covering = originals.filter(({ reached }) => reached[mutant] === 1)
     if (covering.length === 0) return { type: 'never ran' }
@@ -80,7 +84,12 @@ export class MutationCampaign {
         .filter((name) => !reachedElsewhere.has(`${scenario} ${name}`))
         .map((name) => ({ scenario, type, number, name })),
     )
-    const trials = covering.map(({ scenario, type, number, hash }) => ({ scenario, type, number, hash }))
+    const trials = covering.map(({ scenario, type, number, hash }) => ({
+      scenario,
+      type,
+      number,
+      hash,
+    }))
     const result = await this.run<Omit<MutantTask, keyof CommonTaskFields>, MutantResult>({
       mutant,
       trials,

@@ -24,7 +24,11 @@ export const REMOVED = 'undefined'
  * Returns the mutations of a node, modelled on typical protocol bugs. Omits subsumed ones: a
  * condition that is replaced by `true` and `false` is not also negated.
  */
-export function findMutations(node: SyntaxNode, path: SyntaxPath, source: string): Mutations | null {
+export function findMutations(
+  node: SyntaxNode,
+  path: SyntaxPath,
+  source: string,
+): Mutations | null {
   const { parent, field } = path
   const getText = (part: unknown) => {
     const { start, end } = part as SyntaxNode
@@ -43,7 +47,9 @@ export function findMutations(node: SyntaxNode, path: SyntaxPath, source: string
       const { operator, left, right } = node as SyntaxNode & { readonly operator: string }
       const mutated =
         COMPARISON_MUTATIONS[operator] ??
-        (isStringExpression(left) || isStringExpression(right) ? undefined : ARITHMETIC_MUTATIONS[operator])
+        (isStringExpression(left) || isStringExpression(right)
+          ? undefined
+          : ARITHMETIC_MUTATIONS[operator])
       if (mutated !== undefined && !(isCondition && isEqualityOperator(operator)))
         replacements.push(`${getText(left)} ${mutated} ${getText(right)}`)
       break
@@ -59,7 +65,8 @@ export function findMutations(node: SyntaxNode, path: SyntaxPath, source: string
       break
     case 'AssignmentExpression': {
       const mutated = ASSIGNMENT_MUTATIONS[node.operator as string]
-      if (mutated !== undefined) replacements.push(`${getText(node.left)} ${mutated} ${getText(node.right)}`)
+      if (mutated !== undefined)
+        replacements.push(`${getText(node.left)} ${mutated} ${getText(node.right)}`)
       if (isHandlerBody(path)) replacements.push(REMOVED)
       break
     }
@@ -85,7 +92,12 @@ const COMPARISON_MUTATIONS: Readonly<Record<string, string>> = {
   '!=': '==',
 }
 
-const ARITHMETIC_MUTATIONS: Readonly<Record<string, string>> = { '+': '-', '-': '+', '*': '/', '/': '*' }
+const ARITHMETIC_MUTATIONS: Readonly<Record<string, string>> = {
+  '+': '-',
+  '-': '+',
+  '*': '/',
+  '/': '*',
+}
 
 const ASSIGNMENT_MUTATIONS: Readonly<Record<string, string>> = {
   '??=': '=',
@@ -112,13 +124,17 @@ function mutateCall(node: SyntaxNode, getText: (part: unknown) => string): strin
   if (callee.type !== 'MemberExpression' || callee.computed === true) return []
   const name = getIdentifierName(callee.property)
   if (getIdentifierName(callee.object) === 'Math' && (name === 'max' || name === 'min'))
-    return args.length < 2 || args.some(({ type }) => type === 'SpreadElement') ? [] : args.map(getText)
+    return args.length < 2 || args.some(({ type }) => type === 'SpreadElement')
+      ? []
+      : args.map(getText)
   if (name === 'filter') return [getText(callee.object)]
   const mutated = name === 'every' ? 'some' : name === 'some' ? 'every' : null
   if (mutated === null) return []
   const { end } = callee.property as SyntaxNode
   const rest = getText({ start: end, end: node.end })
-  return [`${getText({ start: node.start, end: (callee.property as SyntaxNode).start })}${mutated}${rest}`]
+  return [
+    `${getText({ start: node.start, end: (callee.property as SyntaxNode).start })}${mutated}${rest}`,
+  ]
 }
 
 /** Returns one mutation per persistent field, each omitting that field. */
@@ -137,7 +153,8 @@ function mutatePersistentFields(
 function isInsideOptionalChain({ field, parentPath }: SyntaxPath): boolean {
   if (field !== 'object' && field !== 'callee') return false
   return (
-    parentPath !== null && (parentPath.parent.type === 'ChainExpression' || isInsideOptionalChain(parentPath))
+    parentPath !== null &&
+    (parentPath.parent.type === 'ChainExpression' || isInsideOptionalChain(parentPath))
   )
 }
 
@@ -145,7 +162,9 @@ function isInsideOptionalChain({ field, parentPath }: SyntaxPath): boolean {
  * Returns true for the expression body of a handler, as in `boot: (_state, ctx) => ctx.after(…)`.
  */
 function isHandlerBody({ parent, field, parentPath }: SyntaxPath): boolean {
-  return parent.type === 'ArrowFunctionExpression' && field === 'body' && parentPath?.field === 'value'
+  return (
+    parent.type === 'ArrowFunctionExpression' && field === 'body' && parentPath?.field === 'value'
+  )
 }
 
 /** `ctx.note(…)` only annotates the trace, so it is not mutated. */
@@ -159,7 +178,9 @@ export function isNoteOnlyIf({ type, consequent, alternate }: SyntaxNode): boole
   if (type !== 'IfStatement' || alternate) return false
   const { type: form, expression, body } = consequent as SyntaxNode
   const expressions =
-    form === 'BlockStatement' ? (body as readonly SyntaxNode[]).map((item) => item.expression) : [expression]
+    form === 'BlockStatement'
+      ? (body as readonly SyntaxNode[]).map((item) => item.expression)
+      : [expression]
   return expressions.every((item) => isSyntaxNode(item) && isNoteCall(item))
 }
 

@@ -8,12 +8,16 @@ import type { BaselineRun } from './trial.ts'
  * they reference. This excludes properties and other observers in the same file.
  */
 export function findNodeMutants(
-  { instrumenter: { mutants, declarations }, imports }: Pick<InstrumentedCode, 'instrumenter' | 'imports'>,
+  {
+    instrumenter: { mutants, declarations },
+    imports,
+  }: Pick<InstrumentedCode, 'instrumenter' | 'imports'>,
   baselineRuns: readonly BaselineRun[],
 ): number[] {
   const byName = new Map<string, Declaration[]>()
   for (const declaration of declarations)
-    for (const name of declaration.names) byName.set(name, [...(byName.get(name) ?? []), declaration])
+    for (const name of declaration.names)
+      byName.set(name, [...(byName.get(name) ?? []), declaration])
   const numbers = mutants.map((_, index) => index + 1)
   const nodeDeclarations = new Set(
     numbers
@@ -24,6 +28,9 @@ export function findNodeMutants(
   for (const { path, uses } of nodeDeclarations)
     for (const name of uses)
       for (const declaration of byName.get(name) ?? [])
-        if (collectTransitiveImports(path, imports).has(declaration.path)) nodeDeclarations.add(declaration)
-  return numbers.filter((number) => nodeDeclarations.has(declarations[mutants[number - 1]!.declaration]!))
+        if (collectTransitiveImports(path, imports).has(declaration.path))
+          nodeDeclarations.add(declaration)
+  return numbers.filter((number) =>
+    nodeDeclarations.has(declarations[mutants[number - 1]!.declaration]!),
+  )
 }

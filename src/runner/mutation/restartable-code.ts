@@ -23,7 +23,9 @@ export async function createReloadableModule(code: string): Promise<() => Promis
       const moduleExpression = `${IMPORTS_PARAMETER}[${imported.length}]`
       imported.push(await import(/* @vite-ignore */ (source as { readonly value: string }).value))
       body += names
-        .map((name) => `const ${getName(name.local)} = ${moduleExpression}${getImportAccessor(name)};`)
+        .map(
+          (name) => `const ${getName(name.local)} = ${moduleExpression}${getImportAccessor(name)};`,
+        )
         .join(' ')
     } else
       body += `return { ${names.map(({ exported, local }) => `${getName(exported)}: ${getName(local)}`).join(', ')} }`

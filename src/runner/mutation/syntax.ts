@@ -1,6 +1,9 @@
 import { parseSync } from 'rolldown/utils'
 
-/** A node of the syntax tree (ESTree with TypeScript's additions), as loosely typed as a tree walk needs it. */
+/**
+ * A node of the syntax tree (ESTree with TypeScript's additions), as loosely typed as a tree walk
+ * needs it.
+ */
 export interface SyntaxNode {
   readonly type: string
   readonly start: number
@@ -15,7 +18,9 @@ export function parseStatements(path: string, text: string): readonly SyntaxNode
 }
 
 /** Returns a node's children with their field names, skipping type-only syntax. */
-export function getChildren(node: SyntaxNode): { readonly field: string; readonly child: SyntaxNode }[] {
+export function getChildren(
+  node: SyntaxNode,
+): { readonly field: string; readonly child: SyntaxNode }[] {
   return Object.entries(node).flatMap(([field, value]) =>
     (Array.isArray(value) ? value : [value])
       .filter((child) => isSyntaxNode(child) && !isTypeOnly(child))
@@ -24,7 +29,9 @@ export function getChildren(node: SyntaxNode): { readonly field: string; readonl
 }
 
 export function isSyntaxNode(value: unknown): value is SyntaxNode {
-  return typeof value === 'object' && value !== null && typeof (value as SyntaxNode).type === 'string'
+  return (
+    typeof value === 'object' && value !== null && typeof (value as SyntaxNode).type === 'string'
+  )
 }
 
 /**

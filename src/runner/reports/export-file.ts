@@ -20,7 +20,10 @@ export const formats = {
   jsonl: { extension: '.jsonl', lines: ({ trace }) => traceJsonLines(trace!.events) },
   shiviz: { extension: '.log', lines: (run) => shivizLog(run.trace!.events, getNodeIds(run)) },
   chrome: { extension: '.json', lines: (run) => chromeTrace(run.trace!.events, getNodeIds(run)) },
-  mermaid: { extension: '.mmd', lines: (run) => mermaidDiagram(run.trace!.events, getNodeIds(run)) },
+  mermaid: {
+    extension: '.mmd',
+    lines: (run) => mermaidDiagram(run.trace!.events, getNodeIds(run)),
+  },
   svg: { extension: '.svg', lines: (run) => [renderChartsSvg(createCharts(run))] },
   edn: { extension: '.edn', lines: formatHistory },
 } satisfies Record<string, ExportFormat>
@@ -42,7 +45,9 @@ export async function writeExport(
   onChunk: () => void,
 ): Promise<void> {
   try {
-    const chunks = Readable.from(chunkLines(formats[format].lines(run), onChunk), { objectMode: true })
+    const chunks = Readable.from(chunkLines(formats[format].lines(run), onChunk), {
+      objectMode: true,
+    })
     await pipeline(chunks, createWriteStream(path))
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException

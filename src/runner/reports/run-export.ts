@@ -35,7 +35,11 @@ export async function exportRun(
     stall,
     nodes: Object.keys(scenario.nodes),
   })
-  return formatExportMessage(`${guidedPlan ? '' : 'seed '}${seed} of ${file.name}`, run.lines, exportTo)
+  return formatExportMessage(
+    `${guidedPlan ? '' : 'seed '}${seed} of ${file.name}`,
+    run.lines,
+    exportTo,
+  )
 }
 
 export function formatExportMessage(

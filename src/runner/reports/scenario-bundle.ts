@@ -2,7 +2,12 @@ import { basename } from 'node:path'
 import { rolldown } from 'rolldown'
 import { type BuildError, formatBuildError } from '../loader/build-error.ts'
 import { createCompilerPlugin, findBundledSource } from '../loader/bundler-plugin.ts'
-import { browserModules, libraryRoot, publicModules, resolveLibraryModule } from '../package-paths.ts'
+import {
+  browserModules,
+  libraryRoot,
+  publicModules,
+  resolveLibraryModule,
+} from '../package-paths.ts'
 
 /** The scenario and the engine as one browser module, or the reason why bundling failed. */
 export type BundledScenario =
@@ -26,7 +31,10 @@ export function produce() {
  * Bundles a scenario file for the browser. The module sets the global `lightconeLive`.
  * @param property the only property that the viewer checks, or `null` for all
  */
-export async function bundleScenario(path: string, property: string | null): Promise<BundledScenario> {
+export async function bundleScenario(
+  path: string,
+  property: string | null,
+): Promise<BundledScenario> {
   const code = [
     `import * as module from ${JSON.stringify(path)}`,
     `import { liveScenario } from ${JSON.stringify(resolveLibraryModule('explore/recording/live-scenario'))}`,
@@ -55,7 +63,8 @@ export async function bundleScenario(path: string, property: string | null): Pro
             if (id === entry) return entry
             if (id === 'immer' && importer?.startsWith(libraryRoot)) return immer
             if (id in browserModules) return resolveLibraryModule(browserModules[id]!)
-            if (id in publicModules) throw new Error(`it imports ${id}, and real programs need Node`)
+            if (id in publicModules)
+              throw new Error(`it imports ${id}, and real programs need Node`)
             if (id.startsWith('node:')) throw new Error(`it imports ${id}, which no browser has`)
             return null
           },

@@ -25,7 +25,11 @@ export interface MainThreadUsage {
  * Returns true if worker threads would finish sooner. The estimate is discounted during warm-up,
  * when seeds run many times slower.
  */
-export function shouldUseWorkerThreads({ elapsedMs, remainingMs, scenarios }: MainThreadUsage): boolean {
+export function shouldUseWorkerThreads({
+  elapsedMs,
+  remainingMs,
+  scenarios,
+}: MainThreadUsage): boolean {
   if (elapsedMs > (scenarios > 1 ? MAX_MULTI_SCENARIO_MS : MAX_MAIN_THREAD_MS)) return true
   return remainingMs * Math.min(1, elapsedMs / JIT_WARM_UP_MS) > MIN_PARALLEL_WORK_MS
 }

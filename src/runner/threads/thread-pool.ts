@@ -5,7 +5,10 @@ import { refuseExit } from '../../simulation/determinism-guard.ts'
 import { resolveLibraryModule } from '../package-paths.ts'
 import { connectWatchdog, isDebugging } from './watchdog.ts'
 
-/** Starts threads that run the default export of `runner/workers/<module>`. A killed thread is replaced. */
+/**
+ * Starts threads that run the default export of `runner/workers/<module>`. A killed thread is
+ * replaced.
+ */
 export async function createThreadPool(module: string, threads: number): Promise<Tinypool> {
   const { Tinypool } = await import('tinypool')
   return new Tinypool({

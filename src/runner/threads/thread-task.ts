@@ -66,7 +66,9 @@ export interface ScenarioWorker<Task, Result> {
 export function defineScenarioWorker<Task extends ScenarioTask, Result>(
   runInline: ScenarioWorker<Task, Result>['here'],
 ): ScenarioWorker<Task, Result> {
-  const work = defineWorker(async (task: Task & ThreadTask) => runInline(await loadScenario(task.file), task))
+  const work = defineWorker(async (task: Task & ThreadTask) =>
+    runInline(await loadScenario(task.file), task),
+  )
   return Object.assign(work, { here: runInline })
 }
 

@@ -14,7 +14,9 @@ const activityOffset = Object.keys(watchdogLayout).length
 const SAMPLE_INTERVAL_MS = 250
 
 export function createWatchdogBuffer(): SharedArrayBuffer {
-  return new SharedArrayBuffer((activityOffset + activityLayout.length) * Int32Array.BYTES_PER_ELEMENT)
+  return new SharedArrayBuffer(
+    (activityOffset + activityLayout.length) * Int32Array.BYTES_PER_ELEMENT,
+  )
 }
 
 /** Makes this thread report its activity in the given watchdog buffer. */
@@ -59,7 +61,10 @@ export function startWatchdog(
     stalledFor = isStalled ? stalledFor + SAMPLE_INTERVAL_MS : 0
     if (stalledFor <= timeout) return
     clearInterval(timer)
-    onStall({ runs: counters[runsAt]!, message: describeStall(activity, nodes[counters[nodeAt]!], timeout) })
+    onStall({
+      runs: counters[runsAt]!,
+      message: describeStall(activity, nodes[counters[nodeAt]!], timeout),
+    })
   }, SAMPLE_INTERVAL_MS)
   return () => clearInterval(timer)
 }

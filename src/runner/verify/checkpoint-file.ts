@@ -78,7 +78,9 @@ export function writeCheckpoint(
     withDigest([
       text,
       values,
-      ...arrays.map(({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength)),
+      ...arrays.map(
+        ({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength),
+      ),
     ]),
     'the search',
   )
@@ -95,7 +97,11 @@ export function readCheckpoint(path: string): SearchState {
 }
 
 /** @throws UsageError naming the differing field if the checkpoint belongs to another search. */
-export function requireSameSearch(path: string, saved: SearchIdentity, current: SearchIdentity): void {
+export function requireSameSearch(
+  path: string,
+  saved: SearchIdentity,
+  current: SearchIdentity,
+): void {
   const names = {
     scenario: 'the scenario',
     seed: 'the seed',
@@ -116,9 +122,13 @@ class CheckpointReader {
   constructor(path: string) {
     this.path = path
     if (!existsSync(path))
-      throw new UsageError(`Expected --resume to name a checkpoint, got '${path}', which is not there.`)
+      throw new UsageError(
+        `Expected --resume to name a checkpoint, got '${path}', which is not there.`,
+      )
     if (statSync(path).isDirectory())
-      throw new UsageError(`Expected --resume to name a checkpoint, got '${path}', which is a folder.`)
+      throw new UsageError(
+        `Expected --resume to name a checkpoint, got '${path}', which is a folder.`,
+      )
   }
 
   readHeader(): CheckpointHeader {

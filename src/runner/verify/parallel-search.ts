@@ -2,8 +2,8 @@ import { setImmediate } from 'node:timers/promises'
 import { activities, runAsActivity } from '../../kernel/activity.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
-import type { Coordination } from '../../verify/shards/protocol.ts'
 import type { SavedLevels } from '../../verify/shards/level-coordinator.ts'
+import type { Coordination } from '../../verify/shards/protocol.ts'
 import type { SearchSnapshot } from '../../verify/shards/search-snapshot.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { createShardedSearch, type ShardedSearch } from '../../verify/verify.ts'
@@ -80,7 +80,11 @@ export class ParallelModelChecker {
 
   private get areWorkersReady(): boolean {
     const { links } = this.options
-    return this.workersStarted && this.workers.length < links.length && links.every(({ isReady }) => isReady)
+    return (
+      this.workersStarted &&
+      this.workers.length < links.length &&
+      links.every(({ isReady }) => isReady)
+    )
   }
 
   private get shouldStartWorkers(): boolean {
@@ -110,7 +114,8 @@ export class ParallelModelChecker {
     return this.drive(levels.rounds(), async () => {
       const roundMs = Date.now() - roundStart
       roundStart += roundMs
-      if (roundMs < MIN_ROUND_MS) levels.statesPerRound = Math.min(MAX_ROUND_SIZE, 2 * levels.statesPerRound)
+      if (roundMs < MIN_ROUND_MS)
+        levels.statesPerRound = Math.min(MAX_ROUND_SIZE, 2 * levels.statesPerRound)
       else if (roundMs > MAX_ROUND_MS)
         levels.statesPerRound = Math.max(1, Math.floor(levels.statesPerRound / 2))
       progress(levels.progress)
@@ -138,7 +143,8 @@ export class ParallelModelChecker {
   private attachWorkers(): void {
     this.workers = this.options.links
     const joinRequests = this.search.levels.invite(this.workers.length, sharedMemory)
-    for (const [index, worker] of this.workers.entries()) worker.sendJoinRequest(joinRequests[index]!)
+    for (const [index, worker] of this.workers.entries())
+      worker.sendJoinRequest(joinRequests[index]!)
   }
 
   /** Sends each round's commands to the shards and feeds their replies back to the generator. */
@@ -149,7 +155,9 @@ export class ParallelModelChecker {
     let next = commands.next()
     while (!next.done) {
       const [localCommand, ...remoteCommands] = next.value
-      const remoteReplies = remoteCommands.map((command, index) => this.workers[index]!.execute(command))
+      const remoteReplies = remoteCommands.map((command, index) =>
+        this.workers[index]!.execute(command),
+      )
       const reply = runAsActivity(activities.events, () => this.search.shard.execute(localCommand!))
       const replies = [reply, ...(await Promise.all(remoteReplies))]
       await onRound?.()

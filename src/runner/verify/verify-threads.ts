@@ -34,7 +34,10 @@ export async function runModelChecker(
         links: [],
         ...(!isDebugging() && { inlineTimeoutMs: MAIN_THREAD_TIMEOUT_MS }),
       }
-      const done = await tryRunInline<VerifyTask, VerifyMessage, VerifyResult>('verify-worker', attempt)
+      const done = await tryRunInline<VerifyTask, VerifyMessage, VerifyResult>(
+        'verify-worker',
+        attempt,
+      )
       if (done !== null) return done.answer
     } catch (error) {
       if (!(error instanceof SearchAbandonedError)) throw error

@@ -7,7 +7,11 @@ import { AmbiguousOrder } from '../../checkers/formats/operation-pairing.ts'
 import type { History } from '../../checkers/history.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { createHistoryChecker, type HistoryCheckOptions, parseChoice } from '../history/history-models.ts'
+import {
+  createHistoryChecker,
+  type HistoryCheckOptions,
+  parseChoice,
+} from '../history/history-models.ts'
 import { decodeText } from '../text-stream.ts'
 import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 
@@ -28,35 +32,46 @@ export interface HistoryCheckResult extends HistoryVerdict {
 }
 
 /** Reads and checks a history. Posts the verdict early if it is known before its explanation. */
-export default defineWorker(async (task: CheckHistoryTask & ThreadTask): Promise<HistoryCheckResult> => {
-  const { path, end, port } = task
-  const checker = createHistoryChecker(task)
-  const stop = () => Date.now() > end
-  const check = (history: History<ReadOperation, unknown>, reportsEarly: boolean): HistoryCheckResult => {
-    const operations = history.length
-    if (operations === 0) {
-      const explanation = 'The history has no client operations to check.'
-      return { verdict: 'unknown', explanation, details: {}, operations }
+export default defineWorker(
+  async (task: CheckHistoryTask & ThreadTask): Promise<HistoryCheckResult> => {
+    const { path, end, port } = task
+    const checker = createHistoryChecker(task)
+    const stop = () => Date.now() > end
+    const check = (
+      history: History<ReadOperation, unknown>,
+      reportsEarly: boolean,
+    ): HistoryCheckResult => {
+      const operations = history.length
+      if (operations === 0) {
+        const explanation = 'The history has no client operations to check.'
+        return { verdict: 'unknown', explanation, details: {}, operations }
+      }
+      const onEarlyVerdict = (result: HistoryVerdict) => {
+        if (reportsEarly) port.postMessage({ ...result, operations })
+      }
+      return {
+        ...withFileContext(path, () => checker(history, { stop, onEarlyVerdict })),
+        operations,
+      }
     }
-    const onEarlyVerdict = (result: HistoryVerdict) => {
-      if (reportsEarly) port.postMessage({ ...result, operations })
-    }
-    return { ...withFileContext(path, () => checker(history, { stop, onEarlyVerdict })), operations }
-  }
-  const parsed = await readHistoryFile(task)
-  if (!(parsed instanceof AmbiguousOrder)) return check(parsed, true)
-  // Timestamps that are slightly out of order rarely matter, so the user is asked only if they do.
-  const byFile = check(parsed.byFile, false)
-  if (parsed.byTime !== null && check(parsed.byTime, false).verdict === byFile.verdict) return byFile
-  throw prefixWithPath(path, parsed)
-})
+    const parsed = await readHistoryFile(task)
+    if (!(parsed instanceof AmbiguousOrder)) return check(parsed, true)
+    // Timestamps that are slightly out of order rarely matter, so the user is asked only if they
+    // do.
+    const byFile = check(parsed.byFile, false)
+    if (parsed.byTime !== null && check(parsed.byTime, false).verdict === byFile.verdict)
+      return byFile
+    throw prefixWithPath(path, parsed)
+  },
+)
 
 /** Streams the file, so that the whole text is never in memory. */
 async function readHistoryFile(
   task: CheckHistoryTask,
 ): Promise<History<ReadOperation, unknown> | AmbiguousOrder> {
   const { path, input } = task
-  const format = task.format && parseChoice('--format', task.format, ['edn', 'json', 'log'] as const)
+  const format =
+    task.format && parseChoice('--format', task.format, ['edn', 'json', 'log'] as const)
   const keys = task.keys && parseChoice('--keys', task.keys, ['independent', 'single'] as const)
   const order = task.order && parseChoice('--order', task.order, ['file', 'time'] as const)
   const reader = new HistoryReader({

@@ -12,11 +12,13 @@ export interface CorpusTask {
  * Replays a scenario's saved failures. Posts each outcome immediately, in case a later replay
  * hangs.
  */
-export default defineScenarioWorker((scenario, task: CorpusTask & ThreadTask): readonly SavedOutcome[] => {
-  const { saved, watchdogBuffer, port } = task
-  return saved.map((entry) => {
-    const outcome = replaySaved(scenario, entry, { vitals: new Int32Array(watchdogBuffer) })
-    port.postMessage(outcome)
-    return outcome
-  })
-})
+export default defineScenarioWorker(
+  (scenario, task: CorpusTask & ThreadTask): readonly SavedOutcome[] => {
+    const { saved, watchdogBuffer, port } = task
+    return saved.map((entry) => {
+      const outcome = replaySaved(scenario, entry, { vitals: new Int32Array(watchdogBuffer) })
+      port.postMessage(outcome)
+      return outcome
+    })
+  },
+)

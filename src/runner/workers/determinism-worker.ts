@@ -15,5 +15,8 @@ export interface DifferenceTask {
  */
 export default defineWorker(
   async ({ file, plan, watchdogBuffer }: DifferenceTask & ThreadTask): Promise<string> =>
-    describeNondeterminism(await loadScenario(file), { plan, vitals: new Int32Array(watchdogBuffer) }),
+    describeNondeterminism(await loadScenario(file), {
+      plan,
+      vitals: new Int32Array(watchdogBuffer),
+    }),
 )

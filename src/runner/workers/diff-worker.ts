@@ -8,9 +8,9 @@ import {
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 

@@ -42,7 +42,9 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
   const vitals = new Int32Array(watchdogBuffer)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
-  const violated = simulate(checkedScenario, { plan, vitals }).violations.map(({ property }) => property)
+  const violated = simulate(checkedScenario, { plan, vitals }).violations.map(
+    ({ property }) => property,
+  )
   const property = task.property ?? violated[0]
   if (property === undefined) return null
   if (!violated.includes(property))
@@ -52,7 +54,8 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
   const startTime = Date.now()
   let lastReportTime = startTime
   const lines = new SourceLocator()
-  const stop = () => Date.now() - startTime > budget || Atomics.load(vitals, watchdogLayout.stopAt) === 1
+  const stop = () =>
+    Date.now() - startTime > budget || Atomics.load(vitals, watchdogLayout.stopAt) === 1
   const fails = (other: Plan) =>
     simulate(checkedScenario, { plan: other, vitals }).violations.some(
       (violation) => violation.property === property,

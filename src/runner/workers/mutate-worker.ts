@@ -36,7 +36,9 @@ export interface MutantTask extends CodeTask {
 }
 
 /** Worker entry point: runs a baseline or a mutant. */
-export default async function work(task: BaselineTask | MutantTask): Promise<Baseline | MutantResult> {
+export default async function work(
+  task: BaselineTask | MutantTask,
+): Promise<Baseline | MutantResult> {
   beginTask(task.watchdogBuffer)
   const runner = await createRunner(task)
   const vitals = new Int32Array(task.watchdogBuffer)
@@ -88,7 +90,12 @@ class MutantRunner {
         tally.eventsOfGames += outcome.events
       }
       const { hash, shows } = outcome
-      originals.push({ ...trial, hash, reachedProperties: shows, reached: this.mutantSwitch.reached.slice() })
+      originals.push({
+        ...trial,
+        hash,
+        reachedProperties: shows,
+        reached: this.mutantSwitch.reached.slice(),
+      })
       return null
     }
     this.mutantSwitch.activeMutant = 0
@@ -116,7 +123,9 @@ class MutantRunner {
       if (outcome.hash !== hash) differed = true
       for (const name of outcome.shows) shown.add(`${trial.scenario} ${name}`)
     }
-    const missing = expectedProperties.find(({ scenario, name }) => !shown.has(`${scenario} ${name}`))
+    const missing = expectedProperties.find(
+      ({ scenario, name }) => !shown.has(`${scenario} ${name}`),
+    )
     if (missing === undefined) return { type: 'lived', differed }
     const { name, ...trial } = missing
     return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }

@@ -1,7 +1,7 @@
 import { deserialize, serialize } from '../../data/serialize.ts'
 import { formatScript } from '../../explore/explain/script.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { type Breakpoint, runTo } from '../../explore/replay/breakpoint.ts'
+import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { classifyReplay, restrictToFailure } from '../../explore/replay/replay.ts'
 import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'

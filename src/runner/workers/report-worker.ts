@@ -19,7 +19,10 @@ const budget = 5_000
 export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
   const { file, target, watchdogBuffer } = task
   const vitals = new Int32Array(watchdogBuffer)
-  const { html, problem } = await runAndRenderReport(await loadScenario(file), task, { vitals, budget })
+  const { html, problem } = await runAndRenderReport(await loadScenario(file), task, {
+    vitals,
+    budget,
+  })
   try {
     writeFileSync(target, html)
   } catch (error) {

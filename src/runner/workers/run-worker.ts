@@ -6,8 +6,8 @@ import {
   emptyBatch,
   mergeBatches,
 } from '../../explore/batch.ts'
-import type { RunCoverage } from '../../explore/search/run-coverage.ts'
 import { CoverageCollector } from '../../explore/search/coverage-collector.ts'
+import type { RunCoverage } from '../../explore/search/run-coverage.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
@@ -60,7 +60,12 @@ export interface WorkResult extends Findings {
 export type RunError =
   | { readonly type: 'difference'; readonly seed: number; readonly plan: Plan }
   /** For a guided run, `seed` is its index. */
-  | { readonly type: 'stuck'; readonly seed: number; readonly areGames: boolean; readonly sentence: string }
+  | {
+      readonly type: 'stuck'
+      readonly seed: number
+      readonly areGames: boolean
+      readonly sentence: string
+    }
 
 /**
  * Properties whose first violation on this thread was not caused by a handler mutating a message.
@@ -108,7 +113,9 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
       if (!(error instanceof UsageError)) throw error
       // An invalid option or predicate is a bug in the scenario, not a finding about this seed.
       if (error.code !== 'invalid-usage')
-        throw new UsageError(`In the scenario '${scenario.title}': ${error.message}`, { code: error.code })
+        throw new UsageError(`In the scenario '${scenario.title}': ${error.message}`, {
+          code: error.code,
+        })
       trouble = { type: 'stuck', seed, areGames, sentence: error.message }
     }
   }
@@ -161,7 +168,10 @@ class TaskRunner {
     const violations = run.violations.filter(({ property }) => !seenExpected.has(property))
     for (const { property } of violations) if (expected.has(property)) seenExpected.add(property)
     const batch = batchFromRun(scenario, { ...run, violations })
-    return { batch, divergentPlan: firstHash === null || firstHash === computeDeepHash() ? null : plan }
+    return {
+      batch,
+      divergentPlan: firstHash === null || firstHash === computeDeepHash() ? null : plan,
+    }
   }
 
   runGuided(index: number): Batch {
@@ -184,7 +194,9 @@ function diagnoseMessageMutation(scenario: Scenario, options: SimulationOptions,
   const known = mutationFreeProperties.get(scenario) ?? new Set()
   if (run.violations.every(({ property }) => known.has(property))) return run
   const { violations } = simulate(scenario, options)
-  const isSame = violations.every(({ message }, index) => message === run.violations[index]?.message)
+  const isSame = violations.every(
+    ({ message }, index) => message === run.violations[index]?.message,
+  )
   if (!isSame) return { ...run, violations }
   for (const { property } of violations) known.add(property)
   mutationFreeProperties.set(scenario, known)

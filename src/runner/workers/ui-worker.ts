@@ -38,7 +38,13 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
   const commands = [formatCommand('replay', file.name, '--seed', `${seed}`)]
   const { html } = await runAndRenderReport(
     scenario,
-    { file, plan: failing?.plan ?? planOf(scenario, seed), property: null, explanation: null, commands },
+    {
+      file,
+      plan: failing?.plan ?? planOf(scenario, seed),
+      property: null,
+      explanation: null,
+      commands,
+    },
     { vitals, budget, isServed: true },
   )
   const count = seeds.last - seeds.first + 1
@@ -71,7 +77,8 @@ function runSeeds(
   for (const seed of tried) {
     const { verdict, violations, plan } = simulate(scenario, { seed, vitals })
     const [violation] = violations
-    if (violation !== undefined) return { failing: { seed, plan, property: violation.property }, undecided }
+    if (violation !== undefined)
+      return { failing: { seed, plan, property: violation.property }, undecided }
     if (verdict === 'undecided') undecided.add(seed)
   }
   return { failing: null, undecided }

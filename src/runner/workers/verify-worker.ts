@@ -82,9 +82,13 @@ export default defineScenarioWorker(
     const isStopped = () => Atomics.load(vitals, watchdogLayout.stopAt) === 1
     const hooks = {
       vitals,
-      stop: () => (isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null),
+      stop: () =>
+        isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null,
       progress: (progress: VerifyProgress) => {
-        if (task.inlineTimeoutMs && willExceedLimit(progress, Date.now() - startTime, task.inlineTimeoutMs))
+        if (
+          task.inlineTimeoutMs &&
+          willExceedLimit(progress, Date.now() - startTime, task.inlineTimeoutMs)
+        )
           throw new SearchAbandonedError()
         if (Date.now() - lastReportTime < 100) return
         lastReportTime = Date.now()

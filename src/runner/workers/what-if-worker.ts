@@ -45,7 +45,10 @@ export default defineScenarioWorker((scenario, task: WhatIfTask & ThreadTask): W
   const settings = { record: true, vitals: new Int32Array(watchdogBuffer) }
   const originalRun = simulate(checkedScenario, { ...settings, plan })
   const modifiedRun = simulate(checkedScenario, { ...settings, plan: changed })
-  const difference = differenceOf(originalRun.trace!, modifiedRun.trace!, ['in the old run', 'in the new'])
+  const difference = differenceOf(originalRun.trace!, modifiedRun.trace!, [
+    'in the old run',
+    'in the new',
+  ])
   const { verdict, violations, events, endedAt, hash, stats } = modifiedRun
   const property = violations[0]?.property
   const names = { engine: version, scenario: file.name }
@@ -59,6 +62,8 @@ export default defineScenarioWorker((scenario, task: WhatIfTask & ThreadTask): W
       parting: partingOf(originalRun.trace!, modifiedRun.trace!, difference),
     },
     token:
-      property === undefined ? null : encodeToken(createFailureRecord(scenario, changed, property, names)),
+      property === undefined
+        ? null
+        : encodeToken(createFailureRecord(scenario, changed, property, names)),
   }
 })

@@ -1,7 +1,12 @@
 import { type AsyncContext, jobs } from '../loop/jobs.ts'
 import type { AnyFunction } from './callbacks.ts'
 
-function runInContext(context: AsyncContext, body: AnyFunction, receiver: unknown, args: unknown[]): unknown {
+function runInContext(
+  context: AsyncContext,
+  body: AnyFunction,
+  receiver: unknown,
+  args: unknown[],
+): unknown {
   const outer = jobs.context
   jobs.context = context
   try {

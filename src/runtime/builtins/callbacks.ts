@@ -7,7 +7,9 @@ import { invalidArgTypeError } from '../system-error.ts'
 export type AnyFunction = (...args: never[]) => unknown
 export type Callback = (error: unknown, ...results: unknown[]) => void
 
-export function requireFunction(callback: unknown): asserts callback is (...args: unknown[]) => unknown {
+export function requireFunction(
+  callback: unknown,
+): asserts callback is (...args: unknown[]) => unknown {
   if (typeof callback !== 'function') throw invalidArgTypeError('callback', 'function', callback)
 }
 
@@ -58,6 +60,8 @@ export function withOptionalCallback(work: AnyFunction) {
     if (typeof args.at(-1) !== 'function') return work(...(args as never[]))
     const callback = args.pop() as Callback
     const outcome = toCallbackArgs(() => work(...(args as never[])))
-    return currentProcess().scheduleRequest('system', THREAD_POOL_LATENCY, () => callback(...outcome))
+    return currentProcess().scheduleRequest('system', THREAD_POOL_LATENCY, () =>
+      callback(...outcome),
+    )
   }
 }

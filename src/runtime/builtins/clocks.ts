@@ -31,7 +31,9 @@ hrtime.bigint = (): bigint => BigInt(currentProcess().countClockRead().steadyNow
 function parse(value: unknown): number {
   const text = String(value).trim()
   if (
-    /^[+-]?\d{4,6}(-\d\d){0,2}$|(\dZ|:\d\d(\.\d+)? ?[+-]\d\d:?\d\d)$|\b(GMT|UTC?|[ECMP][SD]T)\b/i.test(text)
+    /^[+-]?\d{4,6}(-\d\d){0,2}$|(\dZ|:\d\d(\.\d+)? ?[+-]\d\d:?\d\d)$|\b(GMT|UTC?|[ECMP][SD]T)\b/i.test(
+      text,
+    )
   )
     return NodeDate.parse(text)
   return NodeDate.parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`)
@@ -56,7 +58,9 @@ class UtcDate extends NodeDate {
   }
 
   override toString(): string {
-    return Number.isNaN(this.getTime()) ? 'Invalid Date' : `${this.toDateString()} ${this.toTimeString()}`
+    return Number.isNaN(this.getTime())
+      ? 'Invalid Date'
+      : `${this.toDateString()} ${this.toTimeString()}`
   }
 }
 Object.defineProperty(UtcDate, 'name', { value: 'Date' })
@@ -98,7 +102,10 @@ export const getDateClass = perProcess(() => {
     // `structuredClone` creates native dates, which must also pass `instanceof`.
     [Symbol.hasInstance]: {
       value(this: { prototype: object }, value: object) {
-        return Object.prototype.isPrototypeOf.call((this === ProcessDate ? NodeDate : this).prototype, value)
+        return Object.prototype.isPrototypeOf.call(
+          (this === ProcessDate ? NodeDate : this).prototype,
+          value,
+        )
       },
     },
   })

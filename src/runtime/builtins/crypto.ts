@@ -41,8 +41,12 @@ function randomInt(first: number, second?: number): number {
 /** Only Ed25519, Ed448 and RSA with its default padding produce deterministic signatures. */
 function requireDeterministicKey(key: node.SignKeyObjectInput | node.KeyObject): void {
   const inner = Object(key).key instanceof node.KeyObject ? Object(key).key : key
-  const { asymmetricKeyType: type } = inner instanceof node.KeyObject ? inner : node.createPrivateKey(inner)
-  if (!/^(ed\d+|rsa)$/.test(`${type}`) || Object(key).padding === node.constants.RSA_PKCS1_PSS_PADDING)
+  const { asymmetricKeyType: type } =
+    inner instanceof node.KeyObject ? inner : node.createPrivateKey(inner)
+  if (
+    !/^(ed\d+|rsa)$/.test(`${type}`) ||
+    Object(key).padding === node.constants.RSA_PKCS1_PSS_PADDING
+  )
     currentProcess().abortUnsupported(
       `a signature that draws from OpenSSL's entropy (${type})`,
       'sign with Ed25519 or an HMAC',
@@ -63,7 +67,10 @@ export const webcrypto = {
   randomUUID,
   subtle: new Proxy(
     {},
-    { get: (_, name) => unsupported(`crypto.subtle.${String(name)}`, 'use the functions of node:crypto') },
+    {
+      get: (_, name) =>
+        unsupported(`crypto.subtle.${String(name)}`, 'use the functions of node:crypto'),
+    },
   ),
 }
 

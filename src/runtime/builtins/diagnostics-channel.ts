@@ -96,8 +96,11 @@ function tracingChannel(nameOrChannels: string | Phases<Channel>): object {
         last.publish(trace)
       }
     })
-  const forAllPhases = (method: 'subscribe' | 'unsubscribe') => (subscribers: Partial<Phases<Subscriber>>) =>
-    !phases.map((phase) => subscribers[phase] && channels[phase][method](subscribers[phase])).includes(false)
+  const forAllPhases =
+    (method: 'subscribe' | 'unsubscribe') => (subscribers: Partial<Phases<Subscriber>>) =>
+      !phases
+        .map((phase) => subscribers[phase] && channels[phase][method](subscribers[phase]))
+        .includes(false)
   return {
     ...channels,
     get hasSubscribers() {
@@ -106,7 +109,9 @@ function tracingChannel(nameOrChannels: string | Phases<Channel>): object {
     subscribe: forAllPhases('subscribe'),
     unsubscribe: forAllPhases('unsubscribe'),
     traceSync: (body: AnyFunction, trace = {}, receiver?: unknown, ...args: never[]) =>
-      runTraced(channels.start, channels.end, trace, () => recordResult(trace, body.apply(receiver, args))),
+      runTraced(channels.start, channels.end, trace, () =>
+        recordResult(trace, body.apply(receiver, args)),
+      ),
     tracePromise: (body: AnyFunction, trace = {}, receiver?: unknown, ...args: never[]) =>
       runTraced(channels.start, channels.end, trace, () =>
         ProgramPromise.resolve(body.apply(receiver, args))
@@ -116,7 +121,13 @@ function tracingChannel(nameOrChannels: string | Phases<Channel>): object {
           )
           .finally(() => runTraced(channels.asyncStart, channels.asyncEnd, trace, () => {})),
       ),
-    traceCallback(body: AnyFunction, position = -1, trace = {}, receiver?: unknown, ...args: unknown[]) {
+    traceCallback(
+      body: AnyFunction,
+      position = -1,
+      trace = {},
+      receiver?: unknown,
+      ...args: unknown[]
+    ) {
       const callback: Callback = (error, ...results) => {
         if (error) channels.error.publish(Object.assign(trace, { error }))
         else recordResult(trace, results[0])

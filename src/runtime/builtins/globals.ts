@@ -24,23 +24,35 @@ function withOverrides(original: object, overrides: object): object {
 const math = withOverrides(Math, {
   ...portableMath,
   random: () =>
-    currentProcess().host.ctx.random.int(0, Number.MAX_SAFE_INTEGER - 1) / (Number.MAX_SAFE_INTEGER + 1),
+    currentProcess().host.ctx.random.int(0, Number.MAX_SAFE_INTEGER - 1) /
+    (Number.MAX_SAFE_INTEGER + 1),
 })
 
 function timeout(delay: number): AbortSignal {
   const controller = new AbortController()
   new Timeout(
-    () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
+    () =>
+      controller.abort(
+        new DOMException('The operation was aborted due to timeout', 'TimeoutError'),
+      ),
     delay,
   ).unref()
   return controller.signal
 }
 
 /** `Atomics.wait`. There is only one thread, so it is a blocking sleep. */
-function wait(array: Int32Array, index: number, value: number, delay = Number.POSITIVE_INFINITY): string {
+function wait(
+  array: Int32Array,
+  index: number,
+  value: number,
+  delay = Number.POSITIVE_INFINITY,
+): string {
   if (Atomics.load(array, index) !== value) return 'not-equal'
   if (!Number.isFinite(delay))
-    currentProcess().abortUnsupported('Atomics.wait without an end', 'no other thread is there to wake it')
+    currentProcess().abortUnsupported(
+      'Atomics.wait without an end',
+      'no other thread is there to wake it',
+    )
   currentProcess().block(Math.max(0, Math.ceil(delay * 1_000)))
   return 'timed-out'
 }
@@ -63,7 +75,8 @@ class NoopFinalizationRegistry {
   unregister(): void {}
 }
 
-const getNativeGlobal = (name: string) => withoutDeterminismGuard(() => Reflect.get(globalThis, name))
+const getNativeGlobal = (name: string) =>
+  withoutDeterminismGuard(() => Reflect.get(globalThis, name))
 const PURE_NODE_GLOBALS =
   'AbortController CustomEvent DOMException Event EventTarget Iterator SuppressedError TextDecoder TextEncoder URL URLSearchParams atob btoa'.split(
     ' ',
@@ -87,7 +100,9 @@ const instantiate = promisify(
 )
 
 function createUnsupportedStubs(prefix: string, names: string, advice: string): object {
-  return Object.fromEntries(names.split(' ').map((name) => [name, unsupported(prefix + name, advice)]))
+  return Object.fromEntries(
+    names.split(' ').map((name) => [name, unsupported(prefix + name, advice)]),
+  )
 }
 
 const sharedGlobals = {
@@ -97,7 +112,11 @@ const sharedGlobals = {
       .map((name) => [name, getNativeGlobal(name)]),
   ),
   ...timers,
-  ...createUnsupportedStubs('', 'MessageChannel MessagePort BroadcastChannel', 'use an EventEmitter'),
+  ...createUnsupportedStubs(
+    '',
+    'MessageChannel MessagePort BroadcastChannel',
+    'use an EventEmitter',
+  ),
   ...createUnsupportedStubs(
     '',
     'FormData CompressionStream DecompressionStream TextDecoderStream TextEncoderStream',
@@ -118,11 +137,18 @@ const sharedGlobals = {
   }),
   Intl: intl,
   structuredClone: withUtcDates(structuredClone),
-  Atomics: withOverrides(Atomics, { wait, waitAsync: unsupported('Atomics.waitAsync', 'wait with a timer') }),
+  Atomics: withOverrides(Atomics, {
+    wait,
+    waitAsync: unsupported('Atomics.waitAsync', 'wait with a timer'),
+  }),
   WebAssembly: withOverrides(wasm, {
     compile,
     instantiate,
-    ...createUnsupportedStubs('WebAssembly.', 'compileStreaming instantiateStreaming', 'compile a buffer'),
+    ...createUnsupportedStubs(
+      'WebAssembly.',
+      'compileStreaming instantiateStreaming',
+      'compile a buffer',
+    ),
   }),
 }
 

@@ -4,22 +4,22 @@ import { pathToFileURL } from 'node:url'
 import util from 'node:util'
 import { libraryRequire } from '../../compiler/files.ts'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
 import { fs } from '../files/fs.ts'
 import { fsPromises } from '../files/fs-promises.ts'
-import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
 import { Agent, getHttpModule } from '../http/agent.ts'
 import { ClientRequest } from '../http/client-request.ts'
 import { IncomingMessage } from '../http/incoming-message.ts'
 import { OutgoingMessage } from '../http/outgoing-message.ts'
 import { HttpServer } from '../http/server.ts'
 import { ServerResponse } from '../http/server-response.ts'
-import { isBuiltinModule } from '../loader/project-image.ts'
 import { ProgramModules } from '../loader/modules.ts'
+import { isBuiltinModule } from '../loader/project-image.ts'
 import { ProgramPromise } from '../loop/promise.ts'
-import { withUtcDates } from '../realm/locale.ts'
-import { share } from '../realm/patches.ts'
-import { runtime } from '../realm/lowering-helpers.ts'
 import { probe } from '../probe-reports.ts'
+import { withUtcDates } from '../realm/locale.ts'
+import { runtime } from '../realm/lowering-helpers.ts'
+import { share } from '../realm/patches.ts'
 import { DatagramSocket } from '../sockets/datagram-socket.ts'
 import { dns, dnsPromises } from '../sockets/dns.ts'
 import { Server } from '../sockets/server.ts'
@@ -95,7 +95,10 @@ class TLSSocket extends stream.Duplex {
 }
 
 const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
-  async_hooks: { overrides: () => ({ AsyncLocalStorage, AsyncResource }), advice: 'use AsyncLocalStorage' },
+  async_hooks: {
+    overrides: () => ({ AsyncLocalStorage, AsyncResource }),
+    advice: 'use AsyncLocalStorage',
+  },
   buffer: { overrides: () => buffer },
   child_process: { advice: USE_NODES_ADVICE },
   cluster: {
@@ -107,7 +110,9 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
     pure: PURE_CRYPTO_EXPORTS,
     advice: "it draws from OpenSSL's entropy, so give the program fixed keys",
   },
-  dgram: { overrides: () => ({ Socket: DatagramSocket, createSocket: createFactory(DatagramSocket) }) },
+  dgram: {
+    overrides: () => ({ Socket: DatagramSocket, createSocket: createFactory(DatagramSocket) }),
+  },
   diagnostics_channel: { overrides: () => diagnosticsChannel },
   dns: { overrides: () => dns, advice: 'use node IDs as host names' },
   'dns/promises': { overrides: () => dnsPromises, advice: 'use node IDs as host names' },
@@ -159,7 +164,8 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   tty: { overrides: () => ({ isatty: () => false }), advice: 'there is no terminal' },
   url: {
     overrides: () => ({
-      pathToFileURL: (file: string) => pathToFileURL(file.startsWith('/') ? file : path.resolve(file)),
+      pathToFileURL: (file: string) =>
+        pathToFileURL(file.startsWith('/') ? file : path.resolve(file)),
     }),
     pure: /./,
   },
@@ -185,7 +191,11 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
     overrides: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
     advice: 'do the work in the main thread, or in another node',
   },
-  zlib: { overrides: createZlib, pure: /^crc32$/, advice: 'use a factory function such as createGzip' },
+  zlib: {
+    overrides: createZlib,
+    pure: /^crc32$/,
+    advice: 'use a factory function such as createGzip',
+  },
 }
 
 const templates = new Map<string, Exports>()
@@ -226,7 +236,9 @@ function createAssert(node: typeof assert.strict): object {
   const makeAsync =
     (check: (body: () => void, ...rest: never[]) => void) =>
     (awaited: unknown, ...rest: never[]) =>
-      new ProgramPromise((resolve) => resolve(typeof awaited === 'function' ? awaited() : awaited)).then(
+      new ProgramPromise((resolve) =>
+        resolve(typeof awaited === 'function' ? awaited() : awaited),
+      ).then(
         () => check(() => {}, ...rest),
         (error) =>
           check(
@@ -248,12 +260,15 @@ function createAssert(node: typeof assert.strict): object {
   })
 }
 
-const withPromises = (name: string) => instantiate(name, { promises: loadBuiltin(`${name}/promises`) })
+const withPromises = (name: string) =>
+  instantiate(name, { promises: loadBuiltin(`${name}/promises`) })
 
 /** Modules that need more than a copy of their template. */
 const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
   assert: () =>
-    Object.assign(createAssert(assert as typeof assert.strict), { strict: loadBuiltin('assert/strict') }),
+    Object.assign(createAssert(assert as typeof assert.strict), {
+      strict: loadBuiltin('assert/strict'),
+    }),
   'assert/strict': () => createAssert(assert.strict),
   console: () => getConsole(),
   dns: withPromises,

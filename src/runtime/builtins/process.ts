@@ -1,8 +1,13 @@
 import { constants } from 'node:os'
 import { posix } from 'node:path'
+import {
+  currentProcess,
+  type EmulatedProcess,
+  perProcess,
+  unsupported,
+} from '../emulated-process.ts'
 import { getOpenFiles } from '../files/open-files.ts'
 import { home } from '../files/volume.ts'
-import { currentProcess, type EmulatedProcess, perProcess, unsupported } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { share } from '../realm/patches.ts'
 import { getNodeAddress, loopback } from '../sockets/addresses.ts'
@@ -61,7 +66,8 @@ const processPrototype = {
   getegid: () => UID,
   memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
   cpuUsage: () => ({ UID: 0, system: 0 }),
-  exit: (code?: number) => currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
+  exit: (code?: number) =>
+    currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
   reallyExit: (code = 0) => currentProcess().exit(code),
   abort: () => currentProcess().exit(134),
   emitWarning(
@@ -87,7 +93,8 @@ const processPrototype = {
     const signal =
       Object.entries(constants.signals).find(([, number]) => number === signalOrNumber)?.[0] ??
       `${signalOrNumber}`
-    if (owner.emitter!.listenerCount(signal) > 0) owner.schedule('system', 1, () => owner.signal(signal))
+    if (owner.emitter!.listenerCount(signal) > 0)
+      owner.schedule('system', 1, () => owner.signal(signal))
     else owner.signal(signal)
     return true
   },
@@ -101,7 +108,11 @@ export const getProcess = perProcess((owner): NonNullable<EmulatedProcess['emitt
   const processObject = Object.create(processPrototype)
   Reflect.apply(EventEmitter, processObject, [])
   processObject.pid = owner.pid
-  processObject.argv = [execPath, entry.virtualPath, ...(typeof args === 'function' ? args(id) : args)]
+  processObject.argv = [
+    execPath,
+    entry.virtualPath,
+    ...(typeof args === 'function' ? args(id) : args),
+  ]
   processObject.execArgv = []
   processObject.env = new Proxy(
     { HOSTNAME: id, HOME: home, ...(typeof env === 'function' ? env(id) : env) },
@@ -152,7 +163,9 @@ export const os = {
   totalmem: () => 8 * gibibyte,
   freemem: () => 4 * gibibyte,
   availableParallelism: () => 1,
-  cpus: () => [{ model: 'simulated', speed: 3_000, times: { UID: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+  cpus: () => [
+    { model: 'simulated', speed: 3_000, times: { UID: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
+  ],
   userInfo: () => ({ uid: UID, gid: UID, username: 'node', homedir: home, shell: null }),
   networkInterfaces: () => ({
     lo: describeInterface(loopback, '255.0.0.0', 8),

@@ -97,7 +97,13 @@ const DELEGATED_METHODS = [
  * start.
  */
 const getNativeConsole = perProcess(
-  () => new Console({ stdout: getStdout(), stderr: getStderr(), colorMode: false, ignoreErrors: false }),
+  () =>
+    new Console({
+      stdout: getStdout(),
+      stderr: getStderr(),
+      colorMode: false,
+      ignoreErrors: false,
+    }),
 )
 const getConsoleTimers = perProcess(() => new Map<string, number>())
 

@@ -3,13 +3,13 @@ import type * as WebStreams from 'node:stream/web'
 import stringDecoder from 'node:string_decoder'
 import { libraryRequire } from '../../compiler/files.ts'
 import { unsupported } from '../emulated-process.ts'
-import { ProjectImage } from '../loader/project-image.ts'
 import { ProgramModules } from '../loader/modules.ts'
+import { ProjectImage } from '../loader/project-image.ts'
 import { type Coroutine, Iteration, spawn } from '../loop/coroutines.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'
-import { share } from '../realm/patches.ts'
 import { runtime } from '../realm/lowering-helpers.ts'
+import { share } from '../realm/patches.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { buffer } from './buffer.ts'
 import { EventEmitter } from './events.ts'
@@ -63,7 +63,9 @@ export function webStreams(): typeof WebStreams {
 }
 
 /** Converts an iterable to a web `ReadableStream`. */
-export function toWeb(source: AsyncIterable<unknown> | Iterable<unknown>): WebStreams.ReadableStream {
+export function toWeb(
+  source: AsyncIterable<unknown> | Iterable<unknown>,
+): WebStreams.ReadableStream {
   return webStreams().ReadableStream.from(source)
 }
 
@@ -76,7 +78,11 @@ Object.assign(stream.Readable, {
 
 for (const name of ['Writable', 'Duplex'] as const)
   for (const method of ['toWeb', 'fromWeb'])
-    Reflect.set(stream[name], method, unsupported(`stream.${name}.${method}`, 'write to the stream itself'))
+    Reflect.set(
+      stream[name],
+      method,
+      unsupported(`stream.${name}.${method}`, 'write to the stream itself'),
+    )
 Object.assign(stream, {
   setDefaultHighWaterMark: unsupported(
     'stream.setDefaultHighWaterMark',
@@ -88,7 +94,8 @@ function collectBytes(source: unknown): Promise<Buffer> {
   return spawn(function* (): Coroutine<Buffer> {
     const chunks: Buffer[] = []
     const iteration = new Iteration(source)
-    while (iteration.accept(yield iteration.next())) chunks.push(toBuffer(iteration.value as string))
+    while (iteration.accept(yield iteration.next()))
+      chunks.push(toBuffer(iteration.value as string))
     return Buffer.concat(chunks)
   }) as unknown as Promise<Buffer>
 }
@@ -96,7 +103,8 @@ function collectBytes(source: unknown): Promise<Buffer> {
 /** `node:stream/consumers`. */
 export const consumers = {
   buffer: collectBytes,
-  arrayBuffer: (source: unknown) => collectBytes(source).then((bytes) => new Uint8Array(bytes).buffer),
+  arrayBuffer: (source: unknown) =>
+    collectBytes(source).then((bytes) => new Uint8Array(bytes).buffer),
   text: (source: unknown) => collectBytes(source).then(String),
   json: (source: unknown): Promise<unknown> =>
     collectBytes(source).then((bytes) => JSON.parse(String(bytes))),

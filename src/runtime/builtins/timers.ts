@@ -1,9 +1,9 @@
 import { promisify } from 'node:util'
 import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../emulated-process.ts'
-import type { Task } from '../loop/task-queue.ts'
 import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'
+import type { Task } from '../loop/task-queue.ts'
 import { abortError } from '../system-error.ts'
 import { requireFunction } from './callbacks.ts'
 
@@ -168,7 +168,9 @@ const nextImmediate = (value?: unknown, options?: WaitOptions) =>
 function* intervalTicks(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
   for (let due = currentProcess().steadyNow; ; ) {
     due += Math.max(1, delay) * 1_000
-    yield new Yielded(yield sleep(Math.ceil((due - currentProcess().steadyNow) / 1_000), value, options))
+    yield new Yielded(
+      yield sleep(Math.ceil((due - currentProcess().steadyNow) / 1_000), value, options),
+    )
   }
 }
 
@@ -198,9 +200,12 @@ export const timers = {
   ),
   setInterval: (callback: unknown, delay?: unknown, ...args: unknown[]) =>
     new Timeout(callback, delay, args, true),
-  setImmediate: Object.assign((callback: unknown, ...args: unknown[]) => new Immediate(callback, args), {
-    [promisify.custom]: nextImmediate,
-  }),
+  setImmediate: Object.assign(
+    (callback: unknown, ...args: unknown[]) => new Immediate(callback, args),
+    {
+      [promisify.custom]: nextImmediate,
+    },
+  ),
   clearTimeout: clear,
   clearInterval: clear,
   clearImmediate(immediate: unknown): void {

@@ -15,7 +15,8 @@ function createCodecStream(codec: SyncCodec, options?: object): object {
       chunks.push(chunk)
       done()
     },
-    flush: (done) => done(...(toCallbackArgs(() => codec(Buffer.concat(chunks), options)) as [Error | null])),
+    flush: (done) =>
+      done(...(toCallbackArgs(() => codec(Buffer.concat(chunks), options)) as [Error | null])),
   })
   return Object.assign(transform, {
     close: () => transform.destroy(),
@@ -31,7 +32,8 @@ export function createZlib(node: Record<string, unknown>): object {
   const exports: Record<string, AnyFunction> = {}
   for (const name of Object.keys(node).filter((key) => `${key}Sync` in node)) {
     const codec: SyncCodec = (bytes, options) => {
-      if (/^(gzip|deflate)|Compress/.test(name)) currentProcess().warnVersionDependent('compressed bytes')
+      if (/^(gzip|deflate)|Compress/.test(name))
+        currentProcess().warnVersionDependent('compressed bytes')
       return (node[`${name}Sync`] as SyncCodec)(bytes, options)
     }
     exports[`${name}Sync`] = codec

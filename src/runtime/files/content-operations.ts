@@ -131,7 +131,9 @@ export const contentOperations = {
   *readv(fd: number, views: ArrayBufferView[], position?: number): IoSteps<number> {
     let count = 0
     for (const view of views)
-      count += yield* read(fd, view, { position: typeof position === 'number' ? position + count : null })
+      count += yield* read(fd, view, {
+        position: typeof position === 'number' ? position + count : null,
+      })
     return count
   },
   *copyFile(from: Path, to: Path, mode = 0): IoSteps<void> {

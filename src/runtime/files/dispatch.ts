@@ -39,7 +39,9 @@ export function callSync(name: string, args: unknown[]): unknown {
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done) return step.value
     currentProcess().block(
-      step.value === 'fsync' ? sampleLatency('fsync') : currentProcess().host.environment.storage[step.value],
+      step.value === 'fsync'
+        ? sampleLatency('fsync')
+        : currentProcess().host.environment.storage[step.value],
     )
   }
 }
@@ -57,7 +59,10 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
     args.splice(1, 0, Object(args[1]).buffer ?? Buffer.alloc(16_384))
   const steps = fsOperations[name]!(...args)
   const advance = (isFirst = false): void => {
-    const [error, step] = toCallbackArgs(() => steps.next()) as [unknown, ReturnType<IoSteps['next']>?]
+    const [error, step] = toCallbackArgs(() => steps.next()) as [
+      unknown,
+      ReturnType<IoSteps['next']>?,
+    ]
     if (step !== undefined && !step.done) {
       currentProcess().scheduleRequest('disk', sampleLatency(step.value), advance)
       return

@@ -3,8 +3,8 @@ import { inherits } from 'node:util'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { callWithCallback } from './dispatch.ts'
 import { normalizeOptions } from './content-operations.ts'
+import { callWithCallback } from './dispatch.ts'
 import type { Path } from './open-files.ts'
 
 interface Options {
@@ -46,7 +46,9 @@ function initializeStream(
     bytesRead: 0,
     bytesWritten: 0,
   })
-  Reflect.apply(Class as () => void, fileStream, [{ ...defaults, ...options, autoDestroy: autoClose }])
+  Reflect.apply(Class as () => void, fileStream, [
+    { ...defaults, ...options, autoDestroy: autoClose },
+  ])
   return fileStream
 }
 
@@ -62,7 +64,9 @@ export function ReadStream(this: FileStream, path: Path, rawOptions?: Options): 
 export function WriteStream(this: FileStream, path: Path, rawOptions?: Options): Duplex {
   if (!(this instanceof stream.Writable)) return createWriteStream(path, rawOptions)
   const options = normalizeOptions(rawOptions)
-  return initializeStream(this, stream.Writable, path, 'w', options, { defaultEncoding: options.encoding })
+  return initializeStream(this, stream.Writable, path, 'w', options, {
+    defaultEncoding: options.encoding,
+  })
 }
 
 inherits(ReadStream, stream.Readable)
@@ -86,7 +90,8 @@ const commonMethods = {
     const { fd, options } = this
     this.fd = null
     if (fd === null) done(error)
-    else if (options.fd && typeof options.fd === 'object') options.fd.close().then(() => done(error), done)
+    else if (options.fd && typeof options.fd === 'object')
+      options.fd.close().then(() => done(error), done)
     else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
   },
   close(this: FileStream, callback: () => void = () => {}): void {
@@ -101,13 +106,17 @@ Object.assign(ReadStream.prototype, commonMethods, {
     const { start, end = Number.POSITIVE_INFINITY } = this.options
     const position = (start ?? 0) + this.bytesRead
     const buffer = Buffer.alloc(Math.max(0, Math.min(size, end + 1 - position)))
-    callWithCallback('read', [this.fd, buffer, start === undefined ? {} : { position }], (error, count) => {
-      if (error) this.destroy(error as Error)
-      else {
-        this.bytesRead += count as number
-        this.push(count === 0 ? null : buffer.subarray(0, count as number))
-      }
-    })
+    callWithCallback(
+      'read',
+      [this.fd, buffer, start === undefined ? {} : { position }],
+      (error, count) => {
+        if (error) this.destroy(error as Error)
+        else {
+          this.bytesRead += count as number
+          this.push(count === 0 ? null : buffer.subarray(0, count as number))
+        }
+      },
+    )
   },
 })
 
@@ -116,7 +125,11 @@ Object.assign(WriteStream.prototype, commonMethods, {
     const { start } = this.options
     callWithCallback(
       'writev',
-      [this.fd, chunks.map(({ chunk }) => chunk), start === undefined ? null : start + this.bytesWritten],
+      [
+        this.fd,
+        chunks.map(({ chunk }) => chunk),
+        start === undefined ? null : start + this.bytesWritten,
+      ],
       (error, count = 0) => {
         this.bytesWritten += count as number
         done(error)
@@ -130,4 +143,5 @@ Object.assign(WriteStream.prototype, commonMethods, {
 })
 
 export const createReadStream = (...args: unknown[]): Duplex => Reflect.construct(ReadStream, args)
-export const createWriteStream = (...args: unknown[]): Duplex => Reflect.construct(WriteStream, args)
+export const createWriteStream = (...args: unknown[]): Duplex =>
+  Reflect.construct(WriteStream, args)

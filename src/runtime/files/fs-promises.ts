@@ -20,9 +20,21 @@ class FileHandle extends EventEmitter {
 
   static {
     const unprefixed = ['read', 'readv', 'write', 'writev', 'readFile', 'writeFile', 'appendFile']
-    for (const name of [...unprefixed, 'stat', 'sync', 'datasync', 'truncate', 'chmod', 'chown', 'utimes'])
+    for (const name of [
+      ...unprefixed,
+      'stat',
+      'sync',
+      'datasync',
+      'truncate',
+      'chmod',
+      'chown',
+      'utimes',
+    ])
       Reflect.set(FileHandle.prototype, name, function (this: FileHandle, ...args: unknown[]) {
-        const call = callWithBufferedData(unprefixed.includes(name) ? name : `f${name}`, [this.fd, ...args])
+        const call = callWithBufferedData(unprefixed.includes(name) ? name : `f${name}`, [
+          this.fd,
+          ...args,
+        ])
         this.#inFlight.add(call)
         return call.finally(() => this.#inFlight.delete(call))
       })
@@ -62,7 +74,9 @@ class FileHandle extends EventEmitter {
 
 share(FileHandle)
 
-const byPath = Object.keys(fsOperations).filter((name) => !/^(f.*|readv?|writev?|close)$/.test(name))
+const byPath = Object.keys(fsOperations).filter(
+  (name) => !/^(f.*|readv?|writev?|close)$/.test(name),
+)
 
 /** `node:fs/promises`. */
 export const fsPromises = {

@@ -12,8 +12,11 @@ function createExports(name: string): [string, unknown][] {
     requireFunction(callback)
     callWithCallback(name, args, callback)
   }
-  Object.assign(callbackForm, { [promisify.custom]: (...args: unknown[]) => callWithPromise(name, args) })
-  if (name === 'realpath') for (const form of [syncForm, callbackForm]) Object.assign(form, { native: form })
+  Object.assign(callbackForm, {
+    [promisify.custom]: (...args: unknown[]) => callWithPromise(name, args),
+  })
+  if (name === 'realpath')
+    for (const form of [syncForm, callbackForm]) Object.assign(form, { native: form })
   return [
     [`${name}Sync`, syncForm],
     [name, callbackForm],

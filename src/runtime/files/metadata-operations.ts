@@ -18,7 +18,10 @@ function createStat(syscall: 'stat' | 'lstat') {
   return (path: Path, options: Options) =>
     options?.throwIfNoEntry === false && !getOpenFiles().peek(path, syscall === 'stat')
       ? undefined
-      : new Stats(getOpenFiles().resolveExisting(path, syscall, syscall === 'stat').inode, options?.bigint)
+      : new Stats(
+          getOpenFiles().resolveExisting(path, syscall, syscall === 'stat').inode,
+          options?.bigint,
+        )
 }
 
 function readdir(path: Path, options?: Options): (string | Dirent)[] {
@@ -92,7 +95,8 @@ function rename(oldPath: Path, newPath: Path): void {
   const to = files.resolveEntry(newPath, 'rename')
   if (from.inode === to.inode) return
   const isDirectory = from.inode.kind === 'directory'
-  if (to.path.startsWith(`${from.path}/`)) throw fileError('EINVAL', 'rename', pathToString(oldPath))
+  if (to.path.startsWith(`${from.path}/`))
+    throw fileError('EINVAL', 'rename', pathToString(oldPath))
   if (to.inode && isDirectory !== (to.inode.kind === 'directory'))
     throw fileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', pathToString(oldPath))
   if (to.inode?.entries.size) throw fileError('ENOTEMPTY', 'rename', pathToString(oldPath))
@@ -105,7 +109,8 @@ function createAttributeSetters<Args extends unknown[]>(
   change: (inode: Inode, ...args: Args) => void,
 ) {
   return {
-    [name]: (path: Path, ...args: Args) => change(getOpenFiles().resolveExisting(path, name).inode, ...args),
+    [name]: (path: Path, ...args: Args) =>
+      change(getOpenFiles().resolveExisting(path, name).inode, ...args),
     [`f${name}`]: (fd: number, ...args: Args) =>
       change(getOpenFiles().getOpenFile(fd, `f${name}`).inode, ...args),
     [`l${name}`]: (path: Path, ...args: Args) =>
@@ -132,12 +137,16 @@ export const metadataWrites = {
     getOpenFiles().open(path, flags ?? 'r', parseMode(mode ?? 0o666)),
   mkdtemp(prefix: Path): string {
     const path =
-      pathToString(prefix) + currentProcess().host.ctx.random.int(0, 2e9).toString(36).padStart(6, '0')
+      pathToString(prefix) +
+      currentProcess().host.ctx.random.int(0, 2e9).toString(36).padStart(6, '0')
     mkdir(path)
     return path
   },
   rmdir(path: Path, options: Options): void {
-    if (getOpenFiles().resolveDirectory(path, 'rmdir', false).inode.entries.size > 0 && !options?.recursive)
+    if (
+      getOpenFiles().resolveDirectory(path, 'rmdir', false).inode.entries.size > 0 &&
+      !options?.recursive
+    )
       throw fileError('ENOTEMPTY', 'rmdir', pathToString(path))
     rm(path, { recursive: true })
   },
@@ -152,8 +161,11 @@ export const metadataWrites = {
     getOpenFiles().volume.updateEntries({ ...getOpenFiles().resolveNew(path, 'link'), inode })
   },
   symlink(target: Path, path: Path): void {
-    getOpenFiles().volume.create(getOpenFiles().resolveNew(path, 'symlink'), 'link', 'symlink').target =
-      pathToString(target)
+    getOpenFiles().volume.create(
+      getOpenFiles().resolveNew(path, 'symlink'),
+      'link',
+      'symlink',
+    ).target = pathToString(target)
   },
   truncate(path: Path, size = 0): void {
     const { inode } = getOpenFiles().resolveExisting(path, 'open')
@@ -161,5 +173,8 @@ export const metadataWrites = {
     getOpenFiles().volume.truncate(inode, Math.max(0, size))
   },
   ftruncate: (fd: number, size = 0) =>
-    getOpenFiles().volume.truncate(getOpenFiles().getOpenFile(fd, 'ftruncate').inode, Math.max(0, size)),
+    getOpenFiles().volume.truncate(
+      getOpenFiles().getOpenFile(fd, 'ftruncate').inode,
+      Math.max(0, size),
+    ),
 }

@@ -41,7 +41,8 @@ function parseFlags(flags: string | number): number {
 
 export function pathToString(path: Path): string {
   if (path instanceof URL) return decodeURIComponent(path.pathname)
-  if (typeof path !== 'string' && !Buffer.isBuffer(path)) throw invalidArgTypeError('path', 'string', path)
+  if (typeof path !== 'string' && !Buffer.isBuffer(path))
+    throw invalidArgTypeError('path', 'string', path)
   return String(path)
 }
 
@@ -73,7 +74,11 @@ class OpenFiles {
     return entry
   }
 
-  resolveExisting(path: Path, syscall: string, followsLink = true): Entry & { readonly inode: Inode } {
+  resolveExisting(
+    path: Path,
+    syscall: string,
+    followsLink = true,
+  ): Entry & { readonly inode: Inode } {
     const entry = this.resolveEntry(path, syscall, followsLink)
     if (entry.inode === undefined) throw fileError('ENOENT', syscall, pathToString(path))
     return { ...entry, inode: entry.inode }
@@ -85,7 +90,11 @@ class OpenFiles {
     return entry
   }
 
-  resolveDirectory(path: Path, syscall: string, followsLink = true): Entry & { readonly inode: Inode } {
+  resolveDirectory(
+    path: Path,
+    syscall: string,
+    followsLink = true,
+  ): Entry & { readonly inode: Inode } {
     const entry = this.resolveExisting(path, syscall, followsLink)
     if (entry.inode.kind !== 'directory') throw fileError('ENOTDIR', syscall, pathToString(path))
     return entry
@@ -105,7 +114,8 @@ class OpenFiles {
         ? this.resolveNew(path, 'open')
         : this.resolveEntry(path, 'open', true)
     const inode =
-      entry.inode ?? Object.assign(this.volume.create(entry, 'file', 'open'), { mode: mode & 0o755 })
+      entry.inode ??
+      Object.assign(this.volume.create(entry, 'file', 'open'), { mode: mode & 0o755 })
     if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR))
       throw fileError('EISDIR', 'open', pathToString(path))
     if (flags & O_TRUNC && entry.inode) this.volume.truncate(inode, 0)

@@ -57,7 +57,11 @@ export class Volume implements MountedFileSystem {
       const inode = directory.entries.get(name)
       if (inode?.sourcePath) this.loadFromProject(inode, inode.sourcePath)
       if (inode?.kind === 'link' && (followsLink || index < names.length - 1))
-        return this.locate(posix.resolve('/', ...names.with(index, inode.target)), followsLink, links + 1)
+        return this.locate(
+          posix.resolve('/', ...names.with(index, inode.target)),
+          followsLink,
+          links + 1,
+        )
       entry = { directory, name, inode, path }
     }
     return entry
@@ -92,7 +96,8 @@ export class Volume implements MountedFileSystem {
     const bytes = contents.bytes.subarray(offset, offset + length)
     if (bytes.length > 0 && this.injectsFault('bit-rot')) {
       const bit = this.host.disk.random.int(0, bytes.length * 8 - 1)
-      for (const copy of [contents, durableContents]) copy.bytes[offset + (bit >> 3)]! ^= 1 << (bit & 7)
+      for (const copy of [contents, durableContents])
+        copy.bytes[offset + (bit >> 3)]! ^= 1 << (bit & 7)
     }
     return bytes
   }
@@ -111,7 +116,9 @@ export class Volume implements MountedFileSystem {
   truncate(inode: Inode, size: number): void {
     inode.contents.resize(size)
     inode.modifiedAt = now()
-    inode.unsynced.add(this.host.environment.now, this.time, () => inode.durableContents.resize(size))
+    inode.unsynced.add(this.host.environment.now, this.time, () =>
+      inode.durableContents.resize(size),
+    )
   }
 
   /** Completes an fsync. It does not cover data written after `startedAt`. */

@@ -2,7 +2,13 @@ import { urlToHttpOptions } from 'node:url'
 import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { abortError, createCodedError, createStacklessError } from '../system-error.ts'
-import { Agent, type Destination, getHttpModule, obtainSocket, type SocketCallback } from './agent.ts'
+import {
+  Agent,
+  type Destination,
+  getHttpModule,
+  obtainSocket,
+  type SocketCallback,
+} from './agent.ts'
 import { memoize, token } from './header-fields.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import type { HeadersInput } from './outgoing-headers.ts'
@@ -36,7 +42,9 @@ const normalizeMethod = memoize((method) => {
 
 function normalizeOptions(first: unknown, second: unknown): RequestOptions {
   if (typeof first === 'string') return Object.assign({}, parseUrlOptions(first) as object, second)
-  return first instanceof URL ? Object.assign(urlToHttpOptions(first) as object, second) : Object(first)
+  return first instanceof URL
+    ? Object.assign(urlToHttpOptions(first) as object, second)
+    : Object(first)
 }
 
 /**
@@ -86,7 +94,9 @@ export class ClientRequest extends OutgoingMessage {
     this.timeout = options.timeout
     this.#parser = new HttpParser(this.method, options.maxHeaderSize)
     this.agent =
-      agent === false ? new Agent() : (agent ?? (createConnection ? undefined : getHttpModule().globalAgent))
+      agent === false
+        ? new Agent()
+        : (agent ?? (createConnection ? undefined : getHttpModule().globalAgent))
     this.shouldKeepAlive =
       this.agent !== undefined && (this.agent.keepAlive || Number.isFinite(this.agent.maxSockets))
     const defaultPort = options.defaultPort || this.agent?.defaultPort || 80
@@ -156,7 +166,9 @@ export class ClientRequest extends OutgoingMessage {
     if (this.res?.readableEnded) return this
     if (callback) this.once('timeout', callback)
     return this._withSocket((socket) =>
-      socket.connecting ? socket.once('connect', () => socket.setTimeout(delay)) : socket.setTimeout(delay),
+      socket.connecting
+        ? socket.once('connect', () => socket.setTimeout(delay))
+        : socket.setTimeout(delay),
     )
   }
 
@@ -209,7 +221,8 @@ export class ClientRequest extends OutgoingMessage {
 
   #onSocketClose(): void {
     if (this.res === null && !this.#hasFailed) this.#fail()
-    if (this.res?.complete === false) this.res.destroy(createStacklessError('ECONNRESET', 'aborted'))
+    if (this.res?.complete === false)
+      this.res.destroy(createStacklessError('ECONNRESET', 'aborted'))
     closeMessage(this)
   }
 
@@ -231,7 +244,8 @@ export class ClientRequest extends OutgoingMessage {
     for (let event = parser.next(); event !== null; event = parser.next())
       if (event.kind === 'head') this.#onResponseHead(event)
       else if (event.kind === 'error') this.socket!.destroy(event.error)
-      else if (event.kind === 'end' && this.res !== null) completeMessage(this.res, event.rawTrailers)
+      else if (event.kind === 'end' && this.res !== null)
+        completeMessage(this.res, event.rawTrailers)
       else if (event.kind === 'body' && !this.res!.push(event.bytes)) this.socket!.pause()
   }
 

@@ -18,7 +18,8 @@ export type HeaderPair = [name: string, value: string]
 export type Content = string | Buffer | AsyncIterable<unknown> | null
 type HeadersInit = ConstructorParameters<typeof Headers>[0]
 
-export const isBuffered = (content: Content) => typeof content === 'string' || Buffer.isBuffer(content)
+export const isBuffered = (content: Content) =>
+  typeof content === 'string' || Buffer.isBuffer(content)
 
 export let getHeaderPairs: (body: Body) => Iterable<HeaderPair>
 export let getRequestInternals: (request: Request) => {
@@ -64,10 +65,12 @@ class Body {
     if (source === undefined || source === null) this.#content = null
     else if (source instanceof ArrayBuffer) this.#content = Buffer.from(source.slice(0))
     else if (ArrayBuffer.isView(source)) this.#content = Buffer.from(toBuffer(source))
-    else if (typeof source === 'object' && Symbol.asyncIterator in source) this.#content = source as Content
+    else if (typeof source === 'object' && Symbol.asyncIterator in source)
+      this.#content = source as Content
     else {
       this.#content = String(source)
-      const type = source instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
+      const type =
+        source instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
       if (!pairs.some(([name]) => name.toLowerCase() === 'content-type'))
         pairs.push(['content-type', `${type};charset=UTF-8`])
     }
@@ -84,7 +87,8 @@ class Body {
 
   get body(): ReadableStream | null {
     const content = this.#content
-    if (content !== null) this.#stream ??= toWeb(isBuffered(content) ? [toBuffer(content)] : content)
+    if (content !== null)
+      this.#stream ??= toWeb(isBuffered(content) ? [toBuffer(content)] : content)
     return this.#stream
   }
 
@@ -195,7 +199,8 @@ export class Response extends Body {
 
   static json(value: unknown, options?: ResponseOptions): Response {
     const response = new Response(Buffer.from(JSON.stringify(value)), options)
-    if (!response.headers.has('content-type')) response.headers.set('content-type', 'application/json')
+    if (!response.headers.has('content-type'))
+      response.headers.set('content-type', 'application/json')
     return response
   }
 

@@ -19,7 +19,9 @@ import {
 import type { IncomingMessage } from './incoming-message.ts'
 import { hasNoBody } from './parser.ts'
 
-const getFetchAgent = perProcess(() => new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }))
+const getFetchAgent = perProcess(
+  () => new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }),
+)
 const MAX_REDIRECTS = 20
 const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
 
@@ -44,7 +46,11 @@ function fetchWithRedirects(
     sendRequest(request, content, reject, (incoming, body) => {
       const status = incoming.statusCode!
       const { location } = incoming.headers
-      if (location === undefined || !REDIRECT_STATUSES.has(status) || request.redirect === 'manual') {
+      if (
+        location === undefined ||
+        !REDIRECT_STATUSES.has(status) ||
+        request.redirect === 'manual'
+      ) {
         resolve(createResponse(request, incoming, body, redirects > 0))
         return
       }
@@ -136,7 +142,9 @@ function sendRequest(
     nextTick(() =>
       onResponse(
         incoming,
-        incoming.complete ? (incoming.read() ?? Buffer.alloc(0)) : createBodyStream(incoming, signal),
+        incoming.complete
+          ? (incoming.read() ?? Buffer.alloc(0))
+          : createBodyStream(incoming, signal),
       ),
     ),
   )

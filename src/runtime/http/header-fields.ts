@@ -38,7 +38,8 @@ export function toHeaders(raw: readonly string[]): HeadersByName {
     const value = raw[index + 1]!
     if (name === 'set-cookie') headers[name] = [...(headers[name] ?? []), value]
     else if (!Object.hasOwn(headers, name)) headers[name] = value
-    else if (!SINGLE_VALUE_HEADERS.test(name)) headers[name] += `${name === 'cookie' ? ';' : ','} ${value}`
+    else if (!SINGLE_VALUE_HEADERS.test(name))
+      headers[name] += `${name === 'cookie' ? ';' : ','} ${value}`
   }
   return headers
 }

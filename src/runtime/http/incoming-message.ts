@@ -66,7 +66,8 @@ export class IncomingMessage extends stream.Readable {
   /** Ends a message that has no listeners in one tick instead of the stream's five. */
   static #drop(message: IncomingMessage): void {
     const state = getReadableState(message)
-    if (message.#isIgnored) state.endEmitted = state.destroyed = state.closed = state.closeEmitted = true
+    if (message.#isIgnored)
+      state.endEmitted = state.destroyed = state.closed = state.closeEmitted = true
     else message.resume()
   }
 
@@ -104,7 +105,8 @@ export function applyHead(
   message: IncomingMessage,
   { fields, method, url, status, reason, version }: MessageHead,
 ): IncomingMessage {
-  message.headers = fields.headers['set-cookie'] === undefined ? { ...fields.headers } : toHeaders(fields.raw)
+  message.headers =
+    fields.headers['set-cookie'] === undefined ? { ...fields.headers } : toHeaders(fields.raw)
   message.rawHeaders = fields.raw.slice()
   message.method = method
   message.url = url

@@ -4,7 +4,9 @@ import { createCodedError } from '../system-error.ts'
 import { memoize } from './header-fields.ts'
 
 export type HeaderValue = string | number | readonly string[]
-export type HeadersInput = Readonly<Record<string, HeaderValue>> | readonly (string | readonly string[])[]
+export type HeadersInput =
+  | Readonly<Record<string, HeaderValue>>
+  | readonly (string | readonly string[])[]
 
 interface Header {
   /** The name in lower case. */
@@ -99,7 +101,10 @@ export class OutgoingHeaders extends stream.Stream {
   protected _formatHeaders(): string {
     let lines = ''
     for (const { key, name, value } of this.#headers)
-      lines += formatHeaderLines(name, key === 'cookie' && Array.isArray(value) ? value.join('; ') : value)
+      lines += formatHeaderLines(
+        name,
+        key === 'cookie' && Array.isArray(value) ? value.join('; ') : value,
+      )
     return lines
   }
 
@@ -118,7 +123,8 @@ export class OutgoingHeaders extends stream.Stream {
     }
     const flat = Array.isArray(headers[0]) ? headers.flat() : headers
     for (let index = 0; index < flat.length; index += 2) this.removeHeader(flat[index])
-    for (let index = 0; index < flat.length; index += 2) this.appendHeader(flat[index], flat[index + 1])
+    for (let index = 0; index < flat.length; index += 2)
+      this.appendHeader(flat[index], flat[index + 1])
   }
 }
 

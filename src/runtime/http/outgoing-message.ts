@@ -76,7 +76,11 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
 
   write(chunk: unknown, encoding?: unknown, callback?: unknown): boolean {
     if (chunk === null)
-      throw createCodedError('ERR_STREAM_NULL_VALUES', 'May not write null values to stream', TypeError)
+      throw createCodedError(
+        'ERR_STREAM_NULL_VALUES',
+        'May not write null values to stream',
+        TypeError,
+      )
     const bytes = bytesIn(chunk, encoding)
     const done = asCallback(encoding) ?? asCallback(callback)
     if (!this.finished && !this.destroyed) return this.#send(bytes, false, done)
@@ -93,7 +97,12 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     const bytes = chunk && chunk !== done ? bytesIn(chunk, encoding) : ''
     if (this.finished && bytes !== '') this.write(chunk, done)
     else if (this.writableFinished)
-      done?.(createCodedError('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'))
+      done?.(
+        createCodedError(
+          'ERR_STREAM_ALREADY_FINISHED',
+          'Cannot call end after a stream was finished',
+        ),
+      )
     else if (done) this.once('finish', done)
     if (this.finished) return this
     this.#length = bytes.length
@@ -149,13 +158,15 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     if (connection !== undefined) this.shouldKeepAlive = !/close/i.test(`${connection.value}`)
     else if (this._needsDefault('connection'))
       head += this.shouldKeepAlive ? keepAlive : 'Connection: close\r\n'
-    if (frames && coding === undefined && this._find('content-length') === undefined) head += this.#framing()
+    if (frames && coding === undefined && this._find('content-length') === undefined)
+      head += this.#framing()
     this._header = `${head}\r\n`
   }
 
   protected _writeRaw(bytes: string, done?: Done): boolean {
     const { socket } = this
-    if (socket !== null && this.#waiting === null) return socket.writable && Socket.send(socket, bytes, done)
+    if (socket !== null && this.#waiting === null)
+      return socket.writable && Socket.send(socket, bytes, done)
     if (this.#waiting === null) this.#waiting = [{ bytes, done }]
     else this.#waiting.push({ bytes, done })
     this.#waitingBytes += bytes.length
@@ -163,7 +174,11 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   #framing(): string {
-    if (this.#length !== null && this._needsDefault('content-length') && this._find('trailer') === undefined)
+    if (
+      this.#length !== null &&
+      this._needsDefault('content-length') &&
+      this._find('trailer') === undefined
+    )
       return `Content-Length: ${this.#length}\r\n`
     this.chunkedEncoding = this._needsDefault('transfer-encoding')
     this.shouldKeepAlive &&= this.chunkedEncoding
@@ -181,7 +196,8 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   #send(body: string, isLast: boolean, done?: Done): boolean {
-    if (this.strictContentLength && this._hasBody) this.#requireLength(this.#written + body.length, isLast)
+    if (this.strictContentLength && this._hasBody)
+      this.#requireLength(this.#written + body.length, isLast)
     if (this._header === null) this._implicitHeader()
     let text = this.#isHeadSent ? '' : (this._header ?? '')
     this.#isHeadSent = true

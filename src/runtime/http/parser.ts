@@ -92,7 +92,8 @@ export class HttpParser {
   /** @param bytes Latin-1 data, or `null` at end of stream */
   feed(bytes: string | null): void {
     if (bytes !== null) this.buffered += bytes
-    else if (this.remainingBytes === Number.POSITIVE_INFINITY) this.remainingBytes = this.buffered.length
+    else if (this.remainingBytes === Number.POSITIVE_INFINITY)
+      this.remainingBytes = this.buffered.length
   }
 
   /** Stops parsing and returns the unparsed bytes, for a protocol upgrade. */
@@ -182,7 +183,10 @@ export class HttpParser {
     this.state = 'nothing'
     return {
       kind: 'error',
-      error: createStacklessError(`HPE_${code}`, `Parse Error: ${code.toLowerCase().replaceAll('_', ' ')}`),
+      error: createStacklessError(
+        `HPE_${code}`,
+        `Parse Error: ${code.toLowerCase().replaceAll('_', ' ')}`,
+      ),
     }
   }
 }

@@ -39,7 +39,11 @@ export class ServerResponse extends OutgoingMessage {
     this._requireUnsent('write')
     const status = statusCode | 0
     if (status < 100 || status > 999)
-      throw createCodedError('ERR_HTTP_INVALID_STATUS_CODE', `Invalid status code: ${statusCode}`, RangeError)
+      throw createCodedError(
+        'ERR_HTTP_INVALID_STATUS_CODE',
+        `Invalid status code: ${statusCode}`,
+        RangeError,
+      )
     this.statusCode = status
     this.statusMessage =
       typeof reason === 'string' ? reason : this.statusMessage || STATUS_CODES[status] || 'unknown'
@@ -50,7 +54,9 @@ export class ServerResponse extends OutgoingMessage {
     this._hasBody = this.req.method !== 'HEAD' && !hasNoBody(status)
     const isHttp10 = this.req.httpVersionMinor === 0
     if (
-      isHttp10 ? !this.hasHeader('content-length') : hasNoBody(status) && this.hasHeader('transfer-encoding')
+      isHttp10
+        ? !this.hasHeader('content-length')
+        : hasNoBody(status) && this.hasHeader('transfer-encoding')
     )
       this.shouldKeepAlive = false
     this._makeHead(
@@ -77,13 +83,16 @@ export class ServerResponse extends OutgoingMessage {
 
   writeEarlyHints({ link = [], ...others }: Record<string, HeaderValue>, done?: () => void): void {
     const Link = [link].flat().join(', ')
-    const lines = Object.entries({ Link, ...others }).map(([name, value]) => formatHeaderLines(name, value))
+    const lines = Object.entries({ Link, ...others }).map(([name, value]) =>
+      formatHeaderLines(name, value),
+    )
     if (Link !== '') this._writeRaw(`HTTP/1.1 103 Early Hints\r\n${lines.join('')}\r\n`, done)
   }
 
   #keepAlive(): string {
     if (this.maxRequestsOnConnectionReached) return 'Connection: close\r\n'
-    if (!this._keepAliveTimeout || !this._needsDefault('keep-alive')) return 'Connection: keep-alive\r\n'
+    if (!this._keepAliveTimeout || !this._needsDefault('keep-alive'))
+      return 'Connection: keep-alive\r\n'
     const end = this._maxRequestsPerSocket > 0 ? `, max=${this._maxRequestsPerSocket}\r\n` : '\r\n'
     return `Connection: keep-alive\r\nKeep-Alive: timeout=${Math.floor(this._keepAliveTimeout / 1_000)}${end}`
   }

@@ -1,8 +1,8 @@
 import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../kernel/time.ts'
 import { currentProcess } from '../emulated-process.ts'
-import type { Task } from '../loop/task-queue.ts'
 import { jobs } from '../loop/jobs.ts'
+import type { Task } from '../loop/task-queue.ts'
 import { Server } from '../sockets/server.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { createStacklessError } from '../system-error.ts'
@@ -43,8 +43,11 @@ export class HttpServer extends Server {
     this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000
     this.requestTimeout = options.requestTimeout ?? 300_000
     this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout)
-    for (const target of [given, listener]) if (typeof target === 'function') this.on('request', target)
-    this.on('connection', (socket) => this.#served.add(new ServerConnection(this, socket, this.#served)))
+    for (const target of [given, listener])
+      if (typeof target === 'function') this.on('request', target)
+    this.on('connection', (socket) =>
+      this.#served.add(new ServerConnection(this, socket, this.#served)),
+    )
   }
 
   setTimeout(delay: number, callback?: () => void): this {
@@ -74,7 +77,10 @@ export class HttpServer extends Server {
   }
 }
 
-const ERROR_STATUSES: Record<string, number> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 }
+const ERROR_STATUSES: Record<string, number> = {
+  HPE_HEADER_OVERFLOW: 431,
+  ERR_HTTP_REQUEST_TIMEOUT: 408,
+}
 
 /** The server side of one HTTP connection. */
 export class ServerConnection {
@@ -100,8 +106,13 @@ export class ServerConnection {
     error: (error: Error) => this.fail(error),
     close: () => this.abort(),
     timeout: () => {
-      const targets = [this.request?.complete === false ? this.request : null, this.responses[0], this.server]
-      if (!targets.map((target) => target?.emit('timeout', this.socket)).includes(true)) this.socket.destroy()
+      const targets = [
+        this.request?.complete === false ? this.request : null,
+        this.responses[0],
+        this.server,
+      ]
+      if (!targets.map((target) => target?.emit('timeout', this.socket)).includes(true))
+        this.socket.destroy()
     },
   })
 
@@ -136,7 +147,8 @@ export class ServerConnection {
 
   private armRequestTimeout(): void {
     const { owner, server } = this
-    const limit = (this.request?.complete !== false && server.headersTimeout) || server.requestTimeout
+    const limit =
+      (this.request?.complete !== false && server.headersTimeout) || server.requestTimeout
     this.requestStartedAt ??= owner.steadyNow
     owner.tasks.cancel(this.deadline)
     if (limit > 0)
@@ -144,7 +156,8 @@ export class ServerConnection {
         'timer',
         server._checkAfter(this.requestStartedAt + limit * 1_000) - owner.steadyNow,
         () => {
-          if (server.listening) this.fail(createStacklessError('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
+          if (server.listening)
+            this.fail(createStacklessError('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
         },
       )
   }
@@ -158,10 +171,14 @@ export class ServerConnection {
     const { server, socket } = this
     if (this.isKeptAlive) socket.setTimeout?.(server.timeout)
     this.isKeptAlive = false
-    const request = applyHead(new (server._options.IncomingMessage ?? IncomingMessage)(socket), head)
+    const request = applyHead(
+      new (server._options.IncomingMessage ?? IncomingMessage)(socket),
+      head,
+    )
     this.request = request
     if (head.method === 'CONNECT') this.handOver('connect', request)
-    else if (head.fields.upgrades && server.listenerCount('upgrade') > 0) this.handOver('upgrade', request)
+    else if (head.fields.upgrades && server.listenerCount('upgrade') > 0)
+      this.handOver('upgrade', request)
     else {
       const response = new (server._options.ServerResponse ?? ServerResponse)(request)
       response.shouldKeepAlive = keepsAlive(head)
@@ -185,7 +202,10 @@ export class ServerConnection {
     const { host, expect } = request.headers
     if (host === undefined && server._options.requireHostHeader !== false)
       response.writeHead(400, { Connection: 'close' }).end()
-    else if (response.maxRequestsOnConnectionReached && this.requestCount > server.maxRequestsPerSocket) {
+    else if (
+      response.maxRequestsOnConnectionReached &&
+      this.requestCount > server.maxRequestsPerSocket
+    ) {
       server.emit('dropRequest', request, this.socket)
       response.writeHead(503).end()
     } else if (expect === undefined) return true
@@ -226,7 +246,8 @@ export class ServerConnection {
 
   private end(): void {
     const last = this.responses.at(-1)
-    if (this.parser.isWithinMessage) this.fail(createStacklessError('HPE_INVALID_EOF_STATE', 'Parse Error'))
+    if (this.parser.isWithinMessage)
+      this.fail(createStacklessError('HPE_INVALID_EOF_STATE', 'Parse Error'))
     else if (last && this.server.httpAllowHalfOpen) last.shouldKeepAlive = false
     else this.socket.end()
   }

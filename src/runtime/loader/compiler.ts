@@ -18,8 +18,8 @@ import {
 import { findPosition, type Position, PositionMap } from '../../compiler/source-map.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
-import { type Lowered, lower, moduleParameters } from './lowering.ts'
 import { undoShift } from './column-shifts.ts'
+import { type Lowered, lower, moduleParameters } from './lowering.ts'
 import type { SyntaxNode } from './syntax.ts'
 
 /** Plain data, for the cache. */
@@ -52,17 +52,25 @@ export function compileProgramFile(path: string, forcesModule = false): Compiled
       translate(path, read, forcesModule),
     )
     const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
-    const findSource = (position: Position) => map?.find(undoShift(value.shifts, position)) ?? position
+    const findSource = (position: Position) =>
+      map?.find(undoShift(value.shifts, position)) ?? position
     // In a block, an ES module may declare `require` or `__dirname` itself.
     const code = value.isModule
       ? `function*(${moduleParameters}){"use strict";{${value.code}\n}}`
       : `function(${moduleParameters}){${value.code}\n}`
     const comment = map === null || isInstalled(path) ? '' : `\n${map.toComment()}`
-    return { ...value, inputs, findSource, run: runInThisContext(`(${code})${comment}`, { filename: path }) }
+    return {
+      ...value,
+      inputs,
+      findSource,
+      run: runInThisContext(`(${code})${comment}`, { filename: path }),
+    }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     const line = error instanceof CompileError ? `:${error.line}` : ''
-    throw new UsageError(`Expected JavaScript or TypeScript in ${path}${line}, but: ${error.message}`)
+    throw new UsageError(
+      `Expected JavaScript or TypeScript in ${path}${line}, but: ${error.message}`,
+    )
   }
 }
 
@@ -116,13 +124,19 @@ function mayBeScript(path: string, inputs: InputTracker): boolean {
   // Not an input of the cache entry: a large package would have it read for each of its files.
   const folder = findFolderWith('package.json', path)
   return (
-    folder === null || !isInstalled(folder) || libraryRequire(join(folder, 'package.json')).type !== 'module'
+    folder === null ||
+    !isInstalled(folder) ||
+    libraryRequire(join(folder, 'package.json')).type !== 'module'
   )
 }
 
 function parse(source: string, sourceType: 'module' | 'commonjs') {
   const { parseSync } = libraryRequire('rolldown/utils') as typeof import('rolldown/utils')
-  const result = parseSync('file.js', source, { sourceType, showSemanticErrors: true, preserveParens: true })
+  const result = parseSync('file.js', source, {
+    sourceType,
+    showSemanticErrors: true,
+    preserveParens: true,
+  })
   const program = result.program as unknown as SyntaxNode
   return { program, error: result.errors[0], hasModuleSyntax: result.module.hasModuleSyntax }
 }

@@ -12,7 +12,9 @@ const isObjectOrReflect = (node: SyntaxNode | null) => /(Object|Reflect)$/.test(
 
 /** Returns the property name of a member expression, if it is static. */
 const getPropertyName = (node: SyntaxNode): string =>
-  node.type !== 'MemberExpression' ? '' : String(node.computed ? node.property.value : node.property.name)
+  node.type !== 'MemberExpression'
+    ? ''
+    : String(node.computed ? node.property.value : node.property.name)
 
 /**
  * Rewrites an expression to go through a `$lc` helper if it could break isolation or determinism:
@@ -29,12 +31,18 @@ export function interceptExpression(
       if (isWriteTarget(node, parent))
         return isOwnMember(node)
           ? null
-          : wrapInHelper(parent.operator === '**=' ? 'raising' : 'changing', node.object, node, lowerRange)
+          : wrapInHelper(
+              parent.operator === '**=' ? 'raising' : 'changing',
+              node.object,
+              node,
+              lowerRange,
+            )
       if (node.object.name === 'Array' && getPropertyName(node) === 'fromAsync')
         return ` $lc.fromAsync${lowerRange(node.start, node.end).replace(/[^\n]/g, '')}`
       if (/^__define[GS]etter__$/.test(getPropertyName(node)) && !isOwnMember(node))
         return wrapInHelper('changing', node.object, node, lowerRange)
-      return isObjectOrReflect(node.object) && MUTATING_REFLECTION_METHODS.test(getPropertyName(node))
+      return isObjectOrReflect(node.object) &&
+        MUTATING_REFLECTION_METHODS.test(getPropertyName(node))
         ? wrapInHelper('reflecting', node.object, node, lowerRange)
         : null
     case 'VariableDeclarator':
@@ -51,7 +59,12 @@ export function interceptExpression(
   }
 }
 
-function wrapInHelper(helper: string, inner: SyntaxNode, node: SyntaxNode, lowerRange: LowerRange): string {
+function wrapInHelper(
+  helper: string,
+  inner: SyntaxNode,
+  node: SyntaxNode,
+  lowerRange: LowerRange,
+): string {
   return `${lowerRange(node.start, inner.start)} $lc.${helper}(${lowerRange(inner.start, inner.end)})${lowerRange(inner.end, node.end)}`
 }
 
@@ -65,10 +78,17 @@ function isWriteTarget(node: SyntaxNode, { type, left, operator }: SyntaxNode): 
  * method on it, and that object is already being tracked.
  */
 function isOwnMember({ object, property }: SyntaxNode): boolean {
-  return object.type === 'ThisExpression' || object.type === 'Super' || property.type === 'PrivateIdentifier'
+  return (
+    object.type === 'ThisExpression' ||
+    object.type === 'Super' ||
+    property.type === 'PrivateIdentifier'
+  )
 }
 
-function lowerExponentiation({ left, right, operator }: SyntaxNode, lowerRange: LowerRange): string {
+function lowerExponentiation(
+  { left, right, operator }: SyntaxNode,
+  lowerRange: LowerRange,
+): string {
   const base = lowerRange(left.start, left.end)
   const exponent =
     lowerRange(left.end, right.start).replace(/[^\n]/g, '') + lowerRange(right.start, right.end)

@@ -5,8 +5,8 @@
 // line, so stack traces keep their line numbers.
 
 import type { ImportKind } from '../../compiler/resolve.ts'
-import { interceptExpression } from './interceptions.ts'
 import { type ColumnShift, findShifts, markOffset, removeMarks } from './column-shifts.ts'
+import { interceptExpression } from './interceptions.ts'
 import {
   containsNode,
   findFreeVariables,
@@ -59,8 +59,14 @@ export function lower(source: string, program: SyntaxNode, options: LoweringOpti
   const lowering = new Lowering(source, program, options)
   const text = lowering.lowerBlock(program, 0, source.length)
   const { dependencies, hasComputedDependencies } = lowering
-  if (!options.tracksShifts) return { code: text, dependencies, hasComputedDependencies, shifts: [] }
-  return { code: removeMarks(text), dependencies, hasComputedDependencies, shifts: findShifts(text, source) }
+  if (!options.tracksShifts)
+    return { code: text, dependencies, hasComputedDependencies, shifts: [] }
+  return {
+    code: removeMarks(text),
+    dependencies,
+    hasComputedDependencies,
+    shifts: findShifts(text, source),
+  }
 }
 
 class Lowering {
@@ -81,7 +87,11 @@ class Lowering {
    */
   private hidesArguments = false
 
-  constructor(source: string, program: SyntaxNode, { isStrict, tracksShifts = false }: LoweringOptions) {
+  constructor(
+    source: string,
+    program: SyntaxNode,
+    { isStrict, tracksShifts = false }: LoweringOptions,
+  ) {
     this.source = source
     this.tracksShifts = tracksShifts
     this.isStrict = isStrict || hasUseStrict(program)
@@ -127,7 +137,8 @@ class Lowering {
         if (node.delegate) return `yield new $lc.Iteration(${this.lowerOperand(node)})`
         return `yield new $lc.Yielded(yield(${this.lowerOperand(node)}))`
       case 'ReturnStatement':
-        if (this.isInAsyncGenerator && node.argument) return `return yield(${this.lowerOperand(node)});`
+        if (this.isInAsyncGenerator && node.argument)
+          return `return yield(${this.lowerOperand(node)});`
         break
       case 'LabeledStatement':
       case 'ForOfStatement':
@@ -169,11 +180,19 @@ class Lowering {
     return ` $lc.function($global,$declared,${this.lineBreaksBetween(node.start, start)}${this.lowerSpan(node, start, node.end, node.arguments)}`
   }
 
-  private recordModuleLoad({ callee, arguments: [specifier] }: SyntaxNode, parent: SyntaxNode): void {
+  private recordModuleLoad(
+    { callee, arguments: [specifier] }: SyntaxNode,
+    parent: SyntaxNode,
+  ): void {
     if (callee.name === 'require') this.addDependency(specifier, 'require')
-    else if (callee.name === '$lcLink' || callee.name === '$lcImport') this.addDependency(specifier, 'import')
+    else if (callee.name === '$lcLink' || callee.name === '$lcImport')
+      this.addDependency(specifier, 'import')
     // Under another name, the calls of `require` are not recognized.
-    else if (/createRequire\)?$/.test(this.source.slice(Math.max(callee.start, callee.end - 14), callee.end)))
+    else if (
+      /createRequire\)?$/.test(
+        this.source.slice(Math.max(callee.start, callee.end - 14), callee.end),
+      )
+    )
       this.hasComputedDependencies ||= parent.id?.name !== 'require'
   }
 
@@ -197,7 +216,8 @@ class Lowering {
     const name = JSON.stringify((id ?? parent.id ?? parent.key ?? parent.left)?.name ?? '')
     const isArrow = type === 'ArrowFunctionExpression'
     const hasThis =
-      isArrow && containsNode(node, (child) => child.type === 'ThisExpression' || child.type === 'Super')
+      isArrow &&
+      containsNode(node, (child) => child.type === 'ThisExpression' || child.type === 'Super')
     const wrapped = ` $lc.wrap(${this.lowerToGenerator(node)},${generator},${name}${hasThis ? ',()=>this' : ''})`
     if (id) return ` $lc.same(${id.name}=>${id.name}=${wrapped})()`
     const takesArguments =
@@ -210,7 +230,9 @@ class Lowering {
   /** Lowers an async function to an expression that evaluates to a generator function. */
   private lowerToGenerator(node: SyntaxNode): string {
     const rest = this.signatureAndBody(node)
-    return usesSuper(node) ? `{__proto__:$lc.outer($key=>super[$key]),*body${rest}}.body` : `function*${rest}`
+    return usesSuper(node)
+      ? `{__proto__:$lc.outer($key=>super[$key]),*body${rest}}.body`
+      : `function*${rest}`
   }
 
   private signatureAndBody(node: SyntaxNode): string {

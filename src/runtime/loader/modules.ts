@@ -86,8 +86,11 @@ export class ProgramModules {
     const load = (specifier: unknown) => this.import(source, String(specifier), instance)
     // As in Node, the module runs only after the code that called import().
     const loadLater = (specifier: unknown) =>
-      EmulatedPromise.resolve(String(specifier)).then((text) => load(text).then((namespace) => namespace))
-    const resolve = (specifier: string) => `file://${this.find(source, specifier, 'import').virtualPath}`
+      EmulatedPromise.resolve(String(specifier)).then((text) =>
+        load(text).then((namespace) => namespace),
+      )
+    const resolve = (specifier: string) =>
+      `file://${this.find(source, specifier, 'import').virtualPath}`
     const meta = () => ({
       url: `file://${virtualPath}`,
       filename: virtualPath,

@@ -50,7 +50,8 @@ export class SourceFile {
   /** Whether the file, its configuration or the targets of its imports have changed. */
   get isStale(): boolean {
     // Packages have thousands of files, and are seldom edited: they are not read again.
-    if (isInstalled(this.path)) return this.cachedCompiled !== null && this.stamp !== readStamp(this.path)
+    if (isInstalled(this.path))
+      return this.cachedCompiled !== null && this.stamp !== readStamp(this.path)
     if (this.cachedCompiled !== null && !areUnchanged(this.cachedCompiled.inputs)) return true
     return (['require', 'import'] as const).some((kind) =>
       [...this.resolvedImports[kind]].some(
@@ -97,7 +98,10 @@ export class ProjectImage {
   static forFile(file: string): ProjectImage {
     const root = findFolderWith('package.json', file) ?? dirname(file)
     const sources = images.get(root)?.sources.values()
-    if (sources === undefined || withoutDeterminismGuard(() => [...sources].some(({ isStale }) => isStale)))
+    if (
+      sources === undefined ||
+      withoutDeterminismGuard(() => [...sources].some(({ isStale }) => isStale))
+    )
       images.set(root, new ProjectImage(root))
     return images.get(root)!
   }
@@ -124,7 +128,9 @@ export class ProjectImage {
 
   /** Maps a virtual path or file URL to the real path. Other specifiers are returned unchanged. */
   realPath(specifier: string): string {
-    const path = specifier.startsWith('file:') ? decodeURIComponent(new URL(specifier).pathname) : specifier
+    const path = specifier.startsWith('file:')
+      ? decodeURIComponent(new URL(specifier).pathname)
+      : specifier
     if (!path.startsWith('/')) return path
     for (let folder = posix.normalize(path); folder !== '/'; folder = posix.dirname(folder)) {
       const real = this.folders.get(folder)

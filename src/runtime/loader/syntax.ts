@@ -11,7 +11,15 @@ type ChildField =
   | 'right'
   | 'source'
   | 'value'
-type Flag = 'async' | 'await' | 'computed' | 'delegate' | 'generator' | 'method' | 'shorthand' | 'static'
+type Flag =
+  | 'async'
+  | 'await'
+  | 'computed'
+  | 'delegate'
+  | 'generator'
+  | 'method'
+  | 'shorthand'
+  | 'static'
 
 /** An ESTree node, typed with the fields of all node types. `type` determines which are present. */
 export interface SyntaxNode
@@ -43,7 +51,11 @@ export function getChildren(node: SyntaxNode): SyntaxNode[] {
 }
 
 export function isFunction({ type }: SyntaxNode): boolean {
-  return type === 'FunctionDeclaration' || type === 'FunctionExpression' || type === 'ArrowFunctionExpression'
+  return (
+    type === 'FunctionDeclaration' ||
+    type === 'FunctionExpression' ||
+    type === 'ArrowFunctionExpression'
+  )
 }
 
 /**
@@ -52,7 +64,8 @@ export function isFunction({ type }: SyntaxNode): boolean {
  */
 export function containsNode(node: SyntaxNode, matches: (node: SyntaxNode) => boolean): boolean {
   return getChildren(node).some(
-    (child) => matches(child) || (!child.type.startsWith('Function') && containsNode(child, matches)),
+    (child) =>
+      matches(child) || (!child.type.startsWith('Function') && containsNode(child, matches)),
   )
 }
 
@@ -78,7 +91,9 @@ export function findFreeVariables(program: SyntaxNode): Set<SyntaxNode> {
     const { type } = node
     const isVarScope = isFunction(node) || type === 'StaticBlock'
     const scope =
-      isVarScope || BLOCK_SCOPE_TYPES.test(type) ? { names: new Set<string>(), outer, isVarScope } : outer
+      isVarScope || BLOCK_SCOPE_TYPES.test(type)
+        ? { names: new Set<string>(), outer, isVarScope }
+        : outer
     const children = getChildren(node)
     if (type === 'VariableDeclaration')
       for (const { id } of children) declare(id, node.kind === 'var' ? findVarScope(scope) : scope)

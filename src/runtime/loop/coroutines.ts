@@ -1,4 +1,10 @@
-import { createPendingPromise, EmulatedPromise, rejectWith, resolveWith, whenSettled } from './promise.ts'
+import {
+  createPendingPromise,
+  EmulatedPromise,
+  rejectWith,
+  resolveWith,
+  whenSettled,
+} from './promise.ts'
 
 /** The lowered body of an async function: a generator that yields each awaited value. */
 export type Coroutine<Result = unknown> = Generator<unknown, Result, unknown>
@@ -11,7 +17,11 @@ const asyncFunctions = Object.getPrototypeOf(async () => {})
 const asyncGeneratorFunctions = Object.getPrototypeOf(async function* () {})
 
 /** Runs a lowered async function and returns its promise. */
-export function spawn(body: Body, receiver?: unknown, args: ArrayLike<unknown> = []): EmulatedPromise {
+export function spawn(
+  body: Body,
+  receiver?: unknown,
+  args: ArrayLike<unknown> = [],
+): EmulatedPromise {
   const promise = createPendingPromise()
   let coroutine: Coroutine | undefined
   const resume = (value: unknown, isThrown = false): void => {
@@ -97,8 +107,10 @@ export class EmulatedAsyncGenerator {
     try {
       const { done, value } = this.#coroutine[method](input)
       if (done) this.#completeRequest(resolveWith, { value, done })
-      else if (value instanceof Yielded) this.#completeRequest(resolveWith, { value: value.value, done })
-      else if (value instanceof Iteration) this.#forwardToDelegate(value.iterator, 'next', undefined)
+      else if (value instanceof Yielded)
+        this.#completeRequest(resolveWith, { value: value.value, done })
+      else if (value instanceof Iteration)
+        this.#forwardToDelegate(value.iterator, 'next', undefined)
       else this.#await(value, 'next')
     } catch (error) {
       this.#completeRequest(rejectWith, error)
@@ -186,7 +198,12 @@ function generate(body: Body, receiver: unknown, args: ArrayLike<unknown>): Emul
  * Turns a lowered body into an async function. Keeps the prototype and `length`, which libraries
  * inspect.
  */
-function wrap(body: Body, isGenerator: boolean, name = body.name, lexicalThis?: () => unknown): unknown {
+function wrap(
+  body: Body,
+  isGenerator: boolean,
+  name = body.name,
+  lexicalThis?: () => unknown,
+): unknown {
   const start = isGenerator ? generate : spawn
   const asyncFunction = {
     [name](this: unknown, ...args: unknown[]) {
@@ -194,7 +211,10 @@ function wrap(body: Body, isGenerator: boolean, name = body.name, lexicalThis?: 
     },
   }[name]!
   if (body.length > 0) Object.defineProperty(asyncFunction, 'length', { value: body.length })
-  return Object.setPrototypeOf(asyncFunction, isGenerator ? asyncGeneratorFunctions : asyncFunctions)
+  return Object.setPrototypeOf(
+    asyncFunction,
+    isGenerator ? asyncGeneratorFunctions : asyncFunctions,
+  )
 }
 
 /** The helpers that lowered code calls in place of `async` and `await`. */

@@ -12,7 +12,11 @@ class JobQueue {
   first: Job | null = null
   private last: Job | null = null
 
-  push<Argument>(run: (argument: Argument) => void, argument: Argument, context = jobs.context): void {
+  push<Argument>(
+    run: (argument: Argument) => void,
+    argument: Argument,
+    context = jobs.context,
+  ): void {
     const job: Job = { run, argument, context, next: null }
     if (this.first === null) this.first = job
     else this.last!.next = job
@@ -83,7 +87,10 @@ export class Jobs {
 /** The queues of the running process. */
 export let jobs: Jobs
 
-export function nextTick<Args extends unknown[]>(callback: (...args: Args) => void, ...args: Args): void {
+export function nextTick<Args extends unknown[]>(
+  callback: (...args: Args) => void,
+  ...args: Args
+): void {
   if (args.length === 1) jobs.ticks.push(callback as unknown as (only: unknown) => void, args[0])
   else jobs.ticks.push(() => callback(...args), undefined)
 }

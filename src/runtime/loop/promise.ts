@@ -39,7 +39,8 @@ export class EmulatedPromise {
 
   constructor(executor: Executor) {
     if (executor === EXTERNAL_EXECUTOR) return
-    if (typeof executor !== 'function') throw new TypeError(`Promise resolver ${executor} is not a function`)
+    if (typeof executor !== 'function')
+      throw new TypeError(`Promise resolver ${executor} is not a function`)
     this.#execute(executor, undefined)
   }
 
@@ -52,7 +53,8 @@ export class EmulatedPromise {
   // biome-ignore lint/suspicious/noThenProperty: it is a promise
   then(fulfilled?: Handler, rejected?: Handler): EmulatedPromise {
     const Class =
-      (this.constructor as { [Symbol.species]?: typeof EmulatedPromise })[Symbol.species] ?? EmulatedPromise
+      (this.constructor as { [Symbol.species]?: typeof EmulatedPromise })[Symbol.species] ??
+      EmulatedPromise
     return new Class((resolve, reject) => {
       const wrapHandler = (handler: Handler | undefined, otherwise: Handler): Handler =>
         typeof handler !== 'function'
@@ -116,7 +118,8 @@ export class EmulatedPromise {
           'put that code into a file',
         )
       const then = Object(value) === value ? (value as { then?: Executor }).then : undefined
-      if (typeof then === 'function') jobs.microtasks.push((thenable) => this.#execute(then, thenable), value)
+      if (typeof then === 'function')
+        jobs.microtasks.push((thenable) => this.#execute(then, thenable), value)
       else this.#settle('fulfilled', value)
     } catch (error) {
       this.#settle('rejected', error)
@@ -129,7 +132,8 @@ export class EmulatedPromise {
     this.#value = value
     this.#reactions = null
     if (reactions !== null)
-      for (const reaction of reactions) jobs.microtasks.push(reaction[state], value, reaction.context)
+      for (const reaction of reactions)
+        jobs.microtasks.push(reaction[state], value, reaction.context)
     else if (state === 'rejected') jobs.rejections.set(this, value)
   }
 
@@ -138,7 +142,8 @@ export class EmulatedPromise {
     else if (this.#state === 'rejected') {
       jobs.rejections.delete(this)
       jobs.microtasks.push(rejected, this.#value)
-    } else if (this.#reactions === null) this.#reactions = [{ fulfilled, rejected, context: jobs.context }]
+    } else if (this.#reactions === null)
+      this.#reactions = [{ fulfilled, rejected, context: jobs.context }]
     else this.#reactions.push({ fulfilled, rejected, context: jobs.context })
   }
 }
@@ -148,7 +153,10 @@ export class EmulatedPromise {
 for (const key of Reflect.ownKeys(Promise))
   if (key !== 'prototype' && key !== 'resolve')
     Object.defineProperty(EmulatedPromise, key, Object.getOwnPropertyDescriptor(Promise, key)!)
-Object.defineProperty(EmulatedPromise.prototype, Symbol.toStringTag, { value: 'Promise', configurable: true })
+Object.defineProperty(EmulatedPromise.prototype, Symbol.toStringTag, {
+  value: 'Promise',
+  configurable: true,
+})
 
 /**
  * The same class, typed as `Promise`, for the emulated built-in modules. These must never use

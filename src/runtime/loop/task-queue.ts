@@ -49,7 +49,11 @@ export class TaskQueue {
 
   private sift(task: Task, heapIndex: number): void {
     const { heap } = this
-    for (; heapIndex > 0 && isBefore(task, heap[(heapIndex - 1) >> 1]!); heapIndex = (heapIndex - 1) >> 1)
+    for (
+      ;
+      heapIndex > 0 && isBefore(task, heap[(heapIndex - 1) >> 1]!);
+      heapIndex = (heapIndex - 1) >> 1
+    )
       this.put(heap[(heapIndex - 1) >> 1]!, heapIndex)
     for (let child = 2 * heapIndex + 1; child < heap.length; child = 2 * heapIndex + 1) {
       if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++

@@ -43,7 +43,9 @@ export const client = defineProgram<Record<never, never>, Body, ClientOptions>('
     const nextUniqueValue = () => 1 + index + clients * valueCount++
     // Each operation has an absolute time, so that it does not move when the shrinker removes
     // others.
-    const times = Array.from({ length: operations }, () => random.int(0, duration)).sort((a, b) => a - b)
+    const times = Array.from({ length: operations }, () => random.int(0, duration)).sort(
+      (a, b) => a - b,
+    )
     return times.map((at) => ({ at, ...workloads[workload].next(random, nextUniqueValue) }))
   },
   *run(_, ctx) {
@@ -70,7 +72,8 @@ function* finish(session: Session, ctx: Ctx): Wait<boolean> {
   const { last: finalOperation, countUnread } = workloads[ctx.options.workload]
   for (;;) {
     const before = sumOffsets(session)
-    if (!(yield* runOperation({ ...finalOperation, atLast: ctx.options.server }, session, ctx))) return false
+    if (!(yield* runOperation({ ...finalOperation, atLast: ctx.options.server }, session, ctx)))
+      return false
     const unread = countUnread?.(session) ?? 0
     if (unread === 0 || sumOffsets(session) <= before) return unread === 0
   }
@@ -109,7 +112,10 @@ function createSession(ctx: Ctx): Session {
       let response: Body | undefined
       do response = (yield* ctx.receive(Math.max(0, deadline - ctx.now)))?.message
       while (response?.in_reply_to !== undefined && response.in_reply_to !== lastMessageId)
-      if (response === undefined || (response.type === 'error' && response.in_reply_to === lastMessageId))
+      if (
+        response === undefined ||
+        (response.type === 'error' && response.in_reply_to === lastMessageId)
+      )
         throw new OperationFailure(response ?? null)
       const [field = '', description, isValid = () => true] = expected ?? []
       if (

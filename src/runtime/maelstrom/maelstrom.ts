@@ -1,4 +1,7 @@
-import { type ConsistencyModel, parseConsistencyModel } from '../../checkers/isolation/consistency-model.ts'
+import {
+  type ConsistencyModel,
+  parseConsistencyModel,
+} from '../../checkers/isolation/consistency-model.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -57,7 +60,10 @@ export interface MaelstromOptions {
 
 /** The fields of a scenario other than its title, network and faults. */
 export interface MaelstromParts {
-  /** The program as `n1`, `n2`, …, the clients `c1`, `c2`, …, and the services `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`. */
+  /**
+   * The program as `n1`, `n2`, …, the clients `c1`, `c2`, …, and the services `lin-kv`, `seq-kv`,
+   * `lww-kv` and `lin-tso`.
+   */
   readonly nodes: Readonly<Record<string, NodeSpec>>
   /**
    * Three properties: the workload's guarantee, that nodes respond after recovery, and that every
@@ -110,7 +116,10 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
     client({ ...clientOptions, index, clients, server: servers[index % nodes]! }),
   ])
   return {
-    nodes: { ...Object.fromEntries([...servers.map((id) => [id, spec]), ...clientNodes]), ...services },
+    nodes: {
+      ...Object.fromEntries([...servers.map((id) => [id, spec]), ...clientNodes]),
+      ...services,
+    },
     holds,
     healAt: duration,
     until: duration + recovery + FINAL_ATTEMPTS * timeout,

@@ -1,6 +1,6 @@
 import type { History } from '../../checkers/history.ts'
-import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'
 import { createHistoryProperty } from '../../checkers/history-property.ts'
+import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'
 import type { Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { shortJson } from '../../trace/short-json.ts'
@@ -38,7 +38,9 @@ export function respondsAfterRecovery(quantifier: 'every' | 'some'): Property {
     const responding = getFinalNodes(completed)
     const silent = [...getFinalNodes(all)].filter((node) => !responding.has(node))
     if (silent.length === 0 || (quantifier === 'some' && responding.size > 0)) return []
-    return [`nothing that ${silent.join(', ')} was asked at the end succeeded, though all faults were over`]
+    return [
+      `nothing that ${silent.join(', ')} was asked at the end succeeded, though all faults were over`,
+    ]
   })
 }
 
@@ -76,36 +78,46 @@ export const setsAreComplete = defineHistoryProperty(
       .flatMap(({ process, input, output }) => {
         const read = new Set(output as number[])
         const unexpected = [...read].filter((value) => !possible.has(value))
-        if (unexpected.length > 0) return `${process} read ${shortJson(unexpected)}, which nobody added`
+        if (unexpected.length > 0)
+          return `${process} read ${shortJson(unexpected)}, which nobody added`
         const lost = input.atLast ? certain.filter((value) => !read.has(value)) : []
         return lost.length > 0 ? `${input.atLast} ends without ${shortJson(lost)}` : []
       })
   },
 )
 
-export const countersAddUp = defineHistoryProperty('every node ends with the sum', (completed, all) => {
-  const certain = getAddedValues(all, 'ok').reduce((sum, delta) => sum + delta, 0)
-  const indeterminate = getAddedValues(all, 'indeterminate')
-  const minSum = indeterminate.reduce((sum, delta) => sum + Math.min(0, delta), certain)
-  // Bit n is set if some subset of the indeterminate additions gives the sum `minSum + n`.
-  const sums = indeterminate.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n)
-  const isPossible = (value: number) => value >= minSum && ((sums >> BigInt(value - minSum)) & 1n) === 1n
-  return completed
-    .filter(({ input, output }) => input.atLast && !isPossible(output as number))
-    .map(
-      ({ input, output }) =>
-        `${input.atLast} ends with ${output}, though ${certain} was added${indeterminate.length > 0 ? `, and perhaps any of ${shortJson(indeterminate)}` : ''}`,
-    )
-})
+export const countersAddUp = defineHistoryProperty(
+  'every node ends with the sum',
+  (completed, all) => {
+    const certain = getAddedValues(all, 'ok').reduce((sum, delta) => sum + delta, 0)
+    const indeterminate = getAddedValues(all, 'indeterminate')
+    const minSum = indeterminate.reduce((sum, delta) => sum + Math.min(0, delta), certain)
+    // Bit n is set if some subset of the indeterminate additions gives the sum `minSum + n`.
+    const sums = indeterminate.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n)
+    const isPossible = (value: number) =>
+      value >= minSum && ((sums >> BigInt(value - minSum)) & 1n) === 1n
+    return completed
+      .filter(({ input, output }) => input.atLast && !isPossible(output as number))
+      .map(
+        ({ input, output }) =>
+          `${input.atLast} ends with ${output}, though ${certain} was added${indeterminate.length > 0 ? `, and perhaps any of ${shortJson(indeterminate)}` : ''}`,
+      )
+  },
+)
 
-/** As `intactLogs()`. Once the logs were polled to their ends, an unseen message is an error too. */
+/**
+ * As `intactLogs()`. Once the logs were polled to their ends, an unseen message is an error too.
+ */
 export const logsAreIntact = createHistoryProperty('intact logs', (history, isCutShort) => {
   const drained = !isCutShort && isDrained(history as History<Input>)
   const { verdict, anomalies } = checkLogs(history, { drained })
   return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }
 })
 
-/** Whether some client's final poll found nothing more, or every sender polled up to its own messages. */
+/**
+ * Whether some client's final poll found nothing more, or every sender polled up to its own
+ * messages.
+ */
 function isDrained(history: History<Input>): boolean {
   const lastOperations = new Map(history.map((operation) => [operation.process, operation]))
   const finished = [...lastOperations.values()].filter(

@@ -47,7 +47,10 @@ function parseLine(line: string): { readonly dest?: string; readonly body?: Body
 }
 
 /** Creates a node whose program exchanges messages over standard input and output. */
-export function createServerNode<State>(launch: LaunchConfig, hasTopology: boolean): NodeSpec<State> {
+export function createServerNode<State>(
+  launch: LaunchConfig,
+  hasTopology: boolean,
+): NodeSpec<State> {
   const servers = () => currentProcess().host.ctx.nodes.filter(isServer)
 
   function handleInitResponse({ type }: Body): void {
@@ -72,7 +75,8 @@ export function createServerNode<State>(launch: LaunchConfig, hasTopology: boole
           `Expected each line that ${id} prints to be a message {"src", "dest", "body"} to one of ${ctx.nodes.join(', ')}, got ${line.slice(0, 200)}; print all else with console.error.`,
         ),
       )
-    else if (dest === INIT_SENDER) owner.scheduleRequest('system', 0, () => handleInitResponse(body))
+    else if (dest === INIT_SENDER)
+      owner.scheduleRequest('system', 0, () => handleInitResponse(body))
     else
       ctx.send(
         dest,

@@ -19,7 +19,10 @@ interface Store {
 }
 
 /** Applies a request to a version. Returns the response and the new value, if any. */
-function applyRequest(request: Body, current: Version | null | undefined): [answer: Body, json?: string] {
+function applyRequest(
+  request: Body,
+  current: Version | null | undefined,
+): [answer: Body, json?: string] {
   const { type, value = null, from = null, to = null } = request
   if (type === 'write') return [{ type: 'write_ok' }, fingerprint(value)]
   if (!current && !request.create_if_not_exists)
@@ -45,7 +48,13 @@ function defineService(kind: string, types: readonly string[], serve: Serve): No
 }
 
 /** Applies a request to the version at index `from` and stores the result at index `to`. */
-function applyAt(store: Store, versions: (Version | null)[], request: Body, from: number, to = from): Body {
+function applyAt(
+  store: Store,
+  versions: (Version | null)[],
+  request: Body,
+  from: number,
+  to = from,
+): Body {
   const [response, json] = applyRequest(request, versions[from])
   if (json !== undefined) versions[to] = { change: ++store.changes, json }
   return response
@@ -60,21 +69,26 @@ export const services = {
     applyAt(store, versions, request, 0),
   ),
   // An operation that changes nothing may use any snapshot since the latest that its node has seen.
-  'seq-kv': defineService('seq-kv', KEY_VALUE_TYPES, (store, versions, request, { from, random }) => {
-    const snapshot = random.int(store.seen[from] ?? 0, store.changes)
-    const visibleVersion = versions.findLast((version) => version!.change <= snapshot)
-    const [response, json = visibleVersion?.json] = applyRequest(request, visibleVersion)
-    store.seen[from] = snapshot
-    if (json === visibleVersion?.json) return response
-    const latest = applyAt(store, versions, request, versions.length - 1, versions.length)
-    store.seen[from] = store.changes
-    return latest
-  }),
+  'seq-kv': defineService(
+    'seq-kv',
+    KEY_VALUE_TYPES,
+    (store, versions, request, { from, random }) => {
+      const snapshot = random.int(store.seen[from] ?? 0, store.changes)
+      const visibleVersion = versions.findLast((version) => version!.change <= snapshot)
+      const [response, json = visibleVersion?.json] = applyRequest(request, visibleVersion)
+      store.seen[from] = snapshot
+      if (json === visibleVersion?.json) return response
+      const latest = applyAt(store, versions, request, versions.length - 1, versions.length)
+      store.seen[from] = store.changes
+      return latest
+    },
+  ),
   // A random replica responds, after merging the value of one other replica.
   'lww-kv': defineService('lww-kv', KEY_VALUE_TYPES, (store, versions, request, { random }) => {
     while (versions.length < LWW_REPLICAS) versions.push(null)
     const [replica, gossip] = [random.int(0, LWW_REPLICAS - 1), random.pick(versions)]
-    if (gossip && gossip.change > (versions[replica]?.change ?? 0)) versions[replica] = { ...gossip }
+    if (gossip && gossip.change > (versions[replica]?.change ?? 0))
+      versions[replica] = { ...gossip }
     return applyAt(store, versions, request, replica)
   }),
   'lin-tso': defineService('lin-tso', ['ts'], (store) => ({ type: 'ts_ok', ts: store.changes++ })),

@@ -20,26 +20,33 @@ interface Tally {
   successes: number
 }
 
-export const everyKindSucceeds = createHistoryProperty('every kind of operation succeeds', (history) => {
-  const operations = history as History<Input>
-  const tallies = [...countByKind(operations)]
-  // The final operations run after the faults, so they say nothing about the failure rate.
-  const duringFaults = [...countByKind(operations.filter(({ input }) => !input.atLast)).values()]
-  // Laplace's rule of succession, so that a few successes do not give a rate of zero.
-  const rates = duringFaults.map(({ attempts, successes }) => (attempts - successes + 1) / (attempts + 2))
-  const failureRate = Math.min(1, ...rates)
-  const sentences = tallies
-    .filter(([, { attempts, successes }]) => successes === 0 && isImprobable(failureRate, attempts))
-    .map(
-      ([f, { attempts }]) =>
-        `no ${f} succeeded in ${attempts} attempts, although other operations did; if a fault lasted the whole run, increase 'duration'`,
+export const everyKindSucceeds = createHistoryProperty(
+  'every kind of operation succeeds',
+  (history) => {
+    const operations = history as History<Input>
+    const tallies = [...countByKind(operations)]
+    // The final operations run after the faults, so they say nothing about the failure rate.
+    const duringFaults = [...countByKind(operations.filter(({ input }) => !input.atLast)).values()]
+    // Laplace's rule of succession, so that a few successes do not give a rate of zero.
+    const rates = duringFaults.map(
+      ({ attempts, successes }) => (attempts - successes + 1) / (attempts + 2),
     )
-  if (sentences.length > 0) return { verdict: 'invalid', messages: sentences }
-  return {
-    verdict: tallies.some(([, { successes }]) => successes > 0) ? 'valid' : 'unknown',
-    messages: sentences,
-  }
-})
+    const failureRate = Math.min(1, ...rates)
+    const sentences = tallies
+      .filter(
+        ([, { attempts, successes }]) => successes === 0 && isImprobable(failureRate, attempts),
+      )
+      .map(
+        ([f, { attempts }]) =>
+          `no ${f} succeeded in ${attempts} attempts, although other operations did; if a fault lasted the whole run, increase 'duration'`,
+      )
+    if (sentences.length > 0) return { verdict: 'invalid', messages: sentences }
+    return {
+      verdict: tallies.some(([, { successes }]) => successes > 0) ? 'valid' : 'unknown',
+      messages: sentences,
+    }
+  },
+)
 
 function isImprobable(failureRate: number, attempts: number): boolean {
   let probability = 1
@@ -56,7 +63,8 @@ function countByKind(history: History<Input>): Map<string, Tally> {
     if (f === 'write' && outcome !== 'failed') values.set(key, outcome === 'ok' ? value : undefined)
     if (f === 'read' && outcome === 'ok') values.set(key, output)
     // A compare-and-set that expects another value is right to fail.
-    if (f === 'cas' && outcome !== 'ok' && !equal((value as unknown[])[0], values.get(key))) continue
+    if (f === 'cas' && outcome !== 'ok' && !equal((value as unknown[])[0], values.get(key)))
+      continue
     const tally = tallies.get(f) ?? { attempts: 0, successes: 0 }
     tallies.set(f, tally)
     tally.attempts++

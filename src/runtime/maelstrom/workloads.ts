@@ -18,7 +18,11 @@ import { type Body, codes } from './protocol.ts'
 import { everyKindSucceeds } from './success.ts'
 
 /** A field that a response must have, and its validator. */
-export type ExpectedField = readonly [field: string, words: string, fits: (value: unknown) => boolean]
+export type ExpectedField = readonly [
+  field: string,
+  words: string,
+  fits: (value: unknown) => boolean,
+]
 
 /** A client's session with its node. */
 export interface Session {
@@ -53,7 +57,11 @@ export interface Workload {
   readonly mayRefuse?: true
 }
 
-const anyField = (field: string): ExpectedField => [field, 'any value', (value) => value !== undefined]
+const anyField = (field: string): ExpectedField => [
+  field,
+  'any value',
+  (value) => value !== undefined,
+]
 const integerField = (field: string): ExpectedField => [field, 'a whole number', Number.isInteger]
 const isListOf = (width: number) => (value: unknown) =>
   Array.isArray(value) && value.every((item) => item?.length === width)
@@ -64,7 +72,8 @@ const read = { f: 'read' }
 
 function createSetWorkload(type: string, element: string, elements: string): Workload {
   return {
-    next: (random, nextUniqueValue) => (random.chance(1, 2) ? { f: 'add', value: nextUniqueValue() } : read),
+    next: (random, nextUniqueValue) =>
+      random.chance(1, 2) ? { f: 'add', value: nextUniqueValue() } : read,
     last: read,
     perform: ({ f, value }, { request }) =>
       f === 'add'
@@ -79,7 +88,9 @@ function createCounterWorkload(minDelta: number): Workload {
     next: (random) => (random.chance(2, 3) ? { f: 'add', value: random.int(minDelta, 5) } : read),
     last: read,
     perform: ({ f, value }, { request }) =>
-      f === 'add' ? request({ type: f, delta: value }) : request({ type: f }, integerField('value')),
+      f === 'add'
+        ? request({ type: f, delta: value })
+        : request({ type: f }, integerField('value')),
     createProperty: () => countersAddUp,
   }
 }
@@ -91,7 +102,9 @@ function createTransactionWorkload(kind: 'list-append' | 'rw-register', write: s
     next: (random, nextUniqueValue) => ({
       f: 'txn',
       value: Array.from({ length: random.int(1, 4) }, () =>
-        random.chance(1, 2) ? ['r', random.pick(keys), null] : [write, random.pick(keys), nextUniqueValue()],
+        random.chance(1, 2)
+          ? ['r', random.pick(keys), null]
+          : [write, random.pick(keys), nextUniqueValue()],
       ),
     }),
     last: { f: 'txn', value: keys.map((key) => ['r', key, null]) },
@@ -110,7 +123,9 @@ const kafka: Workload = {
     // An empty `assign` resets the client's position in the checker. The client resumes from the
     // committed offsets.
     if (random.chance(1, 10)) return { f: 'assign', value: [] }
-    return random.chance(1, 2) ? { f: 'send', value: [['send', random.pick(logs), nextUniqueValue()]] } : poll
+    return random.chance(1, 2)
+      ? { f: 'send', value: [['send', random.pick(logs), nextUniqueValue()]] }
+      : poll
   },
   last: poll,
   *perform({ f, value }, session) {
@@ -166,7 +181,9 @@ const linearizableKeys: Workload = {
   last: { f: 'read', key: 0 },
   perform({ f: type, key, value }, { request }) {
     if (type === 'read') return request({ type, key }, anyField('value'))
-    return request(Array.isArray(value) ? { type, key, from: value[0], to: value[1] } : { type, key, value })
+    return request(
+      Array.isArray(value) ? { type, key, from: value[0], to: value[1] } : { type, key, value },
+    )
   },
   mapError: ({ f }, code) => (f === 'read' && code === codes.keyDoesNotExist ? null : undefined),
   createProperty: () => linearizable(casRegister()),
@@ -213,5 +230,9 @@ export function createProperties(
   { createProperty, mayRefuse }: Workload,
   level: ConsistencyModel,
 ): [Property, Property, Property] {
-  return [createProperty(level), respondsAfterRecovery(mayRefuse ? 'some' : 'every'), everyKindSucceeds]
+  return [
+    createProperty(level),
+    respondsAfterRecovery(mayRefuse ? 'some' : 'every'),
+    everyKindSucceeds,
+  ]
 }

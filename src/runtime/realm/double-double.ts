@@ -70,6 +70,8 @@ export function getExponent(x: number): number {
 }
 
 /** Returns the polynomial with these coefficients, lowest degree first. */
-export function polynomial(coefficients: readonly DoubleDouble[]): (x: DoubleDouble) => DoubleDouble {
+export function polynomial(
+  coefficients: readonly DoubleDouble[],
+): (x: DoubleDouble) => DoubleDouble {
   return (x) => coefficients.reduceRight((total, coefficient) => plus(times(total, x), coefficient))
 }

@@ -56,7 +56,9 @@ export function withUtcDates(copy: (...args: never[]) => unknown): typeof copy {
     for (const value of values)
       if (value instanceof Date) Object.setPrototypeOf(value, Object.getPrototypeOf(createDate(0)))
       else if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value))
-        for (const inner of value instanceof Map || value instanceof Set ? value : Object.values(value))
+        for (const inner of value instanceof Map || value instanceof Set
+          ? value
+          : Object.values(value))
           values.add(inner)
     return result
   }

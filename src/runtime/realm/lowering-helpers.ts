@@ -17,7 +17,8 @@ export const runtime = {
   /** Returns a proxy on which `=` has the effect of `**=` on the target. */
   raising: (target: object) =>
     new Proxy(changing(target), {
-      set: (_, key, exponent) => Reflect.set(target, key, power(Reflect.get(target, key), exponent)),
+      set: (_, key, exponent) =>
+        Reflect.set(target, key, power(Reflect.get(target, key), exponent)),
     }),
   /** `new Function(…)`, with the globals of a process. */
   function(global: object, strictGlobal: object, ...texts: unknown[]): unknown {

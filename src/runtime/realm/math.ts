@@ -55,7 +55,8 @@ function sin(x: number, quarters: number): DoubleDouble {
   )
   const quadrant = ((n % 4) + quarters) & 3
   const negativeSquare = negative(square(remainder))
-  const value = quadrant & 1 ? cosSeries(negativeSquare) : times(remainder, sinSeries(negativeSquare))
+  const value =
+    quadrant & 1 ? cosSeries(negativeSquare) : times(remainder, sinSeries(negativeSquare))
   return quadrant & 2 ? negative(value) : value
 }
 
@@ -129,7 +130,9 @@ const implementations: Record<string, (...args: number[]) => number> = {
   tanh: extendOdd((x) => minus(one, divide(two, plus(exp(wide(2 * min(x, 50))), one)))),
   asinh: extendOdd((x) => inverseHyperbolic(x, 1)),
   acosh: (x) => inverseHyperbolic(x, -1)[0],
-  atanh: extendOdd((x) => scaleByPowerOfTwo(log(divide(plus(one, wide(x)), minus(one, wide(x)))), -1)),
+  atanh: extendOdd((x) =>
+    scaleByPowerOfTwo(log(divide(plus(one, wide(x)), minus(one, wide(x)))), -1),
+  ),
 }
 
 /**

@@ -7,8 +7,14 @@ interface ObjectSnapshot {
 }
 
 // Captured at load time, because a program may replace these too.
-const { defineProperty, deleteProperty, getOwnPropertyDescriptor, getPrototypeOf, ownKeys, setPrototypeOf } =
-  Reflect
+const {
+  defineProperty,
+  deleteProperty,
+  getOwnPropertyDescriptor,
+  getPrototypeOf,
+  ownKeys,
+  setPrototypeOf,
+} = Reflect
 
 /**
  * The objects shared by all processes and the simulator. Includes the real `globalThis`, which
@@ -76,7 +82,10 @@ function applySnapshot(target: object, from: ObjectSnapshot, to: ObjectSnapshot)
   for (const key of from.properties.keys())
     if (!to.properties.has(key) && deleteProperty(target, key)) differs = true
   for (const [key, property] of to.properties)
-    if (!isSameDescriptor(property, from.properties.get(key)) && defineProperty(target, key, property))
+    if (
+      !isSameDescriptor(property, from.properties.get(key)) &&
+      defineProperty(target, key, property)
+    )
       differs = true
   return differs
 }
@@ -93,7 +102,11 @@ function isSameDescriptor(a: PropertyDescriptor, b: PropertyDescriptor | undefin
 }
 
 /** Makes a new property on a shared object configurable, so that it can be reverted. */
-function makeRemovable(target: object, key: PropertyKey, property: PropertyDescriptor): PropertyDescriptor {
+function makeRemovable(
+  target: object,
+  key: PropertyKey,
+  property: PropertyDescriptor,
+): PropertyDescriptor {
   if (!sharedObjects.has(target)) return property
   return {
     ...property,

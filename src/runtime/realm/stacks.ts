@@ -31,6 +31,8 @@ export function restoreRealPaths(image: ProjectImage, error: unknown): void {
     Reflect.set(
       error,
       'stack',
-      error.stack.replace(/(?<=^ {4}at (?:.* \()?)\/.*?(?=:\d+:\d+)/gm, (path) => image.realPath(path)),
+      error.stack.replace(/(?<=^ {4}at (?:.* \()?)\/.*?(?=:\d+:\d+)/gm, (path) =>
+        image.realPath(path),
+      ),
     )
 }

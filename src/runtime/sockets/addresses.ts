@@ -15,7 +15,9 @@ export function getNodeAddress(node: NodeId): string {
 export function resolveHostname(name: string): string | null {
   if (name === 'localhost' || name === '') return loopback
   // URLs lower-case their host names.
-  const node = currentProcess().host.environment.nodes.find((id) => id.toLowerCase() === name.toLowerCase())
+  const node = currentProcess().host.environment.nodes.find(
+    (id) => id.toLowerCase() === name.toLowerCase(),
+  )
   if (node !== undefined) return getNodeAddress(node)
   return isIP(name) === 0 ? null : name
 }

@@ -58,7 +58,8 @@ export class DatagramSocket extends EventEmitter {
 
   connect(...args: unknown[]): void {
     const [{ port, host = 'localhost' }, callback] = parseSocketArgs(args)
-    if (this.#remote !== null) throw createCodedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected')
+    if (this.#remote !== null)
+      throw createCodedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected')
     if (this.#localAddress === null) this.bind()
     this.#remote = { address: resolveHostname(host) ?? host, port: parsePort(port) }
     if (callback) this.once('connect', callback)
@@ -71,12 +72,15 @@ export class DatagramSocket extends EventEmitter {
 
   send(data: Data | Data[], ...args: unknown[]): void {
     this.#requireOpen()
-    let bytes = Array.isArray(data) ? Buffer.concat(data.map((chunk) => toBuffer(chunk))) : toBuffer(data)
+    let bytes = Array.isArray(data)
+      ? Buffer.concat(data.map((chunk) => toBuffer(chunk)))
+      : toBuffer(data)
     if (typeof args[1] === 'number') {
       const [offset, length] = args.splice(0, 2) as [number, number]
       bytes = bytes.subarray(offset, offset + length)
     }
-    const [{ port = this.#remote?.port, host = this.#remote?.address }, callback] = parseSocketArgs(args)
+    const [{ port = this.#remote?.port, host = this.#remote?.address }, callback] =
+      parseSocketArgs(args)
     const error = this.#transmit(bytes, parsePort(port), host ?? 'localhost')
     if (callback)
       currentProcess().scheduleRequest('system', 1, () =>
@@ -92,7 +96,8 @@ export class DatagramSocket extends EventEmitter {
   }
 
   remoteAddress(): object {
-    if (this.#remote === null) throw createCodedError('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected')
+    if (this.#remote === null)
+      throw createCodedError('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected')
     return { ...this.#remote, family: 'IPv4' }
   }
 

@@ -11,13 +11,18 @@ type Callback = (error: Error | null, ...results: unknown[]) => void
 const QUERY_LATENCY = 100
 
 /** Creates a callback-style DNS function. `getRecord` returns `null` if there is no record. */
-function defineQuery(syscall: string, getRecord: (address: string, options: { all?: boolean }) => unknown) {
+function defineQuery(
+  syscall: string,
+  getRecord: (address: string, options: { all?: boolean }) => unknown,
+) {
   return (hostname: string, ...rest: unknown[]): void => {
     const callback = rest.pop() as Callback
     const address = resolveHostname(hostname)
     const found = address === null ? null : getRecord(address, Object(rest[0]))
     currentProcess().scheduleRequest('system', QUERY_LATENCY, () =>
-      found === null ? callback(socketError('ENOTFOUND', syscall, { hostname })) : callback(null, found),
+      found === null
+        ? callback(socketError('ENOTFOUND', syscall, { hostname }))
+        : callback(null, found),
     )
   }
 }

@@ -61,8 +61,10 @@ export class Endpoint {
     } else if (packet.type === 'disconnected') {
       this.peer = 'closed'
       if (packet.reason === 'timed out') this.listener.failed('ETIMEDOUT')
-      else if (!this.isEstablished) this.listener.failed(this.hasProbed ? 'ETIMEDOUT' : 'ECONNREFUSED')
-      else if (packet.reason === 'reset' || this.onWritten !== null) this.listener.failed('ECONNRESET')
+      else if (!this.isEstablished)
+        this.listener.failed(this.hasProbed ? 'ETIMEDOUT' : 'ECONNREFUSED')
+      else if (packet.reason === 'reset' || this.onWritten !== null)
+        this.listener.failed('ECONNRESET')
       else this.receiveData(null)
     }
   }

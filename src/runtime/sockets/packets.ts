@@ -52,7 +52,10 @@ export function fromLatin1(latin1: string): Buffer {
 }
 
 /** Encodes data for a packet. ASCII strings need no conversion. */
-export function toLatin1(data: string | ArrayBufferView, encoding: BufferEncoding = 'utf8'): string {
+export function toLatin1(
+  data: string | ArrayBufferView,
+  encoding: BufferEncoding = 'utf8',
+): string {
   if (typeof data === 'string' && encoding === 'utf8' && !/[\x80-\uffff]/.test(data)) return data
   return toBuffer(data, encoding).toString('latin1')
 }

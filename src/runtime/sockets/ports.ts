@@ -1,7 +1,13 @@
 import type { Connection, NodeId } from '../../node/context.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
 import { socketError } from '../system-error.ts'
-import { findNodeByAddress, getNodeAddress, isLoopback, loopback, resolveHostname } from './addresses.ts'
+import {
+  findNodeByAddress,
+  getNodeAddress,
+  isLoopback,
+  loopback,
+  resolveHostname,
+} from './addresses.ts'
 import { Endpoint, type Wire } from './endpoint.ts'
 import { fromLatin1, type Packet } from './packets.ts'
 
@@ -36,7 +42,10 @@ class Bindings<Arrival> {
   ): SocketAddress | Error {
     const address = resolveHostname(name)
     if (address === null) return socketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
-    const socketAddress = { address, port: requestedPort === 0 ? this.allocatePort() : requestedPort }
+    const socketAddress = {
+      address,
+      port: requestedPort === 0 ? this.allocatePort() : requestedPort,
+    }
     if (findNodeByAddress(address) !== currentProcess().host.id)
       return socketError('EADDRNOTAVAIL', syscall, socketAddress)
     if (this.bound.has(socketAddress.port)) return socketError('EADDRINUSE', syscall, socketAddress)
@@ -54,7 +63,9 @@ class Bindings<Arrival> {
     from: SocketAddress,
   ): ((arrival: Arrival, from: SocketAddress) => void) | undefined {
     const binding = this.bound.get(port)
-    return binding && (isLoopback(from.address) || !isLoopback(binding.address)) ? binding.handler : undefined
+    return binding && (isLoopback(from.address) || !isLoopback(binding.address))
+      ? binding.handler
+      : undefined
   }
 }
 
@@ -97,13 +108,22 @@ class Ports {
       endpoint?.receive(packet)
       return
     }
-    const from = { address: node === this.owner.host.id ? loopback : getNodeAddress(node), port: packet.from }
-    if (packet.type === 'UDP') this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
+    const from = {
+      address: node === this.owner.host.id ? loopback : getNodeAddress(node),
+      port: packet.from,
+    }
+    if (packet.type === 'UDP')
+      this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
     else if (endpoint === undefined && connection !== '')
       this.accept(this.createWire(node, connection), connection, packet.port, from)
   }
 
-  private accept(wire: Wire, connection: Connection, port: SocketAddress['port'], from: SocketAddress): void {
+  private accept(
+    wire: Wire,
+    connection: Connection,
+    port: SocketAddress['port'],
+    from: SocketAddress,
+  ): void {
     const handler = this.tcp.findHandler(port, from)
     if (handler === undefined) {
       wire.close()

@@ -21,7 +21,8 @@ export class Server extends EventEmitter {
   constructor(options?: SocketOptions | Listener, listener?: Listener) {
     super()
     this.#options = (typeof options === 'object' && options) || {}
-    for (const each of [options, listener]) if (typeof each === 'function') this.on('connection', each)
+    for (const each of [options, listener])
+      if (typeof each === 'function') this.on('connection', each)
   }
 
   get listening(): boolean {
@@ -94,9 +95,12 @@ export class Server extends EventEmitter {
       this.emit('drop', { remoteAddress: from.address, remotePort: from.port })
       return
     }
-    const socket = Object.assign(Socket.accepted(this.#options, endpoint, this.#place!.port, from), {
-      server: this,
-    })
+    const socket = Object.assign(
+      Socket.accepted(this.#options, endpoint, this.#place!.port, from),
+      {
+        server: this,
+      },
+    )
     this.#connections++
     socket.once('close', () => {
       this.#connections--

@@ -2,8 +2,8 @@ import { isIP } from 'node:net'
 import { stream } from '../builtins/streams.ts'
 import { timers } from '../builtins/timers.ts'
 import { currentProcess, HandleRef } from '../emulated-process.ts'
-import type { Task } from '../loop/task-queue.ts'
 import { jobs } from '../loop/jobs.ts'
+import type { Task } from '../loop/task-queue.ts'
 import { createCodedError, type ErrorCode, socketError } from '../system-error.ts'
 import {
   findNodeByAddress,
@@ -81,7 +81,8 @@ export class Socket extends stream.Duplex {
       !socket.connecting &&
       state.length + state.corked === 0 &&
       bytes.length < state.highWaterMark
-    if (!canBypassStream || !socket.#endpoint?.tryWrite(bytes)) return socket.write(bytes, 'latin1', done)
+    if (!canBypassStream || !socket.#endpoint?.tryWrite(bytes))
+      return socket.write(bytes, 'latin1', done)
     socket.bytesWritten += bytes.length
     socket.#refreshTimeout()
     if (done) jobs.ticks.push(done, null)
@@ -103,7 +104,9 @@ export class Socket extends stream.Duplex {
   }
 
   address(): object {
-    return this.#endpoint === null ? {} : { address: this.localAddress, family: 'IPv4', port: this.localPort }
+    return this.#endpoint === null
+      ? {}
+      : { address: this.localAddress, family: 'IPv4', port: this.localPort }
   }
 
   connect(...args: unknown[]): this {
@@ -111,7 +114,10 @@ export class Socket extends stream.Duplex {
     const port = options.path || parsePort(options.port)
     const hostname = (!options.path && options.host) || 'localhost'
     if (this.destroyed && !options.signal?.aborted)
-      Object.assign(this as unknown as { _undestroy(): void }, { bytesRead: 0, bytesWritten: 0 })._undestroy()
+      Object.assign(this as unknown as { _undestroy(): void }, {
+        bytesRead: 0,
+        bytesWritten: 0,
+      })._undestroy()
     if (callback) this.once('connect', callback)
     if (this.destroyed) return this
     this.connecting = true
@@ -144,7 +150,9 @@ export class Socket extends stream.Duplex {
 
   setKeepAlive(isOn = false, delay = 0): this {
     // The operating system rounds the delay down to whole seconds.
-    this.#keepAlive = isOn ? (Math.floor(delay / 1_000) * 1_000 || DEFAULT_KEEP_ALIVE_MS) * 1_000 : null
+    this.#keepAlive = isOn
+      ? (Math.floor(delay / 1_000) * 1_000 || DEFAULT_KEEP_ALIVE_MS) * 1_000
+      : null
     this.#endpoint?.keepAlive(this.#keepAlive)
     return this
   }
@@ -190,7 +198,8 @@ export class Socket extends stream.Duplex {
 
   override _write(chunk: Buffer | string, encoding: BufferEncoding, done: Done): void {
     if (this.connecting) this.#whenConnected(() => this._write(chunk, encoding, done), done)
-    else if (this.#endpoint === null) done(createCodedError('ERR_SOCKET_CLOSED', 'Socket is closed'))
+    else if (this.#endpoint === null)
+      done(createCodedError('ERR_SOCKET_CLOSED', 'Socket is closed'))
     else {
       const bytes = toLatin1(chunk, encoding)
       this.bytesWritten += bytes.length
@@ -270,7 +279,9 @@ export class Socket extends stream.Duplex {
   #attach(endpoint: Endpoint, port: SocketAddress['port'], remote: SocketAddress): void {
     this.#endpoint = endpoint
     this.#handleRef.setActive(true)
-    this.localAddress = isLoopback(remote.address) ? loopback : getNodeAddress(currentProcess().host.id)
+    this.localAddress = isLoopback(remote.address)
+      ? loopback
+      : getNodeAddress(currentProcess().host.id)
     this.localPort = port
     this.localFamily = 'IPv4'
     endpoint.keepAlive(this.#keepAlive)
@@ -297,7 +308,9 @@ export class Socket extends stream.Duplex {
       failed: (code: ErrorCode) =>
         this.destroy(
           this.connecting
-            ? socketError(typeof remote.port === 'string' ? 'ENOENT' : code, 'connect', { ...remote })
+            ? socketError(typeof remote.port === 'string' ? 'ENOENT' : code, 'connect', {
+                ...remote,
+              })
             : socketError(code, 'read'),
         ),
     }

@@ -1,5 +1,12 @@
 import { clone } from '../../data/clone.ts'
-import { type Binary, binaryElements, classify, type Fields, isObject, setField } from '../../data/kind.ts'
+import {
+  type Binary,
+  binaryElements,
+  classify,
+  type Fields,
+  isObject,
+  setField,
+} from '../../data/kind.ts'
 import { deriveDraw } from '../../kernel/random.ts'
 import type { AnyMessage } from '../../node/context.ts'
 
@@ -32,7 +39,8 @@ export function listLeaves(message: AnyMessage): Leaf[] {
       if (owner === message && key === 'type') continue
       const replace = (other: unknown) => replaceOwner(copyWithChild(owner, key, other))
       if (leafTypes.includes(typeof value)) leaves.push({ key, value, replace })
-      else if (isObject(value) && !ancestors.includes(value)) collect(value, [...ancestors, value], replace)
+      else if (isObject(value) && !ancestors.includes(value))
+        collect(value, [...ancestors, value], replace)
     }
   }
   collect(message, [message], (copy) => copy as AnyMessage)
@@ -43,7 +51,9 @@ function listEntries(owner: object): [key: string, value: unknown][] {
   const kind = classify(owner)
   if (kind === 'opaque') return []
   if (kind === 'binary') return Object.entries(binaryElements(owner as Binary))
-  return Object.entries(kind === 'map' || kind === 'set' ? [...(owner as Set<unknown>).values()] : owner)
+  return Object.entries(
+    kind === 'map' || kind === 'set' ? [...(owner as Set<unknown>).values()] : owner,
+  )
 }
 
 /** A copy of an object with another value under one of the keys of {@link listEntries}. */
@@ -75,5 +85,7 @@ export function corruptValue(value: unknown, bits: number): unknown {
   const text = String(value)
   if (text === '') return '\u0000'
   const index = bits % text.length
-  return text.slice(0, index) + String.fromCharCode(text.charCodeAt(index) ^ 1) + text.slice(index + 1)
+  return (
+    text.slice(0, index) + String.fromCharCode(text.charCodeAt(index) ^ 1) + text.slice(index + 1)
+  )
 }

@@ -1,10 +1,10 @@
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { listModifiedPersistentFields } from '../../node/persistent-state.ts'
-import type { Connections } from '../transport/connections.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { MessageType } from '../transport/message-types.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { Connections } from '../transport/connections.ts'
+import type { MessageType } from '../transport/message-types.ts'
 
 /**
  * A kind of fault coverage point: a situation that must occur for faults to exercise recovery code.
@@ -68,7 +68,12 @@ export class FaultCoverageTracker {
   private hasHitOperation = false
   private operationsBeforeHealing: number | null = null
 
-  constructor(eventList: EventList, recorder: RunRecorder, connections: Connections, { storage }: Scenario) {
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    connections: Connections,
+    { storage }: Scenario,
+  ) {
     this.eventList = eventList
     this.recorder = recorder
     this.connections = connections
@@ -97,7 +102,9 @@ export class FaultCoverageTracker {
     for (const { name } of types) increment(stats.inFlightAtCrash, name)
     if (
       this.takesTimeToPersist &&
-      eventList.listLiveOfKind(entryKinds.durable).some((entry) => eventList.getNode(entry) === index)
+      eventList
+        .listLiveOfKind(entryKinds.durable)
+        .some((entry) => eventList.getNode(entry) === index)
     )
       stats.lostWrites++
     if (wiped) this.inboundAtCrash.delete(instance)
@@ -152,11 +159,18 @@ export class FaultCoverageTracker {
     ] of this.statsByKind) {
       for (const { name, senderKind, sent: all } of types.all)
         if (senderKind === kind)
-          add('message behind', kind, name, inFlightAtCrash.get(name) ?? 0, all < crashes ? all : crashes)
+          add(
+            'message behind',
+            kind,
+            name,
+            inFlightAtCrash.get(name) ?? 0,
+            all < crashes ? all : crashes,
+          )
       if (this.takesTimeToPersist && persistsAnything(instances, kind))
         add('write lost', kind, '', lostWrites, crashes)
       if (restarts === 0) continue
-      if (restartsWithInbound > 0) add('message from before', kind, '', staleDeliveries, restartsWithInbound)
+      if (restartsWithInbound > 0)
+        add('message from before', kind, '', staleDeliveries, restartsWithInbound)
       for (const field of findUsedFields(instances, kind, fieldsAtRestart))
         add('field kept', kind, field, fieldsAtRestart.get(field) ?? 0, restarts)
     }
@@ -187,7 +201,10 @@ export class FaultCoverageTracker {
     const { eventList } = this
     return eventList
       .listLiveOfKind(entryKinds.deliver)
-      .some((entry) => eventList.getNode(entry) === index && messages.includes(eventList.getPayload(entry)))
+      .some(
+        (entry) =>
+          eventList.getNode(entry) === index && messages.includes(eventList.getPayload(entry)),
+      )
   }
 }
 
@@ -210,7 +227,11 @@ function findUsedFields(
   for (const instance of instances) {
     if (instance.spec.kind !== kind) continue
     const { definition, options } = instance.spec
-    if (definition.holding === null && definition.persistent(options).every((field) => used.has(field))) break
+    if (
+      definition.holding === null &&
+      definition.persistent(options).every((field) => used.has(field))
+    )
+      break
     for (const field of listModifiedPersistentFields(instance.spec, instance.state, instance.id))
       used.add(field)
   }

@@ -25,7 +25,8 @@ export class FaultInjector {
     const id = this.nextId++
     if (!this.apply(id, fault)) return
     this.target.recordInjection(faultLabel(fault))
-    if ('lasts' in fault && fault.lasts !== undefined) this.target.scheduleEnd(fault.lasts, { id, fault })
+    if ('lasts' in fault && fault.lasts !== undefined)
+      this.target.scheduleEnd(fault.lasts, { id, fault })
   }
 
   end({ id, fault }: ActiveFault): void {
@@ -86,7 +87,10 @@ export class FaultInjector {
     }
   }
 
-  /** Returns whether the caller is to count the fault and schedule its end; some kinds do both themselves. */
+  /**
+   * Returns whether the caller is to count the fault and schedule its end; some kinds do both
+   * themselves.
+   */
   private apply(id: number, fault: Fault): boolean {
     const { target, outages } = this
     switch (fault.type) {

@@ -2,11 +2,11 @@ import { cloneGraph } from '../../data/clone.ts'
 import type { Intrusion } from '../../faults/fault.ts'
 import type { Network } from '../../network/network.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
-import type { Connections } from '../transport/connections.ts'
-import { tamperWith } from './message-tampering.ts'
-import type { IndexedMessage } from '../transport/pinned-network.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Connections } from '../transport/connections.ts'
+import type { IndexedMessage } from '../transport/pinned-network.ts'
 import type { Transmission } from '../transport/transmission.ts'
+import { tamperWith } from './message-tampering.ts'
 
 interface ObservedMessage extends IndexedMessage {
   readonly isOnConnection: boolean
@@ -117,7 +117,12 @@ export class Intruder {
     const sent = recorder.transformsMessages ? recorder.prepareMessage(message, type.sent) : message
     type.sent++
     if (isOnConnection)
-      connections.injectMessage(from, to, { type, message: sent, call, cause: recorder.currentEntry })
+      connections.injectMessage(from, to, {
+        type,
+        message: sent,
+        call,
+        cause: recorder.currentEntry,
+      })
     else transmission.injectMessage(type, { from, to, message: sent, call })
     return true
   }
@@ -134,7 +139,10 @@ export class Intruder {
 }
 
 /** Overwrites fields of a message or, for a nested protocol's envelope, of the inner message. */
-function applyAlteration(message: AnyMessage, change: Readonly<Record<string, unknown>>): AnyMessage {
+function applyAlteration(
+  message: AnyMessage,
+  change: Readonly<Record<string, unknown>>,
+): AnyMessage {
   const { message: inner } = message as { readonly message?: AnyMessage }
   const isEnvelope = inner?.type !== undefined && message.type.endsWith(`.${inner.type}`)
   return {

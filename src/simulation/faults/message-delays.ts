@@ -4,10 +4,10 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { MessageType } from '../transport/message-types.ts'
-import type { IndexedMessage } from '../transport/pinned-network.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { MessageType } from '../transport/message-types.ts'
+import type { IndexedMessage } from '../transport/pinned-network.ts'
 
 interface ActiveDelay {
   readonly id: number
@@ -33,7 +33,12 @@ export class MessageDelays {
   private readonly scenario: Scenario
   private readonly nodes: readonly NodeId[]
 
-  constructor(eventList: EventList, recorder: RunRecorder, scenario: Scenario, nodes: readonly NodeId[]) {
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    scenario: Scenario,
+    nodes: readonly NodeId[],
+  ) {
     this.eventList = eventList
     this.recorder = recorder
     this.scenario = scenario
@@ -41,7 +46,12 @@ export class MessageDelays {
   }
 
   begin(id: number, fault: Delay): void {
-    this.active.push({ id, fault, predicate: findPredicate(this.scenario, fault), counts: new Map() })
+    this.active.push({
+      id,
+      fault,
+      predicate: findPredicate(this.scenario, fault),
+      counts: new Map(),
+    })
   }
 
   end(id: number): void {
@@ -79,7 +89,16 @@ export class MessageDelays {
   release(held: HeldMessage): void {
     const { from, to, message, call, type, cause } = held
     this.held.delete(held)
-    this.eventList.add(this.eventList.now, entryKinds.deliver, to, from, call, cause, message, type.number)
+    this.eventList.add(
+      this.eventList.now,
+      entryKinds.deliver,
+      to,
+      from,
+      call,
+      cause,
+      message,
+      type.number,
+    )
   }
 
   /** The type of each message that is still held. */
@@ -96,7 +115,10 @@ export class MessageDelays {
 
   /** No fault outlasts `healAt`, from which liveness properties count. */
   private capAtHeal(arrival: Micros, delay: Micros): Micros {
-    return Math.max(arrival, Math.min(arrival + delay, this.scenario.healAt ?? Number.POSITIVE_INFINITY))
+    return Math.max(
+      arrival,
+      Math.min(arrival + delay, this.scenario.healAt ?? Number.POSITIVE_INFINITY),
+    )
   }
 
   /** Returns the faults that apply to a message, and increments their counts. */
@@ -120,7 +142,10 @@ export class MessageDelays {
 }
 
 /** @throws UsageError if the fault refers to a predicate that the scenario does not have. */
-function findPredicate({ faults, title }: Scenario, { where }: Delay): MessagePredicate | undefined {
+function findPredicate(
+  { faults, title }: Scenario,
+  { where }: Delay,
+): MessagePredicate | undefined {
   if (typeof where !== 'number') return where
   const listed = (faults[where] as { fault?: Fault } | undefined)?.fault
   if (listed?.type === 'delay' && typeof listed.where === 'function') return listed.where

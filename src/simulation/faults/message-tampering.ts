@@ -23,7 +23,10 @@ export function tamperWith(
   const others = observed
     .slice(-historyWindow)
     .flatMap((other) => listPayloadLeaves(other.message))
-    .filter((other) => other.key === key && !equal(other.value, value) && typeof other.value === typeof value)
+    .filter(
+      (other) =>
+        other.key === key && !equal(other.value, value) && typeof other.value === typeof value,
+    )
   const other = others[(deriveDraw(seed, 32) >>> 0) % Math.max(1, others.length)]
   return leaf.replace(other ? other.value : corruptValue(value, deriveDraw(seed, 33) >>> 0))
 }

@@ -57,7 +57,8 @@ export class NodeOutages {
   pause(id: number, fault: PauseFault): void {
     const instance = this.target.getInstance(fault.node)
     const until = this.target.now + (fault.lasts ?? Number.POSITIVE_INFINITY)
-    if (!instance.isMember || until <= (getCurrentOutage(this.pauses, instance)?.until ?? -1)) return
+    if (!instance.isMember || until <= (getCurrentOutage(this.pauses, instance)?.until ?? -1))
+      return
     const pause = { id, fault, until, incarnation: instance.incarnation }
     if (instance.up) this.beginPause(instance, pause)
     else this.pauses.set(instance, pause)
@@ -78,7 +79,8 @@ export class NodeOutages {
     this.stops.delete(instance)
     this.pauses.delete(instance)
     this.target.restart(instance)
-    if (pause !== undefined && pause.until > this.target.now && instance.up) this.beginPause(instance, pause)
+    if (pause !== undefined && pause.until > this.target.now && instance.up)
+      this.beginPause(instance, pause)
     return true
   }
 

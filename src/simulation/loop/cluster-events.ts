@@ -6,23 +6,23 @@ import type { Location } from '../../network/topology.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { kindNumbers } from '../../trace/journal.ts'
-import type { Connections } from '../transport/connections.ts'
-import { type EventList, entryKinds } from './event-list.ts'
-import { FaultInjector } from '../faults/fault-injector.ts'
 import type { ActiveFault, FaultTarget } from '../fault-target.ts'
-import type { InFlight } from '../transport/in-flight.ts'
+import type { FaultCoverageTracker } from '../faults/fault-coverage.ts'
+import { FaultInjector } from '../faults/fault-injector.ts'
 import type { Intruder } from '../faults/intruder.ts'
 import type { HeldMessage, MessageDelays } from '../faults/message-delays.ts'
-import type { Colocation } from './colocation.ts'
-import type { NodeEvents } from './node-events.ts'
-import type { SimulatedEnvironment } from './simulated-environment.ts'
 import type { Observer } from '../properties/observer.ts'
-import type { FaultCoverageTracker } from '../faults/fault-coverage.ts'
-import type { Membership } from './membership.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { Connections } from '../transport/connections.ts'
+import type { InFlight } from '../transport/in-flight.ts'
 import type { Traffic } from '../transport/traffic.ts'
 import type { Transmission } from '../transport/transmission.ts'
+import type { Colocation } from './colocation.ts'
+import { type EventList, entryKinds } from './event-list.ts'
+import type { Membership } from './membership.ts'
+import type { NodeEvents } from './node-events.ts'
+import type { SimulatedEnvironment } from './simulated-environment.ts'
 import type { MachineScheduler } from './work-scheduler.ts'
 
 export interface ClusterEventsDependencies {
@@ -234,7 +234,8 @@ export class ClusterEvents implements FaultTarget {
     const cause = eventList.getCause(entry)
     eventList.release(entry)
     if (kind === entryKinds.addNode) {
-      if (membership.isJoinPending(instance.index, word)) this.nodeEvents.add(instance, requester, cause)
+      if (membership.isJoinPending(instance.index, word))
+        this.nodeEvents.add(instance, requester, cause)
     } else if (instance.isMember) this.nodeEvents.remove(instance, word === 1, requester, cause)
     else membership.leave(instance, false)
   }

@@ -20,7 +20,8 @@ export class Durability {
   persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
     const written = instance.snapshotPersistent()
     let immediate = true
-    if (written === instance.durable || !needsWrite(written, instance.durable!)) instance.durable = written
+    if (written === instance.durable || !needsWrite(written, instance.durable!))
+      instance.durable = written
     else {
       const { faults } = instance.disk
       if (faults.has('fsync-fails') || faults.has('full')) {

@@ -4,12 +4,12 @@ import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { checkResult } from '../../node/step.ts'
 import { kindNumbers } from '../../trace/journal.ts'
+import type { Observer } from '../properties/observer.ts'
+import type { PropertyChecker } from '../properties/property-checker.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { ClusterEvents } from './cluster-events.ts'
 import { type EventList, entryKinds, entryLayout } from './event-list.ts'
-import type { PropertyChecker } from '../properties/property-checker.ts'
 import type { NodeEvents } from './node-events.ts'
-import type { Observer } from '../properties/observer.ts'
-import type { RunRecorder } from '../recording/run-recorder.ts'
 
 const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLayout
 
@@ -69,7 +69,12 @@ export function runEventLoop(
       const node = words[entry + nodeAt]!
       const instance = instances[node]!
       const handler = instance.handlers[kindAndType >> kindBits]
-      if (handler === undefined || instance.status !== 0 || needsSlowPath === true || network.hasClogs)
+      if (
+        handler === undefined ||
+        instance.status !== 0 ||
+        needsSlowPath === true ||
+        network.hasClogs
+      )
         nodeEvents.receive(entry)
       else {
         const type = types[kindAndType >> kindBits]!
@@ -87,14 +92,16 @@ export function runEventLoop(
         if (recorder.deepHash === true) recorder.hashValue(message)
         try {
           const returned: unknown = handler(instance.state, message, ctx)
-          if (returned !== undefined) checkResult(instance.spec.definition, instance.state, returned)
+          if (returned !== undefined)
+            checkResult(instance.spec.definition, instance.state, returned)
         } catch (error) {
           nodeEvents.onHandlerError(instance, error)
           afterEach?.()
           continue
         }
         if (instance.status !== 0) nodeEvents.finishEvent(instance)
-        else if (instance.dirtyTracker !== null || observer.seesEveryChange) observer.onStateChange(instance)
+        else if (instance.dirtyTracker !== null || observer.seesEveryChange)
+          observer.onStateChange(instance)
       }
     } else if (kind < entryKinds.fault) nodeEvents.process(kind, entry)
     else clusterEvents.process(kind, entry)

@@ -1,11 +1,11 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type ClusterView, createClusterViews } from '../../node/instance/cluster-view.ts'
-import { type EventList, entryKinds } from './event-list.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { type EventList, entryKinds } from './event-list.ts'
 
 /** Tracks which nodes are in the cluster, about to join, or removed. */
 export class Membership {

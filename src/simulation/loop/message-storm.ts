@@ -4,9 +4,9 @@
 import { classify, isObject, listChildren } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime } from '../../kernel/time.ts'
-import { type EventList, entryKinds } from './event-list.ts'
-import type { MessageType } from '../transport/message-types.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { MessageType } from '../transport/message-types.ts'
+import { type EventList, entryKinds } from './event-list.ts'
 
 /** The number of events between two checks. */
 export const eventsPerCheck = 1_024
@@ -47,7 +47,11 @@ export function getEventCapacity(scenario: Pick<Scenario, 'events'>, nodes: numb
  * @throws UsageError when the backlog exceeds `max` entries, or the memory that goes with `max`. It
  * names the most frequent message type.
  */
-export function checkBacklog(eventList: EventList, types: readonly MessageType[], max: number): void {
+export function checkBacklog(
+  eventList: EventList,
+  types: readonly MessageType[],
+  max: number,
+): void {
   // The counters include messages that wait outside the event list, as in a paused node's inbox.
   let messages = 0
   for (const type of types) messages += countInFlight(type)
@@ -61,7 +65,9 @@ export function checkBacklog(eventList: EventList, types: readonly MessageType[]
       `Expected at most ${max} pending timers and other events, got more at ${at}; does each timeout set several new timers? ${remedy}`,
     )
   const worst = types.reduce((a, b) => (countInFlight(b) > countInFlight(a) ? b : a))
-  const limit = isTooLong ? max : `${Math.floor((max * bytesPerMessage) / 1_000_000)} MB of messages`
+  const limit = isTooLong
+    ? max
+    : `${Math.floor((max * bytesPerMessage) / 1_000_000)} MB of messages`
   throw new UsageError(
     `Message storm: ${countInFlight(worst)} '${worst.name}' messages are in flight at ${at}, and the limit is ${limit}; does a handler send several for each one that it receives? ${remedy}`,
   )
@@ -88,8 +94,9 @@ function isTooLarge(eventList: EventList, bytesMax: number): boolean {
 }
 
 /**
- * Whether values take more than `bytesMax`, by an estimate that is the same on every machine. Shared
- * objects count once. The text of strings does not count, as it cannot be known to be shared.
+ * Whether values take more than `bytesMax`, by an estimate that is the same on every machine.
+ * Shared objects count once. The text of strings does not count, as it cannot be known to be
+ * shared.
  */
 function exceedsBytes(values: readonly unknown[], bytesMax: number): boolean {
   const objects = new Set(values.filter(isObject))
@@ -98,7 +105,8 @@ function exceedsBytes(values: readonly unknown[], bytesMax: number): boolean {
     const kind = classify(object)
     const children = ArrayBuffer.isView(object) ? [object.buffer] : listChildren(object, kind)
     bytes += bytesPerObject + bytesPerSlot * children.length
-    if (kind === 'binary' && !ArrayBuffer.isView(object)) bytes += (object as ArrayBuffer).byteLength
+    if (kind === 'binary' && !ArrayBuffer.isView(object))
+      bytes += (object as ArrayBuffer).byteLength
     if (bytes > bytesMax) return true
     for (const child of children) if (isObject(child)) objects.add(child)
   }

@@ -4,20 +4,20 @@ import type { Network } from '../../network/network.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { kindNumbers } from '../../trace/journal.ts'
-import type { Connections } from '../transport/connections.ts'
-import type { Departures } from '../transport/departures.ts'
-import type { Durability } from './durability.ts'
-import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
-import type { InFlight } from '../transport/in-flight.ts'
-import type { PropertyChecker } from '../properties/property-checker.ts'
-import type { MessageType } from '../transport/message-types.ts'
-import type { SimulatedEnvironment } from './simulated-environment.ts'
 import type { Observer } from '../properties/observer.ts'
-import type { Membership } from './membership.ts'
+import type { PropertyChecker } from '../properties/property-checker.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { Connections } from '../transport/connections.ts'
+import type { Departures } from '../transport/departures.ts'
+import type { InFlight } from '../transport/in-flight.ts'
+import type { MessageType } from '../transport/message-types.ts'
 import type { Traffic } from '../transport/traffic.ts'
 import type { ConnectionDelivery } from '../transport/transport.ts'
+import type { Durability } from './durability.ts'
+import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
+import type { Membership } from './membership.ts'
+import type { SimulatedEnvironment } from './simulated-environment.ts'
 import type { Job, MachineScheduler } from './work-scheduler.ts'
 
 /** The time in µs that `slow` multiplies if the scenario sets no `handling`. */
@@ -113,7 +113,8 @@ export class NodeEvents {
       return
     } else if (
       (kind === entryKinds.synced && eventList.getWord(entry) !== instance.incarnation) ||
-      (kind === entryKinds.workDone && !this.workScheduler.tryComplete(eventList.getPayload(entry) as Job))
+      (kind === entryKinds.workDone &&
+        !this.workScheduler.tryComplete(eventList.getPayload(entry) as Job))
     ) {
       eventList.release(entry)
       return
@@ -155,7 +156,14 @@ export class NodeEvents {
   }
 
   crash(instance: NodeInstance, wiped: boolean): void {
-    this.beginEvent(kindNumbers.crash, instance, -1, wiped ? 1 : 0, this.recorder.currentEntry, wiped)
+    this.beginEvent(
+      kindNumbers.crash,
+      instance,
+      -1,
+      wiped ? 1 : 0,
+      this.recorder.currentEntry,
+      wiped,
+    )
     this.dropBacklog(instance)
     if (wiped) instance.wipe()
     else instance.crash()
@@ -180,7 +188,8 @@ export class NodeEvents {
   rescheduleTimers(instance: NodeInstance): void {
     for (const { id, deadline } of instance.timers.listArmed()) {
       instance.timers.unqueue(id)
-      const at = instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, this.eventList.now)
+      const at =
+        instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, this.eventList.now)
       if (instance.timers.set(id, deadline, at)) this.environment.setTimer(instance, at, id)
     }
   }
@@ -213,7 +222,13 @@ export class NodeEvents {
     eventList.release(entry)
     if (kind === entryKinds.timer) this.handleTimerEntry(instance, peer, word, cause)
     else if (kind === entryKinds.corrupted)
-      this.deliverCorrupted(instance, peer, this.recorder.types.all[type]!, payload as AnyMessage, cause)
+      this.deliverCorrupted(
+        instance,
+        peer,
+        this.recorder.types.all[type]!,
+        payload as AnyMessage,
+        cause,
+      )
     else if (kind === entryKinds.workDone) this.completeWork(instance, payload as Job)
     else if (kind === entryKinds.connectionDelivery)
       this.deliverFromConnection(instance, peer, payload as ConnectionDelivery)
@@ -249,7 +264,8 @@ export class NodeEvents {
 
   private countUnhandled(instance: NodeInstance, type: MessageType): void {
     this.recorder.counters.unhandled++
-    if (instance.generator === null) this.recorder.counters.countIgnored(instance.spec.kind, type.name)
+    if (instance.generator === null)
+      this.recorder.counters.countIgnored(instance.spec.kind, type.name)
   }
 
   private deliverCorrupted(
@@ -269,7 +285,11 @@ export class NodeEvents {
     this.runHandler(instance, () => instance.deliverCorrupted(from))
   }
 
-  private deliverFromConnection(instance: NodeInstance, from: number, delivery: ConnectionDelivery): void {
+  private deliverFromConnection(
+    instance: NodeInstance,
+    from: number,
+    delivery: ConnectionDelivery,
+  ): void {
     const { end, payload } = delivery
     if (!end.isReceiving) {
       this.connections.transport.recordLoss(delivery)
@@ -287,13 +307,20 @@ export class NodeEvents {
     if (!handled) this.countUnhandled(instance, type)
   }
 
-  private handleTimerEntry(instance: NodeInstance, timer: number, generation: number, cause: number): void {
+  private handleTimerEntry(
+    instance: NodeInstance,
+    timer: number,
+    generation: number,
+    cause: number,
+  ): void {
     const expiry = instance.timers.expire(timer, generation, instance.localNow)
     if (expiry === 'stale') return
     if (expiry !== 'due') {
       // The timer was postponed after this entry was queued.
-      const at = instance.clock === null ? expiry : instance.clock.toTrueTime(expiry, this.eventList.now)
-      if (instance.timers.set(timer, expiry, at)) this.environment.setTimer(instance, at, timer, cause)
+      const at =
+        instance.clock === null ? expiry : instance.clock.toTrueTime(expiry, this.eventList.now)
+      if (instance.timers.set(timer, expiry, at))
+        this.environment.setTimer(instance, at, timer, cause)
       return
     }
     this.recorder.counters.timeouts++
@@ -353,7 +380,8 @@ export class NodeEvents {
     const { eventList } = this
     for (const entry of instance.backlog ?? []) {
       const kind = eventList.getKind(entry)
-      if (kind === entryKinds.deliver || kind === entryKinds.corrupted) this.inFlight.drop(entry, 'node down')
+      if (kind === entryKinds.deliver || kind === entryKinds.corrupted)
+        this.inFlight.drop(entry, 'node down')
       else {
         if (kind === entryKinds.connectionDelivery)
           this.connections.transport.recordLoss(eventList.getPayload(entry) as ConnectionDelivery)

@@ -2,20 +2,20 @@ import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location, Topology } from '../../network/topology.ts'
 import { checkEmptyBroadcast, failUnknownNode } from '../../node/argument-checks.ts'
-import { monotonicOrigin } from '../../node/instance/clock.ts'
 import type { AnyMessage, Connection, NodeId, NodeKind } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
+import { monotonicOrigin } from '../../node/instance/clock.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { resolveLocations } from '../../node/machine.ts'
 import type { MessageHandlers, NodeEnvironment, StorageLatencies } from '../../node/world.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { TimerPolicy } from '../scenario/timer-pins.ts'
 import type { Connections } from '../transport/connections.ts'
+import type { MessageSender } from '../transport/message-sender.ts'
+import type { Transmission } from '../transport/transmission.ts'
 import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 import type { Membership } from './membership.ts'
-import type { RunRecorder } from '../recording/run-recorder.ts'
-import type { MessageSender } from '../transport/message-sender.ts'
-import type { TimerPolicy } from '../scenario/timer-pins.ts'
-import type { Transmission } from '../transport/transmission.ts'
 import type { MachineScheduler } from './work-scheduler.ts'
 
 /** Settings shared by all nodes of a run. */
@@ -108,7 +108,9 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private lookUp(from: NodeInstance, to: NodeId): number {
     const index = this.indexes.get(to)
     if (index === undefined)
-      return this.connections.allocateAddress(from, to) ?? this.throwUnknownNode(from, to, 'send(to, …)')
+      return (
+        this.connections.allocateAddress(from, to) ?? this.throwUnknownNode(from, to, 'send(to, …)')
+      )
     from.lastRecipient = index
     return index
   }
@@ -126,7 +128,12 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return this.locations[index]!
   }
 
-  connect(from: NodeInstance, to: NodeId, localNotice: AnyMessage, remoteNotice: AnyMessage): number {
+  connect(
+    from: NodeInstance,
+    to: NodeId,
+    localNotice: AnyMessage,
+    remoteNotice: AnyMessage,
+  ): number {
     const index = this.indexes.get(to) ?? this.throwUnknownNode(from, to, 'connect(to)')
     this.transmission.enableConnections()
     return this.connections.connect(from, index, localNotice, remoteNotice)
@@ -150,7 +157,11 @@ export class SimulatedEnvironment implements NodeEnvironment {
   }
 
   removeNode(from: NodeInstance, node: NodeId, keepsDisk: boolean): void {
-    this.membership.requestRemoval(from, this.getInstance(from, node, 'removeNode(node)'), keepsDisk)
+    this.membership.requestRemoval(
+      from,
+      this.getInstance(from, node, 'removeNode(node)'),
+      keepsDisk,
+    )
   }
 
   private getInstance(from: NodeInstance, node: NodeId, call: string): NodeInstance {
@@ -162,7 +173,12 @@ export class SimulatedEnvironment implements NodeEnvironment {
     this.messageSender.send(from, to, name, message, call)
   }
 
-  setTimer(instance: NodeInstance, at: Micros, timer: number, cause = this.recorder.currentEntry): void {
+  setTimer(
+    instance: NodeInstance,
+    at: Micros,
+    timer: number,
+    cause = this.recorder.currentEntry,
+  ): void {
     const generation = instance.timers.getGeneration(timer)
     this.eventList.add(at, entryKinds.timer, instance.index, timer, generation, cause, undefined)
   }
@@ -171,7 +187,11 @@ export class SimulatedEnvironment implements NodeEnvironment {
     const covered = instance.disk.countWrites(file)
     const sync: PendingSync = { file, completion, covered }
     const pinned = this.timerOverrides?.sync?.(instance.id, file) ?? null
-    if (pinned === null && this.workers.write(instance, instance.disk.countUnsyncedBytes(file), sync)) return
+    if (
+      pinned === null &&
+      this.workers.write(instance, instance.disk.countUnsyncedBytes(file), sync)
+    )
+      return
     const at = this.eventList.now + (pinned ?? this.storage.fsync)
     this.eventList.schedule(
       at,

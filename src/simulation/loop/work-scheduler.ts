@@ -5,9 +5,9 @@ import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { assignMachines, type Machine } from '../../node/machine.ts'
 import type { Load, Pool } from '../../node/work.ts'
 import type { WorkItem, WorkScheduler } from '../../node/world.ts'
-import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 
 /** A submitted work item, until it completes. */
 export class Job {
@@ -24,7 +24,13 @@ export class Job {
   /** The fsync that this disk write belongs to. */
   sync: PendingSync | null = null
 
-  constructor(queue: NodeQueue, item: WorkItem, cause: number, sequence: number, remaining: number) {
+  constructor(
+    queue: NodeQueue,
+    item: WorkItem,
+    cause: number,
+    sequence: number,
+    remaining: number,
+  ) {
     this.queue = queue
     this.item = item
     this.cause = cause
@@ -103,7 +109,12 @@ export class MachineScheduler implements WorkScheduler {
   private readonly hasDisks: boolean
   private isMeasured = false
 
-  constructor(eventList: EventList, recorder: RunRecorder, nodes: readonly NodeId[], scenario: Scenario) {
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    nodes: readonly NodeId[],
+    scenario: Scenario,
+  ) {
     this.eventList = eventList
     this.recorder = recorder
     this.nodes = nodes
@@ -217,7 +228,8 @@ export class MachineScheduler implements WorkScheduler {
     const { cost } = item
     const isDisk = typeof cost !== 'number'
     const queue =
-      (isDisk ? this.diskQueues : this.cpuQueues)[instance.index] ?? this.createQueue(instance, isDisk)
+      (isDisk ? this.diskQueues : this.cpuQueues)[instance.index] ??
+      this.createQueue(instance, isDisk)
     const { waiting, resource } = queue
     this.accountTime(resource)
     const amount = isDisk ? cost.disk : cost
@@ -242,7 +254,10 @@ export class MachineScheduler implements WorkScheduler {
     const machine = this.machines[instance.index]!
     const queues = isDisk ? this.diskQueues : this.cpuQueues
     const colocated = machine.nodes.map((index) => queues[index]).find((queue) => queue)
-    const queue = new NodeQueue(instance, colocated?.resource ?? this.createResource(machine, isDisk))
+    const queue = new NodeQueue(
+      instance,
+      colocated?.resource ?? this.createResource(machine, isDisk),
+    )
     queue.resource.queues.push(queue)
     while (queues.length < instance.index) queues.push(null)
     queues[instance.index] = queue
@@ -250,7 +265,10 @@ export class MachineScheduler implements WorkScheduler {
   }
 
   private createResource({ options }: Machine, isDisk: boolean): Resource {
-    const { cores = null, disk = Number.POSITIVE_INFINITY } = { ...this.scenario.hardware, ...options }
+    const { cores = null, disk = Number.POSITIVE_INFINITY } = {
+      ...this.scenario.hardware,
+      ...options,
+    }
     return {
       isDisk,
       capacity: isDisk ? 1 : cores,
@@ -288,7 +306,8 @@ export class MachineScheduler implements WorkScheduler {
   private scheduleCompletion(job: Job): void {
     const { paused, slowdown, index } = job.queue.instance
     job.due = paused ? null : this.eventList.now + Math.round(job.remaining * slowdown)
-    if (job.due !== null) this.eventList.schedule(job.due, entryKinds.workDone, index, job, 0, job.cause)
+    if (job.due !== null)
+      this.eventList.schedule(job.due, entryKinds.workDone, index, job, 0, job.cause)
   }
 }
 

@@ -41,7 +41,9 @@ export function withMutationDiagnosis(
     cached ??= diagnoseViolations({ violations, hash }, rerun)
     return cached
   }
-  return violations.map((violation, index) => withLazyMessage(violation, () => getMessages()[index]!))
+  return violations.map((violation, index) =>
+    withLazyMessage(violation, () => getMessages()[index]!),
+  )
 }
 
 /**
@@ -56,7 +58,9 @@ function diagnoseViolations(run: RunOutcome, rerun: Rerun): string[] {
   // For exceptions, prefer the rerun's message, which has more source locations.
   return run.violations.map(({ message, stack }, index) => {
     const rerunViolation = copiedRun.violations[index]
-    return stack !== undefined && rerunViolation?.stack !== undefined ? rerunViolation.message : message
+    return stack !== undefined && rerunViolation?.stack !== undefined
+      ? rerunViolation.message
+      : message
   })
 }
 

@@ -4,10 +4,10 @@ import { UsageError } from '../../kernel/errors.ts'
 import { dropWarmUp } from '../../metrics/series.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { PropertyChecker } from './property-checker.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { NodeWatcher } from '../simulation-options.ts'
+import type { PropertyChecker } from './property-checker.ts'
 
 /** Forwards node state changes to the property checker, conditional faults and the `watch` hook. */
 export class Observer {

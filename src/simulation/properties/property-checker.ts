@@ -2,12 +2,12 @@ import { type Ending, type Monitor, type Property, undecided } from '../../check
 import { UsageError } from '../../kernel/errors.ts'
 import { mapPacked } from '../../kernel/map-packed.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { News } from '../../node/instance/dirty-tracker.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
-import { isFrozenWriteError } from './message-mutation.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type Violation, withLazyMessage } from './lazy-message.ts'
+import { isFrozenWriteError } from './message-mutation.ts'
 
 /**
  * The property that no handler throws. It is always checked, and may be listed under `violates`.
@@ -205,7 +205,8 @@ export class PropertyChecker {
     const isReported = this.violations.some(({ property }) => property === noCrash.name)
     if (!this.crashExpected) this.stopped = true
     if (isReported) return
-    for (const tracked of this.properties) if (tracked.property.name === noCrash.name) tracked.violated = true
+    for (const tracked of this.properties)
+      if (tracked.property.name === noCrash.name) tracked.violated = true
     const { message, stack } = describeCrash(instance.id, instance.spec.kind, error)
     const hint = isFrozenWriteError(message)
       ? ' (messages may be frozen, and entries of persistent fields: change a copy, such as [...entries])'
@@ -241,13 +242,15 @@ export class PropertyChecker {
    */
   onEnd(ending: Ending, event: number): void {
     for (const tracked of this.properties) {
-      if (tracked.violated || (ending.isCutShort && needsWholeRun.has(tracked.property.type))) continue
+      if (tracked.violated || (ending.isCutShort && needsWholeRun.has(tracked.property.type)))
+        continue
       if (this.stopped && tracked.property.type !== 'sometimes') continue
       const message = callMonitor(tracked, () => tracked.monitor.ended?.(ending) ?? null)
       if (message === undecided) this.undecided = true
       else if (message !== null) {
         const { monitor } = tracked
-        const explain = monitor.explained && (() => callMonitor(tracked, () => monitor.explained!()))
+        const explain =
+          monitor.explained && (() => callMonitor(tracked, () => monitor.explained!()))
         this.addViolation(tracked, null, ending.at, event, message, explain)
       }
     }
@@ -270,7 +273,8 @@ export class PropertyChecker {
   /** Recomputes which properties need state changes, and each node's dirty tracker. */
   private refreshActive(): void {
     for (const tracked of this.properties) tracked.isActive = needsUpdates(tracked)
-    for (const group of this.groups) group.isActive = group.properties.some((tracked) => tracked.isActive)
+    for (const group of this.groups)
+      group.isActive = group.properties.some((tracked) => tracked.isActive)
     for (const { instance, groups, trackers } of this.views)
       instance.dirtyTracker = selectTracker(groups, trackers)
   }
@@ -298,11 +302,14 @@ function groupSubscribers(kind: string, properties: readonly TrackedProperty[]):
   const interested = properties.filter(
     ({ property, monitor }) => monitor.changed && property.kinds.includes(kind),
   )
-  return mapPacked([...new Set(mapPacked(interested, ({ property }) => property.news))], (createTracker) => ({
-    properties: interested.filter(({ property }) => property.news === createTracker),
-    createTracker: createTracker ?? null,
-    isActive: true,
-  }))
+  return mapPacked(
+    [...new Set(mapPacked(interested, ({ property }) => property.news))],
+    (createTracker) => ({
+      properties: interested.filter(({ property }) => property.news === createTracker),
+      createTracker: createTracker ?? null,
+      isActive: true,
+    }),
+  )
 }
 
 /**

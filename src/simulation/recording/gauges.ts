@@ -3,8 +3,8 @@ import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { getMessageSize } from '../../node/sizes.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { RunRecorder } from './run-recorder.ts'
 import type { MachineScheduler } from '../loop/work-scheduler.ts'
+import type { RunRecorder } from './run-recorder.ts'
 
 /** The built-in metrics and their units, in recording order. */
 export const builtInMetrics = {

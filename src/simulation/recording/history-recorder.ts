@@ -50,7 +50,8 @@ export class HistoryRecorder {
 
   invoke(id: string, input: unknown, now: Micros): number {
     const client = this.clients.get(id)
-    if (client?.latest.outcome === 'indeterminate') client.process = `${id}#${++client.indeterminateCount}`
+    if (client?.latest.outcome === 'indeterminate')
+      client.process = `${id}#${++client.indeterminateCount}`
     const operation = this.operations.length
     const recorded: RecordedOperation = {
       process: client?.process ?? id,
@@ -60,7 +61,8 @@ export class HistoryRecorder {
       returned: null,
       invokedAt: now,
     }
-    if (client === undefined) this.clients.set(id, { process: id, indeterminateCount: 0, latest: recorded })
+    if (client === undefined)
+      this.clients.set(id, { process: id, indeterminateCount: 0, latest: recorded })
     else client.latest = recorded
     this.operations.push(recorded)
     return operation

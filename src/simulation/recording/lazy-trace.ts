@@ -38,7 +38,14 @@ export class LazyTrace implements Trace {
     if (this.recorded === null) {
       const { scenario, plan, run, options } = this
       const { states = 'plain', deepHash = false, freeze = false, until = scenario.until } = options
-      const rerun = new Simulation(scenario, { plan, states, deepHash, freeze, until, record: true }).run()
+      const rerun = new Simulation(scenario, {
+        plan,
+        states,
+        deepHash,
+        freeze,
+        until,
+        record: true,
+      }).run()
       if (!equal(getOutcome(rerun), getOutcome(run))) this.throwNondeterministic(rerun)
       this.recorded = rerun.trace!
     }

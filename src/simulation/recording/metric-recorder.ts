@@ -77,7 +77,9 @@ export class MetricRecorder {
   /** Returns all metrics, sorted by name. */
   toMetrics(): Measures {
     const names = [...this.buffers.keys()].sort()
-    return Object.fromEntries(names.map((name) => [name, this.buffers.get(name)!.toSeries(this.nodes)]))
+    return Object.fromEntries(
+      names.map((name) => [name, this.buffers.get(name)!.toSeries(this.nodes)]),
+    )
   }
 
   private createBuffer(name: string, unit: string): MetricBuffer {

@@ -8,15 +8,15 @@ import type { Measures } from '../../metrics/series.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../../trace/journal.ts'
-import type { MessageMode } from '../properties/message-mutation.ts'
+import { abbreviateValue } from '../abbreviate-value.ts'
 import type { EventList } from '../loop/event-list.ts'
-import { HistoryRecorder } from './history-recorder.ts'
-import { MetricRecorder } from './metric-recorder.ts'
+import type { Violation } from '../properties/lazy-message.ts'
+import type { MessageMode } from '../properties/message-mutation.ts'
 import { type MessageType, MessageTypes } from '../transport/message-types.ts'
 import { type Pin, SentMessageLog } from '../transport/pinned-network.ts'
-import { abbreviateValue } from '../abbreviate-value.ts'
+import { HistoryRecorder } from './history-recorder.ts'
+import { MetricRecorder } from './metric-recorder.ts'
 import { Counters, type LossReason, type Statistics } from './statistics.ts'
-import type { Violation } from '../properties/lazy-message.ts'
 
 /** What to record in addition to the hash, the statistics and the history. */
 export interface RecordOptions {
@@ -96,7 +96,14 @@ export class RunRecorder {
   }
 
   /** Records the start of an event. `node` is a node index, or −1 for a cluster-wide event. */
-  beginEvent(kind: number, node: number, peer: number, word: number, cause: number, detail: unknown): void {
+  beginEvent(
+    kind: number,
+    node: number,
+    peer: number,
+    word: number,
+    cause: number,
+    detail: unknown,
+  ): void {
     const { now } = this.eventList
     const before = this.events++
     this.hash.add(now, node, peer, word)
@@ -109,7 +116,13 @@ export class RunRecorder {
   }
 
   /** Reports the event to the watchdog's counters, the gauges and the journal. */
-  private notifyObservers(kind: number, node: number, peer: number, cause: number, detail: unknown): void {
+  private notifyObservers(
+    kind: number,
+    node: number,
+    peer: number,
+    cause: number,
+    detail: unknown,
+  ): void {
     if (this.vitals !== null) {
       this.vitals[0] = this.events
       this.vitals[1] = node
@@ -210,7 +223,12 @@ export class RunRecorder {
     return this.history.invoke(instance.id, input, this.eventList.now)
   }
 
-  recordReturn(instance: NodeInstance, operation: number, outcome: 'ok' | 'failed', output: unknown): void {
+  recordReturn(
+    instance: NodeInstance,
+    operation: number,
+    outcome: 'ok' | 'failed',
+    output: unknown,
+  ): void {
     if (this.freezes) deepFreeze(output)
     if (this.journal !== null)
       this.addJournalEntry('return', instance.index, -1, { operation, outcome, output })

@@ -18,7 +18,10 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
 
 /** @throws UsageError for an unknown parameter, or a value of another type than its default. */
 export function checkParameters(
-  { title, variable }: { readonly title: string; readonly variable: Pick<Variable, 'parameters'> | null },
+  {
+    title,
+    variable,
+  }: { readonly title: string; readonly variable: Pick<Variable, 'parameters'> | null },
   values: Parameters,
 ): void {
   if (variable === null)

@@ -7,10 +7,10 @@ import { formatTime, type Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import type { Pin, PinnedNetwork } from '../transport/pinned-network.ts'
+import { getNodeLocations } from './node-locations.ts'
 import type { Parameters, Scenario } from './scenario.ts'
 import { drawParameters, selectVariant } from './swarm.ts'
 import { PinnedTimers, type TimerPin } from './timer-pins.ts'
-import { getNodeLocations } from './node-locations.ts'
 
 /** A seed: an integer or a non-empty string. */
 export type Seed = number | string
@@ -78,7 +78,11 @@ function isSource(seed: Seed | RandomSource): seed is RandomSource {
 }
 
 /** Like `planOf`, but skips the given fault generators. */
-export function createPlanWithout(omitted: readonly FaultGenerator[], declared: Scenario, seed: Seed): Plan {
+export function createPlanWithout(
+  omitted: readonly FaultGenerator[],
+  declared: Scenario,
+  seed: Seed,
+): Plan {
   const label = seedLabel(seed)
   const parameters = drawParameters(declared, label)
   const drawn = parameters && { parameters }
@@ -168,9 +172,15 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
         `Expected plan.${list} to be a list, as planOf(scenario, seed) gives it, got ${JSON.stringify(plan[list])}.`,
       )
   const nodes = plan.nodes ?? ids
-  for (const id of [...nodes, ...Object.keys(plan.operations ?? {}), ...Object.keys(plan.initial ?? {})])
+  for (const id of [
+    ...nodes,
+    ...Object.keys(plan.operations ?? {}),
+    ...Object.keys(plan.initial ?? {}),
+  ])
     if (!ids.includes(id))
-      throw invalid(`Expected the plan to name nodes of its scenario (${ids.join(', ')}), got '${id}'.`)
+      throw invalid(
+        `Expected the plan to name nodes of its scenario (${ids.join(', ')}), got '${id}'.`,
+      )
   for (const [index, { at, fault }] of plan.faults.entries())
     validateTimed(scenario, nodes, at, fault, `plan.faults[${index}]`)
   if (plan.timers !== undefined) new PinnedTimers(plan.timers, nodes)
@@ -198,7 +208,9 @@ function validateTimed(
   where: string,
 ): void {
   const { versions, healAt } = scenario
-  validateFault(fault, nodes, Object.keys(versions), where, () => Object.values(getNodeLocations(scenario)))
+  validateFault(fault, nodes, Object.keys(versions), where, () =>
+    Object.values(getNodeLocations(scenario)),
+  )
   if (fault.type === 'delay' && typeof fault.where === 'function')
     throw invalid(
       `The fault in ${where} has a predicate, which a plan cannot store. List it in the scenario's faults.`,
@@ -214,9 +226,12 @@ function validateTimed(
 /** @throws UsageError if the seed is missing or invalid. */
 export function seedLabel(seed: Seed): string {
   const valid =
-    (typeof seed === 'number' && Number.isSafeInteger(seed)) || (typeof seed === 'string' && seed !== '')
+    (typeof seed === 'number' && Number.isSafeInteger(seed)) ||
+    (typeof seed === 'string' && seed !== '')
   if (!valid)
-    throw invalid(`Expected a seed: a whole number or a non-empty string, got ${JSON.stringify(seed)}.`)
+    throw invalid(
+      `Expected a seed: a whole number or a non-empty string, got ${JSON.stringify(seed)}.`,
+    )
   return String(seed)
 }
 

@@ -3,9 +3,9 @@ import type { ConditionalFault, States, TimedFault } from '../../faults/fault.ts
 import type { FaultGenerator } from '../../faults/generator.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NetworkOptions } from '../../network/network.ts'
-import type { ClockOptions } from '../../node/instance/clock.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import type { Hardware } from '../../node/hardware.ts'
+import type { ClockOptions } from '../../node/instance/clock.ts'
 import type { MachineOptions } from '../../node/machine.ts'
 import type { StorageLatencies } from '../../node/world.ts'
 import type { VerifyBounds } from './verify-bounds.ts'
@@ -133,7 +133,9 @@ export interface Variable {
   readonly original: Scenario
 }
 
-/** For some of a scenario's parameters, the values that a seed picks from, with equal probability. */
+/**
+ * For some of a scenario's parameters, the values that a seed picks from, with equal probability.
+ */
 export type Swarm = Readonly<Record<string, readonly Parameters[string][]>>
 
 /** Whether a value is a scenario: what a scenario file must export by default. */

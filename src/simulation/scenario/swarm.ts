@@ -14,7 +14,11 @@ const cacheSize = 512
 const caches = new WeakMap<Variable['build'], Map<string, Scenario>>()
 
 /** @throws UsageError unless it lists valid values for parameters that the scenario declares. */
-export function checkSwarm(swarm: Swarm, title: string, variable: Pick<Variable, 'parameters'> | null): void {
+export function checkSwarm(
+  swarm: Swarm,
+  title: string,
+  variable: Pick<Variable, 'parameters'> | null,
+): void {
   is.record(is.list(is.anything, { min: 1 }))(swarm, `swarm of the scenario '${title}'`)
   for (const [name, values] of Object.entries(swarm))
     for (const value of values) checkParameters({ title, variable }, { [name]: value })
@@ -49,11 +53,16 @@ export function contradictsFixedParameters(
  * `{ ...scenario, holds: [one] }`, are preserved. Idempotent.
  * @throws UsageError if the scenario lacks one of the parameters, or if they add a property.
  */
-export function selectVariant(scenario: Scenario, { parameters }: { parameters?: Parameters }): Scenario {
+export function selectVariant(
+  scenario: Scenario,
+  { parameters }: { parameters?: Parameters },
+): Scenario {
   if (parameters === undefined) return scenario
   checkParameters(scenario, parameters)
   const { variable } = scenario
-  const changes = Object.keys(parameters).some((name) => parameters[name] !== variable!.parameters[name])
+  const changes = Object.keys(parameters).some(
+    (name) => parameters[name] !== variable!.parameters[name],
+  )
   if (!changes) return scenario
 
   const { original } = variable!
@@ -61,7 +70,10 @@ export function selectVariant(scenario: Scenario, { parameters }: { parameters?:
   const replaced = Object.entries(scenario).filter(
     ([key, value]) => value !== original[key as keyof Scenario],
   )
-  const [originalProperties, variantProperties] = [listProperties(original), listProperties(variant)]
+  const [originalProperties, variantProperties] = [
+    listProperties(original),
+    listProperties(variant),
+  ]
   const translate = (properties: readonly Property[]) =>
     properties.flatMap((property) =>
       originalProperties.includes(property)
@@ -78,7 +90,10 @@ export function selectVariant(scenario: Scenario, { parameters }: { parameters?:
   }
 }
 
-function buildVariant({ parameters: defaults, build, original }: Variable, values: Parameters): Scenario {
+function buildVariant(
+  { parameters: defaults, build, original }: Variable,
+  values: Parameters,
+): Scenario {
   const parameters = { ...defaults, ...values }
   const key = JSON.stringify(parameters)
   const cache = caches.get(build) ?? new Map<string, Scenario>()

@@ -37,7 +37,8 @@ export class PinnedTimers implements TimerPolicy {
   constructor(pins: readonly TimerPin[], nodes: readonly NodeId[]) {
     for (const pin of pins) {
       const { node, timer, key = '', nth, after } = pin
-      const isIntegerAtLeast = (value: number, min: number) => Number.isSafeInteger(value) && value >= min
+      const isIntegerAtLeast = (value: number, min: number) =>
+        Number.isSafeInteger(value) && value >= min
       if (
         !nodes.includes(node) ||
         typeof timer !== 'string' ||

@@ -2,9 +2,9 @@ import type { Property } from '../../checkers/property.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { validateNetwork } from '../../network/network.ts'
-import { checkClock } from '../../node/instance/clock.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { checkHardware } from '../../node/hardware.ts'
+import { checkClock } from '../../node/instance/clock.ts'
 import { resolveLocations } from '../../node/machine.ts'
 import { checkNodeSpec } from '../../node/validate-definition.ts'
 import type { StorageLatencies } from '../../node/world.ts'
@@ -47,7 +47,11 @@ export function validateParts(given: unknown): void {
       `Expected ${pathTo('healAt')} to be before its end (until is ${formatTime(until)}), got ${formatTime(healAt)}.`,
     )
   if (warmUp > 0 && warmUp >= until)
-    throw invalidValue(pathTo('measures.warmUp'), `before the end (until is ${formatTime(until)})`, warmUp)
+    throw invalidValue(
+      pathTo('measures.warmUp'),
+      `before the end (until is ${formatTime(until)})`,
+      warmUp,
+    )
   validateFaults(parts, ids, pathTo)
   validateProperties(parts, ids)
   if (parts.verify) validateVerifyBounds(parts.verify, ids, pathTo('verify'))
@@ -73,7 +77,12 @@ function checkFields(given: unknown, where: string): Parts {
       machines: object,
       hardware: checkHardware,
       network: object,
-      storage: is.options<StorageLatencies>({ persist: time, read: time, write: time, fsync: time }),
+      storage: is.options<StorageLatencies>({
+        persist: time,
+        read: time,
+        write: time,
+        fsync: time,
+      }),
       clocks: object,
       handling: time,
       measures: is.options<MeasureOptions>({ every: is.time(), warmUp: time }),
@@ -104,7 +113,11 @@ function checkFields(given: unknown, where: string): Parts {
 
 function checkFaultSource(given: unknown, where: string): unknown {
   if (!is.isObject(given) || 'type' in given)
-    throw invalidValue(where, 'at(time, fault), { when, fault } or a generator such as chaos()', given)
+    throw invalidValue(
+      where,
+      'at(time, fault), { when, fault } or a generator such as chaos()',
+      given,
+    )
   if ('generate' in given) return is.callback()(given.generate, locate(where, 'generate'))
   const time = is.time(undefined, 0)
   const fault = is.anything
@@ -113,10 +126,15 @@ function checkFaultSource(given: unknown, where: string): unknown {
     : is.options({ when: is.callback(), fault, delay: time }, ['when', 'fault'])(given, where)
 }
 
-function validateFaults(parts: Parts, ids: readonly string[], pathTo: (key: string) => string): void {
+function validateFaults(
+  parts: Parts,
+  ids: readonly string[],
+  pathTo: (key: string) => string,
+): void {
   const { healAt } = parts
   const versions = Object.keys(parts.versions ?? {})
-  const locations = () => resolveLocations(ids, parts.machines ?? {}, parts.network?.topology ?? null)
+  const locations = () =>
+    resolveLocations(ids, parts.machines ?? {}, parts.network?.topology ?? null)
   for (const [index, source] of (parts.faults ?? []).entries()) {
     if ('generate' in source) continue
     const where = pathTo(`faults[${index}]`)
@@ -138,7 +156,9 @@ function validateNodes(nodes: Parts['nodes']): string[] {
         `Expected names of nodes that are not plain numbers (JavaScript would reorder them), got '${id}'; write 'n${id}'.`,
       )
     if (/[>~\s|{}]/.test(id))
-      throw invalid(`Expected names of nodes without spaces and without any of > ~ | { }, got '${id}'.`)
+      throw invalid(
+        `Expected names of nodes without spaces and without any of > ~ | { }, got '${id}'.`,
+      )
   }
   if (ids.every((id) => nodes[id]!.isLater))
     throw invalid(

@@ -32,7 +32,9 @@ export interface VerifyBounds<Id extends string = string, S = States> {
    * `[{}, { n1: { vote: 'no' } }]`. A restarting node uses `initial` plus its persistent fields.
    * @defaultValue `[{}]`
    */
-  readonly initial?: readonly { readonly [Node in Id]?: Partial<Node extends keyof S ? S[Node] : unknown> }[]
+  readonly initial?: readonly {
+    readonly [Node in Id]?: Partial<Node extends keyof S ? S[Node] : unknown>
+  }[]
   /** @defaultValue `'unordered'` */
   readonly network?: VerifyNetwork
   /**
@@ -101,7 +103,10 @@ export interface VerifyBounds<Id extends string = string, S = States> {
    * ignores these guards, so the verdict covers only runs in which no message arrives too early.
    */
   readonly receives?: {
-    readonly [Node in Id]?: (state: Node extends keyof S ? S[Node] : unknown, message: AnyMessage) => boolean
+    readonly [Node in Id]?: (
+      state: Node extends keyof S ? S[Node] : unknown,
+      message: AnyMessage,
+    ) => boolean
   }
   /**
    * A state constraint, like TLC's CONSTRAINT: successors of states that fail it are not explored.
@@ -132,7 +137,11 @@ export interface VerifyBounds<Id extends string = string, S = States> {
 }
 
 /** @throws UsageError for bounds that are unknown, out of range or in conflict. */
-export function validateVerifyBounds(bounds: VerifyBounds, nodes: readonly string[], where: string): void {
+export function validateVerifyBounds(
+  bounds: VerifyBounds,
+  nodes: readonly string[],
+  where: string,
+): void {
   const count = is.integer(undefined, 0)
   const node = is.node(nodes)
   const fields = is.satisfying("fields of the node's state, such as { vote: 'no' }", is.isObject)
@@ -160,8 +169,18 @@ export function validateVerifyBounds(bounds: VerifyBounds, nodes: readonly strin
   validateCombination(bounds, (key) => locate(where, key))
 }
 
-function validateCombination(bounds: VerifyBounds, pathTo: (key: keyof VerifyBounds) => string): void {
-  const { network = 'unordered', drops = 0, duplicates = 0, synchronous, clock, symmetry = [] } = bounds
+function validateCombination(
+  bounds: VerifyBounds,
+  pathTo: (key: keyof VerifyBounds) => string,
+): void {
+  const {
+    network = 'unordered',
+    drops = 0,
+    duplicates = 0,
+    synchronous,
+    clock,
+    symmetry = [],
+  } = bounds
   const redelivers = network === 'set' || network === 'duplicating'
   if (synchronous && redelivers)
     throw invalid(

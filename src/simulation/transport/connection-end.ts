@@ -78,7 +78,10 @@ export class ConnectionEnd {
    * can be refused.
    */
   get isSocket(): boolean {
-    return this.instance.spec.definition.isReal === true || this.peer.instance.spec.definition.isReal === true
+    return (
+      this.instance.spec.definition.isReal === true ||
+      this.peer.instance.spec.definition.isReal === true
+    )
   }
 
   /** Whether it still sends and acknowledges. */

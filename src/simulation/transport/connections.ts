@@ -5,12 +5,12 @@ import { connectionName, getPeer, isConnection } from '../../node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { getMessageSize } from '../../node/sizes.ts'
-import { ConnectionEnd, type Segment, type SegmentPayload } from './connection-end.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import { ConnectionEnd, type Segment, type SegmentPayload } from './connection-end.ts'
 import type { MessageType } from './message-types.ts'
 import type { PinnedNetwork } from './pinned-network.ts'
 import { PinnedStream } from './pinned-stream.ts'
-import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Traffic } from './traffic.ts'
 import { type ConnectionDelivery, Transport } from './transport.ts'
 
@@ -52,7 +52,13 @@ export class Connections {
     this.recorder = recorder
     this.nodes = nodes
     this.lastAddress = nodes.length
-    this.transport = new Transport(eventList, recorder, network, nodes.length, pinned?.latency ?? null)
+    this.transport = new Transport(
+      eventList,
+      recorder,
+      network,
+      nodes.length,
+      pinned?.latency ?? null,
+    )
     this.pinned = pinned
     this.seed = seed
   }
@@ -67,7 +73,12 @@ export class Connections {
    * Opens a connection with the given disconnect notices. Returns its sequence number between the
    * two nodes.
    */
-  connect(from: NodeInstance, to: number, localNotice: AnyMessage, remoteNotice: AnyMessage): number {
+  connect(
+    from: NodeInstance,
+    to: number,
+    localNotice: AnyMessage,
+    remoteNotice: AnyMessage,
+  ): number {
     const peer = this.instances[to]!
     checkConnect(from.id, peer.id)
     const pair = `${from.id}~${peer.id}`
@@ -76,7 +87,13 @@ export class Connections {
     const connection = connectionName(from.id, peer.id, number)
     const sequence = ++this.lastAddress
     const createEnd = (instance: NodeInstance, notice: AnyMessage) =>
-      new ConnectionEnd(connection, instance, sequence, notice, this.createStream(connection, instance))
+      new ConnectionEnd(
+        connection,
+        instance,
+        sequence,
+        notice,
+        this.createStream(connection, instance),
+      )
     const local = createEnd(from, localNotice)
     const remote = createEnd(peer, remoteNotice)
     local.peer = remote
@@ -124,7 +141,8 @@ export class Connections {
       return
     }
     segment.payload = { type, message, call, cause: this.recorder.currentEntry }
-    if (this.transport.traffic !== null) segment.bytesLeft = getMessageSize(end.instance.spec, message)
+    if (this.transport.traffic !== null)
+      segment.bytesLeft = getMessageSize(end.instance.spec, message)
     this.transport.transmit(end)
   }
 
@@ -194,7 +212,11 @@ export class Connections {
       .flat()
       .findLast(
         ({ instance, peer, isAlive, isReceiving }) =>
-          instance.index === to && peer.instance.index === from && isAlive && isReceiving && peer.isAlive,
+          instance.index === to &&
+          peer.instance.index === from &&
+          isAlive &&
+          isReceiving &&
+          peer.isAlive,
       )
   }
 

@@ -1,8 +1,8 @@
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { MessageType } from './message-types.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { MessageType } from './message-types.ts'
 import type { Transmission } from './transmission.ts'
 
 /** A message that waits for its sender's storage. */
@@ -32,7 +32,13 @@ export class Departures {
   }
 
   /** Sends a message when the sender's storage is done. */
-  sendLater(from: NodeInstance, to: number, type: MessageType, message: AnyMessage, call: number): void {
+  sendLater(
+    from: NodeInstance,
+    to: number,
+    type: MessageType,
+    message: AnyMessage,
+    call: number,
+  ): void {
     const departure: Departure = { to, type, message, call, cause: this.recorder.currentEntry }
     if (from.durable === null) this.depart(from, departure)
     else this.outbox.push(departure)
@@ -49,12 +55,23 @@ export class Departures {
   }
 
   /** Transmits a delayed message, or drops it if the sender has crashed meanwhile. */
-  completeDeparture(from: NodeInstance, payload: unknown, isSameIncarnation: boolean, cause: number): void {
+  completeDeparture(
+    from: NodeInstance,
+    payload: unknown,
+    isSameIncarnation: boolean,
+    cause: number,
+  ): void {
     const departure = payload as Departure
     this.recorder.currentEntry = cause
     if (!isSameIncarnation) this.discard(from, departure)
     else
-      this.transmission.transmit(from.index, departure.to, departure.type, departure.message, departure.call)
+      this.transmission.transmit(
+        from.index,
+        departure.to,
+        departure.type,
+        departure.message,
+        departure.call,
+      )
   }
 
   /** The type of each message that waits in its sender. */
@@ -69,7 +86,8 @@ export class Departures {
 
   private depart(from: NodeInstance, departure: Departure): void {
     const { to, type, message, call, cause } = departure
-    if (from.busyUntil <= this.eventList.now) this.transmission.transmit(from.index, to, type, message, call)
+    if (from.busyUntil <= this.eventList.now)
+      this.transmission.transmit(from.index, to, type, message, call)
     else
       this.eventList.schedule(
         from.busyUntil,

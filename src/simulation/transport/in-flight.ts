@@ -1,9 +1,9 @@
 import type { Network } from '../../network/network.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { MessageType } from './message-types.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { LossReason } from '../recording/statistics.ts'
+import type { MessageType } from './message-types.ts'
 
 /** Applies partitions and clogs to messages that are already in flight. */
 export class InFlight {
@@ -42,7 +42,8 @@ export class InFlight {
     if (!this.network.cutsInFlight) return
     const { eventList } = this
     const isCut = (entry: number) =>
-      this.isMessage(entry) && this.network.isBlocked(eventList.getPeer(entry), eventList.getNode(entry))
+      this.isMessage(entry) &&
+      this.network.isBlocked(eventList.getPeer(entry), eventList.getNode(entry))
     // Usually there are none, so avoid sorting the queue.
     if (!eventList.listLive().some(isCut)) return
     for (const { entry } of eventList.listPending())

@@ -2,10 +2,10 @@ import type { Network } from '../../network/network.ts'
 import { checkMessage } from '../../node/argument-checks.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { Departures } from './departures.ts'
 import { type EventList, entryKinds, entryLayout } from '../loop/event-list.ts'
-import type { MessageType } from './message-types.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Departures } from './departures.ts'
+import type { MessageType } from './message-types.ts'
 import type { Transmission } from './transmission.ts'
 
 const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits } = entryLayout
@@ -57,7 +57,9 @@ export class MessageSender {
     }
 
     const behaviour =
-      network.isUniform === true && from !== to ? network.defaultBehaviour : network.getBehaviour(from, to)
+      network.isUniform === true && from !== to
+        ? network.defaultBehaviour
+        : network.getBehaviour(from, to)
     const isOpen = network.isUniform === true || !network.isBlocked(from, to)
     let latency = behaviour.latencyMin
     if (isOpen && behaviour.isDeterministic === true) network.draws.skip(from, to)

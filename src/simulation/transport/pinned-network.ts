@@ -64,7 +64,9 @@ export class PinnedDeliveries implements DeliveryPolicy {
   constructor(latency: Micros | null, pins: readonly Pin[], nodes: readonly NodeId[]) {
     const isValidTime = (value: Micros) => Number.isSafeInteger(value) && value >= 0
     if (latency !== null && !isValidTime(latency))
-      throw new UsageError(`Expected the latency of a pinned network in whole µs, 0 or more, got ${latency}.`)
+      throw new UsageError(
+        `Expected the latency of a pinned network in whole µs, 0 or more, got ${latency}.`,
+      )
     this.defaultDecision = latency === null ? null : { arrivals: [latency] }
     this.counts = new LinkMessageCounter(nodes.length)
     for (const pin of pins) {
@@ -87,7 +89,8 @@ export class PinnedDeliveries implements DeliveryPolicy {
     const nth = this.counts.next(from, to)
     const pin = this.pins.get(`${from}>${to}>${nth}`)
     return (
-      pin ?? (from === to && this.defaultDecision !== null ? this.loopbackDecision : this.defaultDecision)
+      pin ??
+      (from === to && this.defaultDecision !== null ? this.loopbackDecision : this.defaultDecision)
     )
   }
 }

@@ -5,12 +5,12 @@ import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { assignMachines, type Machine } from '../../node/machine.ts'
 import { getMessageSize } from '../../node/sizes.ts'
-import type { ConnectionEnd, SegmentPayload } from './connection-end.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { MessageType } from './message-types.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
-import type { Scenario } from '../scenario/scenario.ts'
 import type { LossReason } from '../recording/statistics.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { ConnectionEnd, SegmentPayload } from './connection-end.ts'
+import type { MessageType } from './message-types.ts'
 
 /** A message that is being transferred, or is queued for transfer. */
 interface Transfer {
@@ -98,7 +98,8 @@ export class Traffic {
   static isEnabled({ hardware, machines }: Scenario): boolean {
     const { card, uplink } = hardware
     return (
-      (card ?? uplink) !== undefined || Object.values(machines).some((machine) => machine.card !== undefined)
+      (card ?? uplink) !== undefined ||
+      Object.values(machines).some((machine) => machine.card !== undefined)
     )
   }
 
@@ -230,7 +231,8 @@ export class Traffic {
     if (this.streams.size === 0) return
     assignFairRates(this.streams.values())
     let soonest = Number.POSITIVE_INFINITY
-    for (const { bytesLeft, rate } of this.streams.values()) soonest = Math.min(soonest, bytesLeft / rate)
+    for (const { bytesLeft, rate } of this.streams.values())
+      soonest = Math.min(soonest, bytesLeft / rate)
     this.scheduleAdvance(this.lastUpdateAt + Math.max(0, Math.ceil(soonest - timeTolerance)))
   }
 

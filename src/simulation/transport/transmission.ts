@@ -2,19 +2,25 @@ import type { Network } from '../../network/network.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { getMessageSize } from '../../node/sizes.ts'
+import { corruptedCopy } from '../faults/corruption.ts'
+import type { MessageDelays } from '../faults/message-delays.ts'
+import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { ConnectionEnd } from './connection-end.ts'
 import type { Connections } from './connections.ts'
-import { corruptedCopy } from '../faults/corruption.ts'
-import { type EventList, entryKinds } from '../loop/event-list.ts'
-import type { MessageDelays } from '../faults/message-delays.ts'
 import type { MessageType } from './message-types.ts'
 import type { DeliveryDecision, DeliveryPolicy, IndexedMessage } from './pinned-network.ts'
-import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Traffic } from './traffic.ts'
 
 /** Sees each message as it is sent, and returns the message to transmit in its place. */
 interface Wiretap {
-  intercept(from: number, to: number, message: AnyMessage, call: number, isOnConnection: boolean): AnyMessage
+  intercept(
+    from: number,
+    to: number,
+    message: AnyMessage,
+    call: number,
+    isOnConnection: boolean,
+  ): AnyMessage
 }
 
 /** Decides the delivery of each message that leaves its sender, and schedules its arrivals. */
@@ -152,7 +158,8 @@ export class Transmission {
       else kind = entryKinds.corrupted
     }
     const link = network.getLink(from, to)
-    const size = behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
+    const size =
+      behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
     const arrival = link.computeArrival(behaviour, now, draw, size)
     this.schedule(arrival, kind, type, from, to, sent, call)
     const arrivals = [arrival - now]
@@ -162,7 +169,8 @@ export class Transmission {
       this.schedule(second, entryKinds.deliver, type, from, to, copy, call)
       arrivals.push(second - now)
     }
-    const damage = kind === entryKinds.corrupted ? 'detected' : sent === message ? undefined : draw >>> 0
+    const damage =
+      kind === entryKinds.corrupted ? 'detected' : sent === message ? undefined : draw >>> 0
     recorder.recordTransmission(from, to, message, arrivals, damage)
   }
 
@@ -193,7 +201,8 @@ export class Transmission {
     const behaviour = network.getBehaviour(from, to)
     if (network.isBlocked(from, to) || behaviour.loses(draw)) return
     const link = network.getLink(from, to)
-    const size = behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
+    const size =
+      behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
     link.computeArrival(behaviour, now, draw, size)
     if (behaviour.duplicates(draw)) link.computeDuplicateArrival(behaviour, now, draw, size)
   }
@@ -245,8 +254,20 @@ export class Transmission {
     message: AnyMessage,
     call: number,
   ): void {
-    if (kind === entryKinds.deliver && this.delays?.intercept(arrival, type, { from, to, message, call }))
+    if (
+      kind === entryKinds.deliver &&
+      this.delays?.intercept(arrival, type, { from, to, message, call })
+    )
       return
-    this.eventList.add(arrival, kind, to, from, call, this.recorder.currentEntry, message, type.number)
+    this.eventList.add(
+      arrival,
+      kind,
+      to,
+      from,
+      call,
+      this.recorder.currentEntry,
+      message,
+      type.number,
+    )
   }
 }

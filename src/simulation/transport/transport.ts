@@ -4,10 +4,10 @@ import type { Network } from '../../network/network.ts'
 import { type Disconnected, withDisconnectReason } from '../../node/connection.ts'
 import type { Connection } from '../../node/context.ts'
 import { getMessageSize } from '../../node/sizes.ts'
-import type { ConnectionEnd, Segment, SegmentPayload } from './connection-end.ts'
-import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
+import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { ConnectionEnd, Segment, SegmentPayload } from './connection-end.ts'
 import type { Traffic } from './traffic.ts'
 
 /** The payload of a `segment` entry: a transport-level event at one end of a connection. */
@@ -70,7 +70,8 @@ export class Transport {
     this.endsByConnection.set(local.connection, [local, remote])
     this.sendControl(local, 'connect')
     for (const end of [local, remote])
-      for (const after of end.pinned?.failure?.arrivals ?? []) this.schedule(after, 'pinned failure', end)
+      for (const after of end.pinned?.failure?.arrivals ?? [])
+        this.schedule(after, 'pinned failure', end)
     if (local.pinned?.failure && remote.pinned?.failure) return
     // Node.js programs must enable keep-alive themselves.
     if (!local.isSocket) this.schedule(this.network.timeouts.keepAlive, 'keep-alive', local)
@@ -272,7 +273,8 @@ export class Transport {
     if (!end.isAlive) return
     end.isWaiting = false
     const { unackedSince } = end
-    const isLate = unackedSince !== null && this.eventList.now - unackedSince >= this.network.timeouts.timeout
+    const isLate =
+      unackedSince !== null && this.eventList.now - unackedSince >= this.network.timeouts.timeout
     if (isLate) this.fail(end, 'timed out')
     else this.transmit(end)
   }
@@ -296,7 +298,8 @@ export class Transport {
       if (!end.isOver) this.terminate(end)
       return
     }
-    for (const each of ends) if (each.isAlive && each.segments.length === 0) this.sendControl(each, 'probe')
+    for (const each of ends)
+      if (each.isAlive && each.segments.length === 0) this.sendControl(each, 'probe')
     this.schedule(this.network.timeouts.keepAlive, 'keep-alive', end)
   }
 

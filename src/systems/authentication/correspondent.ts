@@ -61,44 +61,46 @@ function resolveCorrespondentOptions(options: CorrespondentOptions) {
   return { ...settings, rules: withBug(rules, authenticationBugs, bug ?? undefined) }
 }
 
-const node = defineNode<Correspondent, Sealed, ReturnType<typeof resolveCorrespondentOptions>, 'write'>(
-  'correspondent',
-  {
-    initial: ({ secrets, windowSize }, self) => ({
-      endpoint: newEndpoint(self, { secrets, windowSize }),
-      letters: 0,
-      log: [],
-    }),
-    persistent: ['endpoint', 'letters'],
-    boot({ endpoint }, ctx) {
-      if (!ctx.options.rules.keepsWindows()) endpoint.inbound = {}
+const node = defineNode<
+  Correspondent,
+  Sealed,
+  ReturnType<typeof resolveCorrespondentOptions>,
+  'write'
+>('correspondent', {
+  initial: ({ secrets, windowSize }, self) => ({
+    endpoint: newEndpoint(self, { secrets, windowSize }),
+    letters: 0,
+    log: [],
+  }),
+  persistent: ['endpoint', 'letters'],
+  boot({ endpoint }, ctx) {
+    if (!ctx.options.rules.keepsWindows()) endpoint.inbound = {}
+    ctx.after(ctx.options.arrivals, 'write')
+  },
+  timeout: {
+    write(state, ctx) {
+      const { endpoint, log } = state
+      const { via, changeKeyAfter, secrets } = ctx.options
       ctx.after(ctx.options.arrivals, 'write')
-    },
-    timeout: {
-      write(state, ctx) {
-        const { endpoint, log } = state
-        const { via, changeKeyAfter, secrets } = ctx.options
-        ctx.after(ctx.options.arrivals, 'write')
-        const letter = { type: 'letter', text: `letter ${++state.letters} of ${ctx.self}` }
-        const sealed = sealWithRules(ctx.options.rules, endpoint, ctx.randomPeer(), letter)
-        log.push({ fate: 'sent', sealed })
-        ctx.send(via ?? sealed.to, sealed)
-        if (state.letters % changeKeyAfter !== 0 || endpoint.keyId + 1 === secrets.length) return
-        ctx.note('a key is changed')
-        changeKey(endpoint)
-      },
-    },
-    on: {
-      sealed({ endpoint, log }, sealed, ctx) {
-        const verdict = unsealWithRules(ctx.options.rules, endpoint, sealed)
-        log.push({ fate: verdict, sealed })
-        if (verdict !== 'accepted') ctx.note(`a message is refused as ${verdict}`)
-        else if (sealed.number < endpoint.inbound[sealed.from]!.highest)
-          ctx.note('a late message is accepted')
-      },
+      const letter = { type: 'letter', text: `letter ${++state.letters} of ${ctx.self}` }
+      const sealed = sealWithRules(ctx.options.rules, endpoint, ctx.randomPeer(), letter)
+      log.push({ fate: 'sent', sealed })
+      ctx.send(via ?? sealed.to, sealed)
+      if (state.letters % changeKeyAfter !== 0 || endpoint.keyId + 1 === secrets.length) return
+      ctx.note('a key is changed')
+      changeKey(endpoint)
     },
   },
-)
+  on: {
+    sealed({ endpoint, log }, sealed, ctx) {
+      const verdict = unsealWithRules(ctx.options.rules, endpoint, sealed)
+      log.push({ fate: verdict, sealed })
+      if (verdict !== 'accepted') ctx.note(`a message is refused as ${verdict}`)
+      else if (sealed.number < endpoint.inbound[sealed.from]!.highest)
+        ctx.note('a late message is accepted')
+    },
+  },
+})
 
 /** A node that sends authenticated messages to its peers and verifies those it receives. */
 export const correspondent: NodeFactory<Correspondent, CorrespondentOptions> = withParsedOptions(

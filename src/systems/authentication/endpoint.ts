@@ -60,7 +60,13 @@ export const endpointOptions = { secrets: is.names(), windowSize: is.integer(64)
  * @throws UsageError if the options are invalid.
  */
 export function newEndpoint(self: NodeId, options: EndpointOptions): Endpoint {
-  return { ...is.settings(endpointOptions)(options, 'newEndpoint'), self, keyId: 0, sent: {}, inbound: {} }
+  return {
+    ...is.settings(endpointOptions)(options, 'newEndpoint'),
+    self,
+    keyId: 0,
+    sent: {},
+    inbound: {},
+  }
 }
 
 /** Assigns the next sequence number and computes the MAC. */
@@ -113,7 +119,11 @@ export function sealWithRules<Content extends AnyMessage>(
   return { ...message, tag: computeTag(activeRules, endpoint, message) }
 }
 
-export function unsealWithRules(activeRules: Rules, endpoint: Endpoint, sealed: Sealed): SealVerdict {
+export function unsealWithRules(
+  activeRules: Rules,
+  endpoint: Endpoint,
+  sealed: Sealed,
+): SealVerdict {
   if (!isWellFormed(sealed, endpoint)) return 'forged'
   const isAuthentic = activeRules.tagsMatch(
     sealed.tag,
@@ -124,7 +134,10 @@ export function unsealWithRules(activeRules: Rules, endpoint: Endpoint, sealed: 
   return 'forged'
 }
 
-function isWellFormed({ from, keyId, number, content, tag }: Sealed, { secrets }: Endpoint): boolean {
+function isWellFormed(
+  { from, keyId, number, content, tag }: Sealed,
+  { secrets }: Endpoint,
+): boolean {
   return (
     [from, tag, content?.type].every((text) => typeof text === 'string') &&
     [keyId, number].every(Number.isSafeInteger) &&
@@ -136,7 +149,9 @@ function admit({ inbound, windowSize }: Endpoint, { from, keyId, number }: Seale
   inbound[from] ??= { ...newWindow(), firstUnderKey: {} }
   const window = inbound[from]
   if (
-    Object.entries(window.firstUnderKey).some(([laterKeyId, first]) => +laterKeyId > keyId && number >= first)
+    Object.entries(window.firstUnderKey).some(
+      ([laterKeyId, first]) => +laterKeyId > keyId && number >= first,
+    )
   )
     return 'under a retired key'
   if (!isFresh(window, number, windowSize))

@@ -35,7 +35,9 @@ export interface Meddler {
 const maxRecorded = 8
 const forgedContent = { type: 'letter', text: 'pay the meddler' }
 
-const tricks: Readonly<Record<Trick, (sealed: Sealed, random: Random, thirdParty: NodeId) => Sealed>> = {
+const tricks: Readonly<
+  Record<Trick, (sealed: Sealed, random: Random, thirdParty: NodeId) => Sealed>
+> = {
   replay: (sealed) => sealed,
   renumber: (sealed, random) => ({ ...sealed, number: sealed.number + random.int(1, 1_000) }),
   redirect: (sealed, _random, to) => ({ ...sealed, to }),
@@ -54,7 +56,8 @@ const allTricks = Object.keys(tricks) as Trick[]
 const parseOptions = is.settings({
   tricks: is.satisfying<readonly Trick[]>(
     `a list of some of ${allTricks.join(', ')}`,
-    (value) => Array.isArray(value) && value.length > 0 && value.every((trick) => allTricks.includes(trick)),
+    (value) =>
+      Array.isArray(value) && value.length > 0 && value.every((trick) => allTricks.includes(trick)),
     allTricks,
   ),
   often: is.perMillion(500_000),

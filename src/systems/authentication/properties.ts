@@ -41,12 +41,15 @@ export const authenticity: Property = defineLogProperty(
 )
 
 /** No message is accepted twice, even under a different number. */
-export const noReplay: Property = defineLogProperty('no replay', (times, { fate, sealed }, { self }) => {
-  if (fate !== 'accepted') return null
-  const letter = describeLetter(sealed, self)
-  times[letter] = (times[letter] ?? 0) + 1
-  return times[letter] === 1 || `${letter} is accepted twice`
-})
+export const noReplay: Property = defineLogProperty(
+  'no replay',
+  (times, { fate, sealed }, { self }) => {
+    if (fate !== 'accepted') return null
+    const letter = describeLetter(sealed, self)
+    times[letter] = (times[letter] ?? 0) + 1
+    return times[letter] === 1 || `${letter} is accepted twice`
+  },
+)
 
 /**
  * An unmodified message is accepted, unless it is a duplicate or has fallen out of the replay
@@ -62,7 +65,8 @@ export const honestMessagesGetThrough: Property = defineLogProperty(
     if (fate === 'sent' || !(pendingKey in notes)) return null
     const channel = `${from} ${self}`
     const highest = notes[channel] ?? 0
-    if (fate !== 'accepted') return number <= highest - windowSize || `${letter} is refused as ${fate}`
+    if (fate !== 'accepted')
+      return number <= highest - windowSize || `${letter} is refused as ${fate}`
     delete notes[pendingKey]
     notes[channel] = Math.max(highest, number)
     return true

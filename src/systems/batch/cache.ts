@@ -25,7 +25,12 @@ export function readCached(cache: Cache, id: string): Chunk | null {
  * the same dataset: a scan of an oversized dataset would evict each partition just before it is
  * needed.
  */
-export function cachePartition(cache: Cache, id: string, chunk: Chunk, size: Bytes): string[] | null {
+export function cachePartition(
+  cache: Cache,
+  id: string,
+  chunk: Chunk,
+  size: Bytes,
+): string[] | null {
   const name = getDatasetId(id)
   const dataset = cache[name] ?? { bytes: 0, ids: [], chunks: {} }
   if (dataset.bytes + chunk.bytes > size) return null

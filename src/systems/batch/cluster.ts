@@ -65,7 +65,10 @@ export interface BatchClusterOptions extends SchedulerOptions {
   readonly hdfs?: Omit<HdfsOptions<NodeId, boolean>, 'racks' | 'files'>
 }
 
-/** The nodes and machines of a cluster, for a scenario. The machine `m1` has the worker `w1` and the DataNode `d1`. */
+/**
+ * The nodes and machines of a cluster, for a scenario. The machine `m1` has the worker `w1` and the
+ * DataNode `d1`.
+ */
 export interface BatchCluster<Masters, WorkerState> {
   readonly nodes: Masters &
     Readonly<Record<`w${number}`, NodeSpec<WorkerState>>> &
@@ -97,11 +100,13 @@ export const clusterValidators = {
   hdfs: is.record(is.anything),
 }
 
-export const isPath = (value: unknown): boolean => typeof value === 'string' && /^(\/[^/\s]+)+$/.test(value)
+export const isPath = (value: unknown): boolean =>
+  typeof value === 'string' && /^(\/[^/\s]+)+$/.test(value)
 
 export const validatePath = is.satisfying("a path such as '/in/words'", isPath)
 
-const isInDirectory = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
+const isInDirectory = (path: string, directory: string): boolean =>
+  `${path}/`.startsWith(`${directory}/`)
 
 /** The records of a file, or of all files in a directory. */
 export function readRecords(files: Readonly<Record<string, Records>>, path: string): Records {
@@ -172,5 +177,8 @@ export function createBatchCluster<Name extends NodeId, Master, WorkerState>(
     ...Object.fromEntries(workers.map((id) => [id, workerSpec])),
     ...hdfs.nodes,
   }
-  return { nodes, machines, workers, files } as BatchCluster<Record<Name, NodeSpec<Master>>, WorkerState>
+  return { nodes, machines, workers, files } as BatchCluster<
+    Record<Name, NodeSpec<Master>>,
+    WorkerState
+  >
 }

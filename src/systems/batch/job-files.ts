@@ -64,7 +64,12 @@ export function findSplits(
   if (paths.length === 0) ctx.work(0, { type: 'splitsFound', job, splits: [] })
   else state.searches[job] = { id: search, splits: paths.map(() => []), unanswered: paths.length }
   for (const [input, path] of paths.entries())
-    requestHdfs(state, { type: 'list', path }, { step: 'search', job, search, input, path, file: 0 }, ctx)
+    requestHdfs(
+      state,
+      { type: 'list', path },
+      { step: 'search', job, search, input, path, file: 0 },
+      ctx,
+    )
 }
 
 function onSearchResponse(
@@ -105,7 +110,10 @@ const formatPartName = (task: number, attempt: AttemptId) =>
   `part-${String(task).padStart(5, '0')}-${attempt}`
 
 /** An attempt's temporary path and its path once committed. */
-export function getPartPaths({ staging }: PendingOutput, { id, index }: Pick<Attempt, 'id' | 'index'>) {
+export function getPartPaths(
+  { staging }: PendingOutput,
+  { id, index }: Pick<Attempt, 'id' | 'index'>,
+) {
   return {
     to: 'file',
     temporary: `${staging}/attempts/${id}`,
@@ -129,13 +137,21 @@ export function arbitrateCommit(
   if (mayCommit(committer)) {
     output.committers[index] = id
     ctx.reply({ type: 'canCommit', attempt: id })
-  } else if (committer !== null && committer !== 'being fenced' && !(committer in state.scheduler.attempts)) {
+  } else if (
+    committer !== null &&
+    committer !== 'being fenced' &&
+    !(committer in state.scheduler.attempts)
+  ) {
     ctx.note('a lost committer is fenced')
     output.committers[index] = 'being fenced'
     // The lost attempt may have renamed its file or be about to. Deleting in this order covers both
     // cases.
     const { temporary, path } = getPartPaths(output, { id: committer, index })
-    fence(state, { step: 'fence', job, staging: output.staging, task: index, left: [temporary, path] }, ctx)
+    fence(
+      state,
+      { step: 'fence', job, staging: output.staging, task: index, left: [temporary, path] },
+      ctx,
+    )
   } else if (committer !== id) ctx.note('a second attempt may not commit')
 }
 
@@ -154,13 +170,27 @@ function fence(
 /** Completes with the self-message `outputCommitted` or `filesRefused`. */
 export function commitOutput(state: BatchMaster, job: number, ctx: MasterContext): void {
   const { staging, path } = state.outputs[job]!
-  requestHdfs(state, { type: 'rename', path: `${staging}/committed`, to: path }, { step: 'commit', job }, ctx)
+  requestHdfs(
+    state,
+    { type: 'rename', path: `${staging}/committed`, to: path },
+    { step: 'commit', job },
+    ctx,
+  )
 }
 
-function onCommitResponse(state: BatchMaster, response: HdfsAnswer, job: number, ctx: MasterContext): void {
+function onCommitResponse(
+  state: BatchMaster,
+  response: HdfsAnswer,
+  job: number,
+  ctx: MasterContext,
+): void {
   const { path, committers } = state.outputs[job]!
   if (response.type === 'refused')
-    ctx.work(0, { type: 'filesRefused', job, error: `HDFS refuses the output ${path}: ${response.why}` })
+    ctx.work(0, {
+      type: 'filesRefused',
+      job,
+      error: `HDFS refuses the output ${path}: ${response.why}`,
+    })
   else
     ctx.work(0, {
       type: 'outputCommitted',

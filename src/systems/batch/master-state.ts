@@ -2,7 +2,11 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Context } from '../../node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import { getSubmitTime } from '../../protocols/scheduling/options.ts'
-import { newScheduler, type Scheduler, type SchedulerTimeout } from '../../protocols/scheduling/state.ts'
+import {
+  newScheduler,
+  type Scheduler,
+  type SchedulerTimeout,
+} from '../../protocols/scheduling/state.ts'
 import type { BatchSettings } from './cluster.ts'
 import type { BatchMessage, Split } from './messages.ts'
 
@@ -15,7 +19,9 @@ export interface JobOutcome<Result = unknown> {
   readonly took: Micros
   /** The reason for failure; `null` on success. */
   readonly error: string | null
-  /** The counters of a MapReduce job, or what a Spark program has returned; `null` after a failure. */
+  /**
+   * The counters of a MapReduce job, or what a Spark program has returned; `null` after a failure.
+   */
   readonly result: Result | null
 }
 
@@ -38,7 +44,10 @@ export interface BatchMaster<Result = unknown> {
    * Pending split look-ups by job: splits by input and file, and the number of outstanding
    * responses.
    */
-  readonly searches: Record<number, { readonly id: number; readonly splits: Split[][][]; unanswered: number }>
+  readonly searches: Record<
+    number,
+    { readonly id: number; readonly splits: Split[][][]; unanswered: number }
+  >
   readonly outputs: Record<number, PendingOutput>
   /** A counter that distinguishes look-ups and outputs from earlier ones of the same job. */
   serial: number

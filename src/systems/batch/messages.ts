@@ -14,7 +14,9 @@ export interface StoredInput {
 }
 
 /** The source of one input slot of a task: a worker, or an HDFS file or block. */
-export type Input = StoredInput | { readonly slot: number; readonly path: string; readonly block?: number }
+export type Input =
+  | StoredInput
+  | { readonly slot: number; readonly path: string; readonly block?: number }
 
 /** The framework-independent description of a task. */
 export interface BatchTask {
@@ -49,7 +51,11 @@ export type BatchMessage =
   | SchedulingMessage
   // Between a master and its workers.
   | { readonly type: 'moreInputs'; readonly attempt: AttemptId; readonly inputs: readonly Input[] }
-  | { readonly type: 'fetchFailed'; readonly attempt: AttemptId; readonly inputs: readonly StoredInput[] }
+  | {
+      readonly type: 'fetchFailed'
+      readonly attempt: AttemptId
+      readonly inputs: readonly StoredInput[]
+    }
   | { readonly type: 'shuffled'; readonly attempt: AttemptId }
   | { readonly type: 'commitPending'; readonly attempt: AttemptId }
   | { readonly type: 'canCommit'; readonly attempt: AttemptId }
@@ -58,13 +64,29 @@ export type BatchMessage =
   | { readonly type: 'evicted'; readonly ids: readonly string[] }
   // Between workers.
   | { readonly type: 'fetch'; readonly request: string; readonly inputs: readonly StoredInput[] }
-  | { readonly type: 'fetched'; readonly request: string; readonly chunks: readonly (Chunk | null)[] }
+  | {
+      readonly type: 'fetched'
+      readonly request: string
+      readonly chunks: readonly (Chunk | null)[]
+    }
   // From a node to itself.
-  | { readonly type: 'served'; readonly request: string; readonly chunks: readonly (Chunk | null)[] }
-  | { readonly type: 'readLocally'; readonly request: string; readonly chunks: readonly (Chunk | null)[] }
+  | {
+      readonly type: 'served'
+      readonly request: string
+      readonly chunks: readonly (Chunk | null)[]
+    }
+  | {
+      readonly type: 'readLocally'
+      readonly request: string
+      readonly chunks: readonly (Chunk | null)[]
+    }
   | { readonly type: 'computed'; readonly attempt: AttemptId }
   | { readonly type: 'spilled'; readonly attempt: AttemptId }
-  | { readonly type: 'splitsFound'; readonly job: number; readonly splits: readonly (readonly Split[])[] }
+  | {
+      readonly type: 'splitsFound'
+      readonly job: number
+      readonly splits: readonly (readonly Split[])[]
+    }
   | { readonly type: 'outputCommitted'; readonly job: number; readonly files: readonly string[] }
   | { readonly type: 'filesRefused'; readonly job: number; readonly error: string }
 

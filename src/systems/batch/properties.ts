@@ -21,7 +21,9 @@ export function readOutputParts(
   nodes: WatchedNodes,
   path: string,
 ): { path: string; records: Records | null }[] {
-  const owningNameNode = getStates<NameNode>(nodes, nameNode).find((state) => filesAt(state, path).length > 0)
+  const owningNameNode = getStates<NameNode>(nodes, nameNode).find(
+    (state) => filesAt(state, path).length > 0,
+  )
   if (owningNameNode === undefined) return []
   const dataNodes = getStates<DataNode>(nodes, dataNode)
   return filesAt(owningNameNode, path).map((file) => ({

@@ -29,17 +29,21 @@ function freezeAndMeasure(value: unknown): Bytes {
       `Expected records of plain data (strings, numbers, lists, objects), got a ${value.constructor.name}; use a list or an object instead.`,
     )
   let size = 0
-  for (const part of Array.isArray(value) ? value : Object.values(value)) size += freezeAndMeasure(part)
+  for (const part of Array.isArray(value) ? value : Object.values(value))
+    size += freezeAndMeasure(part)
   Object.freeze(value)
   return size
 }
 
 function isPlain(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false
-  return Array.isArray(value) || (Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype
+  return (
+    Array.isArray(value) || (Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype
+  )
 }
 
-export const sumBytes = (chunks: readonly Chunk[]): Bytes => chunks.reduce((sum, { bytes }) => sum + bytes, 0)
+export const sumBytes = (chunks: readonly Chunk[]): Bytes =>
+  chunks.reduce((sum, { bytes }) => sum + bytes, 0)
 
 /** Equivalent to `flat()`, but several times faster. */
 export function flatten<Item>(lists: readonly (readonly Item[])[]): Item[] {
@@ -81,7 +85,9 @@ export function compareKeys(a: SortKey, b: SortKey): number {
  * Partitions keys into ranges that each hold about an equal share of `sample`, so that
  * concatenating the sorted partitions gives sorted output.
  */
-export function rangePartition(sample: readonly SortKey[]): (key: SortKey, partitions: number) => number {
+export function rangePartition(
+  sample: readonly SortKey[],
+): (key: SortKey, partitions: number) => number {
   const sorted = sample.toSorted(compareKeys)
   return (key, partitions) => {
     const below = findInsertionIndex(sorted, (other) => compareKeys(other, key) <= 0)
@@ -90,7 +96,9 @@ export function rangePartition(sample: readonly SortKey[]): (key: SortKey, parti
 }
 
 /** Groups values by key, with keys in order of first appearance. */
-export function groupByKey<Key, Value>(pairs: readonly (readonly [Key, Value])[]): [Key, Value[]][] {
+export function groupByKey<Key, Value>(
+  pairs: readonly (readonly [Key, Value])[],
+): [Key, Value[]][] {
   const groups = new Map<unknown, [Key, Value[]]>()
   for (const pair of pairs) {
     const identity = toMapKey(getKey(pair))

@@ -26,7 +26,8 @@ function isApproximatelyEqual(a: unknown, b: unknown): boolean {
   )
 }
 
-const formatBriefly = (value: unknown) => (value === undefined ? 'nothing' : formatValue(value)).slice(0, 200)
+const formatBriefly = (value: unknown) =>
+  (value === undefined ? 'nothing' : formatValue(value)).slice(0, 200)
 
 /**
  * Describes how the cluster's result differs from the sequential one; `null` if only by rounding.
@@ -37,6 +38,8 @@ export function describeMismatch(actual: unknown, expected: unknown): string | n
     return `${formatBriefly(actual)}, where one machine gets ${formatBriefly(expected)}`
   if (actual.length !== expected.length)
     return `${actual.length} records, where one machine gets ${expected.length}`
-  const mismatchIndex = actual.findIndex((record, index) => !isApproximatelyEqual(record, expected[index]))
+  const mismatchIndex = actual.findIndex(
+    (record, index) => !isApproximatelyEqual(record, expected[index]),
+  )
   return `${formatBriefly(actual[mismatchIndex])} as record ${mismatchIndex}, where one machine gets ${formatBriefly(expected[mismatchIndex])}`
 }

@@ -12,7 +12,9 @@ export function fetchInputs(
   requested: readonly StoredInput[],
   ctx: WorkerContext,
 ): void {
-  for (const [worker, inputs] of groupByKey(requested.map((input) => [input.worker, input] as const))) {
+  for (const [worker, inputs] of groupByKey(
+    requested.map((input) => [input.worker, input] as const),
+  )) {
     const request = `f${++state.fetchCount}`
     state.sources[worker] ??= {
       connection: worker === ctx.self ? null : ctx.connect(worker),
@@ -47,7 +49,12 @@ export function readStored(
   else ctx.work(diskBytes === 0 ? 0 : { disk: diskBytes }, { type, request, chunks })
 }
 
-export function fillSlot({ attempts }: BatchWorker, id: AttemptId, slot: number, chunk: Chunk): void {
+export function fillSlot(
+  { attempts }: BatchWorker,
+  id: AttemptId,
+  slot: number,
+  chunk: Chunk,
+): void {
   const attempt = attempts[id]
   if (attempt?.phase !== 'reading' || attempt.chunks[slot] !== null) return
   attempt.chunks[slot] = chunk

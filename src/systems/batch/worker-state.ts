@@ -21,7 +21,10 @@ export interface RunningAttempt {
 /** A worker that this one fetches from, possibly itself. */
 export interface Source {
   readonly connection: Connection | null
-  readonly fetches: Record<string, { readonly attempt: AttemptId; readonly inputs: readonly StoredInput[] }>
+  readonly fetches: Record<
+    string,
+    { readonly attempt: AttemptId; readonly inputs: readonly StoredInput[] }
+  >
   unansweredPings: number
 }
 

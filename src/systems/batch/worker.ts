@@ -121,7 +121,9 @@ export function defineBatchWorker<
     running.phase = 'computing'
     running.chunks = output
     running.report =
-      computation.type === 'succeeded' ? { type: 'succeeded', facts: computation.facts, result } : computation
+      computation.type === 'succeeded'
+        ? { type: 'succeeded', facts: computation.facts, result }
+        : computation
     const cost =
       (seconds(1) * (sumBytes(input) + sumBytes(output))) / speed +
       (computation.type === 'succeeded' ? computation.cost : 0)
@@ -135,7 +137,8 @@ export function defineBatchWorker<
     const chunks = running.chunks as Chunk[]
     running.phase = 'writing'
     if (running.report!.type === 'failed' || output.to === 'master') report(state, ctx, attempt)
-    else if (output.to === 'disk') ctx.work({ disk: sumBytes(chunks) }, { type: 'spilled', attempt })
+    else if (output.to === 'disk')
+      ctx.work({ disk: sumBytes(chunks) }, { type: 'spilled', attempt })
     else requestHdfs(state, attempt, { type: 'put', path: output.temporary, ...chunks[0]! }, ctx)
   }
 
@@ -198,7 +201,8 @@ export function defineBatchWorker<
       moreInputs: read,
       fetch: (state, message, ctx) => readStored(state, message, 'served', ctx),
       served: (_state, message, ctx) => ctx.reply({ ...message, type: 'fetched' }),
-      fetched: (state, message, ctx) => computeIfReady(state, endFetch(state, ctx.from, message, ctx), ctx),
+      fetched: (state, message, ctx) =>
+        computeIfReady(state, endFetch(state, ctx.from, message, ctx), ctx),
       readLocally: (state, message, ctx) =>
         computeIfReady(state, endFetch(state, ctx.self, message, ctx), ctx),
       computed: write,

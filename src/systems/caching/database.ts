@@ -60,7 +60,8 @@ const parseOptions = is.settings({
   bug: is.nullable(is.oneOf(['leaves-invalidation-to-writers'])),
 })
 
-const resolveDatabaseOptions = (options: DatabaseOptions) => withRules(parseOptions(options, 'database'))
+const resolveDatabaseOptions = (options: DatabaseOptions) =>
+  withRules(parseOptions(options, 'database'))
 type Settings = ReturnType<typeof resolveDatabaseOptions>
 type Ctx = Context<CachingMessage, Settings, 'ship'>
 
@@ -73,7 +74,13 @@ const maxBatchSize = 1_000
  */
 export const database: NodeFactory<Database, DatabaseOptions> = withParsedOptions(
   defineNode<Database, CachingMessage, Settings, 'ship'>('cached-database', {
-    initial: ({ isReplica }) => ({ isReplica, log: [], versions: {}, confirmed: {}, isShipping: false }),
+    initial: ({ isReplica }) => ({
+      isReplica,
+      log: [],
+      versions: {},
+      confirmed: {},
+      isShipping: false,
+    }),
     persistent: ['log', 'confirmed'],
     logs: ['log'],
     steady: ['ship'],
@@ -84,7 +91,8 @@ export const database: NodeFactory<Database, DatabaseOptions> = withParsedOption
     },
     on: {
       read: (_state, { id, key }, ctx) => ctx.work(ctx.options.work, { type: 'looked', id, key }),
-      looked: ({ versions }, { id, key }, ctx) => ctx.reply({ type: 'row', id, version: versions[key] ?? 0 }),
+      looked: ({ versions }, { id, key }, ctx) =>
+        ctx.reply({ type: 'row', id, version: versions[key] ?? 0 }),
       write(state, { id, key, marker }, ctx) {
         if (state.isReplica)
           throw new UsageError(

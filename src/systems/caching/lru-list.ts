@@ -25,7 +25,12 @@ export interface Items {
 /**
  * Inserts an item as the most recently used, evicting the least recently used one if over capacity.
  */
-export function put(items: Items, key: string, item: Omit<Item, 'older' | 'newer'>, capacity: number): void {
+export function put(
+  items: Items,
+  key: string,
+  item: Omit<Item, 'older' | 'newer'>,
+  capacity: number,
+): void {
   const { version, expiresAt, isDeleted } = item
   remove(items, key)
   items.byKey[key] = { version, expiresAt, isDeleted, older: items.newest, newer: null }

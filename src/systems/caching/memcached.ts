@@ -74,10 +74,13 @@ const parseOptions = is.settings({
   staleFor: is.time(seconds(1), 0),
   holdOff: is.time(seconds(2), 0),
   markerFor: is.time(seconds(10)),
-  bug: is.nullable(is.oneOf(['stores-without-a-token', 'leases-to-every-miss', 'adds-without-hold-off'])),
+  bug: is.nullable(
+    is.oneOf(['stores-without-a-token', 'leases-to-every-miss', 'adds-without-hold-off']),
+  ),
 })
 
-const resolveMemcachedOptions = (options: MemcachedOptions) => withRules(parseOptions(options, 'memcached'))
+const resolveMemcachedOptions = (options: MemcachedOptions) =>
+  withRules(parseOptions(options, 'memcached'))
 type Settings = ReturnType<typeof resolveMemcachedOptions>
 type Ctx = Context<CachingMessage, Settings, never>
 
@@ -98,15 +101,18 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
     on: {
       get: (state, { id, key }, ctx) =>
         ctx.reply(tryHit(state, id, key, ctx) ?? leaseOrWait(state, id, key, ctx)),
-      peek: (state, { id, key }, ctx) => ctx.reply(tryHit(state, id, key, ctx) ?? { type: 'miss', id }),
+      peek: (state, { id, key }, ctx) =>
+        ctx.reply(tryHit(state, id, key, ctx) ?? { type: 'miss', id }),
       set(state, { key, version, token }, ctx) {
-        if (ctx.options.rules.acceptsSet(state.leases[key]?.token === token)) store(state, key, version, ctx)
+        if (ctx.options.rules.acceptsSet(state.leases[key]?.token === token))
+          store(state, key, version, ctx)
         else ctx.note('a set is refused')
       },
       add(state, { id, key, version }, ctx) {
         const isHeldOff = ctx.steadyNow < (state.heldOffUntil[key] ?? ctx.steadyNow)
         const isAdded =
-          getUnexpiredItem(state, key, ctx)?.isDeleted !== false && ctx.options.rules.acceptsAdd(isHeldOff)
+          getUnexpiredItem(state, key, ctx)?.isDeleted !== false &&
+          ctx.options.rules.acceptsAdd(isHeldOff)
         if (isAdded) store(state, key, version, ctx)
         ctx.note(isAdded ? 'a warm value is added' : 'an add is refused')
         ctx.reply(isAdded ? { type: 'added', id, version } : { type: 'notAdded', id })
@@ -128,7 +134,9 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
         for (const { key, marker } of writes.slice(Math.max(0, state.position - after))) {
           invalidate(state, key, ctx)
           if (key in state.markers)
-            state.markers[key] = getActiveMarkers(state, key, ctx).filter(({ name }) => name !== marker)
+            state.markers[key] = getActiveMarkers(state, key, ctx).filter(
+              ({ name }) => name !== marker,
+            )
         }
         state.position = Math.max(state.position, after + writes.length)
         ctx.reply({ type: 'caughtUp', position: state.position })

@@ -24,41 +24,51 @@ function recordNewWrites(writes: WriteOrder, { log }: Database): null {
   return null
 }
 
-/** No cache stores a value after the invalidation of a later write has reached it through the log. */
-export const noStaleSet: Property = createMemoryProperty('no stale set', [database.kind, memcached.kind], {
-  memory: createWriteOrder,
-  observer:
-    () =>
-    (writes, rawState, { id }) => {
-      const state = rawState as Database | Memcached
-      if ('log' in state) return recordNewWrites(writes, state)
-      const { lastKey, items, position } = state
-      const item = items.byKey[lastKey]
-      if (item === undefined || item.isDeleted || position === 0) return null
-      const next = writes.next[`${lastKey}@${item.version}`]
-      return (
-        next === undefined ||
-        next > position ||
-        `${id} has version ${item.version} of ${lastKey}, after the invalidation for version ${next}`
-      )
-    },
-})
+/**
+ * No cache stores a value after the invalidation of a later write has reached it through the log.
+ */
+export const noStaleSet: Property = createMemoryProperty(
+  'no stale set',
+  [database.kind, memcached.kind],
+  {
+    memory: createWriteOrder,
+    observer:
+      () =>
+      (writes, rawState, { id }) => {
+        const state = rawState as Database | Memcached
+        if ('log' in state) return recordNewWrites(writes, state)
+        const { lastKey, items, position } = state
+        const item = items.byKey[lastKey]
+        if (item === undefined || item.isDeleted || position === 0) return null
+        const next = writes.next[`${lastKey}@${item.version}`]
+        return (
+          next === undefined ||
+          next > position ||
+          `${id} has version ${item.version} of ${lastKey}, after the invalidation for version ${next}`
+        )
+      },
+  },
+)
 
 /** Until a key is filled or deleted, a cache issues at most one token for it per `leaseFor`. */
-export const oneFillAtATime: Property = createMemoryProperty('one fill at a time', [memcached.kind], {
-  memory: () => ({}),
-  observer:
-    () =>
-    (_memory, state, { id }) => {
-      const { leases, lastKey, leaseFor } = state as Memcached
-      if (leases[lastKey] === undefined) return null
-      const { granted, since, at } = leases[lastKey]
-      return (
-        (granted - 1) * leaseFor <= at - since ||
-        `${id} gave out ${granted} tokens for ${lastKey} in ${formatTime(at - since)}`
-      )
-    },
-})
+export const oneFillAtATime: Property = createMemoryProperty(
+  'one fill at a time',
+  [memcached.kind],
+  {
+    memory: () => ({}),
+    observer:
+      () =>
+      (_memory, state, { id }) => {
+        const { leases, lastKey, leaseFor } = state as Memcached
+        if (leases[lastKey] === undefined) return null
+        const { granted, since, at } = leases[lastKey]
+        return (
+          (granted - 1) * leaseFor <= at - since ||
+          `${id} gave out ${granted} tokens for ${lastKey} in ${formatTime(at - since)}`
+        )
+      },
+  },
+)
 
 /**
  * A web server never reads a version older than its own last write. Guaranteed only while its

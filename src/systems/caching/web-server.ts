@@ -5,7 +5,11 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
 import type { CachingMessage } from './messages.ts'
-import { resolveWebServerOptions, type WebServerOptions, type WebServerSettings } from './web-options.ts'
+import {
+  resolveWebServerOptions,
+  type WebServerOptions,
+  type WebServerSettings,
+} from './web-options.ts'
 
 /** A read in progress. */
 export interface CachedRead {
@@ -48,7 +52,14 @@ type Ctx = Context<CachingMessage, WebServerSettings, Timeout>
  */
 export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOptions(
   defineNode<WebServer, CachingMessage, WebServerSettings, Timeout>('web-server', {
-    initial: () => ({ boots: 0, lastId: 0, reads: {}, writes: {}, ownVersions: {}, lastRead: null }),
+    initial: () => ({
+      boots: 0,
+      lastId: 0,
+      reads: {},
+      writes: {},
+      ownVersions: {},
+      lastRead: null,
+    }),
     persistent: ['boots'],
     steady: ['read', 'write'],
     boot(state, ctx) {
@@ -87,8 +98,12 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
         } else readDatabase(state, read, isMarked, ctx)
       }),
       miss: createReadHandler((state, read, _miss, ctx) => readDatabase(state, read, false, ctx)),
-      notAdded: createReadHandler((state, read, _refusal, ctx) => readDatabase(state, read, false, ctx)),
-      added: createReadHandler((state, read, { version }, ctx) => finishRead(state, read, version, ctx)),
+      notAdded: createReadHandler((state, read, _refusal, ctx) =>
+        readDatabase(state, read, false, ctx),
+      ),
+      added: createReadHandler((state, read, { version }, ctx) =>
+        finishRead(state, read, version, ctx),
+      ),
       row: createReadHandler((state, read, { version }, ctx) => {
         const { cache, key, token } = read
         if (token !== null) ctx.send(cache, { type: 'set', key, version, token })
@@ -123,7 +138,15 @@ function onArrival(state: WebServer, ctx: Ctx): void {
     const ownVersion = state.ownVersions[key] ?? 0
     sendGet(
       state,
-      { key, since: ctx.steadyNow, ownVersion, step: 'get', cache: caches(key), token: null, waits: 0 },
+      {
+        key,
+        since: ctx.steadyNow,
+        ownVersion,
+        step: 'get',
+        cache: caches(key),
+        token: null,
+        waits: 0,
+      },
       ctx,
     )
   }
@@ -146,12 +169,21 @@ function createReadHandler<Response extends { readonly id: number }>(
 }
 
 /** Starts a step's timeout and returns the id for its request. */
-function beginReadStep(state: WebServer, read: CachedRead, step: CachedRead['step'], ctx: Ctx): number {
+function beginReadStep(
+  state: WebServer,
+  read: CachedRead,
+  step: CachedRead['step'],
+  ctx: Ctx,
+): number {
   const { waitFor, databaseTimeout, cacheTimeout } = ctx.options
   const id = ++state.lastId
   read.step = step
   state.reads[id] = read
-  ctx.after(step === 'wait' ? waitFor : step === 'database' ? databaseTimeout : cacheTimeout, 'read', `${id}`)
+  ctx.after(
+    step === 'wait' ? waitFor : step === 'database' ? databaseTimeout : cacheTimeout,
+    'read',
+    `${id}`,
+  )
   return id
 }
 
@@ -206,7 +238,8 @@ function startNextWriteStep(state: WebServer, write: CachedWrite, ctx: Ctx): voi
   const id = ++state.lastId
   state.writes[id] = write
   if (type === 'write') ctx.send(master ?? database, { type, id, key, marker })
-  else ctx.send(caches(key), type === 'mark' ? { type, id, key, marker: marker! } : { type, id, key })
+  else
+    ctx.send(caches(key), type === 'mark' ? { type, id, key, marker: marker! } : { type, id, key })
   ctx.after(type === 'write' ? databaseTimeout : cacheTimeout, 'write', `${id}`)
 }
 

@@ -20,7 +20,8 @@ export const cassandraBugs = {
   },
   'purges-what-one-never-got': {
     id: 'CA4',
-    brokenRule: 'A tombstone is purged after its grace period although a replica never received it.',
+    brokenRule:
+      'A tombstone is purged after its grace period although a replica never received it.',
     violates: 'deleted data stays deleted',
     rules: { mayPurge: () => true },
   },
@@ -51,7 +52,8 @@ export const cassandraBugs = {
   },
   'coordinators-use-their-own-ring': {
     id: 'CA9',
-    brokenRule: 'While a node joins, each coordinator picks replicas from its own version of the ring.',
+    brokenRule:
+      'While a node joins, each coordinator picks replicas from its own version of the ring.',
     violates: 'linearizability',
     rules: { isSameRing: () => true, mayGoOn: () => true },
   },

@@ -14,15 +14,10 @@ import {
 import { handleHintAck } from './hints.ts'
 import type { CassandraMessage, Messages, Statement, StatementResponse } from './messages.ts'
 import {
-  advanceRingChange,
-  createMovingState,
-  decommission,
-  handleRingKnown,
-  handleStream,
-  handleStreamAck,
-  takeAgreedRing,
-} from './ring-changes.ts'
-import { type CassandraOptions, type CassandraSettings, resolveCassandraOptions } from './options.ts'
+  type CassandraOptions,
+  type CassandraSettings,
+  resolveCassandraOptions,
+} from './options.ts'
 import { handleCommit, handlePrepare, handlePropose } from './paxos-acceptor.ts'
 import {
   coordinateRead,
@@ -31,9 +26,31 @@ import {
   retrySpeculatively,
   sendRead,
 } from './reads.ts'
-import { compareTrees, handleSync, handleSynced, handleValidation, markRepaired, repair } from './repair.ts'
-import { handleHint, handleMutation, handleRead, purgeTombstones, scheduleAllPurges } from './replica.ts'
+import {
+  compareTrees,
+  handleSync,
+  handleSynced,
+  handleValidation,
+  markRepaired,
+  repair,
+} from './repair.ts'
+import {
+  handleHint,
+  handleMutation,
+  handleRead,
+  purgeTombstones,
+  scheduleAllPurges,
+} from './replica.ts'
 import { createInitialRing, type Ring } from './ring.ts'
+import {
+  advanceRingChange,
+  createMovingState,
+  decommission,
+  handleRingKnown,
+  handleStream,
+  handleStreamAck,
+  takeAgreedRing,
+} from './ring-changes.ts'
 import { type CassandraNode, type Ctx, endRequest, respond, type Timeout } from './state.ts'
 import { dropUnownedKeys, streamKeysTo } from './streaming.ts'
 import {
@@ -168,14 +185,20 @@ export const cassandra: NodeFactory<CassandraNode, CassandraOptions> = Object.as
  * Wraps a statement handler so that it replies `unavailable` while the node has no ring or has
  * left.
  */
-function whenReady<S extends Statement>(coordinate: (state: CassandraNode, statement: S, ctx: Ctx) => void) {
+function whenReady<S extends Statement>(
+  coordinate: (state: CassandraNode, statement: S, ctx: Ctx) => void,
+) {
   return (state: CassandraNode, statement: S, ctx: Ctx) => {
     if (state.ring === null || state.hasLeft) ctx.reply({ type: 'unavailable' })
     else coordinate(state, statement, ctx)
   }
 }
 
-function handleRingProposalResult(state: CassandraNode, message: StatementResponse, ctx: Ctx): void {
+function handleRingProposalResult(
+  state: CassandraNode,
+  message: StatementResponse,
+  ctx: Ctx,
+): void {
   const ring = takeAgreedRing(state, message)
   if (ring === null) return
   installRing(state, ring, ctx)
@@ -185,7 +208,8 @@ function handleRingProposalResult(state: CassandraNode, message: StatementRespon
 /** Switches to a newer ring and restarts all in-flight requests against it. */
 function installRing(state: CassandraNode, ring: Ring, ctx: Ctx): void {
   if (ring.epoch <= (state.ring?.epoch ?? 0)) return
-  if (state.ring?.members.includes(ctx.self) && !ring.members.includes(ctx.self)) state.hasLeft = true
+  if (state.ring?.members.includes(ctx.self) && !ring.members.includes(ctx.self))
+    state.hasLeft = true
   state.ring = ring
   state.moving.knownTo = []
   state.moving.streamed = []

@@ -7,7 +7,10 @@ import type { Disconnected } from '../../node/connection.ts'
 import type { Connection, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import { type ClientProgress, createOperationsReturnProperty } from '../../workloads/client-progress.ts'
+import {
+  type ClientProgress,
+  createOperationsReturnProperty,
+} from '../../workloads/client-progress.ts'
 import { registerWorkload } from '../../workloads/mixes.ts'
 import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
 import type { Workload } from '../../workloads/workload.ts'
@@ -130,7 +133,13 @@ const definition = defineNode<CassandraClient, Message, CassandraClientOptions, 
     timeout: {
       next(state, ctx) {
         const { input } = ctx.operations[state.over] as PlannedOperation
-        state.current = { operation: ctx.invoke(input), input, outputs: [], statement: null, attempts: 0 }
+        state.current = {
+          operation: ctx.invoke(input),
+          input,
+          outputs: [],
+          statement: null,
+          attempts: 0,
+        }
         sendStatement(state, ctx)
       },
       timeout: (state, ctx) => retryOrAbandon(state, ctx),
@@ -164,15 +173,18 @@ export const cassandraClient = withParsedOptions(definition, (options: Cassandra
 )
 
 /** Liveness: once the cluster has healed, every client operation returns or is abandoned. */
-export const everyCassandraOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
-  createOperationsReturnProperty(cassandraClient, options)
+export const everyCassandraOperationReturns = (
+  options: { readonly within?: Micros } = {},
+): Property => createOperationsReturnProperty(cassandraClient, options)
 
 function scheduleNextOperation(state: CassandraClient, ctx: Ctx): void {
   const planned = ctx.operations[state.over] as PlannedOperation | undefined
   if (planned !== undefined) ctx.after(planned.after, 'next')
 }
 
-type Step = ReadWrite | readonly [f: 'cas', key: string, value: readonly [from: unknown, to: unknown]]
+type Step =
+  | ReadWrite
+  | readonly [f: 'cas', key: string, value: readonly [from: unknown, to: unknown]]
 
 /** Splits an operation into one step per statement. */
 function toSteps(input: CassandraInput): readonly Step[] {

@@ -17,7 +17,10 @@ export const consistencies = [
   'EACH_QUORUM',
 ] as const
 
-/** A consistency level: `ANY` is for writes alone, and the `LOCAL` ones count replicas of the coordinator's site only. */
+/**
+ * A consistency level: `ANY` is for writes alone, and the `LOCAL` ones count replicas of the
+ * coordinator's site only.
+ */
 export type Consistency = (typeof consistencies)[number]
 
 /** `count` responses are required from `site`, or from any site if it is `null`. */
@@ -40,7 +43,8 @@ export function requiredAcks(
   pending: readonly NodeId[] = [],
   locate: LocateNode = () => ({ site, rack: '' }),
 ): readonly AckRequirement[] {
-  const pendingIn = (siteName: string) => pending.filter((node) => locate(node).site === siteName).length
+  const pendingIn = (siteName: string) =>
+    pending.filter((node) => locate(node).site === siteName).length
   const siteQuorum = (siteName: string): AckRequirement => ({
     site: siteName,
     count: majority(factors.get(siteName) ?? 0) + pendingIn(siteName),
@@ -54,7 +58,9 @@ export function requiredAcks(
     case 'LOCAL_QUORUM':
       return [siteQuorum(site)]
     case 'EACH_QUORUM':
-      return [...factors].flatMap(([siteName, factor]) => (factor > 0 ? [siteQuorum(siteName)] : []))
+      return [...factors].flatMap(([siteName, factor]) =>
+        factor > 0 ? [siteQuorum(siteName)] : [],
+      )
     case 'LOCAL_ONE':
       return [{ site, count: 1 + pendingIn(site) }]
     case 'ANY':

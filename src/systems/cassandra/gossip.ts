@@ -24,8 +24,13 @@ export const createGossipState = (): Gossip => ({
 export function startGossip(state: CassandraNode, ctx: Ctx): void {
   state.gossip.awakeSince = ctx.steadyNow
   state.gossip.heartbeats[ctx.self] = [state.generation, 0]
-  for (const peer of state.ring?.members ?? []) if (peer !== ctx.self) trackPeer(state.gossip, peer, ctx)
-  scheduleGossip(state.gossip, [Math.ceil(ctx.options.gossipEvery / 2), ctx.options.gossipEvery], ctx)
+  for (const peer of state.ring?.members ?? [])
+    if (peer !== ctx.self) trackPeer(state.gossip, peer, ctx)
+  scheduleGossip(
+    state.gossip,
+    [Math.ceil(ctx.options.gossipEvery / 2), ctx.options.gossipEvery],
+    ctx,
+  )
 }
 
 function scheduleGossip(gossip: Gossip, delay: Parameters<Ctx['after']>[0], ctx: Ctx): void {
@@ -34,11 +39,18 @@ function scheduleGossip(gossip: Gossip, delay: Parameters<Ctx['after']>[0], ctx:
 }
 
 function trackPeer(gossip: Gossip, node: NodeId, ctx: Ctx): void {
-  gossip.heard[node] = { last: ctx.steadyNow, intervals: createInitialIntervals(ctx.options.gossipEvery) }
+  gossip.heard[node] = {
+    last: ctx.steadyNow,
+    intervals: createInitialIntervals(ctx.options.gossipEvery),
+  }
 }
 
 /** Starts tracking the members of a new ring and forgets all other nodes. */
-export function trackRingMembers({ gossip }: CassandraNode, { members, moving }: Ring, ctx: Ctx): void {
+export function trackRingMembers(
+  { gossip }: CassandraNode,
+  { members, moving }: Ring,
+  ctx: Ctx,
+): void {
   for (const member of members)
     if (member !== ctx.self && gossip.heard[member] === undefined) trackPeer(gossip, member, ctx)
   for (const node of Object.keys(gossip.heard))
@@ -55,7 +67,8 @@ export function runGossipRound(state: CassandraNode, ctx: Ctx): void {
   gossip.heartbeats[ctx.self] = [generation, version + 1]
   const others = Object.keys(gossip.heard)
   for (const node of others)
-    if (gossip.down[node] === undefined && isSuspected(gossip, node, ctx)) markDown(gossip, node, ctx)
+    if (gossip.down[node] === undefined && isSuspected(gossip, node, ctx))
+      markDown(gossip, node, ctx)
   const up = others.filter((node) => gossip.down[node] === undefined)
   const down = others.filter((node) => gossip.down[node] !== undefined)
   const digests = { ...gossip.heartbeats }
@@ -140,13 +153,21 @@ function mergeHeartbeats(
     // A down node is marked up only after it responds to a direct echo.
     else if (gossip.down[node] !== undefined) ctx.send(node, { type: 'echo' })
     else {
-      addInterval(known.intervals, ctx.steadyNow - known.last - ctx.options.gossipEvery, INTERVAL_WINDOW_SIZE)
+      addInterval(
+        known.intervals,
+        ctx.steadyNow - known.last - ctx.options.gossipEvery,
+        INTERVAL_WINDOW_SIZE,
+      )
       known.last = ctx.steadyNow
     }
   }
 }
 
-export function handleEchoReply(state: CassandraNode, _message: Messages['echoed'], ctx: Ctx): void {
+export function handleEchoReply(
+  state: CassandraNode,
+  _message: Messages['echoed'],
+  ctx: Ctx,
+): void {
   const { gossip } = state
   if (gossip.down[ctx.from] === undefined) return
   delete gossip.down[ctx.from]

@@ -7,7 +7,13 @@ import { type CassandraNode, type Ctx, isUp } from './state.ts'
  * Stores a write for a replica that missed it, unless the replica has been down longer than the
  * hint window. Returns whether the hint was stored.
  */
-export function storeHint(state: CassandraNode, node: NodeId, key: string, row: Row, ctx: Ctx): boolean {
+export function storeHint(
+  state: CassandraNode,
+  node: NodeId,
+  key: string,
+  row: Row,
+  ctx: Ctx,
+): boolean {
   const since = state.gossip.down[node]
   if (!ctx.options.hintedHandoff) return false
   if (since !== undefined && ctx.steadyNow - since > ctx.options.hintWindow) return false
@@ -27,7 +33,11 @@ export function deliverHints(state: CassandraNode, ctx: Ctx): void {
   }
 }
 
-export function handleHintAck(state: CassandraNode, { hint: name }: Messages['hinted'], ctx: Ctx): void {
+export function handleHintAck(
+  state: CassandraNode,
+  { hint: name }: Messages['hinted'],
+  ctx: Ctx,
+): void {
   if (state.hints[name] === undefined) return
   delete state.hints[name]
   ctx.note('a hint is delivered')

@@ -18,7 +18,10 @@ export interface Done {
   readonly command: number
 }
 
-/** Lightweight transactions are ordered among all replicas, or among those of the coordinator's site. */
+/**
+ * Lightweight transactions are ordered among all replicas, or among those of the coordinator's
+ * site.
+ */
 export type SerialConsistency = 'SERIAL' | 'LOCAL_SERIAL'
 
 /** A Paxos proposal for a key: the next write, or a no-op if `row` is `null`. */
@@ -172,7 +175,11 @@ export type CassandraMessage =
       readonly leaves: readonly number[]
       readonly rows: Readonly<Record<string, Row>>
     }
-  | { readonly type: 'synced'; readonly repair: string; readonly rows: Readonly<Record<string, Row>> }
+  | {
+      readonly type: 'synced'
+      readonly repair: string
+      readonly rows: Readonly<Record<string, Row>>
+    }
   /** Digests of rows with tombstones that all replicas have. */
   | { readonly type: 'agreed'; readonly digests: Readonly<Record<string, number>> }
   // Gossip.

@@ -27,7 +27,8 @@ const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>(
   client: true,
   initial: () => ({ done: [] }),
   boot(_state, ctx) {
-    for (const [index, { after }] of ctx.options.commands.entries()) ctx.after(after, 'run', String(index))
+    for (const [index, { after }] of ctx.options.commands.entries())
+      ctx.after(after, 'run', String(index))
   },
   on: {
     done(state, { command }, ctx) {

@@ -83,7 +83,10 @@ const checkOptions = is.options<CassandraOptions>({
   timeout: is.time(),
   speculativeRetry: is.time(),
   gossipEvery: is.time(),
-  phiThreshold: is.satisfying<number>('above 0, such as 8', (phi) => Number.isFinite(phi) && phi > 0),
+  phiThreshold: is.satisfying<number>(
+    'above 0, such as 8',
+    (phi) => Number.isFinite(phi) && phi > 0,
+  ),
   hintedHandoff: is.boolean(),
   hintWindow: is.time(),
   gcGrace: is.time(),

@@ -4,18 +4,28 @@ import { applyWrite, checkRingEpoch } from './replica.ts'
 import { emptyRow } from './rows.ts'
 import type { CassandraNode, Ctx } from './state.ts'
 
-const emptyRegisters: PaxosRegisters = Object.freeze({ promised: null, accepted: null, committed: null })
+const emptyRegisters: PaxosRegisters = Object.freeze({
+  promised: null,
+  accepted: null,
+  committed: null,
+})
 
 /**
  * Only the first ballot of a round is promised: rounds become write timestamps, which must be
  * unique.
  */
 function mayPromise({ promised }: PaxosRegisters, ballot: Ballot): boolean {
-  return promised === null || ballot.round > promised.round || compareBallots(ballot, promised) === 0
+  return (
+    promised === null || ballot.round > promised.round || compareBallots(ballot, promised) === 0
+  )
 }
 
 /** Promises to accept no lower ballot, and replies with the key's Paxos state and row. */
-export function handlePrepare(state: CassandraNode, message: Messages['paxosPrepare'], ctx: Ctx): void {
+export function handlePrepare(
+  state: CassandraNode,
+  message: Messages['paxosPrepare'],
+  ctx: Ctx,
+): void {
   const { request, epoch, key, ballot } = message
   if (!checkRingEpoch(state, epoch, ctx)) return
   const registers = state.paxos[key] ?? emptyRegisters
@@ -25,7 +35,14 @@ export function handlePrepare(state: CassandraNode, message: Messages['paxosPrep
   }
   const { accepted, committed } = registers
   state.paxos[key] = { promised: ballot, accepted, committed }
-  ctx.reply({ type: 'paxosPromise', request, ballot, accepted, committed, row: state.rows[key] ?? emptyRow })
+  ctx.reply({
+    type: 'paxosPromise',
+    request,
+    ballot,
+    accepted,
+    committed,
+    row: state.rows[key] ?? emptyRow,
+  })
 }
 
 export function handlePropose(state: CassandraNode, message: ProposalRequest, ctx: Ctx): void {

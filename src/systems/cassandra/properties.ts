@@ -1,7 +1,7 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import type { History, Operation } from '../../checkers/history.ts'
-import type { RegisterInput } from '../../checkers/models/register.ts'
 import { createHistoryProperty } from '../../checkers/history-property.ts'
+import type { RegisterInput } from '../../checkers/models/register.ts'
 import type { Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { cassandra } from './cassandra.ts'
@@ -45,7 +45,12 @@ function groupByKey(history: History): Iterable<KeyHistory> {
     const key = keys.get(name) ?? { writes: [], reads: [] }
     keys.set(name, key)
     const value = fingerprintValue(isRead ? output : input.value)
-    key[isRead ? 'reads' : 'writes'].push({ process, value, invoked, returned: returned ?? Infinity })
+    key[isRead ? 'reads' : 'writes'].push({
+      process,
+      value,
+      invoked,
+      returned: returned ?? Infinity,
+    })
   }
   return keys.values()
 }
@@ -76,7 +81,8 @@ function noStaleReads(
       let next = 0
       for (const read of key.reads) {
         for (; next < visible.length && visible[next]!.since < read.invoked; next++)
-          if (latest === null || visible[next]!.write.invoked > latest.write.invoked) latest = visible[next]!
+          if (latest === null || visible[next]!.write.invoked > latest.write.invoked)
+            latest = visible[next]!
         if (latest === null) continue
         checkedCount++
         const { write, reason } = latest
@@ -109,13 +115,16 @@ export const monotonicQuorumReads: Property = noStaleReads('monotonic quorum rea
   const writes = new Map(key.writes.map((write) => [write.value, write]))
   return key.reads.flatMap(({ process, value, returned }) => {
     const write = writes.get(value)
-    return write === undefined ? [] : [{ write, since: returned, reason: `${process} had read this before` }]
+    return write === undefined
+      ? []
+      : [{ write, since: returned, reason: `${process} had read this before` }]
   })
 })
 
 /** A read never returns data that an earlier acknowledged delete removed. */
-export const deletedDataStaysDeleted: Property = noStaleReads('deleted data stays deleted', ({ writes }) =>
-  acknowledgedWrites(writes.filter(({ value }) => value === 'null')),
+export const deletedDataStaysDeleted: Property = noStaleReads(
+  'deleted data stays deleted',
+  ({ writes }) => acknowledgedWrites(writes.filter(({ value }) => value === 'null')),
 )
 
 /** Strips the `#n` suffix that a client's process name gets after it abandons an operation. */
@@ -144,7 +153,9 @@ export const missedWritesNeverAppear: Property = createHistoryProperty(
         )
         if (missed === undefined) continue
         checkedCount++
-        const found = reads.find(({ invoked, value }) => invoked > missed.returned && value === write.value)
+        const found = reads.find(
+          ({ invoked, value }) => invoked > missed.returned && value === write.value,
+        )
         if (found !== undefined)
           violations.push(
             `${found.process} read ${found.value}, which ${write.process} had given up, after ${missed.process} had read ${missed.value} instead`,
@@ -159,7 +170,10 @@ export const missedWritesNeverAppear: Property = createHistoryProperty(
 export const newerWritesStay: Property = alwaysWithMemory(
   'a newer write stays',
   cassandra,
-  (): { written: Record<string, number>; held: Record<string, string> } => ({ written: {}, held: {} }),
+  (): { written: Record<string, number>; held: Record<string, string> } => ({
+    written: {},
+    held: {},
+  }),
   ({ written, held }, { rows }, { id }) => {
     for (const [key, { cells }] of Object.entries(rows))
       for (const [column, { value, timestamp }] of Object.entries(cells)) {

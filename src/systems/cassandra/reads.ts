@@ -68,7 +68,11 @@ function liveReplicas(state: CassandraNode, key: string, ctx: Ctx): NodeId[] {
     .natural.filter((node) => isUp(state, node))
 }
 
-function sortByProximity(nodes: readonly NodeId[], self: NodeId, locate: LocateNode): readonly NodeId[] {
+function sortByProximity(
+  nodes: readonly NodeId[],
+  self: NodeId,
+  locate: LocateNode,
+): readonly NodeId[] {
   const own = locate(self)
   const distance = (node: NodeId) => {
     const { site, rack } = locate(node)
@@ -97,7 +101,8 @@ export function handleReadResponse(
   ctx: Ctx,
 ): void {
   const reading = state.requests[request]
-  if (reading?.type !== 'read' || reading.repaired !== null || !reading.sentTo.includes(ctx.from)) return
+  if (reading?.type !== 'read' || reading.repaired !== null || !reading.sentTo.includes(ctx.from))
+    return
   reading.responses[ctx.from] = { digest, row }
   const responders = Object.keys(reading.responses)
   if (!isMet(reading.needs, responders, nodeLocator(ctx))) return
@@ -120,7 +125,10 @@ function reconcileRows(state: CassandraNode, name: string, reading: ReadRequest,
     ctx.send(node, { type: 'read', request: name, epoch, key, isDigest: false })
   }
   if (digestOnly.length > 0) return
-  const row = Object.values(responses).reduce((all, response) => mergeRows(all, response.row!), emptyRow)
+  const row = Object.values(responses).reduce(
+    (all, response) => mergeRows(all, response.row!),
+    emptyRow,
+  )
   const digest = digestRow(row)
   const by = Object.keys(responses).filter((node) => responses[node]!.digest === digest)
   const stale = Object.keys(responses).filter((node) => !by.includes(node))

@@ -29,7 +29,11 @@ function beginRound(
 }
 
 /** Digests of the local rows whose primary replica is `primary`. */
-function primaryRangeDigests(state: CassandraNode, primary: NodeId, ctx: Ctx): Record<string, number> {
+function primaryRangeDigests(
+  state: CassandraNode,
+  primary: NodeId,
+  ctx: Ctx,
+): Record<string, number> {
   const layout = getLayout(state.ring!, ctx)
   const keys = Object.keys(state.rows).filter(
     (key) => !isSystemKey(key) && layout.replicasOf(key).natural[0] === primary,
@@ -43,7 +47,11 @@ export function handleValidation(
   ctx: Ctx,
 ): void {
   if (checkRingEpoch(state, epoch, ctx))
-    ctx.reply({ type: 'validated', repair, tree: buildMerkleTree(primaryRangeDigests(state, ctx.from, ctx)) })
+    ctx.reply({
+      type: 'validated',
+      repair,
+      tree: buildMerkleTree(primaryRangeDigests(state, ctx.from, ctx)),
+    })
 }
 
 export function compareTrees(state: CassandraNode, message: Messages['validated'], ctx: Ctx): void {
@@ -105,7 +113,8 @@ export function handleSynced(state: CassandraNode, message: Messages['synced'], 
   completePeer(state, repair, ctx)
 }
 
-const findRepair = ({ repair }: CassandraNode, name: string) => (repair?.name === name ? repair : null)
+const findRepair = ({ repair }: CassandraNode, name: string) =>
+  repair?.name === name ? repair : null
 
 /**
  * Marks the sender as compared. After the last peer, announces the tombstones that all replicas
@@ -134,7 +143,11 @@ function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
   state.repair = null
 }
 
-export function markRepaired(state: CassandraNode, { digests }: Messages['agreed'], ctx: Ctx): void {
+export function markRepaired(
+  state: CassandraNode,
+  { digests }: Messages['agreed'],
+  ctx: Ctx,
+): void {
   for (const [key, digest] of Object.entries(digests)) {
     if (state.rows[key] === undefined) continue
     state.repaired[key] = digest

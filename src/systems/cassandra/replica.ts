@@ -1,6 +1,13 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Messages, Mutation } from './messages.ts'
-import { digestRow, emptyRow, latestDeletionTime, mergeRows, type Row, withoutTombstones } from './rows.ts'
+import {
+  digestRow,
+  emptyRow,
+  latestDeletionTime,
+  mergeRows,
+  type Row,
+  withoutTombstones,
+} from './rows.ts'
 import { type CassandraNode, type Ctx, getLayout } from './state.ts'
 
 /** Merges a write into the local row; the newer version of each cell wins. */
@@ -15,7 +22,8 @@ export function applyWrite(state: CassandraNode, key: string, row: Row, ctx: Ctx
 /** Schedules the row's tombstones for purging at the end of their grace period. */
 function schedulePurge(key: string, row: Row, ctx: Ctx): void {
   const deletedAt = latestDeletionTime(row)
-  if (deletedAt !== null) ctx.after(Math.max(1, deletedAt + ctx.options.gcGrace - ctx.now), 'purge', key)
+  if (deletedAt !== null)
+    ctx.after(Math.max(1, deletedAt + ctx.options.gcGrace - ctx.now), 'purge', key)
 }
 
 export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): void {
@@ -28,7 +36,8 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
   }
   const { onlyPurgeRepairedTombstones, rules } = ctx.options
   // Retried when a repair confirms that all replicas have the tombstone.
-  if (onlyPurgeRepairedTombstones && !rules.mayPurge(state.repaired[key] === digestRow(row!))) return
+  if (onlyPurgeRepairedTombstones && !rules.mayPurge(state.repaired[key] === digestRow(row!)))
+    return
   delete state.repaired[key]
   const rest = withoutTombstones(row!)
   if (rest === null) delete state.rows[key]
@@ -61,7 +70,11 @@ export function checkRingEpoch(state: CassandraNode, epoch: number, ctx: Ctx): b
   return false
 }
 
-export function handleMutation(state: CassandraNode, { request, epoch, key, row }: Mutation, ctx: Ctx): void {
+export function handleMutation(
+  state: CassandraNode,
+  { request, epoch, key, row }: Mutation,
+  ctx: Ctx,
+): void {
   if (!checkRingEpoch(state, epoch, ctx)) return
   applyWrite(state, key, row, ctx)
   ctx.reply({ type: 'mutated', request })
@@ -75,7 +88,11 @@ export function handleRead(state: CassandraNode, message: Messages['read'], ctx:
 }
 
 /** Applies a hint, unless this node no longer replicates the key. */
-export function handleHint(state: CassandraNode, { hint, key, row }: Messages['hint'], ctx: Ctx): void {
+export function handleHint(
+  state: CassandraNode,
+  { hint, key, row }: Messages['hint'],
+  ctx: Ctx,
+): void {
   if (state.ring === null) return
   const { natural, pending } = getLayout(state.ring, ctx).replicasOf(key)
   if (natural.includes(ctx.self) || pending.includes(ctx.self)) applyWrite(state, key, row, ctx)

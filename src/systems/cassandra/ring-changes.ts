@@ -29,7 +29,8 @@ export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
   } else {
     const type = desiredChange(state, ring, ctx)
     if (type === null) {
-      for (const { caller, command } of moving.commands) respond(caller, { type: 'done', command }, ctx)
+      for (const { caller, command } of moving.commands)
+        respond(caller, { type: 'done', command }, ctx)
       moving.commands = []
       return
     }
@@ -53,7 +54,11 @@ function desiredChange(
 }
 
 /** Starts removing this node from the ring. */
-export function decommission(state: CassandraNode, { command }: Messages['decommission'], ctx: Ctx): void {
+export function decommission(
+  state: CassandraNode,
+  { command }: Messages['decommission'],
+  ctx: Ctx,
+): void {
   const { ring, moving } = state
   if (ring === null) return
   if (ring.keepers.includes(ctx.self)) {
@@ -69,7 +74,8 @@ export function decommission(state: CassandraNode, { command }: Messages['decomm
 
 function nextRing(ring: Ring): Ring {
   const epoch = ring.epoch + 1
-  if (ring.moving!.reads === 'old') return { ...ring, epoch, moving: { ...ring.moving!, reads: 'new' } }
+  if (ring.moving!.reads === 'old')
+    return { ...ring, epoch, moving: { ...ring.moving!, reads: 'new' } }
   return { ...ring, epoch, members: membersAfterMove(ring), moving: null }
 }
 
@@ -118,11 +124,19 @@ export function takeAgreedRing({ moving }: CassandraNode, message: StatementResp
   return message.isApplied ? proposed : ((message.columns.ring as Ring | undefined) ?? null)
 }
 
-export function handleRingKnown(state: CassandraNode, { epoch }: Messages['ringKnown'], ctx: Ctx): void {
+export function handleRingKnown(
+  state: CassandraNode,
+  { epoch }: Messages['ringKnown'],
+  ctx: Ctx,
+): void {
   recordAck(state, 'knownTo', epoch, ctx)
 }
 
-export function handleStreamAck(state: CassandraNode, { epoch }: Messages['streamTaken'], ctx: Ctx): void {
+export function handleStreamAck(
+  state: CassandraNode,
+  { epoch }: Messages['streamTaken'],
+  ctx: Ctx,
+): void {
   recordAck(state, 'streamed', epoch, ctx)
 }
 
@@ -139,7 +153,8 @@ function recordAck(
   epoch: number,
   ctx: Ctx,
 ): void {
-  if (ring?.moving?.node !== ctx.self || epoch !== ring.epoch || moving[field].includes(ctx.from)) return
+  if (ring?.moving?.node !== ctx.self || epoch !== ring.epoch || moving[field].includes(ctx.from))
+    return
   moving[field].push(ctx.from)
   const others = ring.members.filter((member) => member !== ctx.self)
   if (others.every((member) => moving[field].includes(member))) ctx.after(1, 'move')

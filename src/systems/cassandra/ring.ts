@@ -68,19 +68,23 @@ export function membersAfterMove({ members, moving }: Ring): readonly NodeId[] {
 
 /** Replica placement for a fixed set of members. Instances are cached and shared between nodes. */
 export class Topology {
-  readonly #ring: RingPlacement
-  readonly #locate: LocateNode
-  readonly #replicas = new Map<string, readonly NodeId[]>()
+  private readonly ring: RingPlacement
+  private readonly locate: LocateNode
+  private readonly replicaCache = new Map<string, readonly NodeId[]>()
   /** Replication factor by site. */
   readonly factors: ReadonlyMap<string, number>
-  readonly #racks: ReadonlyMap<string, number>
+  private readonly racks: ReadonlyMap<string, number>
 
-  constructor(members: readonly NodeId[], locate: LocateNode, { replication, virtualNodes }: RingSettings) {
-    this.#ring = hashRing(
+  constructor(
+    members: readonly NodeId[],
+    locate: LocateNode,
+    { replication, virtualNodes }: RingSettings,
+  ) {
+    this.ring = hashRing(
       members.map((id) => ({ id })),
       { virtualNodes },
     )
-    this.#locate = locate
+    this.locate = locate
     const racks = new Map<string, Set<string>>()
     for (const member of members) {
       const { site, rack } = locate(member)
@@ -88,7 +92,7 @@ export class Topology {
       if (known === undefined) racks.set(site, new Set([rack]))
       else known.add(rack)
     }
-    this.#racks = new Map([...racks].map(([site, { size }]) => [site, size]))
+    this.racks = new Map([...racks].map(([site, { size }]) => [site, size]))
     const siteFactor = (site: string) =>
       typeof replication === 'number' ? replication : (replication[site] ?? 0)
     this.factors = new Map([...racks.keys()].sort().map((site) => [site, siteFactor(site)]))
@@ -99,23 +103,23 @@ export class Topology {
    * takes each site's quota, preferring racks that have no replica yet.
    */
   replicas(key: string): readonly NodeId[] {
-    let replicas = this.#replicas.get(key)
+    let replicas = this.replicaCache.get(key)
     if (replicas === undefined) {
-      replicas = this.#selectReplicas(this.#ring.place(key, Math.max(1, this.#ring.nodes.length)))
-      if (this.#replicas.size >= 2_000) this.#replicas.clear()
-      this.#replicas.set(key, replicas)
+      replicas = this.selectReplicas(this.ring.place(key, Math.max(1, this.ring.nodes.length)))
+      if (this.replicaCache.size >= 2_000) this.replicaCache.clear()
+      this.replicaCache.set(key, replicas)
     }
     return replicas
   }
 
-  #selectReplicas(clockwise: readonly NodeId[]): readonly NodeId[] {
+  private selectReplicas(clockwise: readonly NodeId[]): readonly NodeId[] {
     const remaining = new Map(this.factors)
     const rackRepeatsLeft = new Map(
-      [...remaining].map(([site, factor]) => [site, factor - this.#racks.get(site)!]),
+      [...remaining].map(([site, factor]) => [site, factor - this.racks.get(site)!]),
     )
     const racks = new Set<string>()
     return clockwise.filter((node) => {
-      const { site, rack } = this.#locate(node)
+      const { site, rack } = this.locate(node)
       if (remaining.get(site)! <= 0) return false
       const rackKey = formatValue([site, rack])
       if (racks.has(rackKey)) {
@@ -133,7 +137,11 @@ export class Topology {
 const topologies = new Map<string, Topology>()
 const TOPOLOGIES_MAX = 200
 
-function getTopology(members: readonly NodeId[], locate: LocateNode, settings: RingSettings): Topology {
+function getTopology(
+  members: readonly NodeId[],
+  locate: LocateNode,
+  settings: RingSettings,
+): Topology {
   const locations = members.map((member) => [member, locate(member)])
   const cacheKey = formatValue([settings.virtualNodes, settings.replication, locations])
   let topology = topologies.get(cacheKey)
@@ -150,28 +158,29 @@ function getTopology(members: readonly NodeId[], locate: LocateNode, settings: R
 export class ReplicaLayout {
   readonly old: Topology
   readonly next: Topology
-  readonly #ring: Ring
-  readonly #replicas = new Map<string, Replicas>()
+  private readonly ring: Ring
+  private readonly replicaCache = new Map<string, Replicas>()
 
   constructor(ring: Ring, locate: LocateNode, settings: RingSettings) {
-    this.#ring = ring
+    this.ring = ring
     this.old = getTopology(ring.members, locate, settings)
-    this.next = ring.moving === null ? this.old : getTopology(membersAfterMove(ring), locate, settings)
+    this.next =
+      ring.moving === null ? this.old : getTopology(membersAfterMove(ring), locate, settings)
   }
 
   replicasOf(key: string): Replicas {
-    let replicas = this.#replicas.get(key)
+    let replicas = this.replicaCache.get(key)
     if (replicas === undefined) {
-      replicas = this.#find(key)
-      if (this.#replicas.size >= 2_000) this.#replicas.clear()
-      this.#replicas.set(key, replicas)
+      replicas = this.find(key)
+      if (this.replicaCache.size >= 2_000) this.replicaCache.clear()
+      this.replicaCache.set(key, replicas)
     }
     return replicas
   }
 
-  #find(key: string): Replicas {
+  private find(key: string): Replicas {
     const old = this.old.replicas(key)
-    const { moving } = this.#ring
+    const { moving } = this.ring
     if (moving === null) return { natural: old, pending: noNodes }
     const next = this.next.replicas(key)
     const [natural, others] = moving.reads === 'old' ? [old, next] : [next, old]
@@ -180,6 +189,6 @@ export class ReplicaLayout {
 
   /** How many replicas a key has in each site. */
   get factors(): ReadonlyMap<string, number> {
-    return this.#ring.moving?.reads === 'new' ? this.next.factors : this.old.factors
+    return this.ring.moving?.reads === 'new' ? this.next.factors : this.old.factors
   }
 }

@@ -171,7 +171,8 @@ export function respond(caller: Caller, message: StatementResponse | Done, ctx: 
   ctx.replyTo(caller, message)
 }
 
-export const isUp = ({ gossip }: CassandraNode, node: NodeId): boolean => gossip.down[node] === undefined
+export const isUp = ({ gossip }: CassandraNode, node: NodeId): boolean =>
+  gossip.down[node] === undefined
 
 const layouts = new WeakMap<Ring, ReplicaLayout>()
 

@@ -9,7 +9,9 @@ import { type CassandraNode, type Ctx, getLayout } from './state.ts'
 export function streamKeysTo(state: CassandraNode, to: NodeId, ctx: Ctx): void {
   const { epoch } = state.ring!
   const gained = keysToStream(state, to, ctx)
-  const rows = Object.fromEntries(gained.flatMap((key) => (state.rows[key] ? [[key, state.rows[key]]] : [])))
+  const rows = Object.fromEntries(
+    gained.flatMap((key) => (state.rows[key] ? [[key, state.rows[key]]] : [])),
+  )
   const paxos = Object.fromEntries(
     gained.flatMap((key) => (state.paxos[key] ? [[key, state.paxos[key]]] : [])),
   )
@@ -61,5 +63,6 @@ export function dropUnownedKeys(state: CassandraNode, ctx: Ctx): void {
   const layout = getLayout(state.ring!, ctx)
   for (const records of [state.rows, state.paxos, state.repaired])
     for (const key of Object.keys(records))
-      if (!isSystemKey(key) && !layout.replicasOf(key).natural.includes(ctx.self)) delete records[key]
+      if (!isSystemKey(key) && !layout.replicasOf(key).natural.includes(ctx.self))
+        delete records[key]
 }

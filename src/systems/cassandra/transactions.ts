@@ -64,9 +64,13 @@ function prepare(state: CassandraNode, name: string, transaction: PaxosRequest, 
   const { site } = locate(ctx.self)
   const { keepers } = state.ring!
   const layout = getLayout(state.ring!, ctx)
-  const { natural, pending } = isSystemKey(key) ? { natural: keepers, pending: [] } : layout.replicasOf(key)
+  const { natural, pending } = isSystemKey(key)
+    ? { natural: keepers, pending: [] }
+    : layout.replicasOf(key)
   const isLocal = serialConsistency(transaction) === 'LOCAL_SERIAL'
-  const electorate = [...natural, ...pending].filter((node) => !isLocal || locate(node).site === site)
+  const electorate = [...natural, ...pending].filter(
+    (node) => !isLocal || locate(node).site === site,
+  )
   const level = isLocal ? 'LOCAL_QUORUM' : 'QUORUM'
   const factors = isSystemKey(key) ? new Map([['', keepers.length]]) : layout.factors
   transaction.needs = requiredAcks(level, factors, site, pending, locate)
@@ -83,10 +87,14 @@ function prepare(state: CassandraNode, name: string, transaction: PaxosRequest, 
   transaction.proposal = null
   transaction.result = null
   const { ballot, sentTo } = transaction
-  ctx.broadcast({ type: 'paxosPrepare', request: name, epoch: epochFor(state, key), key, ballot }, sentTo)
+  ctx.broadcast(
+    { type: 'paxosPrepare', request: name, epoch: epochFor(state, key), key, ballot },
+    sentTo,
+  )
 }
 
-const epochFor = ({ ring }: CassandraNode, key: string) => (isSystemKey(key) ? ANY_RING : ring!.epoch)
+const epochFor = ({ ring }: CassandraNode, key: string) =>
+  isSystemKey(key) ? ANY_RING : ring!.epoch
 
 /**
  * Returns the transaction that a response belongs to, or `null` if its ballot or phase is outdated.
@@ -112,13 +120,21 @@ export function promised(state: CassandraNode, message: Messages['paxosPromise']
 }
 
 const highestProposal = (proposals: readonly (Proposal | null)[]): Proposal | null =>
-  proposals.reduce((a, b) => (compareBallots(b?.ballot ?? null, a?.ballot ?? null) > 0 ? b : a), null)
+  proposals.reduce(
+    (a, b) => (compareBallots(b?.ballot ?? null, a?.ballot ?? null) > 0 ? b : a),
+    null,
+  )
 
 /**
  * With a quorum of promises, first finishes any in-progress proposal and then runs the client's
  * statement.
  */
-function handlePromiseQuorum(state: CassandraNode, name: string, transaction: PaxosRequest, ctx: Ctx): void {
+function handlePromiseQuorum(
+  state: CassandraNode,
+  name: string,
+  transaction: PaxosRequest,
+  ctx: Ctx,
+): void {
   const { promises, ballot, statement } = transaction
   const { rules } = ctx.options
   const all = Object.values(promises)
@@ -132,7 +148,8 @@ function handlePromiseQuorum(state: CassandraNode, name: string, transaction: Pa
     return
   }
   const upToDate = Object.keys(promises).filter(
-    (node) => compareBallots(promises[node]!.committed?.ballot ?? null, committed?.ballot ?? null) === 0,
+    (node) =>
+      compareBallots(promises[node]!.committed?.ballot ?? null, committed?.ballot ?? null) === 0,
   )
   if (committed !== null && upToDate.length < all.length) {
     sendCommit(state, name, transaction, committed, upToDate, ctx)
@@ -174,7 +191,10 @@ function propose(
   const proposal = { ballot, row }
   Object.assign(transaction, { phase: 'propose', proposal, result, answeredBy: [], refusedBy: [] })
   const epoch = epochFor(state, statement.key)
-  ctx.broadcast({ type: 'paxosPropose', request: name, epoch, key: statement.key, proposal }, sentTo)
+  ctx.broadcast(
+    { type: 'paxosPropose', request: name, epoch, key: statement.key, proposal },
+    sentTo,
+  )
 }
 
 export function accepted(state: CassandraNode, message: Messages['paxosAccepted'], ctx: Ctx): void {
@@ -209,10 +229,17 @@ function sendCommit(
   Object.assign(transaction, { phase: 'commit', proposal, answeredBy: upToDate })
   const epoch = epochFor(state, statement.key)
   const lacking = sentTo.filter((node) => !upToDate.includes(node))
-  ctx.broadcast({ type: 'paxosCommit', request: name, epoch, key: statement.key, proposal }, lacking)
+  ctx.broadcast(
+    { type: 'paxosCommit', request: name, epoch, key: statement.key, proposal },
+    lacking,
+  )
 }
 
-export function committed(state: CassandraNode, message: Messages['paxosCommitted'], ctx: Ctx): void {
+export function committed(
+  state: CassandraNode,
+  message: Messages['paxosCommitted'],
+  ctx: Ctx,
+): void {
   const transaction = findTransaction(state, message, 'commit')
   if (transaction === null || !recordAckAndCheckQuorum(transaction, ctx)) return
   if (transaction.result === null) prepare(state, message.request, transaction, ctx)
@@ -223,9 +250,14 @@ export function committed(state: CassandraNode, message: Messages['paxosCommitte
  * A replica has promised a higher ballot: backs off and retries, unless the write may already take
  * effect.
  */
-export function handleRejected(state: CassandraNode, message: Messages['paxosRejected'], ctx: Ctx): void {
+export function handleRejected(
+  state: CassandraNode,
+  message: Messages['paxosRejected'],
+  ctx: Ctx,
+): void {
   const { request, promised: other } = message
-  const transaction = findTransaction(state, message, 'prepare') ?? findTransaction(state, message, 'propose')
+  const transaction =
+    findTransaction(state, message, 'prepare') ?? findTransaction(state, message, 'propose')
   if (transaction === null) return
   const { refusedBy, sentTo } = transaction
   if (mayTakeEffect(transaction)) {
@@ -236,12 +268,16 @@ export function handleRejected(state: CassandraNode, message: Messages['paxosRej
     }
   }
   transaction.phase = 'back-off'
-  transaction.ballot = { ...transaction.ballot, round: Math.max(transaction.ballot.round, other.round) }
+  transaction.ballot = {
+    ...transaction.ballot,
+    round: Math.max(transaction.ballot.round, other.round),
+  }
   ctx.after(BACK_OFF, 'back-off', request)
 }
 
 /** Whether the client's own write has been proposed. */
-const mayTakeEffect = ({ result, proposal }: PaxosRequest) => result !== null && proposal?.row != null
+const mayTakeEffect = ({ result, proposal }: PaxosRequest) =>
+  result !== null && proposal?.row != null
 
 /**
  * If some replicas accepted and the others refused, a later coordinator may or may not finish the
@@ -254,7 +290,11 @@ function timeOutIfIndeterminate(
   ctx: Ctx,
 ): void {
   const { refusedBy, answeredBy, sentTo } = transaction
-  if (refusedBy.length > 0 && answeredBy.length > 0 && refusedBy.length + answeredBy.length >= sentTo.length)
+  if (
+    refusedBy.length > 0 &&
+    answeredBy.length > 0 &&
+    refusedBy.length + answeredBy.length >= sentTo.length
+  )
     finish(state, name, transaction, { type: 'timedOut' }, ctx)
 }
 

@@ -48,7 +48,12 @@ function nextTimestamp(state: CassandraNode, ctx: Ctx): number {
 }
 
 /** Sends a write to its replicas under the coordinator's current ring. */
-export function sendWrite(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
+export function sendWrite(
+  state: CassandraNode,
+  name: string,
+  writing: WriteRequest,
+  ctx: Ctx,
+): void {
   const { key, row, consistency } = writing
   const locate = nodeLocator(ctx)
   const layout = getLayout(state.ring!, ctx)
@@ -77,18 +82,29 @@ function storeHintOnce(state: CassandraNode, writing: WriteRequest, node: NodeId
   if (storeHint(state, node, writing.key, writing.row, ctx)) writing.hintedFor.push(node)
 }
 
-export function handleWriteAck(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
+export function handleWriteAck(
+  state: CassandraNode,
+  name: string,
+  writing: WriteRequest,
+  ctx: Ctx,
+): void {
   if (writing.acknowledgedBy.includes(ctx.from)) return
   writing.acknowledgedBy.push(ctx.from)
   checkWriteProgress(state, name, writing, ctx)
 }
 
 /** Responds when enough replicas have the write, and ends the request when all do. */
-function checkWriteProgress(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
+function checkWriteProgress(
+  state: CassandraNode,
+  name: string,
+  writing: WriteRequest,
+  ctx: Ctx,
+): void {
   const { needs, consistency, acknowledgedBy, hintedFor, sentTo } = writing
   const acknowledged = ctx.options.rules.whoHas(acknowledgedBy, hintedFor, consistency)
   if (isMet(needs, acknowledged, nodeLocator(ctx))) respondOnce(writing, { type: 'written' }, ctx)
-  if (writing.caller === null && acknowledgedBy.length >= sentTo.length) endRequest(state, name, ctx)
+  if (writing.caller === null && acknowledgedBy.length >= sentTo.length)
+    endRequest(state, name, ctx)
 }
 
 function respondOnce(writing: WriteRequest, message: StatementResponse, ctx: Ctx): void {
@@ -97,7 +113,12 @@ function respondOnce(writing: WriteRequest, message: StatementResponse, ctx: Ctx
 }
 
 /** Times a write out, storing hints for the replicas that have not acknowledged it. */
-export function timeOutWrite(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
+export function timeOutWrite(
+  state: CassandraNode,
+  name: string,
+  writing: WriteRequest,
+  ctx: Ctx,
+): void {
   for (const node of writing.sentTo)
     if (!writing.acknowledgedBy.includes(node)) storeHintOnce(state, writing, node, ctx)
   checkWriteProgress(state, name, writing, ctx)

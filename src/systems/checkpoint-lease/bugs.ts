@@ -5,7 +5,8 @@ import type { Rules } from './rules.ts'
 export const checkpointLeaseBugs = {
   'hands-its-own-lease-on': {
     id: 'CK8',
-    brokenRule: 'A leader that holds the lease reassigns it at once, since leaders take no checkpoints.',
+    brokenRule:
+      'A leader that holds the lease reassigns it at once, since leaders take no checkpoints.',
     violates: 'one checkpoint at a time',
     rules: { mayReplace: (isOver, isOwn) => isOver || isOwn },
   },

@@ -86,23 +86,41 @@ function addReplicaSteps(
   const { replicas, leader, holders, timedOut, checkpointed } = model
   const self = replicas[index]!
   const { isUp, log, executed, turn } = self
-  const step = (label: string, change: Partial<Replica>, modelChange: Partial<CheckpointModel> = {}) =>
+  const step = (
+    label: string,
+    change: Partial<Replica>,
+    modelChange: Partial<CheckpointModel> = {},
+  ) =>
     steps.set(`n${index + 1} ${label}`, () => ({
       replicas: replicas.with(index, { ...self, ...change }),
       ...modelChange,
     }))
   const logWith = (isAdded: (lease: number) => boolean) =>
-    holders.map((_, position) => position + 1).filter((lease) => log.includes(lease) || isAdded(lease))
+    holders
+      .map((_, position) => position + 1)
+      .filter((lease) => log.includes(lease) || isAdded(lease))
   if (!isUp) {
-    step('restarts', { isUp: true, executed: checkpointed, log: logWith((lease) => lease <= checkpointed) })
+    step('restarts', {
+      isUp: true,
+      executed: checkpointed,
+      log: logWith((lease) => lease <= checkpointed),
+    })
     return
   }
-  step('crashes', { ...initialVolatileState, isUp: false }, leader === index ? { leader: null } : {})
+  step(
+    'crashes',
+    { ...initialVolatileState, isUp: false },
+    leader === index ? { leader: null } : {},
+  )
   for (const [from, other] of replicas.entries())
     if (other.isUp && other.log.some((lease) => !log.includes(lease)))
       step(`catches up with n${from + 1}`, { log: logWith((lease) => other.log.includes(lease)) })
   if (turn === 'takes') {
-    step('ends its checkpoint', { turn: 'none', lease: 0, reported: executed }, { checkpointed: executed })
+    step(
+      'ends its checkpoint',
+      { turn: 'none', lease: 0, reported: executed },
+      { checkpointed: executed },
+    )
     return
   }
   if (turn === 'may') step('begins a checkpoint', { turn: 'takes' })
@@ -118,13 +136,20 @@ function addReplicaSteps(
 }
 
 /** Consensus is abstracted away: a grant enters the logs of all running replicas atomically. */
-function addGrantSteps(model: CheckpointModel, settings: Settings, steps: Steps<CheckpointModel>): void {
+function addGrantSteps(
+  model: CheckpointModel,
+  settings: Settings,
+  steps: Steps<CheckpointModel>,
+): void {
   const { replicas, leader, holders, timedOut } = model
   if (leader === null) return
   const { lease } = replicas[leader]!
   const holder = holders[lease - 1]
   if (
-    !settings.rules.mayReplace(lease <= timedOut || lease <= replicas[holder!]!.reported, holder === leader)
+    !settings.rules.mayReplace(
+      lease <= timedOut || lease <= replicas[holder!]!.reported,
+      holder === leader,
+    )
   )
     return
   const next = holders.length + 1
@@ -134,7 +159,11 @@ function addGrantSteps(model: CheckpointModel, settings: Settings, steps: Steps<
         holders: [...holders, index],
         replicas: replicas.map((replica, position) =>
           replica.isUp
-            ? { ...replica, log: [...replica.log, next], lease: position === leader ? next : replica.lease }
+            ? {
+                ...replica,
+                log: [...replica.log, next],
+                lease: position === leader ? next : replica.lease,
+              }
             : replica,
         ),
       }))
@@ -145,20 +174,25 @@ function addGrantSteps(model: CheckpointModel, settings: Settings, steps: Steps<
  * `verify`. Its steps follow the CheckpointCoordination specification in tlaplus/Examples, except
  * that links never fail.
  */
-export const checkpointModel: NodeFactory<CheckpointModel, CheckpointModelOptions> = withParsedOptions(
-  defineStepModel<CheckpointModel, Settings>(
-    'checkpoint-model',
-    ({ replicas }) => ({
-      replicas: Array.from({ length: replicas }, () => ({ ...initialVolatileState, isUp: true, log: [] })),
-      leader: null,
-      holders: [],
-      timedOut: 0,
-      checkpointed: 0,
-    }),
-    enabledSteps,
-  ),
-  resolveModelOptions,
-)
+export const checkpointModel: NodeFactory<CheckpointModel, CheckpointModelOptions> =
+  withParsedOptions(
+    defineStepModel<CheckpointModel, Settings>(
+      'checkpoint-model',
+      ({ replicas }) => ({
+        replicas: Array.from({ length: replicas }, () => ({
+          ...initialVolatileState,
+          isUp: true,
+          log: [],
+        })),
+        leader: null,
+        holders: [],
+        timedOut: 0,
+        checkpointed: 0,
+      }),
+      enabledSteps,
+    ),
+    resolveModelOptions,
+  )
 
 /** In the model, no two replicas believe at the same time that they may take a checkpoint. */
 export const oneTurnAtATime: Property = always(

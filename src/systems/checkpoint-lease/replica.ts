@@ -15,7 +15,8 @@ import { type Lease, leaseStateMachine } from './leases.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Options of `checkpointingReplica`. */
-export interface CheckpointingReplicaOptions extends Pick<RaftOptions, 'electionTimeout' | 'heartbeat'> {
+export interface CheckpointingReplicaOptions
+  extends Pick<RaftOptions, 'electionTimeout' | 'heartbeat'> {
   /**
    * Duration of a checkpoint in µs.
    * @defaultValue 500 ms
@@ -85,7 +86,8 @@ function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {
   const { now, peers, self, options } = ctx
   if (role.type !== 'leader' || peers.length === 0) return
   const { number = 0, until = now, holder } = (replica.machine as Lease[]).at(-1) ?? {}
-  if (!options.rules.mayReplace(until <= now || number <= state.checkpointed, holder === self)) return
+  if (!options.rules.mayReplace(until <= now || number <= state.checkpointed, holder === self))
+    return
   const command: Lease = {
     number: number + 1,
     holder: peers[number % peers.length]!,
@@ -141,7 +143,11 @@ export const checkpointingReplica: NodeFactory<CheckpointingReplica, Checkpointi
       ...options
     } = checkOptions(userOptions, 'checkpointingReplica()')
     if (lease <= takes)
-      throw invalidValue('checkpointingReplica({ lease })', `longer than takes (${takes} µs)`, lease)
+      throw invalidValue(
+        'checkpointingReplica({ lease })',
+        `longer than takes (${takes} µs)`,
+        lease,
+      )
     return {
       takes,
       lease,

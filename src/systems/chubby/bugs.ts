@@ -14,7 +14,8 @@ export const chubbyBugs = {
   },
   'changes-without-waiting-for-caches': {
     id: 'C2',
-    brokenRule: 'A write takes effect once invalidations are sent, without waiting for acknowledgements.',
+    brokenRule:
+      'A write takes effect once invalidations are sent, without waiting for acknowledgements.',
     violates: 'linearizability',
     rules: { mayChange: () => true },
   },
@@ -26,7 +27,8 @@ export const chubbyBugs = {
   },
   'serves-before-all-know-the-new-master': {
     id: 'C5',
-    brokenRule: 'A new master serves before every session has acknowledged the failover or expired.',
+    brokenRule:
+      'A new master serves before every session has acknowledged the failover or expired.',
     violates: 'linearizability',
     rules: { mayServe: () => true },
   },
@@ -39,7 +41,8 @@ export const chubbyBugs = {
   },
   'no-lock-delay': {
     id: 'C8',
-    brokenRule: 'The lock of an expired session is free at once, while its requests are still in flight.',
+    brokenRule:
+      'The lock of an expired session is free at once, while its requests are still in flight.',
     violates: 'mutual exclusion at the store',
     rules: { lockDelay: () => 0 },
   },

@@ -8,7 +8,13 @@ import { multiPaxos } from '../../protocols/paxos/multi/multi-paxos.ts'
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
 import { type Change, chubbyDatabase, type Database } from './database.ts'
 import { endLockDelay, handleCall, handleCommitted } from './files.ts'
-import { createMaster, expireSession, handleKeepAlive, sweepEphemeralFiles, takeOver } from './mastership.ts'
+import {
+  createMaster,
+  expireSession,
+  handleKeepAlive,
+  sweepEphemeralFiles,
+  takeOver,
+} from './mastership.ts'
 import type { ChubbyMessage, Outcome } from './messages.ts'
 import { type CellSettings, type ChubbyOptions, resolveCellSettings } from './options.ts'
 import { replyToKeepAliveWhenDue } from './sessions.ts'
@@ -37,7 +43,10 @@ const log = part('log', multiPaxos, {
     // The lease is renewed several times before it expires, and no election starts while it is
     // valid.
     heartbeat: Math.max(ms(50), Math.floor(masterLease / 8)),
-    leaderTimeout: [Math.max(ms(150), Math.floor(masterLease / 2)), Math.max(ms(300), masterLease)] as const,
+    leaderTimeout: [
+      Math.max(ms(150), Math.floor(masterLease / 2)),
+      Math.max(ms(300), masterLease),
+    ] as const,
   }),
   changed(state: ChubbyReplica, replica: MultiPaxosNode, ctx: Ctx) {
     const until = masterUntil(replica)
@@ -56,7 +65,8 @@ const log = part('log', multiPaxos, {
     const { master } = cell
     if (response.type === 'registered' && master.log === null) {
       master.log = { session: response.session, sequence: 0 }
-      for (const waiting of Object.keys(master.proposals)) submitToLog(state, master, Number(waiting), ctx)
+      for (const waiting of Object.keys(master.proposals))
+        submitToLog(state, master, Number(waiting), ctx)
     }
     const proposal = master.proposals[number]
     if (response.type !== 'result' || proposal === undefined) return
@@ -86,7 +96,12 @@ function submitToLog(
   const proposal = proposals[number]!
   proposal.proposed = ctx.steadyNow
   const { session } = logSession
-  const command = { type: 'command', session, sequence: ++logSession.sequence, command: proposal.change }
+  const command = {
+    type: 'command',
+    session,
+    sequence: ++logSession.sequence,
+    command: proposal.change,
+  }
   log.ask(state, ctx, command, { epoch, number })
 }
 
@@ -95,9 +110,11 @@ function submitToLog(
  * lock-delay is idempotent.
  */
 function retryProposals({ master, ctx }: MasterContext, state: ChubbyReplica): void {
-  if (master.log === null) log.ask(state, ctx, { type: 'register' }, { epoch: master.epoch, number: 0 })
+  if (master.log === null)
+    log.ask(state, ctx, { type: 'register' }, { epoch: master.epoch, number: 0 })
   for (const [number, { proposed }] of Object.entries(master.proposals))
-    if (proposed <= ctx.steadyNow - proposalRetryInterval) submitToLog(state, master, Number(number), ctx)
+    if (proposed <= ctx.steadyNow - proposalRetryInterval)
+      submitToLog(state, master, Number(number), ctx)
   ctx.after(proposalRetryInterval, 'proposeAgain')
 }
 
@@ -175,7 +192,8 @@ function asMaster(
 function getMasterContext(state: ChubbyReplica, ctx: Ctx): MasterContext | null {
   const { master } = state
   const replica = log.at(state)
-  if (master === null || !ctx.options.rules.mayAnswer(masterUntil(replica) > ctx.steadyNow)) return null
+  if (master === null || !ctx.options.rules.mayAnswer(masterUntil(replica) > ctx.steadyNow))
+    return null
   const propose = (change: Change, purpose: Purpose) => {
     const number = ++master.lastProposal
     master.proposals[number] = { change, purpose, proposed: ctx.steadyNow }

@@ -86,45 +86,47 @@ const initialSessionState = {
  * The Chubby client library (§2.6–2.9). Keeps a session alive across master failovers and maintains
  * a consistent cache of files.
  */
-const client = defineNode<ChubbyClient, ChubbyMessage | ChubbyAnswer | FileRequest, ClientSettings, Timeout>(
-  'chubby-client',
-  {
-    initial: () => ({
-      ...initialSessionState,
-      master: null,
-      epoch: 0,
-      calls: {},
-      handles: {},
-      copies: {},
-      isAnswered: false,
-    }),
-    boot: (state, ctx) => retry(state, ctx),
-    on: {
-      open: handleRequest,
-      close: handleRequest,
-      getContentsAndStat: handleRequest,
-      readDir: handleRequest,
-      setContents: handleRequest,
-      setAcl: handleRequest,
-      delete: handleRequest,
-      acquire: handleRequest,
-      tryAcquire: handleRequest,
-      release: handleRequest,
-      getSequencer: handleRequest,
-      setSequencer: handleRequest,
-      checkSequencer: handleRequest,
-      master: followMaster,
-      sessionOpened: handleSessionOpened,
-      kept: handleKeepAliveReply,
-      sessionEnded(state, { session }, ctx) {
-        if (session === state.session) endSession(state, ctx)
-      },
-      returned: handleCallResult,
+const client = defineNode<
+  ChubbyClient,
+  ChubbyMessage | ChubbyAnswer | FileRequest,
+  ClientSettings,
+  Timeout
+>('chubby-client', {
+  initial: () => ({
+    ...initialSessionState,
+    master: null,
+    epoch: 0,
+    calls: {},
+    handles: {},
+    copies: {},
+    isAnswered: false,
+  }),
+  boot: (state, ctx) => retry(state, ctx),
+  on: {
+    open: handleRequest,
+    close: handleRequest,
+    getContentsAndStat: handleRequest,
+    readDir: handleRequest,
+    setContents: handleRequest,
+    setAcl: handleRequest,
+    delete: handleRequest,
+    acquire: handleRequest,
+    tryAcquire: handleRequest,
+    release: handleRequest,
+    getSequencer: handleRequest,
+    setSequencer: handleRequest,
+    checkSequencer: handleRequest,
+    master: followMaster,
+    sessionOpened: handleSessionOpened,
+    kept: handleKeepAliveReply,
+    sessionEnded(state, { session }, ctx) {
+      if (session === state.session) endSession(state, ctx)
     },
-    timeout: { retry, lease: checkLease, grace: endSession },
-    steady: ['retry', 'lease', 'grace'],
+    returned: handleCallResult,
   },
-)
+  timeout: { retry, lease: checkLease, grace: endSession },
+  steady: ['retry', 'lease', 'grace'],
+})
 
 /** The Chubby client library, to be nested in a node with `part`. */
 export const chubbyClient: NodeFactory<ChubbyClient, ChubbyClientOptions> = withParsedOptions(
@@ -193,7 +195,11 @@ function sendCall({ session, master, epoch, calls }: ChubbyClient, number: numbe
 }
 
 /** Calls on one file, or on one lock, take effect in order, so each waits for the earlier ones. */
-function isBlockedByEarlierCall(request: FileRequest, number: number, calls: ChubbyClient['calls']): boolean {
+function isBlockedByEarlierCall(
+  request: FileRequest,
+  number: number,
+  calls: ChubbyClient['calls'],
+): boolean {
   return Object.entries(calls).some(
     ([other, pending]) =>
       Number(other) < number &&
@@ -215,7 +221,8 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   const isChanging = Object.values(state.calls).some(
     (other) => other.request.path === path && invalidatesCache(other.request),
   )
-  if (isCacheable && mayKeep && !isChanging && state.status === 'safe') state.copies[path] = { type, outcome }
+  if (isCacheable && mayKeep && !isChanging && state.status === 'safe')
+    state.copies[path] = { type, outcome }
   // Reopening a file after a failover keeps the existing handle.
   if (request.type === 'open' && 'value' in outcome && caller !== null)
     state.handles[path] = { instance: outcome.value as number, request, caller }
@@ -234,7 +241,8 @@ function toResponse(request: FileRequest, outcome: Outcome): ChubbyAnswer {
 /** Drops a file from the cache and marks its in-flight calls as uncacheable (§2.7). */
 function invalidate(state: ChubbyClient, path: Path): void {
   delete state.copies[path]
-  for (const pending of Object.values(state.calls)) if (pending.request.path === path) pending.mayKeep = false
+  for (const pending of Object.values(state.calls))
+    if (pending.request.path === path) pending.mayKeep = false
 }
 
 /** Periodically locates the master and resends the KeepAlive and all pending calls. */
@@ -268,7 +276,11 @@ function followMaster(state: ChubbyClient, { master, epoch }: Messages['master']
   else if (isNew) sendAll(state, ctx)
 }
 
-function handleSessionOpened(state: ChubbyClient, message: Messages['sessionOpened'], ctx: Ctx): void {
+function handleSessionOpened(
+  state: ChubbyClient,
+  message: Messages['sessionOpened'],
+  ctx: Ctx,
+): void {
   const { session, epoch, granted } = message
   // Ignore a duplicate session; it expires on its own.
   if (state.session !== null || epoch !== state.epoch) return
@@ -345,6 +357,7 @@ function endSession(state: ChubbyClient, ctx: Ctx): void {
   ctx.cancel('grace')
   ctx.cancel('lease')
   for (const { caller, request } of calls)
-    if (caller !== null) ctx.replyTo(caller, toResponse(request, { refused: 'the session has expired' }))
+    if (caller !== null)
+      ctx.replyTo(caller, toResponse(request, { refused: 'the session has expired' }))
   retry(state, ctx)
 }

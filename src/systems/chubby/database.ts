@@ -133,14 +133,20 @@ function applyCallOnce(database: Database, change: Extract<Change, { f: 'call' }
   if (number < record.waiting) return refused('it has been answered')
   const cached = record.answers[number]
   if (cached !== undefined) return { ...cached }
-  const outcome = rejectStaleSequencer(database, sequencer) ?? perform(database, session, instance, request)
+  const outcome =
+    rejectStaleSequencer(database, sequencer) ?? perform(database, session, instance, request)
   // A blocked acquire has no final result to cache.
   if (!(request.type === 'acquire' && 'refused' in outcome && outcome.refused === lockedReason))
     record.answers[number] = outcome
   return { ...outcome }
 }
 
-function perform(database: Database, session: SessionId, instance: number, request: FileRequest): Outcome {
+function perform(
+  database: Database,
+  session: SessionId,
+  instance: number,
+  request: FileRequest,
+): Outcome {
   if (request.type === 'open') return open(database, session, request)
   const file = database.files[request.path]
   if (file?.instance !== instance) return refused(`${request.path} is gone`)
@@ -162,7 +168,8 @@ function perform(database: Database, session: SessionId, instance: number, reque
       file.aclGeneration++
       return succeeded(file.aclGeneration)
     case 'delete':
-      if (listChildren(database, request.path).length > 0) return refused(`${request.path} has children`)
+      if (listChildren(database, request.path).length > 0)
+        return refused(`${request.path} has children`)
       remove(database, request.path)
       return succeeded(null)
     case 'acquire':
@@ -184,13 +191,15 @@ function open(database: Database, session: SessionId, request: RequestOf<'open'>
   const { path, create, mode = 'write' } = request
   const file = database.files[path]
   if (file !== undefined) {
-    if (!isPermitted(database, session, file.acl[mode])) return refused(`no right to ${mode} ${path}`)
+    if (!isPermitted(database, session, file.acl[mode]))
+      return refused(`no right to ${mode} ${path}`)
     return succeeded(file.instance)
   }
   const parent = findParent(database, path)
   if (create === undefined) return refused(`there is no ${path}`)
   if (parent === undefined || parent.ephemeral) return refused(`there is no directory for ${path}`)
-  if (!isPermitted(database, session, parent.acl.write)) return refused(`no right to write there: ${path}`)
+  if (!isPermitted(database, session, parent.acl.write))
+    return refused(`no right to write there: ${path}`)
   const created = createFile(++database.lastInstance, create)
   // A new file inherits its parent's ACL names (§2.3).
   created.acl = create.acl ?? parent.acl
@@ -228,7 +237,11 @@ function createFile(
   }
 }
 
-function acquire(file: FileNode, session: SessionId, request: RequestOf<'acquire' | 'tryAcquire'>): Outcome {
+function acquire(
+  file: FileNode,
+  session: SessionId,
+  request: RequestOf<'acquire' | 'tryAcquire'>,
+): Outcome {
   const { path, mode = 'exclusive', lockDelay = 0 } = request
   const isFree = file.mode === null && !file.isDelayed
   const isShared = file.mode === 'shared' && mode === 'shared'
@@ -262,13 +275,19 @@ function endSession(database: Database, session: SessionId): void {
 }
 
 /** Whether the lock is still held in the sequencer's mode and generation. */
-export function isSequencerValid({ files }: Database, { path, mode, lockGeneration }: Sequencer): boolean {
+export function isSequencerValid(
+  { files }: Database,
+  { path, mode, lockGeneration }: Sequencer,
+): boolean {
   const file = files[path]
   return file !== undefined && file.mode === mode && file.lockGeneration === lockGeneration
 }
 
 /** Returns a refusal if the sequencer is no longer valid, otherwise `null`. */
-export function rejectStaleSequencer(database: Database, sequencer: Sequencer | undefined): Outcome | null {
+export function rejectStaleSequencer(
+  database: Database,
+  sequencer: Sequencer | undefined,
+): Outcome | null {
   return sequencer === undefined || isSequencerValid(database, sequencer)
     ? null
     : refused('the lock is held no more')
@@ -283,7 +302,11 @@ export function listChildren({ files }: Database, path: Path): string[] {
  * Whether the session's client is on the named ACL. Without an ACL, every client is permitted
  * (§2.3).
  */
-export function isPermitted(database: Database, session: SessionId, aclName: string | undefined): boolean {
+export function isPermitted(
+  database: Database,
+  session: SessionId,
+  aclName: string | undefined,
+): boolean {
   if (aclName === undefined) return true
   const names = database.files[`${aclDirectory}/${aclName}`]?.contents.split('\n') ?? []
   return names.includes(database.sessions[session]!.client)

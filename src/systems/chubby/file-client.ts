@@ -26,7 +26,8 @@ export interface ChubbyFileClientOptions extends ChubbyClientOptions, RegisterCl
 type Ctx = Context<never, ChubbyFileClientOptions, 'next'>
 
 const session = part('session', chubbyClient, {
-  options: ({ workload, operations, thinkTime, rate, ...options }: ChubbyFileClientOptions) => options,
+  options: ({ workload, operations, thinkTime, rate, ...options }: ChubbyFileClientOptions) =>
+    options,
   answered(state: RegisterClient, response: ChubbyAnswer, ctx: Ctx) {
     const { current } = state
     if (current === null || !('request' in response)) return
@@ -41,18 +42,27 @@ const session = part('session', chubbyClient, {
     }
     // A write whose session was lost may or may not have taken effect, so its operation stays open.
     if (response.type === 'done')
-      ctx.complete(operation, input.f === 'read' ? (response.value as Stat).contents || null : undefined)
+      ctx.complete(
+        operation,
+        input.f === 'read' ? (response.value as Stat).contents || null : undefined,
+      )
     else if (input.f === 'read') ctx.fail(operation, response.why)
     endOperation(state, ctx)
   },
 })
 
-const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'next'>('chubby-file-client', {
-  ...registerClient(({ cell }: ChubbyFileClientOptions) => cell, sendOperation),
-  parts: [session],
-})
+const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'next'>(
+  'chubby-file-client',
+  {
+    ...registerClient(({ cell }: ChubbyFileClientOptions) => cell, sendOperation),
+    parts: [session],
+  },
+)
 
-const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...registerClientShape }, ['cell'])
+const checkOptions = is.options<ChubbyFileClientOptions>(
+  { ...clientShape, ...registerClientShape },
+  ['cell'],
+)
 
 /** A client that reads and writes Chubby files and records a history for the register checkers. */
 export const chubbyFileClient = withParsedOptions(definition, (options: ChubbyFileClientOptions) =>

@@ -62,7 +62,8 @@ function applyLockDelayRule(
   request: Messages['call']['request'],
   { lockDelay }: MasterContext['ctx']['options']['rules'],
 ): Messages['call']['request'] {
-  return (request.type === 'acquire' || request.type === 'tryAcquire') && request.lockDelay !== undefined
+  return (request.type === 'acquire' || request.type === 'tryAcquire') &&
+    request.lockDelay !== undefined
     ? { ...request, lockDelay: lockDelay(request.lockDelay) }
     : request
 }
@@ -77,8 +78,10 @@ function tryServeLocally(
   const file = database.files[path]
   if (request.type === 'open') {
     const { mode = 'write' } = request
-    if (file === undefined) return request.create === undefined ? { refused: `there is no ${path}` } : null
-    if (!isPermitted(database, session, file.acl[mode])) return { refused: `no right to ${mode} ${path}` }
+    if (file === undefined)
+      return request.create === undefined ? { refused: `there is no ${path}` } : null
+    if (!isPermitted(database, session, file.acl[mode]))
+      return { refused: `no right to ${mode} ${path}` }
     recordOpen(cell, path, session)
     return { value: file.instance }
   }
@@ -86,9 +89,12 @@ function tryServeLocally(
     closeFile(cell, path, session)
     return { value: null }
   }
-  if (request.type === 'checkSequencer') return { value: isSequencerValid(database, request.sequencer) }
+  if (request.type === 'checkSequencer')
+    return { value: isSequencerValid(database, request.sequencer) }
   const isRead =
-    request.type === 'getContentsAndStat' || request.type === 'readDir' || request.type === 'getSequencer'
+    request.type === 'getContentsAndStat' ||
+    request.type === 'readDir' ||
+    request.type === 'getSequencer'
   if (!isRead) return null
   if (file?.instance !== instance) return { refused: `${path} is gone` }
   if (request.type === 'readDir') return { value: listChildren(database, path) }
@@ -97,7 +103,9 @@ function tryServeLocally(
     return holders.includes(session)
       ? { value: { path, mode, lockGeneration } }
       : { refused: `the lock of ${path} is not held` }
-  return { value: { contents, instance, contentGeneration, lockGeneration, aclGeneration } satisfies Stat }
+  return {
+    value: { contents, instance, contentGeneration, lockGeneration, aclGeneration } satisfies Stat,
+  }
 }
 
 /** Continues after a change has been committed and applied to the database. */
@@ -146,11 +154,16 @@ function respondToCall(cell: MasterContext, outcome: Outcome, call: Call): void 
 
 /** The call's index in the lock wait queue, or -1. */
 function findWaiterIndex({ master }: MasterContext, { change: { session, number } }: Call): number {
-  return master.waiting.findIndex(({ change }) => change.session === session && change.number === number)
+  return master.waiting.findIndex(
+    ({ change }) => change.session === session && change.number === number,
+  )
 }
 
 /** Starts the lock-delay timers of locks whose holders have expired. */
-export function beginLockDelays({ master, database, ctx }: MasterContext, paths: readonly Path[]): void {
+export function beginLockDelays(
+  { master, database, ctx }: MasterContext,
+  paths: readonly Path[],
+): void {
   for (const path of paths) {
     const file = database.files[path]
     if (!file?.isDelayed || master.delayed[path]) continue

@@ -60,21 +60,24 @@ const session = part('session', chubbyClient, {
   },
 })
 
-const definition = defineNode<ChubbyLocks, LockRequest | LockAnswer, ChubbyLockOptions>('chubby-lock', {
-  initial: () => ({ asked: {} }),
-  parts: [session],
-  on: {
-    lock(state, { name }, ctx) {
-      state.asked[name] = { caller: ctx.caller, isHeld: false }
-      openLockFile(state, ctx, name)
-    },
-    unlock(state, { name }, ctx) {
-      delete state.asked[name]
-      session.ask(state, ctx, { type: 'release', path: `${root}/${name}` })
-      ctx.reply({ type: 'unlocked', name })
+const definition = defineNode<ChubbyLocks, LockRequest | LockAnswer, ChubbyLockOptions>(
+  'chubby-lock',
+  {
+    initial: () => ({ asked: {} }),
+    parts: [session],
+    on: {
+      lock(state, { name }, ctx) {
+        state.asked[name] = { caller: ctx.caller, isHeld: false }
+        openLockFile(state, ctx, name)
+      },
+      unlock(state, { name }, ctx) {
+        delete state.asked[name]
+        session.ask(state, ctx, { type: 'release', path: `${root}/${name}` })
+        ctx.reply({ type: 'unlocked', name })
+      },
     },
   },
-})
+)
 
 const checkOptions = is.options<ChubbyLockOptions>(
   {

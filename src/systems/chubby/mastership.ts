@@ -2,7 +2,12 @@ import type { Micros } from '../../kernel/time.ts'
 import { removeCacheEntry } from './caches.ts'
 import { beginLockDelays, closeFile, discardIfUnopened } from './files.ts'
 import type { Messages, Notice, SessionId } from './messages.ts'
-import { holdKeepAlive, notifySession, registerSession, replyToKeepAliveWhenDue } from './sessions.ts'
+import {
+  holdKeepAlive,
+  notifySession,
+  registerSession,
+  replyToKeepAliveWhenDue,
+} from './sessions.ts'
 import type { Master, MasterContext } from './state.ts'
 
 /** Creates the state of a newly elected master, which knows only its epoch (§2.9, step 1). */

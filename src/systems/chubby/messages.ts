@@ -32,7 +32,11 @@ export type FileRequest =
       readonly type: 'open'
       readonly path: Path
       /** Creates the file with these settings if it does not exist. */
-      readonly create?: { readonly contents?: string; readonly ephemeral?: boolean; readonly acl?: AclNames }
+      readonly create?: {
+        readonly contents?: string
+        readonly ephemeral?: boolean
+        readonly acl?: AclNames
+      }
       readonly mode?: 'read' | 'write'
     }
   | { readonly type: 'close'; readonly path: Path }
@@ -163,4 +167,7 @@ export type ChubbyMessage = ClientMessage | MasterMessage
 
 export type Messages = MessagesByType<ChubbyMessage>
 
-export type RequestOf<Type extends FileRequest['type']> = Extract<FileRequest, { readonly type: Type }>
+export type RequestOf<Type extends FileRequest['type']> = Extract<
+  FileRequest,
+  { readonly type: Type }
+>

@@ -33,10 +33,12 @@ export function validateRequest(
   const { type, path } = request
   const written = type === 'open' ? request.create : type === 'setContents' ? request : undefined
   if ((written?.contents?.length ?? 0) > contentsMax) return 'a file holds 256 kB at most'
-  if ('lockDelay' in request && request.lockDelay > lockDelayMax) return 'a lock-delay lasts a minute at most'
+  if ('lockDelay' in request && request.lockDelay > lockDelayMax)
+    return 'a lock-delay lasts a minute at most'
   if (type === 'open') return null
   if (openRequest === undefined) return `${path} is not open`
   // Permissions are checked on open. Acquiring a lock in either mode requires write permission.
-  const writes = type === 'setContents' || type === 'delete' || type === 'acquire' || type === 'tryAcquire'
+  const writes =
+    type === 'setContents' || type === 'delete' || type === 'acquire' || type === 'tryAcquire'
   return writes && openRequest.mode === 'read' ? `${path} is open for reading only` : null
 }

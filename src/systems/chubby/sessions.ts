@@ -3,7 +3,11 @@ import type { Messages, Notice, SessionId } from './messages.ts'
 import type { Master, MasterContext, SessionLease } from './state.ts'
 
 /** A notice before it is numbered. */
-type NoticeBody = Notice extends infer Each ? (Each extends Notice ? Omit<Each, 'number'> : never) : never
+type NoticeBody = Notice extends infer Each
+  ? Each extends Notice
+    ? Omit<Each, 'number'>
+    : never
+  : never
 
 /** Starts tracking a session that is new or inherited from the previous master. */
 export function registerSession(

@@ -100,7 +100,12 @@ export interface Call {
 
 /** What to do once a change is committed. */
 export type Purpose =
-  | { readonly type: 'openSession'; readonly caller: Caller; readonly sent: Micros; readonly since: Micros }
+  | {
+      readonly type: 'openSession'
+      readonly caller: Caller
+      readonly sent: Micros
+      readonly since: Micros
+    }
   | { readonly type: 'call'; readonly call: Call }
   | { readonly type: 'discard'; readonly path: Path }
   /** `locks` are the locks that the session may hold by then. */

@@ -32,7 +32,8 @@ export const crdtBugs = {
       'Two states that know the same updates are taken for the same: what one has removed comes back.',
     violates: 'data means what its updates say',
     rules: {
-      staysInMerge: (entry) => rules.staysInMerge(entry) || identical(entry.own.upTo, entry.other.upTo),
+      staysInMerge: (entry) =>
+        rules.staysInMerge(entry) || identical(entry.own.upTo, entry.other.upTo),
     },
   },
   'the-last-merged-wins': {

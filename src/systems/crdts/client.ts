@@ -57,7 +57,9 @@ const definition = defineProgram<CrdtClient, CrdtMessage, CrdtClientOptions>('cr
   },
   *run(state, ctx) {
     const { replica, retryEvery = ms(200) } = ctx.options
-    for (const [index, { after, update }] of (ctx.operations as readonly PlannedUpdate[]).entries()) {
+    for (const [index, { after, update }] of (
+      ctx.operations as readonly PlannedUpdate[]
+    ).entries()) {
       yield* ctx.sleep(after)
       state.open = update
       const operation = ctx.invoke(update)
@@ -87,7 +89,10 @@ export const crdtClient = withParsedOptions(definition, (options: CrdtClientOpti
 )
 
 /** Additions from -5 to 5, for counters. */
-export const additions: UpdateGenerator<Addition> = (random) => ({ f: 'add', value: random.int(-5, 5) })
+export const additions: UpdateGenerator<Addition> = (random) => ({
+  f: 'add',
+  value: random.int(-5, 5),
+})
 
 /** Additions from 1 to 5, for counters that only grow. */
 export const growth: UpdateGenerator<Addition> = (random) => ({ f: 'add', value: random.int(1, 5) })
@@ -124,7 +129,8 @@ export const everyAdditionCounts: Property = eventuallyAlways(
       (total) => total >= acknowledgedSum + down && total <= acknowledgedSum + up,
     )
     return (
-      isInRange || `replicas have counted ${counted.join(', ')}, where ${acknowledgedSum} was acknowledged`
+      isInRange ||
+      `replicas have counted ${counted.join(', ')}, where ${acknowledgedSum} was acknowledged`
     )
   },
 )

@@ -48,7 +48,8 @@ export function pnCounter(
 
 function mergeCounts(own: Counts, other: Counts, { mergeCount }: Rules): Counts {
   const merged: Record<NodeId, number> = { ...own }
-  for (const [replica, count] of Object.entries(other)) merged[replica] = mergeCount(own[replica] ?? 0, count)
+  for (const [replica, count] of Object.entries(other))
+    merged[replica] = mergeCount(own[replica] ?? 0, count)
   return merged
 }
 

@@ -16,7 +16,10 @@ export interface Dotted {
 }
 
 /** Creates a state from its entries and its causal context. */
-export function createDotted(dots: Readonly<Record<Dot, string>>, known: readonly Dot[] = []): Dotted {
+export function createDotted(
+  dots: Readonly<Record<Dot, string>>,
+  known: readonly Dot[] = [],
+): Dotted {
   return compact({ dots, upTo: {}, beyond: known })
 }
 
@@ -47,7 +50,15 @@ export function mergeDotted(
     [other, own],
   ] as const)
     for (const [dot, value] of Object.entries(side.dots))
-      if (rules.staysInMerge({ dot, value, own: side, other: opposite, isKnown: containsDot(opposite, dot) }))
+      if (
+        rules.staysInMerge({
+          dot,
+          value,
+          own: side,
+          other: opposite,
+          isKnown: containsDot(opposite, dot),
+        })
+      )
         dots[dot] = value
   const upTo: Record<NodeId, number> = { ...own.upTo }
   for (const [replica, number] of Object.entries(other.upTo))

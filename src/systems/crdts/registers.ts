@@ -43,13 +43,16 @@ export function lwwRegister(rules: Rules = usual): ReplicatedType<Stamped, Write
 /** Recomputes each write's timestamp from its version vector. */
 function createLastWriterTally(): Tally<Write, string | null> {
   const stamps: Record<NodeId, number[]> = {}
-  const countSeen = ({ saw }: KnownUpdate) => Object.values(saw).reduce((sum, count) => sum + count, 0)
+  const countSeen = ({ saw }: KnownUpdate) =>
+    Object.values(saw).reduce((sum, count) => sum + count, 0)
   let last: Stamped = null
   return (newUpdates) => {
     for (const { now, saw, replica: by, update } of newUpdates.toSorted(
       (a, b) => countSeen(a) - countSeen(b),
     )) {
-      const seen = Object.entries(saw).map(([other, count]) => stamps[other]?.[count - 1] ?? now - 1)
+      const seen = Object.entries(saw).map(
+        ([other, count]) => stamps[other]?.[count - 1] ?? now - 1,
+      )
       const at = Math.max(now, ...seen.map((stamp) => stamp + 1))
       const authorStamps = (stamps[by] ??= [])
       authorStamps.push(at)

@@ -182,14 +182,22 @@ function getVersionVector({ made }: CrdtReplica): KnownUpdate['saw'] {
   return counts
 }
 
-function listUpdatesUnknownTo(peer: NodeId, { made, othersKnow, known }: CrdtReplica): KnownUpdate[] {
+function listUpdatesUnknownTo(
+  peer: NodeId,
+  { made, othersKnow, known }: CrdtReplica,
+): KnownUpdate[] {
   return Object.entries(made).flatMap(([author, ids]) =>
     ids.slice(othersKnow[peer]?.[author]).map((id) => known[id]!),
   )
 }
 
 /** Merges a state or delta, and records the updates in it that are new. */
-function mergeUpdates(state: CrdtReplica, data: unknown, known: readonly KnownUpdate[], ctx: Ctx): void {
+function mergeUpdates(
+  state: CrdtReplica,
+  data: unknown,
+  known: readonly KnownUpdate[],
+  ctx: Ctx,
+): void {
   const type = getDataType(ctx)
   const newUpdates = known.filter(({ id }) => state.known[id] === undefined)
   const ids = newUpdates.map(({ id }) => id)
@@ -236,10 +244,13 @@ export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
 /**
  * Evaluates the specification incrementally per replica, restarting if a replica has lost updates.
  */
-function createIncrementalSpec(type: AnyReplicatedType): (state: CrdtReplica, id: NodeId) => unknown {
+function createIncrementalSpec(
+  type: AnyReplicatedType,
+): (state: CrdtReplica, id: NodeId) => unknown {
   const replicas = new Map<NodeId, { tally: Tally<unknown, unknown>; told: CrdtReplica['made'] }>()
   return ({ made, known }, id) => {
-    const isRetained = ([author, ids]: [NodeId, string[]]) => made[author]?.[ids.length - 1] === ids.at(-1)
+    const isRetained = ([author, ids]: [NodeId, string[]]) =>
+      made[author]?.[ids.length - 1] === ids.at(-1)
     const previous = replicas.get(id)
     if (previous === undefined || !Object.entries(previous.told).every(isRetained))
       replicas.set(id, { tally: type.follow!(), told: {} })

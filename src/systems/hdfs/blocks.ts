@@ -41,11 +41,17 @@ export const emptyBacklog = (): Backlog => ({ records: [], sizes: [], next: 0, b
  * Appends records, dividing `bytes` evenly among them. Without `bytes`, each record has the size of
  * its JSON.
  */
-export function enqueue(backlog: Backlog, records: readonly unknown[], bytes: Bytes | undefined): void {
+export function enqueue(
+  backlog: Backlog,
+  records: readonly unknown[],
+  bytes: Bytes | undefined,
+): void {
   const bytesBefore = (index: number) => Math.floor((bytes! * index) / records.length)
   records.forEach((record, index) => {
     const size =
-      bytes === undefined ? measureJson(record ?? null) : bytesBefore(index + 1) - bytesBefore(index)
+      bytes === undefined
+        ? measureJson(record ?? null)
+        : bytesBefore(index + 1) - bytesBefore(index)
     backlog.records.push(record)
     backlog.sizes.push(size)
     backlog.bytes += size
@@ -56,7 +62,8 @@ export function enqueue(backlog: Backlog, records: readonly unknown[], bytes: By
 export function cutPacket(backlog: Backlog, offset: number, capacity: Bytes): Packet {
   const first = backlog.next
   let bytes = 0
-  while (backlog.next < backlog.records.length && bytes < capacity) bytes += backlog.sizes[backlog.next++]!
+  while (backlog.next < backlog.records.length && bytes < capacity)
+    bytes += backlog.sizes[backlog.next++]!
   const records = backlog.records.slice(first, backlog.next)
   backlog.bytes -= bytes
   if (backlog.next === backlog.records.length) Object.assign(backlog, emptyBacklog())

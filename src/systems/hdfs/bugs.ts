@@ -21,7 +21,8 @@ export const hdfsBugs = {
   },
   'deletes-before-all-have-reported': {
     id: 'HD3',
-    brokenRule: 'After a failover, surplus replicas are deleted before every holder has sent a fresh report.',
+    brokenRule:
+      'After a failover, surplus replicas are deleted before every holder has sent a fresh report.',
     violates: 'no block loses its last replica',
     rules: { mayDelete: () => true },
   },
@@ -33,13 +34,15 @@ export const hdfsBugs = {
   },
   'takes-over-without-catching-up': {
     id: 'HD6',
-    brokenRule: 'The Standby becomes Active before it has replayed all edits that a majority holds.',
+    brokenRule:
+      'The Standby becomes Active before it has replayed all edits that a majority holds.',
     violates: 'no acknowledged namespace change lost',
     rules: { catchesUp: () => false },
   },
   'recovers-to-the-longest-replica': {
     id: 'HD8',
-    brokenRule: 'The recovery of a block settles on the longest unfinished replica, not the shortest.',
+    brokenRule:
+      'The recovery of a block settles on the longest unfinished replica, not the shortest.',
     violates: 'replicas of a complete block agree',
     rules: { recoveredLength: (lengths) => Math.max(...lengths) },
   },

@@ -125,9 +125,11 @@ function validateRequest<R extends HdfsRequest>(original: R): R {
     recordsShape.records(request.records, `records of ${where}`)
     recordsShape.bytes(request.bytes ?? 0, `bytes of ${where}`)
   }
-  if (type === 'put' || type === 'create') is.integer()(request.replication ?? 1, `replication of ${where}`)
+  if (type === 'put' || type === 'create')
+    is.integer()(request.replication ?? 1, `replication of ${where}`)
   if (type === 'setReplication') is.integer()(request.replication, `replication of ${where}`)
-  if (type === 'read' || type === 'locate') is.integer(undefined, 0)(request.block ?? 0, `block of ${where}`)
+  if (type === 'read' || type === 'locate')
+    is.integer(undefined, 0)(request.block ?? 0, `block of ${where}`)
   if (type === 'rename') {
     checkPath(request.to, `to of ${where}`)
     if (request.to.startsWith(`${path}/`))
@@ -141,7 +143,10 @@ function forwardToNameNode(state: HdfsClient, request: NamespaceRequest, ctx: Ct
 }
 
 function openFile(state: HdfsClient, request: RequestOf<'create' | 'append'>, ctx: Ctx): void {
-  openOutputStream(state, validateRequest(request), ctx)?.flushes.push({ caller: ctx.caller, records: 0 })
+  openOutputStream(state, validateRequest(request), ctx)?.flushes.push({
+    caller: ctx.caller,
+    records: 0,
+  })
 }
 
 function write(output: OutputStream, { records, bytes }: Records): void {

@@ -9,9 +9,20 @@ import type { DataNode, ExistingBlock } from './data-node/state.ts'
 import { createJournalNode, type JournalNode } from './journal-node.ts'
 import { isFree } from './name-node/directories.ts'
 import { createNameNode } from './name-node/name-node.ts'
-import { applyChange, emptyNamespace, type Namespace, nextBlock, nextFile } from './name-node/namespace.ts'
+import {
+  applyChange,
+  emptyNamespace,
+  type Namespace,
+  nextBlock,
+  nextFile,
+} from './name-node/namespace.ts'
 import type { NameNode } from './name-node/state.ts'
-import { type ExistingFile, type HdfsOptions, resolveHdfsOptions, type Settings } from './options.ts'
+import {
+  type ExistingFile,
+  type HdfsOptions,
+  resolveHdfsOptions,
+  type Settings,
+} from './options.ts'
 import { chooseTargets } from './placement.ts'
 import type { HdfsClientOptions } from './requests.ts'
 
@@ -45,7 +56,8 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
         existing: [],
         isEligible: () => true,
       }
-      for (const node of chooseTargets(placement, settings, random)) blocksByNode.get(node)!.push(existing)
+      for (const node of chooseTargets(placement, settings, random))
+        blocksByNode.get(node)!.push(existing)
     }
   const layout = Object.fromEntries(
     [...blocksByNode].map(([node, blocks]) => [node, blocks.map(({ block }) => block)]),
@@ -54,7 +66,10 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
     nodes: Object.fromEntries([
       ...nameNodes.map((node) => [node, createNameNode({ ...settings, image, layout })]),
       ...journalNodes.map((node) => [node, createJournalNode(settings)]),
-      ...[...blocksByNode].map(([node, existing]) => [node, createDataNode({ ...settings, existing })]),
+      ...[...blocksByNode].map(([node, existing]) => [
+        node,
+        createDataNode({ ...settings, existing }),
+      ]),
     ]),
     machines: racks(options.racks),
     client: { nameNodes, packetSize, heartbeat, timeout, softLimit },
@@ -62,10 +77,22 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
 }
 
 /** Adds a pre-existing file to the namespace as a writer would, and returns its blocks. */
-function importFile(image: Namespace, path: string, spec: ExistingFile, settings: Settings): ExistingBlock[] {
-  const { records, bytes, replication = settings.replication, blockSize = settings.blockSize } = spec
+function importFile(
+  image: Namespace,
+  path: string,
+  spec: ExistingFile,
+  settings: Settings,
+): ExistingBlock[] {
+  const {
+    records,
+    bytes,
+    replication = settings.replication,
+    blockSize = settings.blockSize,
+  } = spec
   if (!isFree(image.root, path))
-    throw invalid(`Expected no file in hdfsCluster({ files }) to lie above or below another, got '${path}'.`)
+    throw invalid(
+      `Expected no file in hdfsCluster({ files }) to lie above or below another, got '${path}'.`,
+    )
   const file = nextFile(image)
   applyChange(image, { type: 'create', path, holder: '', replication, blockSize })
   const backlog = emptyBacklog()

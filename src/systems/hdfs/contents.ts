@@ -25,10 +25,13 @@ export function contentsOf(
     if (length === 0) continue
     const holder = dataNodes.find(
       ({ replicas: { [id]: replica } }) =>
-        replica !== undefined && replica.generationStamp >= generationStamp && areIntact(replica.packets),
+        replica !== undefined &&
+        replica.generationStamp >= generationStamp &&
+        areIntact(replica.packets),
     )
     if (holder === undefined) return null
-    for (const { records } of packetsUpTo(holder.replicas[id]!.packets, length)) contents.push(records)
+    for (const { records } of packetsUpTo(holder.replicas[id]!.packets, length))
+      contents.push(records)
   }
   return contents.flat()
 }

@@ -17,32 +17,35 @@ export interface JournalNode {
 
 type Ctx = Context<HdfsMessage, Settings, never>
 
-export const createJournalNode = defineNode<JournalNode, HdfsMessage, Settings>('hdfs-journal-node', {
-  initial: () => ({ promisedEpoch: 0, writerEpoch: 0, segments: [], heardAt: 0 }),
-  persistent: ['promisedEpoch', 'writerEpoch', 'segments'],
-  logs: ['segments'],
-  boot(state, ctx) {
-    state.heardAt = ctx.steadyNow
-  },
-  on: {
-    newEpoch: withEpochCheck(() => []),
-    prepareRecovery: withEpochCheck((state, { first }) =>
-      segmentsFrom(state, first).filter((segment) => segment.first === first),
-    ),
-    acceptRecovery: withEpochCheck(writeSegment),
-    startLogSegment: withEpochCheck(writeSegment),
-    journal: withEpochCheck(writeSegment),
-    finalizeLogSegment: withEpochCheck(writeSegment),
-    getJournaledEdits(state, request, ctx) {
-      sendReply(
-        state,
-        request,
-        segmentsFrom(state, request.first).filter(({ isFinalized }) => isFinalized),
-        ctx,
-      )
+export const createJournalNode = defineNode<JournalNode, HdfsMessage, Settings>(
+  'hdfs-journal-node',
+  {
+    initial: () => ({ promisedEpoch: 0, writerEpoch: 0, segments: [], heardAt: 0 }),
+    persistent: ['promisedEpoch', 'writerEpoch', 'segments'],
+    logs: ['segments'],
+    boot(state, ctx) {
+      state.heardAt = ctx.steadyNow
+    },
+    on: {
+      newEpoch: withEpochCheck(() => []),
+      prepareRecovery: withEpochCheck((state, { first }) =>
+        segmentsFrom(state, first).filter((segment) => segment.first === first),
+      ),
+      acceptRecovery: withEpochCheck(writeSegment),
+      startLogSegment: withEpochCheck(writeSegment),
+      journal: withEpochCheck(writeSegment),
+      finalizeLogSegment: withEpochCheck(writeSegment),
+      getJournaledEdits(state, request, ctx) {
+        sendReply(
+          state,
+          request,
+          segmentsFrom(state, request.first).filter(({ isFinalized }) => isFinalized),
+          ctx,
+        )
+      },
     },
   },
-})
+)
 
 /** The kind of JournalNodes, for properties. */
 export const journalNode: NodeKind<JournalNode> = createJournalNode
@@ -89,7 +92,10 @@ const segmentsFrom = (state: JournalNode, first: number): Segment[] =>
  * A writer sends all edits that this node has not acknowledged, so its first request replaces an
  * earlier writer's unfinished segment.
  */
-function writeSegment(state: JournalNode, { type, epoch, first, edits }: JournalRequest): Segment[] {
+function writeSegment(
+  state: JournalNode,
+  { type, epoch, first, edits }: JournalRequest,
+): Segment[] {
   state.writerEpoch = epoch
   const index = findSegmentIndex(state, first)
   const existing = state.segments[index]?.first === first ? state.segments[index] : undefined

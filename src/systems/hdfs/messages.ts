@@ -8,7 +8,11 @@ import type { NamespaceRequest, NewFile } from './requests.ts'
 
 /** Calls that require the file's lease. */
 export type WriterCall = { readonly file: FileId } & (
-  | { readonly type: 'addBlock'; readonly previous: Block | null; readonly excluded: readonly NodeId[] }
+  | {
+      readonly type: 'addBlock'
+      readonly previous: Block | null
+      readonly excluded: readonly NodeId[]
+    }
   | { readonly type: 'abandonBlock' }
   | {
       readonly type: 'updateBlockForPipeline'
@@ -102,7 +106,11 @@ export type NameNodeReply =
       readonly result: CallResult | null
     }
   /** `epoch` is 0 if the sender is not the Active. */
-  | { readonly type: 'heartbeatReply'; readonly epoch: number; readonly commands: readonly DataNodeCommand[] }
+  | {
+      readonly type: 'heartbeatReply'
+      readonly epoch: number
+      readonly commands: readonly DataNodeCommand[]
+    }
 
 export type HdfsMessage =
   | Disconnected
@@ -116,11 +124,27 @@ export type HdfsMessage =
       readonly call: Call
     }
   // From a DataNode to a NameNode. `epoch` identifies the Active that the DataNode follows.
-  | { readonly type: 'registerDatanode'; readonly epoch: number; readonly replicas: readonly ReplicaReport[] }
-  | { readonly type: 'blockReport'; readonly epoch: number; readonly replicas: readonly ReplicaReport[] }
+  | {
+      readonly type: 'registerDatanode'
+      readonly epoch: number
+      readonly replicas: readonly ReplicaReport[]
+    }
+  | {
+      readonly type: 'blockReport'
+      readonly epoch: number
+      readonly replicas: readonly ReplicaReport[]
+    }
   | { readonly type: 'sendHeartbeat' }
-  | { readonly type: 'blockReceivedAndDeleted'; readonly id: BlockId; readonly replica: ReplicaReport | null }
-  | { readonly type: 'reportBadBlocks'; readonly id: BlockId; readonly replica: ReplicaReport | null }
+  | {
+      readonly type: 'blockReceivedAndDeleted'
+      readonly id: BlockId
+      readonly replica: ReplicaReport | null
+    }
+  | {
+      readonly type: 'reportBadBlocks'
+      readonly id: BlockId
+      readonly replica: ReplicaReport | null
+    }
   | { readonly type: 'commitBlockSynchronization'; readonly block: Block }
   // The pipeline.
   | {

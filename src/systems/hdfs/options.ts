@@ -210,7 +210,13 @@ const checkOptions = is.options<HdfsOptions>({
 export function resolveHdfsOptions(options: HdfsOptions): Settings {
   checkOptions(options, 'hdfsCluster()')
   const rackOf = mapNodesToRacks(options.racks)
-  const { racks, standby, replication = 3, blockSize = megabytes(128), checkpointEdits = 1_000_000 } = options
+  const {
+    racks,
+    standby,
+    replication = 3,
+    blockSize = megabytes(128),
+    checkpointEdits = 1_000_000,
+  } = options
   const { packetSize = Math.ceil(blockSize / 4) } = options
   const counts = { replication, blockSize, packetSize, checkpointEdits }
   return {
@@ -252,7 +258,9 @@ function validateCopysets(
     Array.isArray(nodes) &&
     nodes.every((node, index) => node in rackOf && nodes.indexOf(node) === index) &&
     new Set(nodes.map((node) => rackOf[node])).size >= Math.min(2, Object.keys(racks).length)
-  const invalidSets = Array.isArray(copysets) ? copysets.filter((nodes) => !isValid(nodes)) : [copysets]
+  const invalidSets = Array.isArray(copysets)
+    ? copysets.filter((nodes) => !isValid(nodes))
+    : [copysets]
   if (invalidSets.length > 0)
     throw invalid(
       `Expected hdfsCluster({ copysets }) to be lists of different DataNodes, each on two racks or more, such as [['d1', 'd3', 'd4']], got ${formatValue(invalidSets[0])}.`,
@@ -281,7 +289,8 @@ function mapNodesToRacks(racks: HdfsOptions['racks'] | undefined): Record<NodeId
 /**
  * Time without heartbeats after which a DataNode is declared dead: 630 s with Hadoop's settings.
  */
-export const deadNodeTimeout = ({ recheck, heartbeat }: HdfsTimes): Micros => 2 * recheck + 10 * heartbeat
+export const deadNodeTimeout = ({ recheck, heartbeat }: HdfsTimes): Micros =>
+  2 * recheck + 10 * heartbeat
 
 /**
  * Upstream nodes wait longer, so that the direct neighbour of a failed node is the first to report

@@ -24,7 +24,11 @@ export const countRacks = (nodes: readonly NodeId[], { rackOf }: Topology): numb
  * Chooses DataNodes for new replicas. Prefers a copyset of the right size that contains the
  * existing replicas and, if possible, the writer's node.
  */
-export function chooseTargets(request: PlacementRequest, topology: Topology, random: Random): NodeId[] {
+export function chooseTargets(
+  request: PlacementRequest,
+  topology: Topology,
+  random: Random,
+): NodeId[] {
   const { count, existing, local } = request
   const fitting = topology.copysets
     .filter((nodes) => nodes.length === existing.length + count)
@@ -50,7 +54,8 @@ function chooseByDefaultPolicy(
   const { dataNodes, racks, rackOf, rackCount } = topology
   const chosen = [...existing]
   const total = existing.length + count
-  const replicasOnSameRack = (node: NodeId) => chosen.filter((other) => rackOf[other] === rackOf[node]).length
+  const replicasOnSameRack = (node: NodeId) =>
+    chosen.filter((other) => rackOf[other] === rackOf[node]).length
   const draw = (candidates: readonly NodeId[], perRack: number) =>
     pickRandomMatching(
       candidates,
@@ -64,7 +69,9 @@ function chooseByDefaultPolicy(
   }
   while (chosen.length < total) {
     const next =
-      pickPreferred() ?? draw(dataNodes, maxReplicasPerRack(total, rackCount)) ?? draw(dataNodes, total)
+      pickPreferred() ??
+      draw(dataNodes, maxReplicasPerRack(total, rackCount)) ??
+      draw(dataNodes, total)
     if (next === undefined) break
     chosen.push(next)
   }

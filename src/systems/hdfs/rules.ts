@@ -6,7 +6,10 @@ export const rules = {
    * A recovered pipeline uses a new generation stamp, which marks the dropped replicas as stale.
    */
   stampOfRecovery: (_current: number, next: number): number => next,
-  /** A holder that has not reported since a failover may have obeyed the old Active, and deleted its replica. */
+  /**
+   * A holder that has not reported since a failover may have obeyed the old Active, and deleted its
+   * replica.
+   */
   mayDelete: (haveAllReported: boolean): boolean => haveAllReported,
   /** A JournalNode refuses epochs below the promised one. */
   admitsEpoch: (epoch: number, promised: number): boolean => epoch >= promised,

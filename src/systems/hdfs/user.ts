@@ -112,7 +112,10 @@ function generateOperation(
 ): HdfsStep[] {
   const pause = () => random.int(0, 4 * heartbeat)
   const data = (batch: string) => {
-    const records = Array.from({ length: random.int(1, 3) }, (_, index) => `${name}${batch}${index}`)
+    const records = Array.from(
+      { length: random.int(1, 3) },
+      (_, index) => `${name}${batch}${index}`,
+    )
     return { records, bytes: records.length * packetSize }
   }
   const path = random.pick(['/logs/a', '/logs/b'])

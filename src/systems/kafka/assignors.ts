@@ -19,7 +19,9 @@ export function rangeAssignment(members: Members, counts: PartitionCounts): Assi
     const remaining = listPartitions(topic, count)
     const ids = findSubscribers(members, topic)
     for (const [index, id] of ids.entries())
-      assignment[id]!.push(...remaining.splice(0, Math.ceil(remaining.length / (ids.length - index))))
+      assignment[id]!.push(
+        ...remaining.splice(0, Math.ceil(remaining.length / (ids.length - index))),
+      )
   }
   return assignment
 }
@@ -62,14 +64,17 @@ export function cooperativeAssignment(
 ): Assignment {
   const latest = new Map<string, number>()
   for (const { owned, generation } of Object.values(members))
-    for (const partition of owned) latest.set(partition, Math.max(generation, latest.get(partition) ?? 0))
+    for (const partition of owned)
+      latest.set(partition, Math.max(generation, latest.get(partition) ?? 0))
   const validClaims = Object.entries(members).map(
     ([id, { topics, owned, generation }]) =>
       [
         id,
         {
           topics,
-          owned: owned.filter((partition) => rules.believesClaim(generation, latest.get(partition)!)),
+          owned: owned.filter((partition) =>
+            rules.believesClaim(generation, latest.get(partition)!),
+          ),
         },
       ] as const,
   )

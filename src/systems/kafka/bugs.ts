@@ -42,7 +42,8 @@ export const kafkaBugs = {
   },
   'trusts-the-last-replica-standing': {
     id: 'K7',
-    brokenRule: 'The last member of the ISR stays the only candidate after it has lost the tail of its log.',
+    brokenRule:
+      'The last member of the ISR stays the only candidate after it has lost the tail of its log.',
     violates: 'no loss of committed records',
     rules: { hasEligibleLeaders: false },
   },
@@ -96,7 +97,8 @@ export const kafkaBugs = {
   },
   'moves-in-one-round': {
     id: 'K18',
-    brokenRule: 'A partition is taken from one member and given to another in one cooperative round.',
+    brokenRule:
+      'A partition is taken from one member and given to another in one cooperative round.',
     violates: 'one owner for each partition',
     rules: { movesInTwoRounds: false },
   },
@@ -114,7 +116,8 @@ export const kafkaBugs = {
   },
   'trusts-a-late-registration': {
     id: 'K22',
-    brokenRule: 'A late registration of a dead incarnation takes a complete replica out of the ELR for good.',
+    brokenRule:
+      'A late registration of a dead incarnation takes a complete replica out of the ELR for good.',
     violates: 'no loss of committed records',
     rules: { awaitsDisplaced: false },
   },
@@ -130,6 +133,9 @@ export const assignorBugs: readonly string[] = [
 ] satisfies KafkaBug[]
 
 /** Returns the rules of a replication variant with the named bug planted. */
-export function selectKafkaRules(bug: KafkaBug | undefined, variant: ReplicationVariant = 'kip-966'): Rules {
+export function selectKafkaRules(
+  bug: KafkaBug | undefined,
+  variant: ReplicationVariant = 'kip-966',
+): Rules {
   return withBug<Rules>({ ...rules, ...replicationVariants[variant] }, kafkaBugs, bug)
 }

@@ -3,15 +3,31 @@ import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { Entry, Log, Position } from './log/log.ts'
 import type { LogStart } from './log/partition-log.ts'
 import type { PartitionState } from './metadata.ts'
-import type { ConsumedRecord, Header, KafkaError, ProducerIdentity, Request, Response } from './requests.ts'
+import type {
+  ConsumedRecord,
+  Header,
+  KafkaError,
+  ProducerIdentity,
+  Request,
+  Response,
+} from './requests.ts'
 
 /** KRaft messages. Voters fetch the log; brokers observe its committed prefix. */
 type QuorumMessage =
   | { readonly type: 'vote'; readonly epoch: number; readonly end: Position }
   | { readonly type: 'voted'; readonly epoch: number; readonly isGranted: boolean }
   | { readonly type: 'beginQuorumEpoch'; readonly epoch: number }
-  | { readonly type: 'endQuorumEpoch'; readonly epoch: number; readonly successors: readonly NodeId[] }
-  | { readonly type: 'quorumFetch'; readonly epoch: number; readonly serial: number; readonly end: Position }
+  | {
+      readonly type: 'endQuorumEpoch'
+      readonly epoch: number
+      readonly successors: readonly NodeId[]
+    }
+  | {
+      readonly type: 'quorumFetch'
+      readonly epoch: number
+      readonly serial: number
+      readonly end: Position
+    }
   | {
       readonly type: 'quorumFetched'
       readonly epoch: number
@@ -22,7 +38,11 @@ type QuorumMessage =
     }
   | { readonly type: 'notController'; readonly epoch: number; readonly leader: NodeId | null }
   | { readonly type: 'metadataFetch'; readonly offset: number }
-  | { readonly type: 'metadataFetched'; readonly offset: number; readonly entries: readonly Entry[] }
+  | {
+      readonly type: 'metadataFetched'
+      readonly offset: number
+      readonly entries: readonly Entry[]
+    }
 
 /**
  * Requests to the active controller and their responses. Brokers learn most results from the
@@ -39,7 +59,11 @@ type ControlMessage =
       readonly isr: readonly NodeId[]
       readonly joining: { readonly broker: NodeId; readonly brokerEpoch: number } | null
     }
-  | { readonly type: 'partitionAltered'; readonly partition: string; readonly state: PartitionState }
+  | {
+      readonly type: 'partitionAltered'
+      readonly partition: string
+      readonly state: PartitionState
+    }
   | {
       readonly type: 'administer'
       readonly command: number
@@ -89,7 +113,11 @@ type BrokerMessage =
       readonly producer: ProducerIdentity
       readonly commits: boolean
     }
-  | { readonly type: 'txnMarkerWritten'; readonly partition: string; readonly producer: ProducerIdentity }
+  | {
+      readonly type: 'txnMarkerWritten'
+      readonly partition: string
+      readonly producer: ProducerIdentity
+    }
   | { readonly type: 'findLeader'; readonly partition: string }
   | { readonly type: 'leaderFound'; readonly partition: string; readonly state: PartitionState }
 
@@ -101,7 +129,11 @@ export type KafkaApplicationMessage =
   | { readonly type: 'send'; readonly key?: string; readonly value: unknown }
   | { readonly type: 'sent'; readonly partition: string; readonly offset: number | null }
   | { readonly type: 'notSent'; readonly error: KafkaError; readonly isInDoubt: boolean }
-  | { readonly type: 'records'; readonly partition: string; readonly records: readonly ConsumedRecord[] }
+  | {
+      readonly type: 'records'
+      readonly partition: string
+      readonly records: readonly ConsumedRecord[]
+    }
 
 export type Message =
   | QuorumMessage

@@ -18,7 +18,10 @@ export interface PartitionState {
   /** Incremented on every change. */
   readonly partitionEpoch: number
   readonly minIsr: number
-  readonly reassignment: { readonly target: readonly NodeId[]; readonly adding: readonly NodeId[] } | null
+  readonly reassignment: {
+    readonly target: readonly NodeId[]
+    readonly adding: readonly NodeId[]
+  } | null
 }
 
 /** The registration of one broker incarnation. */

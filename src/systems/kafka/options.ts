@@ -53,7 +53,10 @@ export interface TopicOptions {
 }
 
 /** Options of `kafka`. Times are in µs. */
-export interface KafkaOptions<Brokers extends number = number, Controllers extends number = number> {
+export interface KafkaOptions<
+  Brokers extends number = number,
+  Controllers extends number = number,
+> {
   /** The topics by their names: `{ orders: { partitions: 3 } }`. */
   readonly topics: Readonly<Record<string, TopicOptions>>
   /**
@@ -202,7 +205,9 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
     brokers,
     controllers: numberedIds('c', controllers),
     topics: Object.fromEntries(resolvedTopics),
-    partitionCounts: Object.fromEntries(resolvedTopics.map(([name, { partitions }]) => [name, partitions])),
+    partitionCounts: Object.fromEntries(
+      resolvedTopics.map(([name, { partitions }]) => [name, partitions]),
+    ),
     internalTopic: resolveTopicSettings(
       'internal',
       { cleanupPolicy: 'compact', minInsyncReplicas: brokerCount < 3 ? 1 : 2 },
@@ -218,7 +223,11 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
 const numberedIds = (prefix: string, count: number) =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)
 
-function resolveTopicSettings(name: string, options: TopicOptions, allBrokers: readonly NodeId[]): Topic {
+function resolveTopicSettings(
+  name: string,
+  options: TopicOptions,
+  allBrokers: readonly NodeId[],
+): Topic {
   checkName(name, 'the name of a topic')
   const where = `the topic '${name}'`
   const { brokers = allBrokers, ...overrides } = withoutUndefined(

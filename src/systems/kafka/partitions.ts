@@ -6,7 +6,8 @@ export function listPartitions(topic: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${topic}-${index}`)
 }
 
-export const topicName = (partition: string): string => partition.slice(0, partition.lastIndexOf('-'))
+export const topicName = (partition: string): string =>
+  partition.slice(0, partition.lastIndexOf('-'))
 
 export const partitionIndex = (partition: string): number =>
   Number(partition.slice(partition.lastIndexOf('-') + 1))
@@ -16,7 +17,8 @@ export const isInternal = (partition: string): boolean => partition.startsWith('
 /** Maps a key to one of 50 partitions by the absolute value of its Java hash code. */
 function partitionFor(topic: string, key: string): string {
   let hash = 0
-  for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0
+  for (let index = 0; index < key.length; index++)
+    hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0
   return `${topic}-${(Math.abs(hash) % 0x8000_0000) % 50}`
 }
 

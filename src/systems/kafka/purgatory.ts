@@ -11,7 +11,10 @@ export interface DelayedMessage {
 /**
  * Removes and returns the messages whose offsets are committed. The purgatory is sorted by offset.
  */
-export function takeCommitted(purgatory: DelayedMessage[], highWatermark: number): DelayedMessage[] {
+export function takeCommitted(
+  purgatory: DelayedMessage[],
+  highWatermark: number,
+): DelayedMessage[] {
   const firstWaiting = purgatory.findIndex(({ offset }) => offset > highWatermark)
   return purgatory.splice(0, firstWaiting < 0 ? purgatory.length : firstWaiting)
 }

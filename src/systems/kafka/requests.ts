@@ -93,7 +93,11 @@ export type Request =
       readonly protocol: GroupProtocol
       readonly subscription: Subscription
     }
-  | { readonly type: 'syncGroup'; readonly member: Membership; readonly assignment: Assignment | null }
+  | {
+      readonly type: 'syncGroup'
+      readonly member: Membership
+      readonly assignment: Assignment | null
+    }
   | { readonly type: 'heartbeat'; readonly member: Membership }
   | {
       readonly type: 'consumerGroupHeartbeat'
@@ -143,7 +147,11 @@ export type Response =
     }
   | { readonly type: 'truncated'; readonly offset: number }
   | { readonly type: 'offsetRange'; readonly earliest: number; readonly latest: number }
-  | { readonly type: 'txnEnded'; readonly producer: ProducerIdentity; readonly isCommitted: boolean }
+  | {
+      readonly type: 'txnEnded'
+      readonly producer: ProducerIdentity
+      readonly isCommitted: boolean
+    }
   | { readonly type: 'offsets'; readonly offsets: Offsets }
   /** Only the group leader, which computes the assignment, receives `members`. */
   | {
@@ -151,7 +159,11 @@ export type Response =
       readonly generation: number
       readonly members: Readonly<Record<string, Subscription>> | null
     }
-  | { readonly type: 'assigned'; readonly generation: number; readonly partitions: readonly string[] }
+  | {
+      readonly type: 'assigned'
+      readonly generation: number
+      readonly partitions: readonly string[]
+    }
 
 /** Addresses a request to a partition's leader. The response echoes it, for correlation. */
 export interface Header {

@@ -44,7 +44,9 @@ export const rules = {
   /** A registration may come from a dead incarnation, so only a heartbeat proves a restart. */
   awaitsDisplaced: true,
   admission,
-  /** A new producer of a transactional id aborts what the old one left open, and gets a later epoch. */
+  /**
+   * A new producer of a transactional id aborts what the old one left open, and gets a later epoch.
+   */
   fencesProducers: true,
   /** The offset up to which `read_committed` reads. */
   lastStableOffset,

@@ -63,54 +63,57 @@ interface LockAttempt {
 
 type Ctx = Context<LockRequest | LockAnswer | LeaseMessage, Settings, 'renew' | 'over'>
 
-const client = defineNode<LeaseLock, LockRequest | LockAnswer | LeaseMessage, Settings, 'renew' | 'over'>(
-  'lease-lock',
-  {
-    initial: ({ servers }) => ({ attempts: 0, server: servers[0]!, wanted: {} }),
-    persistent: ['attempts'],
-    on: {
-      lock(state, { name }, ctx) {
-        const owner = `${ctx.self}#${++state.attempts}`
-        state.wanted[name] = {
-          caller: ctx.caller,
-          owner,
-          leaseEnd: 0,
-          isHeld: false,
-          isAnswered: true,
-        }
-        renew(state, ctx, name)
-      },
-      unlock(state, { name }, ctx) {
-        const wanted = state.wanted[name]
-        delete state.wanted[name]
-        ctx.cancel('renew', name)
-        ctx.cancel('over', name)
-        // If this message is lost, the lease expires on its own.
-        if (wanted !== undefined) ctx.send(state.server, { type: 'release', name, owner: wanted.owner })
-        ctx.reply({ type: 'unlocked', name })
-      },
-      renewed,
-      notLeading(state, { leader }, ctx) {
-        if (ctx.from !== state.server) return
-        state.server = leader ?? nextServer(state, ctx)
-        for (const [name, wanted] of Object.entries(state.wanted)) {
-          wanted.isAnswered = true
-          ctx.after(ms(10), 'renew', name)
-        }
-      },
+const client = defineNode<
+  LeaseLock,
+  LockRequest | LockAnswer | LeaseMessage,
+  Settings,
+  'renew' | 'over'
+>('lease-lock', {
+  initial: ({ servers }) => ({ attempts: 0, server: servers[0]!, wanted: {} }),
+  persistent: ['attempts'],
+  on: {
+    lock(state, { name }, ctx) {
+      const owner = `${ctx.self}#${++state.attempts}`
+      state.wanted[name] = {
+        caller: ctx.caller,
+        owner,
+        leaseEnd: 0,
+        isHeld: false,
+        isAnswered: true,
+      }
+      renew(state, ctx, name)
     },
-    timeout: {
-      renew: (state, ctx, name) => renew(state, ctx, name),
-      over(state, ctx, name) {
-        const { caller } = state.wanted[name]!
-        delete state.wanted[name]
-        ctx.cancel('renew', name)
-        ctx.replyTo(caller, { type: 'lost', name })
-      },
+    unlock(state, { name }, ctx) {
+      const wanted = state.wanted[name]
+      delete state.wanted[name]
+      ctx.cancel('renew', name)
+      ctx.cancel('over', name)
+      // If this message is lost, the lease expires on its own.
+      if (wanted !== undefined)
+        ctx.send(state.server, { type: 'release', name, owner: wanted.owner })
+      ctx.reply({ type: 'unlocked', name })
     },
-    steady: ['renew', 'over'],
+    renewed,
+    notLeading(state, { leader }, ctx) {
+      if (ctx.from !== state.server) return
+      state.server = leader ?? nextServer(state, ctx)
+      for (const [name, wanted] of Object.entries(state.wanted)) {
+        wanted.isAnswered = true
+        ctx.after(ms(10), 'renew', name)
+      }
+    },
   },
-)
+  timeout: {
+    renew: (state, ctx, name) => renew(state, ctx, name),
+    over(state, ctx, name) {
+      const { caller } = state.wanted[name]!
+      delete state.wanted[name]
+      ctx.cancel('renew', name)
+      ctx.replyTo(caller, { type: 'lost', name })
+    },
+  },
+  steady: ['renew', 'over'],
+})
 
 const checkOptions = is.options<LeaseLockOptions>(
   {
@@ -130,9 +133,17 @@ const checkOptions = is.options<LeaseLockOptions>(
 export const leaseLock: NodeFactory<LeaseLock, LeaseLockOptions> = withParsedOptions(
   client,
   (options: LeaseLockOptions) => {
-    const { servers, ttl = seconds(10), driftBound = 10_000, bug } = checkOptions(options, 'leaseLock()')
+    const {
+      servers,
+      ttl = seconds(10),
+      driftBound = 10_000,
+      bug,
+    } = checkOptions(options, 'leaseLock()')
     const lease = computeSafeLeaseDuration(ttl, driftBound)
-    const renewEvery = is.time()(options.renewEvery ?? Math.ceil(lease / 10), 'leaseLock({ renewEvery })')
+    const renewEvery = is.time()(
+      options.renewEvery ?? Math.ceil(lease / 10),
+      'leaseLock({ renewEvery })',
+    )
     return { servers, lease, renewEvery, rules: selectRules(bug) }
   },
 )

@@ -10,7 +10,12 @@ export type LeaseMessage =
   | { readonly type: 'renew'; readonly name: string; readonly owner: string; readonly sent: Micros }
   | { readonly type: 'release'; readonly name: string; readonly owner: string }
   /** The lease was renewed. `token` is `null` while the owner is still waiting. */
-  | { readonly type: 'renewed'; readonly owner: string; readonly sent: Micros; readonly token: number | null }
+  | {
+      readonly type: 'renewed'
+      readonly owner: string
+      readonly sent: Micros
+      readonly token: number | null
+    }
   | { readonly type: 'notLeading'; readonly leader: NodeId | null }
 
 export type Messages = MessagesByType<LeaseMessage>

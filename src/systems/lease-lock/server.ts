@@ -11,7 +11,13 @@ import { raft } from '../../protocols/raft/raft.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import { type LeaseLockBug, selectRules } from './bugs.ts'
 import type { LeaseMessage, Messages } from './messages.ts'
-import { findQueueEntry, lockQueues, type QueueCommand, type QueueEntry, type Queues } from './queues.ts'
+import {
+  findQueueEntry,
+  lockQueues,
+  type QueueCommand,
+  type QueueEntry,
+  type Queues,
+} from './queues.ts'
 import type { Rules } from './rules.ts'
 
 /** Options of `leaseServer`. */

@@ -57,7 +57,8 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
       reject: (state, { id, reason, isFinal }, ctx) => failAttempt(state, id, reason, isFinal, ctx),
       healthCheck(state, { round }, ctx) {
         const { isPanic, servers } = getRotation(state, ctx)
-        if (!isPanic && servers.length > 0) ctx.reply({ type: 'healthy', round, load: state.inFlight })
+        if (!isPanic && servers.length > 0)
+          ctx.reply({ type: 'healthy', round, load: state.inFlight })
       },
       healthy: onHealthy,
       scaleTo,
@@ -88,7 +89,10 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
 /** Forwards a request to a server, or returns the reason for refusing it. */
 function sendAttempt(state: Balancer, request: Forwarded, ctx: Ctx): Refusal | null {
   const { breaker } = state
-  const timeLeft = Math.min(request.deadline - ctx.steadyNow, ctx.options.timeout ?? Number.POSITIVE_INFINITY)
+  const timeLeft = Math.min(
+    request.deadline - ctx.steadyNow,
+    ctx.options.timeout ?? Number.POSITIVE_INFINITY,
+  )
   if (timeLeft <= 0) return 'timed out'
   if (breaker.phase === 'open' || breaker.probe !== null) return 'breaker open'
   const choice = chooseServer(state, request, ctx)
@@ -127,7 +131,13 @@ function endAttempt(state: Balancer, id: number, isSuccess: boolean, ctx: Ctx): 
   return request
 }
 
-function failAttempt(state: Balancer, id: number, reason: Refusal, isFinal: boolean, ctx: Ctx): void {
+function failAttempt(
+  state: Balancer,
+  id: number,
+  reason: Refusal,
+  isFinal: boolean,
+  ctx: Ctx,
+): void {
   const { policy, errorPenalty, retry, rules } = ctx.options
   const request = endAttempt(state, id, false, ctx)
   if (request === null) return

@@ -38,7 +38,12 @@ function recordCheck(state: Balancer, upstream: Upstream, hasPassed: boolean, ct
 }
 
 /** Ejects a server whose attempts keep failing. */
-export function watchForOutlier(state: Balancer, server: NodeId, isSuccess: boolean, ctx: Ctx): void {
+export function watchForOutlier(
+  state: Balancer,
+  server: NodeId,
+  isSuccess: boolean,
+  ctx: Ctx,
+): void {
   const { outliers } = ctx.options
   if (outliers === null) return
   const upstream = state.upstreams[server]!
@@ -58,11 +63,13 @@ export function sweepOutliers(state: Balancer, ctx: Ctx): void {
     upstream.swept = { succeeded, failed }
     if (upstream.isEjected) continue
     if (failures === 0 && upstream.ejections > 0) upstream.ejections--
-    if (successes + failures >= volume) rates.push({ server, rate: successes / (successes + failures) })
+    if (successes + failures >= volume)
+      rates.push({ server, rate: successes / (successes + failures) })
   }
   if (rates.length < minComparedServers) return
   const mean = rates.reduce((sum, { rate }) => sum + rate, 0) / rates.length
-  const variance = rates.reduce((sum, { rate }) => sum + (rate - mean) * (rate - mean), 0) / rates.length
+  const variance =
+    rates.reduce((sum, { rate }) => sum + (rate - mean) * (rate - mean), 0) / rates.length
   for (const { server, rate } of rates)
     if (rate < mean - deviations * Math.sqrt(variance)) eject(state, server, ctx)
 }

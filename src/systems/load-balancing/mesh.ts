@@ -75,7 +75,8 @@ export function mesh(options: MeshOptions): Mesh {
         )
       const sidecarIds = calls.map((called) => `${instance}-to-${called}`)
       nodes[instance] = backend({ ...server, service, calls: sidecarIds })
-      for (const [index, called] of calls.entries()) nodes[sidecarIds[index]!] = balancers.get(called)!
+      for (const [index, called] of calls.entries())
+        nodes[sidecarIds[index]!] = balancers.get(called)!
       machines[`${instance}-host`] = { nodes: [instance, ...sidecarIds] }
     }
   }
@@ -89,7 +90,9 @@ function validateCalls(services: Readonly<Record<string, MeshService>>): void {
     if (done.has(service)) return
     const path = [...callers, service]
     if (callers.includes(service))
-      throw new UsageError(`Expected the calls of a mesh to come to an end, got ${path.join(' → ')}.`)
+      throw new UsageError(
+        `Expected the calls of a mesh to come to an end, got ${path.join(' → ')}.`,
+      )
     const where = `mesh.${service}.calls`
     for (const called of is.names([])(services[service]!.calls, where))
       visit(parseService(called, `each of ${where}`), path)

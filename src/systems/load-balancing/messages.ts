@@ -2,7 +2,13 @@ import type { Micros } from '../../kernel/time.ts'
 import type { MessagesByType, NodeId } from '../../node/context.ts'
 
 /** Why a request was not served. */
-export type Refusal = 'error' | 'overloaded' | 'timed out' | 'no server' | 'breaker open' | 'throttled'
+export type Refusal =
+  | 'error'
+  | 'overloaded'
+  | 'timed out'
+  | 'no server'
+  | 'breaker open'
+  | 'throttled'
 
 /** Messages between traffic sources, balancers, backends and autoscalers. */
 export type ServingMessage =

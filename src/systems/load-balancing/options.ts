@@ -55,7 +55,11 @@ export interface BalancerOptions {
    * Up to `attempts` (3) in total. The nth retry waits a random time of up to `backoff` (25 ms) ×
    * 2ⁿ⁻¹, capped at `backoffMax` (250 ms).
    */
-  readonly retry?: { readonly attempts?: number; readonly backoff?: Micros; readonly backoffMax?: Micros }
+  readonly retry?: {
+    readonly attempts?: number
+    readonly backoff?: Micros
+    readonly backoffMax?: Micros
+  }
   /**
    * Retry budget: a bucket of `tokens` (10). A failure costs one and a success refunds `ratio`
    * (10%) of one. Retries require the bucket to be more than half full.
@@ -75,7 +79,11 @@ export interface BalancerOptions {
    * Checks at the interval `every` (1 s). A server is removed after `fall` (2) consecutive misses
    * and restored after `rise` (2) passes.
    */
-  readonly healthChecks?: { readonly every?: Micros; readonly fall?: number; readonly rise?: number }
+  readonly healthChecks?: {
+    readonly every?: Micros
+    readonly fall?: number
+    readonly rise?: number
+  }
   /** Outlier detection: ejects servers based on the outcomes of their requests. */
   readonly outliers?: {
     /**
@@ -137,7 +145,11 @@ const parseOptions = is.settings({
   errorPenalty: is.time(seconds(1)),
   timeout: is.nullable(is.time()),
   retry: is.nullable(
-    is.settings({ attempts: is.integer(3), backoff: is.time(ms(25), 0), backoffMax: is.time(ms(250), 0) }),
+    is.settings({
+      attempts: is.integer(3),
+      backoff: is.time(ms(25), 0),
+      backoffMax: is.time(ms(250), 0),
+    }),
   ),
   budget: is.nullable(is.settings({ tokens: is.integer(10), ratio: is.perMillion(100_000) })),
   breaker: is.nullable(is.settings({ failures: is.integer(5), openFor: is.time(seconds(5)) })),
@@ -179,7 +191,9 @@ export function resolveBalancerOptions(options: BalancerOptions) {
       `Expected balancer.weights with a policy that goes by them, such as 'weighted', got '${policy}'.`,
     )
   if (budget && !retry)
-    throw new UsageError('Expected balancer.budget to have retries to limit, got none; add retry: {}.')
+    throw new UsageError(
+      'Expected balancer.budget to have retries to limit, got none; add retry: {}.',
+    )
   if (retry && retry.backoffMax < retry.backoff)
     throw new UsageError(
       `Expected balancer.retry.backoffMax to be at least backoff (${retry.backoff} µs), got ${retry.backoffMax}.`,
@@ -204,7 +218,8 @@ export type BalancerSettings = ReturnType<typeof resolveBalancerOptions>
 function memoizeRing(
   weights: Readonly<Record<NodeId, number>>,
 ): (servers: readonly NodeId[]) => RingPlacement {
-  let last: { servers: readonly NodeId[]; members: readonly NodeId[]; ring: RingPlacement } | null = null
+  let last: { servers: readonly NodeId[]; members: readonly NodeId[]; ring: RingPlacement } | null =
+    null
   return (servers) => {
     if (last?.servers === servers) return last.ring
     const ring =

@@ -5,7 +5,12 @@ import type { Balancer, Ctx, Forwarded } from './state.ts'
 const oneToken = 1_000_000
 
 /** Updates the retry budget, the throttle and the circuit breaker with an attempt's outcome. */
-export function recordOutcome(state: Balancer, attempt: number, isSuccess: boolean, ctx: Ctx): void {
+export function recordOutcome(
+  state: Balancer,
+  attempt: number,
+  isSuccess: boolean,
+  ctx: Ctx,
+): void {
   const { budget, throttling, breaker } = ctx.options
   if (budget)
     state.tokens = isSuccess
@@ -47,7 +52,11 @@ export function halveThrottle({ throttle }: Balancer, ctx: Ctx): void {
 }
 
 /** The delay before retrying a failed request; `null` if it must not be retried. */
-export function computeBackoff(state: Balancer, { attempts, deadline }: Forwarded, ctx: Ctx): Micros | null {
+export function computeBackoff(
+  state: Balancer,
+  { attempts, deadline }: Forwarded,
+  ctx: Ctx,
+): Micros | null {
   const { retry, budget, rules } = ctx.options
   if (retry === null || attempts >= retry.attempts) return null
   if (budget && !rules.affordsRetry(state.tokens, budget.tokens * oneToken)) {

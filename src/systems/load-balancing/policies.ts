@@ -92,13 +92,18 @@ function pickLeastLoaded(state: Balancer, { servers, avoided }: Candidates, ctx:
  * Smooth weighted round robin, as in nginx: every credit grows by its weight, and the highest is
  * chosen and reduced by the total. Weights 5, 1, 1 give a a b a c a a.
  */
-function pickSmoothWeighted({ upstreams }: Balancer, { servers, weight }: Candidates, ctx: Ctx): NodeId {
+function pickSmoothWeighted(
+  { upstreams }: Balancer,
+  { servers, weight }: Candidates,
+  ctx: Ctx,
+): NodeId {
   const getRaisedCredit = (server: NodeId) => upstreams[server]!.credit + upstreams[server]!.weight
   const chosen = servers.reduce((best, server) =>
     getRaisedCredit(server) > getRaisedCredit(best) ? server : best,
   )
   for (const server of servers)
-    if (ctx.options.rules.gainsCredit(server === chosen)) upstreams[server]!.credit = getRaisedCredit(server)
+    if (ctx.options.rules.gainsCredit(server === chosen))
+      upstreams[server]!.credit = getRaisedCredit(server)
   upstreams[chosen]!.credit -= weight
   return chosen
 }
@@ -107,7 +112,12 @@ function pickSmoothWeighted({ upstreams }: Balancer, { servers, weight }: Candid
  * The first server with spare capacity, clockwise from the key. Unusable servers stay on the ring,
  * so that other keys do not move.
  */
-function pickBoundedHash(state: Balancer, key: string, candidates: Candidates, ctx: Ctx): NodeId | null {
+function pickBoundedHash(
+  state: Balancer,
+  key: string,
+  candidates: Candidates,
+  ctx: Ctx,
+): NodeId | null {
   const { ringOf, balance } = ctx.options
   const ring = ringOf(state.servers)
   const start = ring.successor(ring.position(key))

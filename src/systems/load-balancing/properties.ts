@@ -53,7 +53,11 @@ function takeNewChoice({ lastChoice }: Balancer, memory: { judged: number }): Ch
 }
 
 /** Derives the load from sent and completed attempts, independently of the policy's own counter. */
-function getLoadAndBound({ upstreams, promised, inFlight }: Balancer, server: NodeId, choice: Choice) {
+function getLoadAndBound(
+  { upstreams, promised, inFlight }: Balancer,
+  server: NodeId,
+  choice: Choice,
+) {
   const { sent, succeeded, failed, weight } = upstreams[server]!
   return {
     load: sent - succeeded - failed,
@@ -62,11 +66,16 @@ function getLoadAndBound({ upstreams, promised, inFlight }: Balancer, server: No
 }
 
 /** For 'bounded-hash': no request takes a server above ⌈balance × average load⌉. */
-export const loadsAreBounded: Property = defineChoiceProperty('loads are bounded', (state, choice) => {
-  if (state.promised.policy !== 'bounded-hash') return null
-  const { load, bound } = getLoadAndBound(state, choice.server, choice)
-  return load <= bound || `has ${load} requests in flight at ${choice.server}, whose bound is ${bound}`
-})
+export const loadsAreBounded: Property = defineChoiceProperty(
+  'loads are bounded',
+  (state, choice) => {
+    if (state.promised.policy !== 'bounded-hash') return null
+    const { load, bound } = getLoadAndBound(state, choice.server, choice)
+    return (
+      load <= bound || `has ${load} requests in flight at ${choice.server}, whose bound is ${bound}`
+    )
+  },
+)
 
 /** For 'bounded-hash': a key skips a usable server only if that server is at its bound. */
 export const onlyFullServersArePassedOver: Property = defineChoiceProperty(
@@ -117,7 +126,8 @@ export const sharesFollowWeights: Property = defineBalancerProperty(
   (state, cycle) => {
     const { policy } = state.promised
     const choice = takeNewChoice(state, cycle)
-    if (choice === null || choice.isRetry || (policy !== 'weighted' && policy !== 'round-robin')) return null
+    if (choice === null || choice.isRetry || (policy !== 'weighted' && policy !== 'round-robin'))
+      return null
     const { weight, rotation } = state.upstreams[choice.server]!
     if (cycle.rotation !== rotation || cycle.turns === choice.weight)
       Object.assign(cycle, { rotation, turns: 0, shares: {} })
@@ -151,7 +161,8 @@ export const retriesStayWithinBudget: Property = defineChoiceProperty(
     if (budget === null || !isRetry) return null
     const allowed = Math.floor(budget.tokens / 2 + (succeeded * budget.ratio) / 1_000_000)
     return (
-      retries <= allowed || `has made ${retries} retries, where ${succeeded} successes pay for ${allowed}`
+      retries <= allowed ||
+      `has made ${retries} retries, where ${succeeded} successes pay for ${allowed}`
     )
   },
 )
@@ -179,7 +190,8 @@ export function noServerIsSwamped(atMost: number): Property {
     backend,
     each(
       ({ running, waiting }, { id }) =>
-        running + waiting <= atMost || `${id} has ${running + waiting} requests, more than ${atMost}`,
+        running + waiting <= atMost ||
+        `${id} has ${running + waiting} requests, more than ${atMost}`,
     ),
   )
 }
@@ -222,10 +234,10 @@ export function attemptsDoNotMultiply(times: number): Property {
 export function goodputRecovers(
   options: { readonly inARow?: number; readonly within?: Micros } = {},
 ): Property {
-  const { inARow, within } = is.settings({ inARow: is.integer(30), within: is.nullable(is.time()) })(
-    options,
-    'goodputRecovers',
-  )
+  const { inARow, within } = is.settings({
+    inARow: is.integer(30),
+    within: is.nullable(is.time()),
+  })(options, 'goodputRecovers')
   const name = 'goodput recovers'
   return {
     name,
@@ -242,7 +254,8 @@ export function goodputRecovers(
         )
       })
       const goal = eventually(name, traffic, hasRecovered, within === null ? {} : { within })
-      // Without `started` the predicate is first evaluated at healing, so earlier replies do not count.
+      // Without `started` the predicate is first evaluated at healing, so earlier replies do not
+      // count.
       const { started: _started, ...monitor } = goal.monitor(nodes)
       return monitor
     },

@@ -40,7 +40,8 @@ function groupBySite(servers: readonly NodeId[], ctx: Ctx): (readonly NodeId[])[
   if (sites.length === 0) return [servers]
   const groups = Array.from({ length: sites.length + 1 }, (): NodeId[] => [])
   // A site that is not listed has the index −1: the last group.
-  for (const server of servers) groups.at(sites.indexOf(ctx.locate(server).site ?? ''))!.push(server)
+  for (const server of servers)
+    groups.at(sites.indexOf(ctx.locate(server).site ?? ''))!.push(server)
   return groups.filter((group) => group.length > 0)
 }
 

@@ -92,7 +92,12 @@ export function createInitialState({
   budget,
 }: BalancerSettings): Balancer {
   return {
-    promised: { policy, balance, ejectable: outliers?.atMost ?? 0, budget: budget && { ...budget } },
+    promised: {
+      policy,
+      balance,
+      ejectable: outliers?.atMost ?? 0,
+      budget: budget && { ...budget },
+    },
     boots: 0,
     lastId: 0,
     servers: [...servers],

@@ -74,7 +74,9 @@ const listPathAndAncestors = (path: string): string[] =>
  */
 function findDependentJobs(jobs: readonly MapReduceJob[], files: readonly string[]): number[][] {
   const readers = jobs.map((): number[] => [])
-  const writers = new Map(files.flatMap(listPathAndAncestors).map((path): [string, number[]] => [path, []]))
+  const writers = new Map(
+    files.flatMap(listPathAndAncestors).map((path): [string, number[]] => [path, []]),
+  )
   /** Files, inputs and outputs; no output may lie below one of them. */
   const reserved = new Set(files)
   for (const [index, job] of jobs.entries()) {
@@ -86,7 +88,10 @@ function findDependentJobs(jobs: readonly MapReduceJob[], files: readonly string
       for (const writer of writers.get(input)!) readers[writer]!.push(index)
       reserved.add(input)
     }
-    if (writers.has(job.output) || listPathAndAncestors(job.output).some((path) => reserved.has(path)))
+    if (
+      writers.has(job.output) ||
+      listPathAndAncestors(job.output).some((path) => reserved.has(path))
+    )
       throw new UsageError(
         `Expected the output of '${job.name}' to be a new directory outside of other inputs and outputs, got '${job.output}'.`,
       )

@@ -3,7 +3,10 @@ import { type Collector, type MapReduceJob, mapReduceJob } from './job.ts'
 import type { KeyValue } from './operators.ts'
 
 /** Options of the example jobs: everything a job takes except its functions. */
-export type ExampleOptions = Omit<MapReduceJob, 'name' | 'map' | 'combine' | 'reduce' | 'partition'> & {
+export type ExampleOptions = Omit<
+  MapReduceJob,
+  'name' | 'map' | 'combine' | 'reduce' | 'partition'
+> & {
   readonly name?: string
 }
 
@@ -52,11 +55,18 @@ function radicalInverse(index: number, base: number): number {
 }
 
 /** The input of {@link haltonPi}: one file per map task, giving its range of sample points. */
-export function haltonFiles(directory: string, maps: number, samples: number): Record<string, unknown[]> {
+export function haltonFiles(
+  directory: string,
+  maps: number,
+  samples: number,
+): Record<string, unknown[]> {
   for (const [name, count] of Object.entries({ maps, samples }))
     is.integer()(count, `${name} of haltonFiles(…)`)
   return Object.fromEntries(
-    Array.from({ length: maps }, (_, map) => [`${directory}/part-${map}`, [[map * samples + 1, samples]]]),
+    Array.from({ length: maps }, (_, map) => [
+      `${directory}/part-${map}`,
+      [[map * samples + 1, samples]],
+    ]),
   )
 }
 

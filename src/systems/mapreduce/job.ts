@@ -72,7 +72,10 @@ const validators = {
 export function mapReduceJob<Input, Key extends SortKey, Value>(
   job: MapReduceJob<Input, Key, Value>,
 ): MapReduceJob {
-  is.options(validators, ['name', 'input', 'output', 'map'])(job, `mapReduceJob(${job?.name ?? '…'})`)
+  is.options(validators, ['name', 'input', 'output', 'map'])(
+    job,
+    `mapReduceJob(${job?.name ?? '…'})`,
+  )
   return job as MapReduceJob
 }
 

@@ -1,7 +1,12 @@
 import { seconds } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Attempt, Scheduler } from '../../protocols/scheduling/state.ts'
-import { excludeWorker, killAttempt, setHeld, setStatus } from '../../protocols/scheduling/task-sets.ts'
+import {
+  excludeWorker,
+  killAttempt,
+  setHeld,
+  setStatus,
+} from '../../protocols/scheduling/task-sets.ts'
 import type { Messages, StoredInput } from '../batch/messages.ts'
 import { selectRules } from './bugs.ts'
 import type { Ctx, MapReduceMaster, RunningJob } from './state.ts'
@@ -41,7 +46,11 @@ function sendMapLocations(
 ): void {
   const inputs = listRegions(run, reducer.index, maps)
   if (inputs.length > 0)
-    ctx.send(workers[reducer.worker]!.connection, { type: 'moreInputs', attempt: reducer.id, inputs })
+    ctx.send(workers[reducer.worker]!.connection, {
+      type: 'moreInputs',
+      attempt: reducer.id,
+      inputs,
+    })
 }
 
 export function onMapCompleted(
@@ -70,7 +79,11 @@ function rerunMap(scheduler: Scheduler, run: RunningJob, map: number, ctx: Ctx):
   setStatus(scheduler, scheduler.sets[run.sets.map]!, map, 'idle')
 }
 
-export function onWorkerLost({ scheduler, running }: MapReduceMaster, worker: NodeId, ctx: Ctx): void {
+export function onWorkerLost(
+  { scheduler, running }: MapReduceMaster,
+  worker: NodeId,
+  ctx: Ctx,
+): void {
   if (!selectRules(ctx.options.bug).rerunsMapsOfLostWorkers()) return
   for (const run of Object.values(running))
     if (run.sets.map in scheduler.sets)
@@ -86,7 +99,9 @@ export function onFetchFailed(
 ): void {
   const run = running[reducer.job]!
   const { worker } = inputs[0]!
-  const maps = inputs.filter(({ slot, id }) => run.mapOutputs[slot]?.id === id).map(({ slot }) => slot)
+  const maps = inputs
+    .filter(({ slot, id }) => run.mapOutputs[slot]?.id === id)
+    .map(({ slot }) => slot)
   // A lost worker's maps have already been rescheduled.
   if (maps.length === 0 || !(worker in scheduler.workers)) return
   const blamed = run.shuffling[reducer.id]!
@@ -98,7 +113,10 @@ export function onFetchFailed(
   }
   const shuffling = listShufflingReducers(scheduler, run).length
   for (const map of maps) {
-    if (!selectRules(ctx.options.bug).isUnfetchable(++run.mapOutputs[map]!.failedFetches, shuffling)) continue
+    if (
+      !selectRules(ctx.options.bug).isUnfetchable(++run.mapOutputs[map]!.failedFetches, shuffling)
+    )
+      continue
     ctx.note('failed fetches are held against a map')
     excludeWorker(scheduler, scheduler.sets[run.sets.map]!, worker, 'its output cannot be fetched')
     rerunMap(scheduler, run, map, ctx)
@@ -115,13 +133,18 @@ function scheduleStarvationCheck(run: RunningJob, ctx: Ctx): void {
  * Reducers waiting for a map may occupy every worker that could run it. If so, kills the youngest
  * reducer, as YARN does.
  */
-export function preemptReducer({ scheduler, running }: MapReduceMaster, ctx: Ctx, job: string): void {
+export function preemptReducer(
+  { scheduler, running }: MapReduceMaster,
+  ctx: Ctx,
+  job: string,
+): void {
   const run = running[Number(job)]
   const maps = run && scheduler.sets[run.sets.map]
   if (run === undefined || maps === undefined) return
   ctx.after(seconds(1), 'makeRoom', job)
   const isWaitingForLocality =
-    maps.skippingSince !== null && ctx.steadyNow - maps.skippingSince <= 2 * ctx.options.localityWait
+    maps.skippingSince !== null &&
+    ctx.steadyNow - maps.skippingSince <= 2 * ctx.options.localityWait
   if (maps.counts.idle === 0 || maps.counts.inProgress > 0 || isWaitingForLocality) return
   const youngest = listShufflingReducers(scheduler, run).at(-1)
   if (youngest === undefined) return

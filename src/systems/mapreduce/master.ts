@@ -32,7 +32,14 @@ import {
   preemptReducer,
 } from './map-outputs.ts'
 import { type Counters, sumCounters } from './operators.ts'
-import type { Ctx, MapReduceMaster, MapReduceSettings, MapReduceTask, Phase, Timeout } from './state.ts'
+import type {
+  Ctx,
+  MapReduceMaster,
+  MapReduceSettings,
+  MapReduceTask,
+  Phase,
+  Timeout,
+} from './state.ts'
 
 function lookUpTask({ running }: MapReduceMaster, { job, set, index }: Attempt, ctx: Ctx) {
   const run = running[job]!
@@ -53,14 +60,23 @@ function describeTask(state: MapReduceMaster, attempt: Attempt, ctx: Ctx): MapRe
   const task = { name, job, attempt: id, phase, skipped: history.skipped, output }
   if (phase === 'map') {
     const { path, blocks } = run.splits[index]!
-    return { ...task, slots: blocks.length, inputs: blocks.map((block, slot) => ({ slot, path, block })) }
+    return {
+      ...task,
+      slots: blocks.length,
+      inputs: blocks.map((block, slot) => ({ slot, path, block })),
+    }
   }
   if (!mayReduce(state.scheduler, run, ctx)) return null
   run.shuffling[id] = []
   return { ...task, slots: run.splits.length, inputs: listRegions(run, index, run.splits.keys()) }
 }
 
-function onReport(state: MapReduceMaster, attempt: Attempt, report: Report<Counters>, ctx: Ctx): void {
+function onReport(
+  state: MapReduceMaster,
+  attempt: Attempt,
+  report: Report<Counters>,
+  ctx: Ctx,
+): void {
   const { scheduler } = state
   if (report.type !== 'succeeded') {
     excludeWorker(scheduler, scheduler.sets[attempt.set]!, attempt.worker, report.error)
@@ -104,7 +120,11 @@ function resolveDependency(state: MapReduceMaster, job: number, ctx: Ctx): void 
     findSplits(state, job, getInputPaths(ctx.options.jobs[job]!), ctx)
 }
 
-function startJob(state: MapReduceMaster, { job, splits: found }: Messages['splitsFound'], ctx: Ctx): void {
+function startJob(
+  state: MapReduceMaster,
+  { job, splits: found }: Messages['splitsFound'],
+  ctx: Ctx,
+): void {
   const { scheduler } = state
   const submission = ctx.options.jobs[job]!
   const [splits, reducers] = [found.flat(), getReducerCount(submission)]
@@ -124,7 +144,11 @@ function startJob(state: MapReduceMaster, { job, splits: found }: Messages['spli
   if (reducers > 0)
     setHeld(
       scheduler,
-      openSet(scheduler, { name: sets.reduce, job, submission, near: new Array(reducers).fill([]) }, ctx),
+      openSet(
+        scheduler,
+        { name: sets.reduce, job, submission, near: new Array(reducers).fill([]) },
+        ctx,
+      ),
       true,
     )
   master.schedule(state, ctx)
@@ -137,13 +161,23 @@ function closeSets({ scheduler, running }: MapReduceMaster, job: number, ctx: Ct
 function finishJob(state: MapReduceMaster, job: number, error: string | null, ctx: Ctx): void {
   closeSets(state, job, ctx)
   endOutput(state, job, ctx)
-  recordOutcome(state, job, { error, result: error === null ? state.running[job]!.counters : null }, ctx)
+  recordOutcome(
+    state,
+    job,
+    { error, result: error === null ? state.running[job]!.counters : null },
+    ctx,
+  )
   delete state.running[job]
   for (const reader of ctx.options.readers[job]!)
     if (error === null) resolveDependency(state, reader, ctx)
     else if (state.awaited[reader] !== null) {
       state.awaited[reader] = null
-      finishJob(state, reader, `it reads the output of ${ctx.options.jobs[job]!.name}, which has failed`, ctx)
+      finishJob(
+        state,
+        reader,
+        `it reads the output of ${ctx.options.jobs[job]!.name}, which has failed`,
+        ctx,
+      )
     }
 }
 
@@ -172,7 +206,9 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
       ...master.on,
       splitsFound: startJob,
       fetchFailed: master.forLiveAttempt(onFetchFailed),
-      shuffled: master.forLiveAttempt(({ running }, { job, id }) => delete running[job]!.shuffling[id]),
+      shuffled: master.forLiveAttempt(
+        ({ running }, { job, id }) => delete running[job]!.shuffling[id],
+      ),
       commitPending: master.forLiveAttempt((state, attempt, _message, ctx) =>
         arbitrateCommit(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
       ),

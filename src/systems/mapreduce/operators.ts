@@ -24,7 +24,8 @@ export const shuffledRecords = 'shuffled records'
 export function sumCounters(all: readonly Counters[]): Counters {
   const sums = new Map<string, number>()
   for (const counters of all)
-    for (const [name, count] of Object.entries(counters)) sums.set(name, (sums.get(name) ?? 0) + count)
+    for (const [name, count] of Object.entries(counters))
+      sums.set(name, (sums.get(name) ?? 0) + count)
   return Object.fromEntries(sums)
 }
 
@@ -95,7 +96,8 @@ function expectNothingReturned(phase: string, returned: unknown): void {
     )
 }
 
-const groupAndSort = (pairs: readonly KeyValue[]) => groupByKey(pairs).sort((a, b) => compareKeys(a[0], b[0]))
+const groupAndSort = (pairs: readonly KeyValue[]) =>
+  groupByKey(pairs).sort((a, b) => compareKeys(a[0], b[0]))
 
 export function runMap(job: MapReduceJob, records: Records, skipped: Skipped): PhaseOutput {
   return runPhase('map', records, skipped, (record, collector) => job.map(record, collector))
@@ -117,10 +119,16 @@ export function runCombiner(combine: MapReduceJob['combine'], pairs: KeyValue[])
 
 export function partitionPairs(job: MapReduceJob, pairs: readonly KeyValue[]): KeyValue[][] {
   const { partition = hashPartition } = job
-  return partitionRecords(pairs, getReducerCount(job), (pair) => partition(pair[0], getReducerCount(job)))
+  return partitionRecords(pairs, getReducerCount(job), (pair) =>
+    partition(pair[0], getReducerCount(job)),
+  )
 }
 
-export function runReduce(job: MapReduceJob, pairs: readonly KeyValue[], skipped: Skipped): PhaseOutput {
+export function runReduce(
+  job: MapReduceJob,
+  pairs: readonly KeyValue[],
+  skipped: Skipped,
+): PhaseOutput {
   const { reduce = emitAll } = job
   return runPhase('reduce', groupAndSort(pairs), skipped, ([key, values], collector) =>
     reduce(key, values, collector),

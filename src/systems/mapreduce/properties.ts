@@ -2,14 +2,25 @@ import { type Answer, type Property, toViolationMessage } from '../../checkers/p
 import * as is from '../../options/checks.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import { readRecords } from '../batch/cluster.ts'
-import { describeMismatch } from '../batch/result-comparison.ts'
 import type { JobOutcome } from '../batch/master-state.ts'
-import { allSucceed, definePerItemProperty, findDoubleCommit, readOutputParts } from '../batch/properties.ts'
+import {
+  allSucceed,
+  definePerItemProperty,
+  findDoubleCommit,
+  readOutputParts,
+} from '../batch/properties.ts'
 import { createChunk, flatten } from '../batch/records.ts'
+import { describeMismatch } from '../batch/result-comparison.ts'
 import type { MapReduceCluster } from './cluster.ts'
 import { getInputPaths } from './job.ts'
 import { mapReduceMaster } from './master.ts'
-import { BadRecord, type Counters, type KeyValue, runSequentially, shuffledRecords } from './operators.ts'
+import {
+  BadRecord,
+  type Counters,
+  type KeyValue,
+  runSequentially,
+  shuffledRecords,
+} from './operators.ts'
 import type { MapReduceMaster } from './state.ts'
 import { mapReduceWorker } from './worker.ts'
 
@@ -20,13 +31,15 @@ function definePerJobProperty(
   { jobs }: MapReduceCluster,
   check: (outcome: JobOutcome<Counters>, output: string, nodes: Nodes) => string | null,
 ): Property {
-  const getOutputPath = ({ job, error }: JobOutcome<Counters>) => (error === null ? jobs[job]!.output : null)
+  const getOutputPath = ({ job, error }: JobOutcome<Counters>) =>
+    error === null ? jobs[job]!.output : null
   const getItems = ({ outcomes }: MapReduceMaster) => outcomes
   return definePerItemProperty(
     name,
     mapReduceMaster,
     { getItems, getOutputPath },
-    (nodes) => (outcome) => (outcome.error === null ? check(outcome, getOutputPath(outcome)!, nodes) : null),
+    (nodes) => (outcome) =>
+      outcome.error === null ? check(outcome, getOutputPath(outcome)!, nodes) : null,
   )
 }
 
@@ -60,20 +73,29 @@ function memoizeSequentialRuns({ jobs, files }: MapReduceCluster) {
  */
 export function outputEqualsSequential(cluster: MapReduceCluster): Property {
   const expected = memoizeSequentialRuns(cluster)
-  return definePerJobProperty('output equals a sequential execution', cluster, ({ job }, output, nodes) => {
-    const difference = describeMismatch(readOutput(nodes, output), expected(job)?.output)
-    return difference && `${output} has ${difference}`
-  })
+  return definePerJobProperty(
+    'output equals a sequential execution',
+    cluster,
+    ({ job }, output, nodes) => {
+      const difference = describeMismatch(readOutput(nodes, output), expected(job)?.output)
+      return difference && `${output} has ${difference}`
+    },
+  )
 }
 
 /** No output in HDFS has parts of two attempts of one task. */
 export function oneAttemptCommits(cluster: MapReduceCluster): Property {
-  return definePerJobProperty('one attempt of each task commits', cluster, (_outcome, output, nodes) =>
-    findDoubleCommit(nodes, output),
+  return definePerJobProperty(
+    'one attempt of each task commits',
+    cluster,
+    (_outcome, output, nodes) => findDoubleCommit(nodes, output),
   )
 }
 
-/** The counters of a job are those of a sequential execution, however often its tasks have run (§4.9). */
+/**
+ * The counters of a job are those of a sequential execution, however often its tasks have run
+ * (§4.9).
+ */
 export function eachTaskCountsOnce(cluster: MapReduceCluster): Property {
   const expected = memoizeSequentialRuns(cluster)
   return definePerJobProperty('each task counts once', cluster, ({ job, name, result }) => {
@@ -108,6 +130,8 @@ export function outputAtEnd(
 ): Property {
   is.oneOf(cluster.jobs.map(({ output }) => output))(path, `the output that '${name}' is about`)
   return definePerJobProperty(name, cluster, ({ result }, output, nodes) =>
-    output === path ? toViolationMessage(holds(readOutput(nodes, path) as KeyValue[], result!)) : null,
+    output === path
+      ? toViolationMessage(holds(readOutput(nodes, path) as KeyValue[], result!))
+      : null,
   )
 }

@@ -16,7 +16,8 @@ export const rules = {
    * Hadoop's rule: at least three failed fetches, and at least half the number of shuffling
    * reducers.
    */
-  isUnfetchable: (failures: number, shuffling: number): boolean => failures >= 3 && 2 * failures >= shuffling,
+  isUnfetchable: (failures: number, shuffling: number): boolean =>
+    failures >= 3 && 2 * failures >= shuffling,
 }
 
 export type Rules = typeof rules

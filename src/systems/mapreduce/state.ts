@@ -27,7 +27,11 @@ export interface RunningJob {
   /** The names of its task sets. */
   readonly sets: Readonly<Record<Phase, string>>
   readonly splits: readonly Split[]
-  readonly mapOutputs: ({ readonly worker: NodeId; readonly id: string; failedFetches: number } | null)[]
+  readonly mapOutputs: ({
+    readonly worker: NodeId
+    readonly id: string
+    failedFetches: number
+  } | null)[]
   /** For each reduce attempt that is still fetching, the source worker of each failed fetch. */
   readonly shuffling: Record<AttemptId, NodeId[]>
   /** By task name. */

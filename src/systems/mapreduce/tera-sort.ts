@@ -21,7 +21,9 @@ export function teraGen(rows: number): TeraRow[] {
   return Array.from({ length: rows }, (_, row) => {
     random = BigInt.asUintN(128, random * multiplier + increment)
     const digits = toHex(random)
-    const key = digits.slice(0, 20).replace(/../g, (byte) => String.fromCharCode(Number.parseInt(byte, 16)))
+    const key = digits
+      .slice(0, 20)
+      .replace(/../g, (byte) => String.fromCharCode(Number.parseInt(byte, 16)))
     const filler = digits.slice(20).replace(/./g, '$&$&$&$&')
     return [key, `\x00\x11${toHex(row)}\x88\x99\xaa\xbb${filler}\xcc\xdd\xee\xff`]
   })

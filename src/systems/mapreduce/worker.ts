@@ -36,7 +36,12 @@ function runTask(
     getReducerCount(job) === 0
       ? [pairs]
       : partitionPairs(job, runCombiner(selectRules(bug).combinerOf(job), pairs))
-  return { type: 'succeeded', regions, facts: counters, cost: records.length * (job.costPerRecord ?? 0) }
+  return {
+    type: 'succeeded',
+    regions,
+    facts: counters,
+    cost: records.length * (job.costPerRecord ?? 0),
+  }
 }
 
 export const workerNode = defineBatchWorker<BatchWorker, MapReduceSettings, MapReduceTask>(
@@ -44,7 +49,8 @@ export const workerNode = defineBatchWorker<BatchWorker, MapReduceSettings, MapR
   {
     initial: createBatchWorker,
     compute(state, task, input, ctx) {
-      if (task.phase === 'reduce') ctx.send(state.master!, { type: 'shuffled', attempt: task.attempt })
+      if (task.phase === 'reduce')
+        ctx.send(state.master!, { type: 'shuffled', attempt: task.attempt })
       try {
         return runTask(task, concatRecords(input), ctx.options)
       } catch (error) {

@@ -11,7 +11,13 @@ import { createOperationsReturnProperty } from '../../workloads/client-progress.
 import { bankWorkload } from '../../workloads/mixes.ts'
 import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
 import { selectRules } from './bugs.ts'
-import { createRouter, perform, type Router, type RoutingCtx, type RoutingOptions } from './client.ts'
+import {
+  createRouter,
+  perform,
+  type Router,
+  type RoutingCtx,
+  type RoutingOptions,
+} from './client.ts'
 import type { RangesMessage } from './messages.ts'
 
 export interface RangeBankOptions extends RoutingOptions, PaceOptions {
@@ -101,7 +107,9 @@ function* prepareAll(
 ): Wait<Balances | null> {
   const balances: Balances = {}
   for (const key of keys) {
-    const vote = (yield* perform(state, ctx, { f: 'prepare', key, transaction })) as readonly number[] | null
+    const vote = (yield* perform(state, ctx, { f: 'prepare', key, transaction })) as
+      | readonly number[]
+      | null
     if (vote === null) {
       for (const locked of Object.keys(balances))
         yield* perform(state, ctx, { f: 'abort', key: locked, transaction })

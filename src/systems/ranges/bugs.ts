@@ -9,13 +9,15 @@ import { mayServe, type Rules, rules } from './rules.ts'
 export const rangeBugs = {
   'reads-whatever-the-epoch': {
     id: 'G3',
-    brokenRule: 'A read is served without checking the epoch of the range, which may have split since.',
+    brokenRule:
+      'A read is served without checking the epoch of the range, which may have split since.',
     violates: 'linearizability',
     rules: { mayRead: (range) => range.merging === null && !range.isOver },
   },
   'reads-while-it-is-taken-over': {
     id: 'G5',
-    brokenRule: 'A range that is being merged away serves reads while the merged range accepts writes.',
+    brokenRule:
+      'A range that is being merged away serves reads while the merged range accepts writes.',
     violates: 'linearizability',
     rules: {
       mayRead: (range, key, version) =>
@@ -29,7 +31,9 @@ export const rangeBugs = {
     violates: 'every operation returns',
     rules: {
       isNewer: (a, b) =>
-        a.configuration === b.configuration ? a.version > b.version : a.configuration > b.configuration,
+        a.configuration === b.configuration
+          ? a.version > b.version
+          : a.configuration > b.configuration,
     },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>

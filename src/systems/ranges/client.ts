@@ -5,7 +5,10 @@ import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId, ProgramContext, Wait } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import { type ClientProgress, createOperationsReturnProperty } from '../../workloads/client-progress.ts'
+import {
+  type ClientProgress,
+  createOperationsReturnProperty,
+} from '../../workloads/client-progress.ts'
 import { keyValueWorkload } from '../../workloads/mixes.ts'
 import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
 import type { Workload } from '../../workloads/workload.ts'
@@ -122,7 +125,10 @@ const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('ran
     }))
   },
   *run(state, ctx) {
-    const operations = ctx.operations as readonly { after: Micros; input: KeyValueInput & { key: string } }[]
+    const operations = ctx.operations as readonly {
+      after: Micros
+      input: KeyValueInput & { key: string }
+    }[]
     state.planned = operations.length
     for (const { after, input } of operations) {
       yield* ctx.sleep(after)

@@ -166,12 +166,19 @@ function randomOrder({ routes }: PlacementDriver, { random, options }: Ctx): Dri
   if (kind === 1) return { type: 'split', ...rangeRef }
   if (kind === 2) return { type: 'lead', ...rangeRef, to: random.pick(route.members) }
   if (kind === 3)
-    return { type: 'move', ...rangeRef, members: random.sample(options.stores, route.members.length) }
+    return {
+      type: 'move',
+      ...rangeRef,
+      members: random.sample(options.stores, route.members.length),
+    }
   const neighbour = routes[index + 1] ?? routes[index - 1]
   return neighbour === undefined ? null : createMergeOrder(route, neighbour)
 }
 
-function* ordersByLoad(driver: PlacementDriver, options: PlacementDriverOptions): Generator<DriverOrder> {
+function* ordersByLoad(
+  driver: PlacementDriver,
+  options: PlacementDriverOptions,
+): Generator<DriverOrder> {
   const { splitFrom = Number.POSITIVE_INFINITY, mergeUpTo = -1, balances = false } = options
   const { routes, reports } = driver
   const requestCount = ({ id }: Route) => reports[id]?.requests ?? 0
@@ -188,7 +195,10 @@ function* ordersByLoad(driver: PlacementDriver, options: PlacementDriverOptions)
 }
 
 /** One step towards equal replica counts per store, and after that towards equal leader counts. */
-function nextBalancingOrder(routes: readonly Route[], stores: readonly NodeId[]): DriverOrder | null {
+function nextBalancingOrder(
+  routes: readonly Route[],
+  stores: readonly NodeId[],
+): DriverOrder | null {
   const findImbalance = (isOnStore: (route: Route, store: NodeId) => boolean) => {
     const counts = stores.map((store) => routes.filter((route) => isOnStore(route, store)).length)
     const [most, least] = [Math.max(...counts), Math.min(...counts)]

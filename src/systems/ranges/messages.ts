@@ -39,7 +39,12 @@ export type DriverOrder = { readonly range: string; readonly version: number } &
  * Messages between stores: merge requests, their results, and notices that a range was merged away.
  */
 export type StoreMessage =
-  | { readonly type: 'takeOver'; readonly into: string; readonly version: number; readonly source: Range }
+  | {
+      readonly type: 'takeOver'
+      readonly into: string
+      readonly version: number
+      readonly source: Range
+    }
   | MergeResult
   | { readonly type: 'rangeIsOver'; readonly range: string; readonly absorbed: readonly string[] }
 

@@ -1,6 +1,14 @@
 import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
-import { applyToData, type Data, type DataInput, dataBetween, emptyData, mergeData, readKey } from './data.ts'
+import {
+  applyToData,
+  type Data,
+  type DataInput,
+  dataBetween,
+  emptyData,
+  mergeData,
+  readKey,
+} from './data.ts'
 import { type KeySpan, type Route, spansOverlap } from './routes.ts'
 import { mayServe, type Rules } from './rules.ts'
 
@@ -159,7 +167,8 @@ function applyCommand(range: Range, command: RangeCommand): RangeOutput {
   }
 }
 
-const isLiveAtVersion = (range: Range, version: number) => range.version === version && !range.isOver
+const isLiveAtVersion = (range: Range, version: number) =>
+  range.version === version && !range.isOver
 
 function epochNotMatch({ id, start, end, version }: Range): RangeOutput {
   return { type: 'epochNotMatch', current: { id, start, end, version } }
@@ -169,10 +178,14 @@ function epochNotMatch({ id, start, end, version }: Range): RangeOutput {
  * Applies a client command at most once. The epoch is checked at apply time, because an earlier
  * entry may have split the range.
  */
-function applyClientCommand(range: Range, { client, sequence, version, input }: ClientCommand): RangeOutput {
+function applyClientCommand(
+  range: Range,
+  { client, sequence, version, input }: ClientCommand,
+): RangeOutput {
   if (!mayServe(range, input.key, version)) return epochNotMatch(range)
   const latest = range.clients[client]
-  if (latest !== undefined && latest.sequence >= sequence) return { type: 'done', output: latest.output }
+  if (latest !== undefined && latest.sequence >= sequence)
+    return { type: 'done', output: latest.output }
   const output = applyToData(range.data, input)
   range.clients[client] = { sequence, output }
   return { type: 'done', output }
@@ -197,7 +210,8 @@ function split(range: Range, version: number, at: string): boolean {
 function absorb(range: Range, version: number, source: Range): boolean {
   if (range.absorbed.includes(source.id)) return true
   if (!isLiveAtVersion(range, version) || range.merging !== null) return false
-  if (spansOverlap(range, source) || !(range.end === source.start || source.end === range.start)) return false
+  if (spansOverlap(range, source) || !(range.end === source.start || source.end === range.start))
+    return false
   if (range.end === source.start) range.end = source.end
   else range.start = source.start
   range.version = Math.max(range.version, source.version) + 1

@@ -40,7 +40,9 @@ export function learnRoute(
   reported: Route,
   rules: { isNewer(a: Epoch, b: Epoch): boolean },
 ): boolean {
-  const replaced = routes.filter((route) => route.id === reported.id || spansOverlap(route, reported))
+  const replaced = routes.filter(
+    (route) => route.id === reported.id || spansOverlap(route, reported),
+  )
   if (replaced.some((route) => rules.isNewer(route, reported))) return false
   const others = routes.filter((route) => !replaced.includes(route))
   routes.splice(0, routes.length, ...others, reported)

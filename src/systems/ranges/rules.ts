@@ -27,5 +27,7 @@ export type Rules = typeof rules
 
 /** Whether a range may serve `key` to a client whose route has `version`. */
 export function mayServe(range: ServingRange, key: string, version: number): boolean {
-  return range.version === version && range.merging === null && !range.isOver && contains(range, key)
+  return (
+    range.version === version && range.merging === null && !range.isOver && contains(range, key)
+  )
 }

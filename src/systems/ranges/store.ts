@@ -14,7 +14,13 @@ import { seedInitialSnapshot } from '../../protocols/raft/snapshots.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import type { DriverOrder, RangeRequest, RangesMessage } from './messages.ts'
 import { type RangeStoreOptions, resolveRangeStoreOptions, type StoreSettings } from './options.ts'
-import { createRange, type Range, type RangeCommand, type RangeOutput, rangeMachine } from './range.ts'
+import {
+  createRange,
+  type Range,
+  type RangeCommand,
+  type RangeOutput,
+  rangeMachine,
+} from './range.ts'
 import type { Route } from './routes.ts'
 
 /** State of a store, which hosts replicas of several ranges. */
@@ -45,7 +51,8 @@ const groups = parts('ranges', raft, {
     replyTarget: ReplyTarget,
     id,
   ) => {
-    if (response.type === 'notLeader' && replyTarget !== null) ctx.replyTo(replyTarget.caller, response)
+    if (response.type === 'notLeader' && replyTarget !== null)
+      ctx.replyTo(replyTarget.caller, response)
     if (response.type === 'result')
       handleRangeOutput(state, id, response.output as RangeOutput, replyTarget, ctx)
   },
@@ -82,7 +89,8 @@ export function listGroups(state: RangeStore): readonly Server[] {
 function createSplitGroups(state: RangeStore, group: Server, ctx: Ctx): void {
   const range = getRange(group)
   const { voters } = getCurrentConfiguration(group)
-  for (const child of range.born) createGroup(state, child, voters, group.role.type === 'leader', ctx)
+  for (const child of range.born)
+    createGroup(state, child, voters, group.role.type === 'leader', ctx)
   range.born = []
 }
 
@@ -140,7 +148,8 @@ function handleClientRequest(state: RangeStore, message: RangeRequest, ctx: Ctx)
   state.requests[id] = (state.requests[id] ?? 0) + 1
   const replyTarget = { caller: ctx.caller }
   const command = { ...request, client: ctx.from }
-  if (request.input.f === 'read') groups.ask(state, ctx, id, { type: 'query', command }, replyTarget)
+  if (request.input.f === 'read')
+    groups.ask(state, ctx, id, { type: 'query', command }, replyTarget)
   else propose(state, id, command, replyTarget, ctx)
 }
 
@@ -186,7 +195,10 @@ function createRoute(group: Server, leader: NodeId): Route {
  */
 function requestMerge(source: Range, ctx: Ctx): void {
   const { into, version } = source.merging!
-  ctx.broadcast({ type: 'takeOver', into, version, source: clone(source) }, ctx.nodes.filter(isStore(ctx)))
+  ctx.broadcast(
+    { type: 'takeOver', into, version, source: clone(source) },
+    ctx.nodes.filter(isStore(ctx)),
+  )
 }
 
 const isStore = (ctx: Ctx) => (node: NodeId) => node === ctx.self || ctx.peers.includes(node)
@@ -212,12 +224,17 @@ function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ct
 function handleMergeResult(state: RangeStore, message: Messages['merged'], ctx: Ctx): void {
   const { source, sourceVersion: version, isMerged } = message
   const group = getLedGroup(state, source)
-  if (group === null || getRange(group).merging === null || getRange(group).version !== version) return
+  if (group === null || getRange(group).merging === null || getRange(group).version !== version)
+    return
   ctx.note(isMerged ? 'a range is merged' : 'a merge is given up')
   propose(state, source, { type: isMerged ? 'end' : 'rollbackMerge', version }, null, ctx)
 }
 
-function handleRangeEnded(state: RangeStore, { range, absorbed }: Messages['rangeIsOver'], ctx: Ctx): void {
+function handleRangeEnded(
+  state: RangeStore,
+  { range, absorbed }: Messages['rangeIsOver'],
+  ctx: Ctx,
+): void {
   state.over[range] ??= absorbed
   groups.remove(state, ctx, range)
 }
@@ -252,43 +269,46 @@ function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): v
   }
 }
 
-const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report' | 'bury'>('range-store', {
-  initial: () => ({ hasBegun: false, over: {}, requests: {} }),
-  persistent: ['hasBegun', 'over'],
-  parts: [groups],
-  boot(state, ctx) {
-    const { splits, replicas, reportEvery } = ctx.options
-    if (!state.hasBegun) {
-      state.hasBegun = true
-      const stores = ctx.nodes.filter(isStore(ctx))
-      for (const [index, start] of ['', ...splits].entries()) {
-        const members = stores
-          .map((_, offset) => stores[(index + offset) % stores.length]!)
-          .slice(0, replicas)
-        const range = createRange(`r${index + 1}`, start, splits[index] ?? null)
-        if (members.includes(ctx.self)) createGroup(state, range, members, false, ctx)
+const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report' | 'bury'>(
+  'range-store',
+  {
+    initial: () => ({ hasBegun: false, over: {}, requests: {} }),
+    persistent: ['hasBegun', 'over'],
+    parts: [groups],
+    boot(state, ctx) {
+      const { splits, replicas, reportEvery } = ctx.options
+      if (!state.hasBegun) {
+        state.hasBegun = true
+        const stores = ctx.nodes.filter(isStore(ctx))
+        for (const [index, start] of ['', ...splits].entries()) {
+          const members = stores
+            .map((_, offset) => stores[(index + offset) % stores.length]!)
+            .slice(0, replicas)
+          const range = createRange(`r${index + 1}`, start, splits[index] ?? null)
+          if (members.includes(ctx.self)) createGroup(state, range, members, false, ctx)
+        }
       }
-    }
-    for (const id of Object.keys(state.over)) ctx.after(10 * reportEvery, 'bury', id)
-    ctx.after([0, reportEvery], 'report')
+      for (const id of Object.keys(state.over)) ctx.after(10 * reportEvery, 'bury', id)
+      ctx.after([0, reportEvery], 'report')
+    },
+    on: {
+      client: handleClientRequest,
+      takeOver: handleMergeRequest,
+      merged: handleMergeResult,
+      rangeIsOver: handleRangeEnded,
+      split: handleDriverOrder,
+      merge: handleDriverOrder,
+      move: handleDriverOrder,
+      lead: handleDriverOrder,
+      // The merge target's leader has changed; the next report timer retries.
+      notLeader: ignore,
+    },
+    timeout: {
+      report: reportTimeout,
+      bury: (state, ctx, id) => groups.remove(state, ctx, id),
+    },
   },
-  on: {
-    client: handleClientRequest,
-    takeOver: handleMergeRequest,
-    merged: handleMergeResult,
-    rangeIsOver: handleRangeEnded,
-    split: handleDriverOrder,
-    merge: handleDriverOrder,
-    move: handleDriverOrder,
-    lead: handleDriverOrder,
-    // The merge target's leader has changed; the next report timer retries.
-    notLeader: ignore,
-  },
-  timeout: {
-    report: reportTimeout,
-    bury: (state, ctx, id) => groups.remove(state, ctx, id),
-  },
-})
+)
 
 /**
  * A TiKV-style store of key ranges, each replicated by its own Raft group. Ranges split, merge and

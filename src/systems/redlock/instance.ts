@@ -35,7 +35,12 @@ export interface Instance {
 }
 
 export type InstanceMessage =
-  | { readonly type: 'setIfAbsent'; readonly key: string; readonly value: string; readonly ttl: Micros }
+  | {
+      readonly type: 'setIfAbsent'
+      readonly key: string
+      readonly value: string
+      readonly ttl: Micros
+    }
   | { readonly type: 'deleteIf'; readonly key: string; readonly value: string }
   /** `ttl` is present if the instance granted less than was requested. */
   | { readonly type: 'set'; readonly value: string; readonly token: number; readonly ttl?: Micros }
@@ -65,7 +70,8 @@ const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instan
     },
     deleteIf(state, { key, value }, ctx) {
       const existing = getField(state.keys, key)
-      if (existing !== undefined && ctx.options.rules.mayDelete(existing.value, value)) delete state.keys[key]
+      if (existing !== undefined && ctx.options.rules.mayDelete(existing.value, value))
+        delete state.keys[key]
     },
   },
 })

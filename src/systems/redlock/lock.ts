@@ -40,68 +40,72 @@ export interface Redlock {
 type Timeout = 'giveUp' | 'again' | 'over'
 type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, RedlockOptions, Timeout>
 
-const definition = defineNode<Redlock, LockRequest | LockAnswer | InstanceMessage, RedlockOptions, Timeout>(
-  'redlock',
-  {
-    initial: () => ({ attempts: 0, current: null }),
-    persistent: ['attempts'],
-    on: {
-      lock(state, { name }, ctx) {
-        if (state.current !== null && state.current.name !== name)
-          throw new UsageError(
-            `Expected a redlock client to have one lock at a time, got '${name}' beside '${state.current.name}'; use a part for each.`,
-          )
-        if (state.current?.isHeld)
-          throw new UsageError(
-            `Expected a redlock client to unlock '${name}' before it locks it again; the lock is not reentrant.`,
-          )
-        // A pending retry would replace this attempt, even after it has succeeded.
-        ctx.cancel('again')
-        startAttempt(state, name, ctx.caller, ctx)
-      },
-      unlock(state, { name }, ctx) {
-        if (state.current?.name === name) {
-          releaseKeys(state, ctx)
-          ctx.cancel('again')
-          ctx.cancel('over')
-        }
-        ctx.reply({ type: 'unlocked', name })
-      },
-      set(state, { value, token, ttl: granted }, ctx) {
-        const { current } = state
-        const { instances, ttl = seconds(10), driftBound = 10_000 } = ctx.options
-        if (current?.value !== value || current.isHeld || current.by.includes(ctx.from)) return
-        current.by.push(ctx.from)
-        if (granted !== undefined) current.shortenedTtl = Math.min(granted, current.shortenedTtl ?? granted)
-        const remaining =
-          computeSafeLeaseDuration(current.shortenedTtl ?? ttl, driftBound) - (ctx.steadyNow - current.began)
-        if (2 * current.by.length <= instances.length || remaining <= 0) return
-        current.isHeld = true
-        ctx.cancel('giveUp')
-        ctx.after(remaining, 'over')
-        const { name, caller } = current
-        ctx.replyTo(caller, { type: 'locked', name, token: instances.length === 1 ? token : null })
-      },
+const definition = defineNode<
+  Redlock,
+  LockRequest | LockAnswer | InstanceMessage,
+  RedlockOptions,
+  Timeout
+>('redlock', {
+  initial: () => ({ attempts: 0, current: null }),
+  persistent: ['attempts'],
+  on: {
+    lock(state, { name }, ctx) {
+      if (state.current !== null && state.current.name !== name)
+        throw new UsageError(
+          `Expected a redlock client to have one lock at a time, got '${name}' beside '${state.current.name}'; use a part for each.`,
+        )
+      if (state.current?.isHeld)
+        throw new UsageError(
+          `Expected a redlock client to unlock '${name}' before it locks it again; the lock is not reentrant.`,
+        )
+      // A pending retry would replace this attempt, even after it has succeeded.
+      ctx.cancel('again')
+      startAttempt(state, name, ctx.caller, ctx)
     },
-    timeout: {
-      giveUp(state, ctx) {
-        const { name, caller } = state.current!
+    unlock(state, { name }, ctx) {
+      if (state.current?.name === name) {
         releaseKeys(state, ctx)
-        state.current = { name, caller, value: '', began: 0, by: [], isHeld: false }
-        ctx.after([ms(1), ms(100)], 'again')
-      },
-      again(state, ctx) {
-        if (state.current !== null) startAttempt(state, state.current.name, state.current.caller, ctx)
-      },
-      over(state, ctx) {
-        const { name, caller } = state.current!
-        state.current = null
-        ctx.replyTo(caller, { type: 'lost', name })
-      },
+        ctx.cancel('again')
+        ctx.cancel('over')
+      }
+      ctx.reply({ type: 'unlocked', name })
     },
-    steady: ['giveUp', 'again', 'over'],
+    set(state, { value, token, ttl: granted }, ctx) {
+      const { current } = state
+      const { instances, ttl = seconds(10), driftBound = 10_000 } = ctx.options
+      if (current?.value !== value || current.isHeld || current.by.includes(ctx.from)) return
+      current.by.push(ctx.from)
+      if (granted !== undefined)
+        current.shortenedTtl = Math.min(granted, current.shortenedTtl ?? granted)
+      const remaining =
+        computeSafeLeaseDuration(current.shortenedTtl ?? ttl, driftBound) -
+        (ctx.steadyNow - current.began)
+      if (2 * current.by.length <= instances.length || remaining <= 0) return
+      current.isHeld = true
+      ctx.cancel('giveUp')
+      ctx.after(remaining, 'over')
+      const { name, caller } = current
+      ctx.replyTo(caller, { type: 'locked', name, token: instances.length === 1 ? token : null })
+    },
   },
-)
+  timeout: {
+    giveUp(state, ctx) {
+      const { name, caller } = state.current!
+      releaseKeys(state, ctx)
+      state.current = { name, caller, value: '', began: 0, by: [], isHeld: false }
+      ctx.after([ms(1), ms(100)], 'again')
+    },
+    again(state, ctx) {
+      if (state.current !== null) startAttempt(state, state.current.name, state.current.caller, ctx)
+    },
+    over(state, ctx) {
+      const { name, caller } = state.current!
+      state.current = null
+      ctx.replyTo(caller, { type: 'lost', name })
+    },
+  },
+  steady: ['giveUp', 'again', 'over'],
+})
 
 const checkOptions = is.options<RedlockOptions>(
   {
@@ -134,7 +138,10 @@ function startAttempt(state: Redlock, name: string, caller: Caller, ctx: Ctx): v
 function releaseKeys(state: Redlock, ctx: Ctx): void {
   const { current } = state
   if (current !== null)
-    ctx.broadcast({ type: 'deleteIf', key: current.name, value: current.value }, ctx.options.instances)
+    ctx.broadcast(
+      { type: 'deleteIf', key: current.name, value: current.value },
+      ctx.options.instances,
+    )
   ctx.cancel('giveUp')
   state.current = null
 }

@@ -24,10 +24,14 @@ export function searchCluster(
   const { leaves, shards, scoring, work } = settings
   const statistics = computeStatistics(options.documents)
   const documentsByShard = leaves.map((): SearchDocument[] => [])
-  for (const document of options.documents) documentsByShard[getShard(document.id, shards)]!.push(document)
+  for (const document of options.documents)
+    documentsByShard[getShard(document.id, shards)]!.push(document)
   const nodes: Record<string, NodeSpec> = { ...clients, root: rootNode(settings) }
   for (const [shard, documents] of documentsByShard.entries()) {
-    const index = buildIndex(documents, scoring === 'global' ? statistics : computeStatistics(documents))
+    const index = buildIndex(
+      documents,
+      scoring === 'global' ? statistics : computeStatistics(documents),
+    )
     for (const leaf of leaves[shard]!) nodes[leaf] = leafNode({ shard, index, work })
   }
   return { nodes, ...createSearchProperties(buildIndex(options.documents, statistics), settings) }

@@ -62,13 +62,16 @@ export function buildIndex(
     for (const [word, count] of countOccurrences(words)) {
       const idf = ln((statistics.documents + 1) / (statistics.frequencies.get(word)! + 0.5))
       if (!postings.has(word)) postings.set(word, [])
-      postings.get(word)!.push({ id, category, score: (idf * count * (k1 + 1)) / (count + damping) })
+      postings
+        .get(word)!
+        .push({ id, category, score: (idf * count * (k1 + 1)) / (count + damping) })
     }
   }
   return Object.fromEntries(postings)
 }
 
-const compareStrings = (left: string, right: string): number => Number(left > right) - Number(left < right)
+const compareStrings = (left: string, right: string): number =>
+  Number(left > right) - Number(left < right)
 
 /**
  * Sorts by descending score. Ties are broken by id, so that the order of shard responses does not
@@ -83,14 +86,21 @@ export function searchIndex(index: InvertedIndex, text: string): Hit[] {
   for (const word of new Set(tokenize(text)))
     for (const hit of Object.hasOwn(index, word) ? index[word]! : []) {
       const previous = found.get(hit.id)
-      found.set(hit.id, previous === undefined ? hit : { ...hit, score: previous.score + hit.score })
+      found.set(
+        hit.id,
+        previous === undefined ? hit : { ...hit, score: previous.score + hit.score },
+      )
     }
   return rankHits([...found.values()])
 }
 
 /** Sums the counts per category, largest first. */
 export const mergeCounts = (counts: readonly CategoryCount[]): CategoryCount[] =>
-  [...sumByName(counts)].sort((left, right) => right[1] - left[1] || compareStrings(left[0], right[0]))
+  [...sumByName(counts)].sort(
+    (left, right) => right[1] - left[1] || compareStrings(left[0], right[0]),
+  )
 
 export const countCategories = (hits: readonly Hit[]): CategoryCount[] =>
-  mergeCounts(hits.filter(({ category }) => category !== null).map(({ category }) => [category!, 1]))
+  mergeCounts(
+    hits.filter(({ category }) => category !== null).map(({ category }) => [category!, 1]),
+  )

@@ -9,7 +9,11 @@ const sampleSize = 200
  * Hedging only shortens responses that are already past the percentile, so it does not bias the
  * estimate.
  */
-export function recordLatency(state: SearchRoot, latency: Micros, { options: { hedge } }: Ctx): void {
+export function recordLatency(
+  state: SearchRoot,
+  latency: Micros,
+  { options: { hedge } }: Ctx,
+): void {
   if (hedge === null || hedge.after !== null || state.latencies.push(latency) < sampleSize) return
   const sorted = state.latencies.sort((a, b) => a - b)
   // Add 1 µs, because many responses may take exactly that long.

@@ -29,7 +29,14 @@ type Ctx = Context<SearchMessage, LeafSettings, never>
 const maxCancelled = 16
 
 export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('search-leaf', {
-  initial: () => ({ running: null, queue: [], waiting: {}, cancelled: [], clicks: {}, lastClick: null }),
+  initial: () => ({
+    running: null,
+    queue: [],
+    waiting: {},
+    cancelled: [],
+    clicks: {},
+    lastClick: null,
+  }),
   persistent: ['clicks'],
   logs: ['clicks'],
   on: {
@@ -43,7 +50,8 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
       if (state.waiting[id] !== undefined) {
         ctx.note('a query is cancelled in its queue')
         delete state.waiting[id]
-      } else if (state.running?.id !== id) state.cancelled = [...state.cancelled, id].slice(-maxCancelled)
+      } else if (state.running?.id !== id)
+        state.cancelled = [...state.cancelled, id].slice(-maxCancelled)
       // Tied requests that started simultaneously must not cancel each other.
       else if (ctx.from !== state.running.twin) {
         ctx.note('a running query is cancelled')

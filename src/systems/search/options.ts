@@ -91,7 +91,10 @@ export interface SearchOptions {
 }
 
 const parseOptions = is.settings({
-  documents: is.satisfying<readonly SearchDocument[]>('a list, such as sampleDocuments(100)', Array.isArray),
+  documents: is.satisfying<readonly SearchDocument[]>(
+    'a list, such as sampleDocuments(100)',
+    Array.isArray,
+  ),
   shards: is.integer(4),
   replicas: is.integer(2),
   work: duration(ms(2)),
@@ -128,7 +131,11 @@ export function resolveSearchOptions(options: SearchOptions) {
     )
   const ids = new Set<string>()
   for (const document of documents) {
-    if (typeof document?.id !== 'string' || typeof document.text !== 'string' || ids.has(document.id))
+    if (
+      typeof document?.id !== 'string' ||
+      typeof document.text !== 'string' ||
+      ids.has(document.id)
+    )
       throw new UsageError(
         `Expected each of searchCluster.documents to have a text and an id of its own, such as { id: 'd1', text: 'a red fox' }, got ${formatValue(document)}.`,
       )

@@ -1,7 +1,12 @@
 import { always } from '../../checkers/always.ts'
 import type { History } from '../../checkers/history.ts'
 import { createHistoryProperty } from '../../checkers/history-property.ts'
-import { type Answer, createMemoryProperty, type Property, undecided } from '../../checkers/property.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  type Property,
+  undecided,
+} from '../../checkers/property.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { countCategories, type Hit, type InvertedIndex, searchIndex } from './inverted-index.ts'
@@ -52,7 +57,8 @@ export const eachWriteAppliesOnce: Property = createMemoryProperty(
         if (lastClick === null) return null
         countedBy[lastClick] ??= id
         return (
-          countedBy[lastClick] === id || `${lastClick} is counted by ${countedBy[lastClick]} and by ${id}`
+          countedBy[lastClick] === id ||
+          `${lastClick} is counted by ${countedBy[lastClick]} and by ${id}`
         )
       },
   },
@@ -119,7 +125,8 @@ export function createSearchProperties(
     definePerResultProperty(name, () => {
       const cache = new Map<string, Hit[]>()
       return (request, result) => {
-        if (!cache.has(request.text)) cache.set(request.text, searchIndex(globalIndex, request.text))
+        if (!cache.has(request.text))
+          cache.set(request.text, searchIndex(globalIndex, request.text))
         const missing = new Set(result.missing)
         const all = cache.get(request.text)!
         return check(
@@ -131,10 +138,13 @@ export function createSearchProperties(
     })
   const { budget = 0, burst = 0 } = hedge ?? {}
   return {
-    topKOfOneIndex: defineComparison('the top k is that of one index', (expected, { k }, { hits }) => {
-      const best = formatIds(expected.slice(0, k))
-      return formatIds(hits) === best || `finds ${formatIds(hits)}, and one index ${best}`
-    }),
+    topKOfOneIndex: defineComparison(
+      'the top k is that of one index',
+      (expected, { k }, { hits }) => {
+        const best = formatIds(expected.slice(0, k))
+        return formatIds(hits) === best || `finds ${formatIds(hits)}, and one index ${best}`
+      },
+    ),
     countsWithinTheirError: defineComparison(
       'counts are within their error',
       (expected, _request, { counts, countError }) => {
@@ -149,14 +159,17 @@ export function createSearchProperties(
       },
     ),
     countsAreExact: defineComparison('counts are exact', (expected, { categories }, { counts }) => {
-      const [reported, exact] = [counts, countCategories(expected).slice(0, categories)].map((list) =>
-        list.map((pair) => pair.join(' ')).join(', '),
+      const [reported, exact] = [counts, countCategories(expected).slice(0, categories)].map(
+        (list) => list.map((pair) => pair.join(' ')).join(', '),
       )
       return reported === exact || `counts ${reported}, and one index ${exact}`
     }),
     hedgesWithinBudget: always('extra load stays within the budget', searchRoot, ([root]) => {
       const { hedges = 0, requests = 0 } = root ?? {}
-      return (hedges - burst) * hedgeCost <= requests * budget || `${hedges} hedges for ${requests} requests`
+      return (
+        (hedges - burst) * hedgeCost <= requests * budget ||
+        `${hedges} hedges for ${requests} requests`
+      )
     }),
   }
 }

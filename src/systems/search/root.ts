@@ -2,7 +2,13 @@ import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { mergeCounts, rankHits } from './inverted-index.ts'
-import { chooseLeaf, onProbeResponse, recordLatency, sendProbes, updateProbation } from './latencies.ts'
+import {
+  chooseLeaf,
+  onProbeResponse,
+  recordLatency,
+  sendProbes,
+  updateProbation,
+} from './latencies.ts'
 import type { Click, PartialResult, Query, SearchMessage, SearchRequest } from './messages.ts'
 import { getShard, type Settings } from './options.ts'
 import { type Ctx, hedgeCost, type PendingSearch, type SearchRoot, type Timeout } from './state.ts'
@@ -62,7 +68,9 @@ function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
     text: validateText(request.text, 'search.text'),
     k: rules.hitsPerShard(validateCount(request.k, 'search.k'), shards),
     categories:
-      validateCount(request.categories, 'search.categories') > 0 ? request.categories + spareCategories : 0,
+      validateCount(request.categories, 'search.categories') > 0
+        ? request.categories + spareCategories
+        : 0,
     twin: null,
   }
   const at = ctx.steadyNow
@@ -83,7 +91,8 @@ function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
     partials: [],
   }
   state.requests += shards
-  if (hedge !== null) state.credit = Math.min(state.credit + shards * hedge.budget, hedge.burst * hedgeCost)
+  if (hedge !== null)
+    state.credit = Math.min(state.credit + shards * hedge.budget, hedge.burst * hedgeCost)
   ctx.after(deadline, 'deadline', id)
   if (state.hedgeAfter !== null) ctx.after(state.hedgeAfter, 'hedge', id)
   sendProbes(state, query, ctx)

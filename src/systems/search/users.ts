@@ -8,7 +8,20 @@ import * as is from '../../options/checks.ts'
 import type { SearchDocument } from './inverted-index.ts'
 import type { SearchMessage } from './messages.ts'
 
-const animals = ['fox', 'owl', 'hare', 'deer', 'wolf', 'lynx', 'crow', 'toad', 'mole', 'wren', 'boar', 'newt']
+const animals = [
+  'fox',
+  'owl',
+  'hare',
+  'deer',
+  'wolf',
+  'lynx',
+  'crow',
+  'toad',
+  'mole',
+  'wren',
+  'boar',
+  'newt',
+]
 const habitats = ['wood', 'field', 'river', 'hill', 'marsh', 'coast', 'heath', 'town']
 
 /**
@@ -17,7 +30,8 @@ const habitats = ['wood', 'field', 'river', 'hill', 'marsh', 'coast', 'heath', '
  */
 export function sampleDocuments(howMany: number): SearchDocument[] {
   const random = new Random('documents')
-  const pickSkewed = (words: readonly string[]) => words[random.int(0, random.int(0, words.length - 1))]!
+  const pickSkewed = (words: readonly string[]) =>
+    words[random.int(0, random.int(0, words.length - 1))]!
   return Array.from(
     { length: is.integer(undefined, 0)(howMany, 'the number of sampleDocuments') },
     (_, index) => ({
@@ -63,7 +77,8 @@ const parseOptions = is.settings({
   arrivals: checkArrivals(poisson(50)),
   queries: is.satisfying<readonly string[]>(
     "a list of texts, such as ['red fox']",
-    (value) => Array.isArray(value) && value.length > 0 && value.every((text) => typeof text === 'string'),
+    (value) =>
+      Array.isArray(value) && value.length > 0 && value.every((text) => typeof text === 'string'),
     animals.slice(1).map((animal, index) => `${animals[index]} ${animal}`),
   ),
   k: is.integer(5, 0),

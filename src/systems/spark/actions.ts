@@ -6,7 +6,13 @@ import { broadcastToWorkers, recordOutcome } from '../batch/master-state.ts'
 import { createChunk, flatten, toTaskError } from '../batch/records.ts'
 import { findUnknownAncestors, type Lineage } from './lineage.ts'
 import type { Resumption } from './session.ts'
-import { type Application, type Ctx, formatPartitionName, getSession, type SparkDriver } from './state.ts'
+import {
+  type Application,
+  type Ctx,
+  formatPartitionName,
+  getSession,
+  type SparkDriver,
+} from './state.ts'
 
 /** The driver's execution of a program, from one action to the next. */
 
@@ -40,7 +46,12 @@ export function listNewRdds(application: Application, ctx: Ctx): Lineage[] {
   )
 }
 
-function resume(state: SparkDriver, application: Application, resumption: Resumption, ctx: Ctx): void {
+function resume(
+  state: SparkDriver,
+  application: Application,
+  resumption: Resumption,
+  ctx: Ctx,
+): void {
   const { job } = application
   application.resumptions.push(Object.freeze(resumption))
   const { graph, end } = getSession(application, ctx)
@@ -96,7 +107,9 @@ export function deliverResult(state: SparkDriver, application: Application, ctx:
   let outcome: Partial<Resumption>
   try {
     outcome = {
-      value: freezeCopy(request.finish(flatten(application.results.map((result) => result!.records)))),
+      value: freezeCopy(
+        request.finish(flatten(application.results.map((result) => result!.records))),
+      ),
     }
   } catch (thrown) {
     outcome = { error: toTaskError(thrown) }

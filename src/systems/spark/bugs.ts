@@ -5,7 +5,8 @@ import { type Rules, rules } from './rules.ts'
 export const sparkBugs = {
   'reruns-only-what-is-missing': {
     id: 'SP1',
-    brokenRule: 'After a fetch failure only the missing partitions of an indeterminate stage run again.',
+    brokenRule:
+      'After a fetch failure only the missing partitions of an indeterminate stage run again.',
     violates: 'results equal a run without failures',
     rules: { rollsBack: () => false },
   },
@@ -35,7 +36,8 @@ export const sparkBugs = {
   },
   'keeps-partial-results': {
     id: 'SP8',
-    brokenRule: 'A result stage that has partly delivered goes on after its indeterminate parent ran again.',
+    brokenRule:
+      'A result stage that has partly delivered goes on after its indeterminate parent ran again.',
     violates: 'results equal a run without failures',
     rules: { abortsPartialResults: () => false },
   },

@@ -76,7 +76,15 @@ export function sparkCluster(options: SparkOptions): SparkCluster {
     )
   return createBatchCluster(options, jobs, 'driver', (shared) => {
     const { parallelism = shared.workers * shared.capacity.cpus } = options
-    const settings = { ...shared, jobs, parallelism, cacheSize, maxStageAttempts, shuffleService, bug }
+    const settings = {
+      ...shared,
+      jobs,
+      parallelism,
+      cacheSize,
+      maxStageAttempts,
+      shuffleService,
+      bug,
+    }
     return [driverNode(settings), executorNode(settings)]
   })
 }

@@ -39,7 +39,12 @@ function submitJob(state: SparkDriver, { job, splits }: Messages['splitsFound'],
   }
   application.results = new Array(application.partitions[rdd.id]).fill(null)
   if (request.type !== 'result') beginOutput(state, job, request.path, application.results.length)
-  const stage = addStage(application, formatStageName(application, { name, id: rdd.id }, ctx), rdd, null)
+  const stage = addStage(
+    application,
+    formatStageName(application, { name, id: rdd.id }, ctx),
+    rdd,
+    null,
+  )
   submitStages(state, application, [stage.name], ctx)
   master.schedule(state, ctx)
 }
@@ -104,7 +109,8 @@ function onReport(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts
     return
   }
   recordTaskFacts(application, attempt, report.facts, ctx)
-  if (shuffle === null) application.results[index] = { worker, records: report.result?.records ?? [] }
+  if (shuffle === null)
+    application.results[index] = { worker, records: report.result?.records ?? [] }
   else application.mapOutputs[shuffle]![index] = { worker, id: formatMapOutputId(attempt, shuffle) }
   if (!completeAttempt(scheduler, attempt, ctx)) return
   application.stagesRun++
@@ -136,53 +142,57 @@ const master = createMaster<SparkDriver, Ctx, Report<TaskFacts>>({
   lost: onExecutorLost,
 })
 
-export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, Timeout>('spark-driver', {
-  initial: (settings) => ({ ...createBatchMaster(settings), applications: {}, actions: [] }),
-  // An application does not survive a driver crash, so mark it as a client, which fault generators
-  // skip.
-  client: true,
-  persistent: ['outcomes', 'hasRun'],
-  logs: ['outcomes'],
-  parts: [masterDfs],
-  sizes: { launch: kilobytes(10) },
-  boot: bootMaster,
-  on: {
-    ...master.on,
-    splitsFound: submitJob,
-    fetchFailed: master.forLiveAttempt(onFetchFailed),
-    evicted: onEvicted,
-    commitPending: master.forLiveAttempt((state, attempt, _message, ctx) =>
-      arbitrateCommit(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
-    ),
-    outputCommitted(state, { job, files }, ctx) {
-      const application = state.applications[job]!
-      const { type, rdd } = getSession(application, ctx).request!
-      if (type === 'checkpoint')
-        application.checkpoints[rdd.id] = files.map((path, index) => ({
-          path,
-          writer: application.results[index]!.worker,
-        }))
-      endAction(state, application, {}, ctx)
+export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, Timeout>(
+  'spark-driver',
+  {
+    initial: (settings) => ({ ...createBatchMaster(settings), applications: {}, actions: [] }),
+    // An application does not survive a driver crash, so mark it as a client, which fault
+    // generators skip.
+    client: true,
+    persistent: ['outcomes', 'hasRun'],
+    logs: ['outcomes'],
+    parts: [masterDfs],
+    sizes: { launch: kilobytes(10) },
+    boot: bootMaster,
+    on: {
+      ...master.on,
+      splitsFound: submitJob,
+      fetchFailed: master.forLiveAttempt(onFetchFailed),
+      evicted: onEvicted,
+      commitPending: master.forLiveAttempt((state, attempt, _message, ctx) =>
+        arbitrateCommit(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
+      ),
+      outputCommitted(state, { job, files }, ctx) {
+        const application = state.applications[job]!
+        const { type, rdd } = getSession(application, ctx).request!
+        if (type === 'checkpoint')
+          application.checkpoints[rdd.id] = files.map((path, index) => ({
+            path,
+            writer: application.results[index]!.worker,
+          }))
+        endAction(state, application, {}, ctx)
+      },
+      filesRefused: (state, { job, error }, ctx) =>
+        endAction(state, state.applications[job]!, { error }, ctx),
     },
-    filesRefused: (state, { job, error }, ctx) => endAction(state, state.applications[job]!, { error }, ctx),
-  },
-  timeout: {
-    ...master.timeout,
-    submit: (state, ctx, job) => beginApplication(state, Number(job), ctx),
-    resubmitFailedStages(state, ctx, job) {
-      const application = state.applications[Number(job)]!
-      const failed = Object.values(application.stages).filter(({ status }) => status === 'failed')
-      submitStages(
-        state,
-        application,
-        failed.map(({ name }) => name),
-        ctx,
-      )
-      master.schedule(state, ctx)
+    timeout: {
+      ...master.timeout,
+      submit: (state, ctx, job) => beginApplication(state, Number(job), ctx),
+      resubmitFailedStages(state, ctx, job) {
+        const application = state.applications[Number(job)]!
+        const failed = Object.values(application.stages).filter(({ status }) => status === 'failed')
+        submitStages(
+          state,
+          application,
+          failed.map(({ name }) => name),
+          ctx,
+        )
+        master.schedule(state, ctx)
+      },
     },
+    steady: [...schedulerTimeouts, 'submit', 'resubmitFailedStages'],
   },
-  steady: [...schedulerTimeouts, 'submit', 'resubmitFailedStages'],
-})
+)
 
 /** The kind of the driver, for properties. */
 export const sparkDriver: NodeKind<SparkDriver> = driverNode

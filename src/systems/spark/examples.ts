@@ -16,7 +16,9 @@ export function pageRank<Page>(
   for (let iteration = 0; iteration < iterations; iteration++) {
     const inflows = links
       .join(ranks)
-      .flatMap(([, [targets, rank]]) => targets.map((target) => [target, rank / targets.length] as const))
+      .flatMap(([, [targets, rank]]) =>
+        targets.map((target) => [target, rank / targets.length] as const),
+      )
       .reduceByKey((a, b) => a + b, links.partitioner!)
     ranks = links.leftOuterJoin(inflows).mapValues(([, inflow]) => 0.15 + 0.85 * (inflow ?? 0))
   }
@@ -35,7 +37,11 @@ function findNearestCentre(point: Point, centres: readonly Point[]): number {
 }
 
 /** Lloyd's k-means. Each iteration is one job over the cached points. Returns the final centres. */
-export function* kMeans(points: Rdd<Point>, initial: readonly Point[], iterations: number): Action<Point[]> {
+export function* kMeans(
+  points: Rdd<Point>,
+  initial: readonly Point[],
+  iterations: number,
+): Action<Point[]> {
   is.integer()(iterations, 'the iterations of kMeans(…)')
   is.integer()(initial?.length, 'the number of centres of kMeans(…)')
   points.cache()

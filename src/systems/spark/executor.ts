@@ -1,6 +1,12 @@
 import type { NodeKind } from '../../node/context.ts'
 import { cachePartition } from '../batch/cache.ts'
-import { type Chunk, concatRecords, createChunk, type Records, toTaskError } from '../batch/records.ts'
+import {
+  type Chunk,
+  concatRecords,
+  createChunk,
+  type Records,
+  toTaskError,
+} from '../batch/records.ts'
 import { defineBatchWorker } from '../batch/worker.ts'
 import {
   type BatchWorker,
@@ -35,7 +41,12 @@ function runTask(
   ctx: Ctx,
 ): Computation<TaskFacts> {
   const { jobs, parallelism, scale } = ctx.options
-  const { graph } = getSessionAfter(jobs[task.job]!, parallelism, state.resumptions[task.job]!, task.resumed)
+  const { graph } = getSessionAfter(
+    jobs[task.job]!,
+    parallelism,
+    state.resumptions[task.job]!,
+    task.resumed,
+  )
   const stepResults: Records[] = []
   const cached: string[] = []
   const updates: Record<string, Sums> = {}
@@ -77,21 +88,24 @@ function tryCache({ cache, master }: SparkExecutor, id: string, chunk: Chunk, ct
   return ids !== null
 }
 
-export const executorNode = defineBatchWorker<SparkExecutor, SparkSettings, SparkTask>('spark-executor', {
-  initial: (settings) => ({ ...createBatchWorker(settings), resumptions: {} }),
-  onLaunch(state, { job, resumed, resumptions }) {
-    const received = (state.resumptions[job] ??= [])
-    for (const [offset, resumption] of resumptions.entries())
-      received[resumed - resumptions.length + offset] = resumption
+export const executorNode = defineBatchWorker<SparkExecutor, SparkSettings, SparkTask>(
+  'spark-executor',
+  {
+    initial: (settings) => ({ ...createBatchWorker(settings), resumptions: {} }),
+    onLaunch(state, { job, resumed, resumptions }) {
+      const received = (state.resumptions[job] ??= [])
+      for (const [offset, resumption] of resumptions.entries())
+        received[resumed - resumptions.length + offset] = resumption
+    },
+    compute(state, task, input, ctx) {
+      try {
+        return runTask(state, task, input, ctx)
+      } catch (error) {
+        return { type: 'failed', error: toTaskError(error) }
+      }
+    },
   },
-  compute(state, task, input, ctx) {
-    try {
-      return runTask(state, task, input, ctx)
-    } catch (error) {
-      return { type: 'failed', error: toTaskError(error) }
-    }
-  },
-})
+)
 
 /** The kind of the executors, for properties. */
 export const sparkExecutor: NodeKind<SparkExecutor> = executorNode

@@ -28,7 +28,14 @@ export class Graph {
     const dependsOnChance =
       (derivation.type === 'shuffle' && derivation.isIndeterminate) ||
       parents.some((parent) => parent.dependsOnChance)
-    const rdd = { id: this.rdds.length, name, parents, dependsOnChance, isCached: false, ...derivation }
+    const rdd = {
+      id: this.rdds.length,
+      name,
+      parents,
+      dependsOnChance,
+      isCached: false,
+      ...derivation,
+    }
     this.rdds.push(rdd)
     return rdd
   }

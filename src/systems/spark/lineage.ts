@@ -48,7 +48,8 @@ export type JobRequest = { readonly name: string; readonly rdd: Lineage } & (
  */
 export function findUnknownAncestors(rdd: Lineage, isKnown: (rdd: Lineage) => boolean): Lineage[] {
   const found = new Set(isKnown(rdd) ? [] : [rdd])
-  for (const { parents } of found) for (const parent of parents) if (!isKnown(parent)) found.add(parent)
+  for (const { parents } of found)
+    for (const parent of parents) if (!isKnown(parent)) found.add(parent)
   return [...found].sort((a, b) => a.id - b.id)
 }
 

@@ -45,7 +45,10 @@ export function onExecutorLost(state: SparkDriver, executor: NodeId, ctx: Ctx): 
   }
 }
 
-export function onEvicted({ applications }: SparkDriver, { ids }: { readonly ids: readonly string[] }): void {
+export function onEvicted(
+  { applications }: SparkDriver,
+  { ids }: { readonly ids: readonly string[] },
+): void {
   for (const id of ids) {
     const cached = applications[Number.parseInt(id, 10)]?.cached
     if (cached?.[getCachedPartitionName(id)]?.id === id) delete cached[getCachedPartitionName(id)]

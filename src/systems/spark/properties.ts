@@ -1,10 +1,20 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { type Answer, type Property, toViolationMessage, type WatchedNodes } from '../../checkers/property.ts'
+import {
+  type Answer,
+  type Property,
+  toViolationMessage,
+  type WatchedNodes,
+} from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
-import { describeMismatch } from '../batch/result-comparison.ts'
-import { allSucceed, definePerItemProperty, findDoubleCommit, readOutputParts } from '../batch/properties.ts'
+import {
+  allSucceed,
+  definePerItemProperty,
+  findDoubleCommit,
+  readOutputParts,
+} from '../batch/properties.ts'
 import { compareKeys, flatten, type Records } from '../batch/records.ts'
+import { describeMismatch } from '../batch/result-comparison.ts'
 import type { SparkCluster } from './cluster.ts'
 import { sparkDriver } from './driver.ts'
 import { sparkExecutor } from './executor.ts'
@@ -161,7 +171,10 @@ export function sparkSafety(cluster: SparkCluster): Property[] {
 }
 
 /** Every program finishes without throwing. */
-export const everyApplicationSucceeds: Property = allSucceed('every application succeeds', sparkDriver)
+export const everyApplicationSucceeds: Property = allSucceed(
+  'every application succeeds',
+  sparkDriver,
+)
 
 /** A custom property of each program's result and actions, evaluated once it has succeeded. */
 export function resultAtEnd<Result>(

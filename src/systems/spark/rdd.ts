@@ -109,7 +109,10 @@ export class Rdd<Item> {
     return this.hashPartitioned('partitionBy', partitions)
   }
 
-  /** Merges the values of each key, before the shuffle and after it; `merge` must be associative and commutative. */
+  /**
+   * Merges the values of each key, before the shuffle and after it; `merge` must be associative and
+   * commutative.
+   */
   reduceByKey<Key, Value>(
     this: Rdd<Pair<Key, Value>>,
     merge: (a: Widened<Value>, b: Widened<Value>) => Widened<Value>,
@@ -119,14 +122,19 @@ export class Rdd<Item> {
       groupByKey(pairs as Pair<Key, Widened<Value>>[]).map(
         ([key, values]) => [key, values.reduce((a, b) => merge(a, b))] as const,
       )
-    const partitioned = this.narrow('reduceByKey', merge, mergeAll, this.partitioner).hashPartitioned(
+    const partitioned = this.narrow(
       'reduceByKey',
-      partitions,
-    )
+      merge,
+      mergeAll,
+      this.partitioner,
+    ).hashPartitioned('reduceByKey', partitions)
     return partitioned.narrow('reduceByKey', merge, mergeAll, partitioned.partitioner)
   }
 
-  groupByKey<Key, Value>(this: Rdd<Pair<Key, Value>>, partitions?: number): Rdd<Pair<Key, readonly Value[]>> {
+  groupByKey<Key, Value>(
+    this: Rdd<Pair<Key, Value>>,
+    partitions?: number,
+  ): Rdd<Pair<Key, readonly Value[]>> {
     const partitioned = this.hashPartitioned('groupByKey', partitions)
     return partitioned.narrow('groupByKey', groupByKey, groupByKey, partitioned.partitioner)
   }
@@ -170,9 +178,9 @@ export class Rdd<Item> {
     const getRange = rangePartition(
       yield* this.resultAction('sortByKey', (pairs) => sample(pairs.map(getKey) as Key[]), sample),
     )
-    return this.shuffle('sortByKey', partitions, ([key]) => getRange(key, partitions)).mapPartitions(
-      (pairs) => pairs.sort((a, b) => compareKeys(a[0], b[0])),
-    )
+    return this.shuffle('sortByKey', partitions, ([key]) =>
+      getRange(key, partitions),
+    ).mapPartitions((pairs) => pairs.sort((a, b) => compareKeys(a[0], b[0])))
   }
 
   /** Keeps computed partitions in the executors' memory, as far as they fit. */
@@ -217,7 +225,8 @@ export class Rdd<Item> {
    */
   reduce(merge: (a: Widened<Item>, b: Widened<Item>) => Widened<Item>): Action<Widened<Item>> {
     is.callback()(merge, 'the argument of reduce(…)')
-    const mergeAll = (records: Records) => (records as Widened<Item>[]).reduce((a, b) => merge(a, b))
+    const mergeAll = (records: Records) =>
+      (records as Widened<Item>[]).reduce((a, b) => merge(a, b))
     return this.resultAction(
       'reduce',
       (records) => (records.length === 0 ? [] : [mergeAll(records)]),
@@ -289,7 +298,10 @@ export class Rdd<Item> {
     )
   }
 
-  private hashPartitioned(name: string, partitions = this.partitioner ?? this.graph.parallelism): Rdd<Item> {
+  private hashPartitioned(
+    name: string,
+    partitions = this.partitioner ?? this.graph.parallelism,
+  ): Rdd<Item> {
     if (this.partitioner === partitions) return this
     return this.shuffle(name, partitions, (pair) => hashPartition(getKey(pair), partitions), {
       isHashed: true,
@@ -322,7 +334,12 @@ export class Rdd<Item> {
     combine: (parts: Part[]) => Result,
   ): Action<Result> {
     const rdd = this.narrow(name, perPartition, perPartition).lineage
-    return this.graph.action({ type: 'result', name, rdd, finish: (parts) => combine(parts as Part[]) })
+    return this.graph.action({
+      type: 'result',
+      name,
+      rdd,
+      finish: (parts) => combine(parts as Part[]),
+    })
   }
 }
 

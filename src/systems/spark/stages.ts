@@ -11,7 +11,12 @@ import { planTask } from './task-plan.ts'
  * output is needed and missing.
  */
 
-export function addStage({ stages }: Application, name: string, rdd: Lineage, shuffle: number | null): Stage {
+export function addStage(
+  { stages }: Application,
+  name: string,
+  rdd: Lineage,
+  shuffle: number | null,
+): Stage {
   stages[name] = {
     name,
     rdd: rdd.id,
@@ -97,7 +102,12 @@ function tryStartStage(
  * Marks a stage with missing input as failed. Resubmission is delayed, because one loss makes many
  * tasks fail.
  */
-export function failStage({ scheduler }: SparkDriver, { job }: Application, stage: Stage, ctx: Ctx): void {
+export function failStage(
+  { scheduler }: SparkDriver,
+  { job }: Application,
+  stage: Stage,
+  ctx: Ctx,
+): void {
   if (stage.status !== 'running') return
   stage.status = 'failed'
   setHeld(scheduler, scheduler.sets[stage.name]!, true)
@@ -109,13 +119,20 @@ export function failStage({ scheduler }: SparkDriver, { job }: Application, stag
  * the stages to restart, or `null` if the job fails because it has already delivered derived
  * results.
  */
-function rollBack(state: SparkDriver, application: Application, shuffle: Lineage, ctx: Ctx): string[] | null {
+function rollBack(
+  state: SparkDriver,
+  application: Application,
+  shuffle: Lineage,
+  ctx: Ctx,
+): string[] | null {
   const rules = selectRules(ctx.options.bug)
   if (shuffle.type !== 'shuffle' || !shuffle.isIndeterminate || !rules.rollsBack()) return []
   ctx.note('an indeterminate stage is rolled back')
   const { job, mapOutputs, results } = application
   const tainted = new Set<number>()
-  for (const { id, parents, isCached } of getSession(application, ctx).graph.rdds.slice(shuffle.id)) {
+  for (const { id, parents, isCached } of getSession(application, ctx).graph.rdds.slice(
+    shuffle.id,
+  )) {
     if (id !== shuffle.id && !parents.some((parent) => tainted.has(parent.id))) continue
     tainted.add(id)
     mapOutputs[id]?.fill(null)

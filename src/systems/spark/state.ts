@@ -10,7 +10,11 @@ import type { Sums } from './lineage.ts'
 import { getSessionAfter, type Resumption, type Session, type SparkApplication } from './session.ts'
 
 /** One partition that a task obtains: read from input slots, or computed from earlier steps. */
-export type Step = { readonly rdd: number; readonly partition: number; readonly caches: boolean } & (
+export type Step = {
+  readonly rdd: number
+  readonly partition: number
+  readonly caches: boolean
+} & (
   | { readonly slots: readonly [from: number, to: number] }
   | { readonly parents: readonly number[] }
 )
@@ -70,7 +74,10 @@ export interface Application {
   // By RDD id:
   readonly partitions: Record<number, number>
   readonly splits: Record<number, readonly Split[]>
-  readonly checkpoints: Record<number, readonly { readonly path: string; readonly writer: NodeId }[]>
+  readonly checkpoints: Record<
+    number,
+    readonly { readonly path: string; readonly writer: NodeId }[]
+  >
   readonly mapOutputs: Record<number, (Location | null)[]>
   // By partition name:
   readonly cached: Record<string, Location>

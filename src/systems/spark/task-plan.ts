@@ -48,15 +48,28 @@ export function planTask(application: Application, target: Lineage, index: numbe
   return plan
 }
 
-function tryReadCache({ job, cached }: Application, [rdd, partition]: Partition, plan: TaskPlan): boolean {
+function tryReadCache(
+  { job, cached }: Application,
+  [rdd, partition]: Partition,
+  plan: TaskPlan,
+): boolean {
   const location = rdd.isCached && cached[formatPartitionName(job, { rdd: rdd.id, partition })]
   if (!location) return false
-  plan.inputs.push({ slot: plan.inputs.length, worker: location.worker, id: location.id, region: null })
+  plan.inputs.push({
+    slot: plan.inputs.length,
+    worker: location.worker,
+    id: location.id,
+    region: null,
+  })
   plan.near = [location.worker]
   return true
 }
 
-function tryReadStorage(application: Application, [rdd, partition]: Partition, plan: TaskPlan): boolean {
+function tryReadStorage(
+  application: Application,
+  [rdd, partition]: Partition,
+  plan: TaskPlan,
+): boolean {
   const { inputs } = plan
   const checkpoint = application.checkpoints[rdd.id]?.[partition]
   if (checkpoint !== undefined) {

@@ -147,12 +147,15 @@ const client = defineNode<
 })
 
 /** The ZooKeeper client library. It keeps a session alive, failing over between servers. */
-export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> = withParsedOptions(
-  client,
-  (options: ZookeeperClientOptions) => is.settings(sessionShape)(options, 'zookeeperClient()'),
-)
+export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> =
+  withParsedOptions(client, (options: ZookeeperClientOptions) =>
+    is.settings(sessionShape)(options, 'zookeeperClient()'),
+  )
 
-export const sessionShape = { ensemble: is.list(is.name(), { min: 1 }), sessionTimeout: is.time(seconds(10)) }
+export const sessionShape = {
+  ensemble: is.list(is.name(), { min: 1 }),
+  sessionTimeout: is.time(seconds(10)),
+}
 
 /** Tries the next server. */
 function connect(state: ZookeeperClient, ctx: Ctx): void {
@@ -218,12 +221,20 @@ function enqueueRequest(state: ZookeeperClient, request: ZookeeperRequest, ctx: 
   if (state.status === 'connected') send(state, pending, ctx)
 }
 
-function send({ connection }: ZookeeperClient, pending: ZookeeperClient['pending'][number], ctx: Ctx): void {
+function send(
+  { connection }: ZookeeperClient,
+  pending: ZookeeperClient['pending'][number],
+  ctx: Ctx,
+): void {
   pending.isSent = true
   ctx.send(connection!, { type: 'request', xid: pending.xid, request: pending.request })
 }
 
-function handleReply(state: ZookeeperClient, { xid, zxid, outcome }: Messages['reply'], ctx: Ctx): void {
+function handleReply(
+  state: ZookeeperClient,
+  { xid, zxid, outcome }: Messages['reply'],
+  ctx: Ctx,
+): void {
   if (ctx.connection !== state.connection || state.pending[0]?.xid !== xid) return
   const { caller, request } = state.pending.shift()!
   if (isAfter(zxid, state.lastZxid)) state.lastZxid = zxid

@@ -75,7 +75,8 @@ const session = part('session', zookeeperClient, {
     const entry = state.places[context.name]
     if (entry?.guid !== context.guid || entry.isHeld) return
     if (response.type === 'changed') readQueue(state, context, ctx)
-    else if (response.type === 'refused') handleRefusal(state, response.request, response.why, context, ctx)
+    else if (response.type === 'refused')
+      handleRefusal(state, response.request, response.why, context, ctx)
     else if (response.request.type === 'getChildren')
       handleQueue(state, entry, response.value as readonly string[], context, ctx)
     else if (response.request.type === 'create') {
@@ -84,7 +85,8 @@ const session = part('session', zookeeperClient, {
       readQueue(state, context, ctx)
     }
     // The predecessor's znode is already gone.
-    else if (response.request.type === 'exists' && response.value === null) readQueue(state, context, ctx)
+    else if (response.request.type === 'exists' && response.value === null)
+      readQueue(state, context, ctx)
   },
   changed(state: ZookeeperLocks, { session: currentSession }: ZookeeperClient, ctx: Ctx) {
     for (const [name, { caller, session: znodeSession, isHeld }] of Object.entries(state.places)) {
@@ -101,21 +103,26 @@ const session = part('session', zookeeperClient, {
  * ZooKeeper's lock recipe: a queue of ephemeral sequential znodes, in which each client watches its
  * predecessor.
  */
-const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings>('zookeeper-lock', {
-  initial: () => ({ places: {} }),
-  parts: [session],
-  on: {
-    lock: (state, { name }, ctx) => startLockAttempt(state, name, ctx.caller, ctx),
-    unlock(state, { name }, ctx) {
-      const entry = state.places[name]
-      delete state.places[name]
-      if (entry !== undefined) readQueue(state, { name, guid: entry.guid, isRelease: true }, ctx)
-      ctx.reply({ type: 'unlocked', name })
+const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings>(
+  'zookeeper-lock',
+  {
+    initial: () => ({ places: {} }),
+    parts: [session],
+    on: {
+      lock: (state, { name }, ctx) => startLockAttempt(state, name, ctx.caller, ctx),
+      unlock(state, { name }, ctx) {
+        const entry = state.places[name]
+        delete state.places[name]
+        if (entry !== undefined) readQueue(state, { name, guid: entry.guid, isRelease: true }, ctx)
+        ctx.reply({ type: 'unlocked', name })
+      },
     },
   },
-})
+)
 
-const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything }, ['ensemble'])
+const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything }, [
+  'ensemble',
+])
 
 /** A client for the distributed lock problem that uses ZooKeeper's lock recipe. */
 export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = withParsedOptions(
@@ -181,12 +188,22 @@ function handleQueue(
   const ownIndex = queue.findIndex((child) => ctx.options.rules.isOwn(child, guid, entry.created))
   if (ownIndex < 0) {
     const path = `/${name}/${guid}`
-    session.ask(state, ctx, { type: 'create', path, data: '', ephemeral: true, sequential: true }, context)
+    session.ask(
+      state,
+      ctx,
+      { type: 'create', path, data: '', ephemeral: true, sequential: true },
+      context,
+    )
     return
   }
   entry.session = session.at(state).session
   if (ownIndex > 0) {
-    session.ask(state, ctx, { type: 'exists', path: `/${name}/${queue[ownIndex - 1]}`, watch: true }, context)
+    session.ask(
+      state,
+      ctx,
+      { type: 'exists', path: `/${name}/${queue[ownIndex - 1]}`, watch: true },
+      context,
+    )
     return
   }
   entry.isHeld = true

@@ -31,7 +31,12 @@ export type Operation =
       readonly sequential?: boolean
     }
   | { readonly type: 'delete'; readonly path: Path; readonly version?: number }
-  | { readonly type: 'setData'; readonly path: Path; readonly data: string; readonly version?: number }
+  | {
+      readonly type: 'setData'
+      readonly path: Path
+      readonly data: string
+      readonly version?: number
+    }
   | { readonly type: 'check'; readonly path: Path; readonly version?: number }
 
 /** A request that is ordered through the leader. */

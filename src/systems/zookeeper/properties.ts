@@ -2,8 +2,8 @@ import { createMemoryProperty, type Property, type WatchedNodes } from '../../ch
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import type { Stat, Submission, WatchKind } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'
-import { isAfter, type Zxid } from './zab/history.ts'
 import { deliveryProperty } from './zab/delivery-observer.ts'
+import { isAfter, type Zxid } from './zab/history.ts'
 import { zookeeper } from './zookeeper.ts'
 
 /**
@@ -22,7 +22,9 @@ export const fifoClientOrder: Property = deliveryProperty(
     const { session, xid } = submission
     const latest = memory.latest[session] ?? 0
     memory.latest[session] = xid
-    return xid > latest || `${id} does request ${xid} of session ${session} after its request ${latest}`
+    return (
+      xid > latest || `${id} does request ${xid} of session ${session} after its request ${latest}`
+    )
   },
 )
 

@@ -30,7 +30,11 @@ export function registerClient(
     seen: lastZxid,
     isHeard: true,
     queue: [],
-    watches: { data: [...watches.data], exists: [...watches.exists], children: [...watches.children] },
+    watches: {
+      data: [...watches.data],
+      exists: [...watches.exists],
+      children: [...watches.children],
+    },
   }
 }
 
@@ -54,7 +58,8 @@ export function admitClient(
 ): void {
   client.isConnected = true
   ctx.send(connection, { type: 'connected', session: client.session, timeout })
-  for (const change of missedChanges(server.tree, client)) fireWatches(connection, client, change, ctx)
+  for (const change of missedChanges(server.tree, client))
+    fireWatches(connection, client, change, ctx)
 }
 
 export function rejectExpiredClient(
@@ -99,8 +104,17 @@ export function completeWrite(
 }
 
 /** Serves the queued reads up to the next pending write. */
-function serveQueuedReads(server: ZookeeperServer, connection: Connection, client: Client, ctx: Ctx): void {
-  for (let next = client.queue[0]; next !== undefined && !isWrite(next.request); next = client.queue[0]) {
+function serveQueuedReads(
+  server: ZookeeperServer,
+  connection: Connection,
+  client: Client,
+  ctx: Ctx,
+): void {
+  for (
+    let next = client.queue[0];
+    next !== undefined && !isWrite(next.request);
+    next = client.queue[0]
+  ) {
     client.queue.shift()
     if (next.request.watch) indexWatcher(server, next.request.path, connection)
     const outcome = read(server, client, next.request)
@@ -117,5 +131,8 @@ function read({ tree }: ZookeeperServer, { watches }: Client, request: ReadReque
     watches[kind].push(path)
   if (type === 'exists') return { value: znode?.stat ?? null }
   if (znode === undefined) return { refused: 'noNode' }
-  return { value: type === 'getChildren' ? listChildren(tree, path) : { data: znode.data, stat: znode.stat } }
+  return {
+    value:
+      type === 'getChildren' ? listChildren(tree, path) : { data: znode.data, stat: znode.stat },
+  }
 }

@@ -18,13 +18,20 @@ export function createSession(timeout: Micros, owner: NodeId | null, ctx: Ctx): 
   return { timeout, owner, until: expiryTime(ctx.steadyNow, timeout, ctx.options.tick) }
 }
 
-export function touchSessions({ sessions }: ZookeeperServer, touched: readonly SessionId[], ctx: Ctx): void {
+export function touchSessions(
+  { sessions }: ZookeeperServer,
+  touched: readonly SessionId[],
+  ctx: Ctx,
+): void {
   for (const id of touched) {
     const session = sessions[id]
     if (session) session.until = expiryTime(ctx.steadyNow, session.timeout, ctx.options.tick)
   }
 }
 
-export function findExpiredSessions({ sessions }: ZookeeperServer, { steadyNow }: Ctx): SessionId[] {
+export function findExpiredSessions(
+  { sessions }: ZookeeperServer,
+  { steadyNow }: Ctx,
+): SessionId[] {
   return Object.keys(sessions).filter((id) => sessions[id]!.until <= steadyNow)
 }

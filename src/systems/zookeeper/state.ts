@@ -1,6 +1,13 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../node/context.ts'
-import type { Change, Path, SessionId, WatchKind, ZookeeperMessage, ZookeeperRequest } from './messages.ts'
+import type {
+  Change,
+  Path,
+  SessionId,
+  WatchKind,
+  ZookeeperMessage,
+  ZookeeperRequest,
+} from './messages.ts'
 import type { ZookeeperSettings } from './options.ts'
 import type { Tree } from './tree.ts'
 import type { Zxid } from './zab/history.ts'

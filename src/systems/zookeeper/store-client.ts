@@ -14,7 +14,12 @@ import {
   registerClient,
   registerClientShape,
 } from '../../workloads/register-client.ts'
-import { sessionShape, type ZookeeperAnswer, type ZookeeperClientOptions, zookeeperClient } from './client.ts'
+import {
+  sessionShape,
+  type ZookeeperAnswer,
+  type ZookeeperClientOptions,
+  zookeeperClient,
+} from './client.ts'
 
 /** Options of `zookeeperStoreClient`, which treats each znode as a register. */
 export interface ZookeeperStoreClientOptions extends ZookeeperClientOptions, RegisterClientOptions {
@@ -38,7 +43,10 @@ const session = part('session', zookeeperClient, {
     const { operation, input } = current
     const { zxid } = response
     if (response.type === 'done')
-      ctx.complete(operation, input.f === 'read' ? { zxid, value: getData(response.value) } : { zxid })
+      ctx.complete(
+        operation,
+        input.f === 'read' ? { zxid, value: getData(response.value) } : { zxid },
+      )
     else if (input.f === 'read') {
       if (response.why === 'noNode') ctx.complete(operation, { zxid, value: null })
       else ctx.fail(operation, response.why)
@@ -71,8 +79,9 @@ const checkOptions = is.options<ZookeeperStoreClientOptions>(
 /**
  * A client that reads and writes znodes and records a history for the `orderedSequential` checker.
  */
-export const zookeeperStoreClient = withParsedOptions(definition, (options: ZookeeperStoreClientOptions) =>
-  checkOptions(options, 'zookeeperStoreClient()'),
+export const zookeeperStoreClient = withParsedOptions(
+  definition,
+  (options: ZookeeperStoreClientOptions) => checkOptions(options, 'zookeeperStoreClient()'),
 )
 
 /** Liveness: once the ensemble has healed, every client operation returns. */

@@ -104,7 +104,10 @@ class TreeTransaction {
       }
       values.push(outcome.value)
     }
-    return { outcome: { value: request.type === 'multi' ? values : values[0] }, changes: this.changes }
+    return {
+      outcome: { value: request.type === 'multi' ? values : values[0] },
+      changes: this.changes,
+    }
   }
 
   private applyOperation(operation: Operation): Outcome {
@@ -134,7 +137,9 @@ class TreeTransaction {
     const parent = this.tree.znodes[parentKey]
     if (parent === undefined) return { refused: 'noNode' }
     if (parent.owner !== null) return { refused: 'noChildrenForEphemerals' }
-    const path = sequential ? `${requestedPath}${String(parent.created).padStart(10, '0')}` : requestedPath
+    const path = sequential
+      ? `${requestedPath}${String(parent.created).padStart(10, '0')}`
+      : requestedPath
     if (this.tree.znodes[path] !== undefined) return { refused: 'nodeExists' }
     const { zxid } = this
     this.put(path, {
@@ -189,7 +194,9 @@ class TreeTransaction {
   ): Outcome {
     const znode = this.tree.znodes[path]
     if (znode === undefined) return { refused: 'noNode' }
-    return version === undefined || version === znode.stat.version ? action(znode) : { refused: 'badVersion' }
+    return version === undefined || version === znode.stat.version
+      ? action(znode)
+      : { refused: 'badVersion' }
   }
 
   private put(path: Path, znode: Znode | undefined): void {

@@ -13,7 +13,11 @@ export const triggeredWatchKinds: Readonly<Record<Change['type'], readonly Watch
 }
 
 /** Notifies a change's watchers before any client can read it on this server. */
-export function notifyWatchers({ clients, watchers }: ZookeeperServer, change: Change, ctx: Ctx): void {
+export function notifyWatchers(
+  { clients, watchers }: ZookeeperServer,
+  change: Change,
+  ctx: Ctx,
+): void {
   const listed = watchers[change.path]
   if (listed === undefined) return
   delete watchers[change.path]
@@ -38,8 +42,15 @@ export function indexWatcher(
 /**
  * Sends the event if the client has a matching watch, and removes that watch: watches fire once.
  */
-export function fireWatches(connection: Connection, { watches }: Client, change: Change, ctx: Ctx): void {
-  const kinds = triggeredWatchKinds[change.type].filter((kind) => watches[kind].includes(change.path))
+export function fireWatches(
+  connection: Connection,
+  { watches }: Client,
+  change: Change,
+  ctx: Ctx,
+): void {
+  const kinds = triggeredWatchKinds[change.type].filter((kind) =>
+    watches[kind].includes(change.path),
+  )
   if (kinds.length === 0) return
   for (const kind of kinds) watches[kind] = watches[kind].filter((path) => path !== change.path)
   ctx.send(connection, { type: 'event', change })
@@ -52,7 +63,9 @@ export function missedChanges({ znodes }: Tree, { watches, seen }: Client): Chan
     if (znode === undefined) return [{ type: 'deleted', path }]
     return isAfter(znode.stat.mzxid, seen) ? [{ type: 'dataChanged', path }] : []
   })
-  const exists = watches.exists.flatMap((path): Change[] => (znodes[path] ? [{ type: 'created', path }] : []))
+  const exists = watches.exists.flatMap((path): Change[] =>
+    znodes[path] ? [{ type: 'created', path }] : [],
+  )
   const children = watches.children.flatMap((path): Change[] => {
     const znode = znodes[path]
     if (znode === undefined) return [{ type: 'deleted', path }]

@@ -4,7 +4,11 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { part } from '../../node/parts/part.ts'
 import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
-import { resolveZookeeperSettings, type ZookeeperOptions, type ZookeeperSettings } from './options.ts'
+import {
+  resolveZookeeperSettings,
+  type ZookeeperOptions,
+  type ZookeeperSettings,
+} from './options.ts'
 import {
   admitClient,
   completeWrite,
@@ -55,7 +59,8 @@ const broadcast = part('zab', zab, {
 /** Applies a committed transaction and responds if its client is connected to this server. */
 function applySubmission(server: ZookeeperServer, submission: Submission, ctx: Ctx): void {
   const { outcome, changes } = applyTransaction(server.tree, server.lastZxid, submission)
-  if (ctx.options.rules.tellsFirst()) for (const change of changes) notifyWatchers(server, change, ctx)
+  if (ctx.options.rules.tellsFirst())
+    for (const change of changes) notifyWatchers(server, change, ctx)
   else server.untold.push(...changes)
   const { type, session } = submission
   if (type === 'request') {
@@ -78,55 +83,58 @@ function dropClients(server: ZookeeperServer, ctx: Ctx): void {
 }
 
 /** A ZooKeeper server: replicates a tree of znodes with Zab and serves it to its clients. */
-const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 'tick'>('zookeeper', {
-  initial: () => ({
-    lastSession: 0,
-    tree: createTree(),
-    applied: 0,
-    lastZxid: noZxid,
-    reign: null,
-    leader: null,
-    clients: {},
-    connections: {},
-    watchers: {},
-    sessions: {},
-    untold: [],
-  }),
-  persistent: ['lastSession'],
-  parts: [broadcast],
-  boot: (_state, ctx) => ctx.after(ctx.options.tick, 'tick'),
-  on: {
-    connect: handleConnect,
-    request: (state, message, ctx) =>
-      handleRequest(state, message, ctx, (submission) => submit(state, submission, ctx)),
-    ping(state, _message, ctx) {
-      const client = state.clients[ctx.connection]
-      if (client === undefined) return
-      client.isHeard = true
-      ctx.reply({ type: 'pong' })
+const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 'tick'>(
+  'zookeeper',
+  {
+    initial: () => ({
+      lastSession: 0,
+      tree: createTree(),
+      applied: 0,
+      lastZxid: noZxid,
+      reign: null,
+      leader: null,
+      clients: {},
+      connections: {},
+      watchers: {},
+      sessions: {},
+      untold: [],
+    }),
+    persistent: ['lastSession'],
+    parts: [broadcast],
+    boot: (_state, ctx) => ctx.after(ctx.options.tick, 'tick'),
+    on: {
+      connect: handleConnect,
+      request: (state, message, ctx) =>
+        handleRequest(state, message, ctx, (submission) => submit(state, submission, ctx)),
+      ping(state, _message, ctx) {
+        const client = state.clients[ctx.connection]
+        if (client === undefined) return
+        client.isHeard = true
+        ctx.reply({ type: 'pong' })
+      },
+      submit(state, { submission }, ctx) {
+        if (isLeader(state)) handleSubmission(state, submission, ctx.from, ctx)
+        else ctx.close(ctx.connection)
+      },
+      notSubmitted: handleNotSubmitted,
+      revalidate(state, message, ctx) {
+        if (isLeader(state)) ctx.reply(revalidateSession(state, message, ctx.from, ctx))
+        else ctx.close(ctx.connection)
+      },
+      revalidated: handleRevalidated,
+      touch: (state, { sessions }, ctx) => touchSessions(state, sessions, ctx),
+      disconnected(state, _message, ctx) {
+        delete state.clients[ctx.connection]
+        if (ctx.connection !== state.leader) return
+        // Submissions in flight to the leader may be lost.
+        dropClients(state, ctx)
+        state.leader = ctx.connect(broadcastLeader(state))
+      },
     },
-    submit(state, { submission }, ctx) {
-      if (isLeader(state)) handleSubmission(state, submission, ctx.from, ctx)
-      else ctx.close(ctx.connection)
-    },
-    notSubmitted: handleNotSubmitted,
-    revalidate(state, message, ctx) {
-      if (isLeader(state)) ctx.reply(revalidateSession(state, message, ctx.from, ctx))
-      else ctx.close(ctx.connection)
-    },
-    revalidated: handleRevalidated,
-    touch: (state, { sessions }, ctx) => touchSessions(state, sessions, ctx),
-    disconnected(state, _message, ctx) {
-      delete state.clients[ctx.connection]
-      if (ctx.connection !== state.leader) return
-      // Submissions in flight to the leader may be lost.
-      dropClients(state, ctx)
-      state.leader = ctx.connect(broadcastLeader(state))
-    },
+    timeout: { tick },
+    steady: ['tick'],
   },
-  timeout: { tick },
-  steady: ['tick'],
-})
+)
 
 /** A server of a ZooKeeper ensemble. */
 export const zookeeper: NodeFactory<ZookeeperServer, ZookeeperOptions> = Object.assign(
@@ -154,7 +162,11 @@ function handleConnect(state: ZookeeperServer, message: Messages['connect'], ctx
     registerClient(state, message, newSession, ctx)
     submit(
       state,
-      { type: 'createSession', session: newSession, timeout: negotiateTimeout(timeout, ctx.options.tick) },
+      {
+        type: 'createSession',
+        session: newSession,
+        timeout: negotiateTimeout(timeout, ctx.options.tick),
+      },
       ctx,
     )
     return
@@ -204,10 +216,16 @@ function submit(state: ZookeeperServer, submission: Submission, ctx: Ctx): void 
  * On the leader: broadcasts a submission if its session is alive and owned by the submitting
  * server.
  */
-function handleSubmission(state: ZookeeperServer, submission: Submission, from: NodeId, ctx: Ctx): void {
+function handleSubmission(
+  state: ZookeeperServer,
+  submission: Submission,
+  from: NodeId,
+  ctx: Ctx,
+): void {
   const { type, session } = submission
   const record = state.sessions[session]
-  if (type === 'createSession') state.sessions[session] = createSession(submission.timeout, from, ctx)
+  if (type === 'createSession')
+    state.sessions[session] = createSession(submission.timeout, from, ctx)
   else if (type === 'closeSession') delete state.sessions[session]
   else if (record === undefined || !ctx.options.rules.isAt(record.owner, from)) {
     const why = record === undefined ? 'sessionExpired' : 'sessionMoved'

@@ -21,8 +21,8 @@ import type { Run } from '../../simulation/simulation.ts'
 import { findCallerFile } from '../caller-file.ts'
 import { explainFailure, formatReplayCommand, placeholderFileName } from '../explained-failure.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
-import { declaresProperty, resolveProperty, withOnlyProperty } from '../property-under-test.ts'
 import { plainPalette } from '../palette.ts'
+import { declaresProperty, resolveProperty, withOnlyProperty } from '../property-under-test.ts'
 import { findFailingSavedFailure, type ReplayedPlan, requireCorpus } from '../saved-plans.ts'
 import { locateScenario, type ScenarioLocation } from '../scenario-file.ts'
 import { checkArbitrary } from './arbitrary-check.ts'
@@ -106,7 +106,8 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert, path, corpus, save = false, file } = checkOptions(options, 'check()')
   const runs =
-    options.runs ?? checkRuns(fc.readConfigureGlobal().numRuns ?? 100, 'fc.configureGlobal({ numRuns })')
+    options.runs ??
+    checkRuns(fc.readConfigureGlobal().numRuns ?? 100, 'fc.configureGlobal({ numRuns })')
   const property =
     assert === undefined || typeof assert === 'function' ? null : resolveProperty(scenario, assert)
   is.ensure(
@@ -117,7 +118,8 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const location = locateScenario(scenario, { file, test: findCallerFile() })
   const context: CheckContext = {
     scenario: checked,
-    passes: typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
+    passes:
+      typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
     options: { ...options, runs },
     isDeclared: property === null || declaresProperty(scenario, property),
     guidedRuns: new GuidedRunScheduler(checked),
@@ -140,8 +142,12 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   if (found.errorInstance instanceof InvalidAssertion) throw found.errorInstance
   const [plan] = found.counterexample
   throw (
-    explainViolation(context, plan, describeFailingPlan(found, context.options), found.errorInstance) ??
-    explainAssertionFailure(context, found)
+    explainViolation(
+      context,
+      plan,
+      describeFailingPlan(found, context.options),
+      found.errorInstance,
+    ) ?? explainAssertionFailure(context, found)
   )
 }
 
@@ -232,11 +238,17 @@ function isExpectedOutcome(scenario: Scenario, run: Run): boolean {
 }
 
 function findUnexpectedViolation({ violates }: Scenario, { violations }: Run): string | undefined {
-  return violations.find(({ property }) => !violates.some(({ name }) => name === property))?.property
+  return violations.find(({ property }) => !violates.some(({ name }) => name === property))
+    ?.property
 }
 
 /** Explains a failure by its violated property. Returns `null` if no violation accounts for it. */
-function explainViolation(context: CheckContext, plan: Plan, found: string, thrown?: unknown): Error | null {
+function explainViolation(
+  context: CheckContext,
+  plan: Plan,
+  found: string,
+  thrown?: unknown,
+): Error | null {
   const { scenario, options } = context
   const run = simulate(scenario, { plan })
   const property = findUnexpectedViolation(scenario, run) ?? run.violations[0]?.property
@@ -262,7 +274,9 @@ function explainViolation(context: CheckContext, plan: Plan, found: string, thro
   const explanation = text(plainPalette, saved)
   const assertionMessage = thrown === undefined ? null : getAssertionMessage(thrown)
   return new Error(
-    assertionMessage === null ? explanation : `✗ The assertion fails: ${assertionMessage}\n\n${explanation}`,
+    assertionMessage === null
+      ? explanation
+      : `✗ The assertion fails: ${assertionMessage}\n\n${explanation}`,
   )
 }
 
@@ -284,7 +298,11 @@ function explainAssertionFailure(context: CheckContext, found: PlanResults): Err
   const { scenario, options } = context
   const { budget = seconds(5) } = options
   const { seed, counterexamplePath: path } = found
-  const shrunk = runPlans(context, { seed, path: path ?? '', interruptAfterTimeLimit: budget / 1000 })
+  const shrunk = runPlans(context, {
+    seed,
+    path: path ?? '',
+    interruptAfterTimeLimit: budget / 1000,
+  })
   const best = shrunk.counterexample === null ? found : shrunk
   const plan = best.counterexample![0]
   const cause = best.errorInstance
@@ -302,7 +320,14 @@ function explainAssertionFailure(context: CheckContext, found: PlanResults): Err
 /** Records a run that violates no property under `noCrash`, which every scenario checks. */
 function createFailureRecord(scenario: Scenario, plan: Plan, name: string): FailureRecord {
   const { hash } = simulate(restrictToProperty(scenario, noCrash.name), { plan })
-  return { format: failureFormat, engine: version, scenario: name, property: noCrash.name, plan, hash }
+  return {
+    format: failureFormat,
+    engine: version,
+    scenario: name,
+    property: noCrash.name,
+    plan,
+    hash,
+  }
 }
 
 function describeFailingPlan(

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
-import { isRecovery } from '../../faults/recovery.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
+import { isRecovery } from '../../faults/recovery.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { largeSubsequences } from './lists.ts'
@@ -25,7 +25,10 @@ export function drawnFaults(scenario: Scenario): fc.Arbitrary<readonly TimedFaul
  * Subsets of a scenario's armed conditional faults. Those that end other faults are always
  * included.
  */
-export function drawnConditions({ faults }: Scenario, armed: readonly number[]): fc.Arbitrary<number[]> {
+export function drawnConditions(
+  { faults }: Scenario,
+  armed: readonly number[],
+): fc.Arbitrary<number[]> {
   const isRequired = (index: number) => isRecovery((faults[index] as ConditionalFault).fault)
   return largeSubsequences(armed.filter((index) => !isRequired(index))).map((selected) =>
     armed.filter((index) => isRequired(index) || selected.includes(index)),

@@ -41,9 +41,10 @@ function validate(nodes: readonly string[], constraints: FaultScheduleConstraint
   is.options<FaultScheduleConstraints>(
     {
       until: is.time(),
-      budget: is.options<Budget>({ atMost: is.integer(undefined, 0), countPartitions: is.boolean() }, [
-        'atMost',
-      ]),
+      budget: is.options<Budget>(
+        { atMost: is.integer(undefined, 0), countPartitions: is.boolean() },
+        ['atMost'],
+      ),
       lastFor: is.range('[ms(10), ms(50)]', 0),
       maxLength: is.integer(undefined, 0),
       victims: is.list(is.node(nodes), { min: 1, distinct: true }),
@@ -61,9 +62,9 @@ function validate(nodes: readonly string[], constraints: FaultScheduleConstraint
 }
 
 /**
- * Schedules of faults that end by themselves and stay within a budget. They shrink to fewer, earlier
- * and shorter faults, within the same constraints. Each schedule uses a subset of the kinds and of
- * the nodes, and has few faults or many (swarm testing: Groce et al., ISSTA 2012).
+ * Schedules of faults that end by themselves and stay within a budget. They shrink to fewer,
+ * earlier and shorter faults, within the same constraints. Each schedule uses a subset of the kinds
+ * and of the nodes, and has few faults or many (swarm testing: Groce et al., ISSTA 2012).
  * @throws UsageError for an unknown option or an invalid value.
  */
 export function faultSchedules<Id extends string>(
@@ -82,7 +83,9 @@ export function faultSchedules<Id extends string>(
   ]
   // A fault without duration has no effect.
   const shortest = lowerBound > 0 ? lowerBound : Math.min(tick, longest)
-  const time = fc.nat({ max: Math.max(0, Math.ceil(until / tick) - 1) }).map((count) => count * tick)
+  const time = fc
+    .nat({ max: Math.max(0, Math.ceil(until / tick) - 1) })
+    .map((count) => count * tick)
   const allVictims = [...(constraints.victims ?? nodes)]
   const victims = fc.oneof(fc.constant(allVictims), fc.subarray(allVictims, { minLength: 1 }))
   const ofKind = (kind: FaultKind) =>
@@ -163,8 +166,11 @@ function isTimedFault(
 function simplify(timed: TimedFault, shortest: Micros): TimedFault[] {
   const { at, fault } = timed
   const lasts = readDuration(fault)
-  const shortened = 'lasts' in fault && lasts > shortest ? [{ at, fault: { ...fault, lasts: shortest } }] : []
-  const others = simplerFaults(timed).filter((other) => other.at <= at && readDuration(other.fault) <= lasts)
+  const shortened =
+    'lasts' in fault && lasts > shortest ? [{ at, fault: { ...fault, lasts: shortest } }] : []
+  const others = simplerFaults(timed).filter(
+    (other) => other.at <= at && readDuration(other.fault) <= lasts,
+  )
   return [...shortened, ...others]
 }
 

@@ -48,7 +48,14 @@ export type FaultKind =
   | NonNullable<ChaosOptions['include']>[number]
   | NonNullable<ChaosOptions['exclude']>[number]
 
-const defaultKinds: readonly FaultKind[] = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade']
+const defaultKinds: readonly FaultKind[] = [
+  'crash',
+  'pause',
+  'slow',
+  'partition',
+  'clog',
+  'degrade',
+]
 
 /**
  * The selected fault kinds that are possible among `count` nodes.
@@ -111,12 +118,17 @@ export function faultArbitrary<Id extends string>(
     case 'partition':
       return partitionArbitrary(context)
     case 'clog':
-      return fc.tuple(twoGroups(context), duration).map(([[from, to], lasts]) => clog(from, to, { lasts }))
+      return fc
+        .tuple(twoGroups(context), duration)
+        .map(([[from, to], lasts]) => clog(from, to, { lasts }))
     case 'degrade':
     case 'silentCorruption':
       return degradationArbitrary(kind, context)
     case 'replay':
-      return scaledIntegers(1, 256).map((nth) => ({ type: kind, ...(nth > 1 && { back: nth - 1 }) }))
+      return scaledIntegers(1, 256).map((nth) => ({
+        type: kind,
+        ...(nth > 1 && { back: nth - 1 }),
+      }))
     case 'alter':
       return fc.nat(999_999).map((change) => ({ type: kind, change }))
     case 'forge':
@@ -150,11 +162,16 @@ function durationArbitrary<Id extends string>({
 /** The name of a fault's kind in `include` and `exclude`. */
 export function classifyFault(fault: Fault): string {
   if (fault.type === 'disk') return fault.fault
-  return fault.type === 'degrade' && fault.change.corruptionIs === 'silent' ? 'silentCorruption' : fault.type
+  return fault.type === 'degrade' && fault.change.corruptionIs === 'silent'
+    ? 'silentCorruption'
+    : fault.type
 }
 
 /** Splits the nodes into two non-empty groups. */
-function twoGroups<Id extends string>({ nodes, victims }: FaultContext<Id>): fc.Arbitrary<[Id[], Id[]]> {
+function twoGroups<Id extends string>({
+  nodes,
+  victims,
+}: FaultContext<Id>): fc.Arbitrary<[Id[], Id[]]> {
   const group = fc.subarray([...victims], {
     minLength: 1,
     maxLength: Math.min(victims.length, nodes.length - 1),
@@ -179,7 +196,9 @@ function partitionArbitrary<Id extends string>(context: FaultContext<Id>): fc.Ar
   return fc.oneof(
     fc.tuple(fc.constantFrom(...victims), duration).map(([id, options]) => isolate(id, options)),
     fc.tuple(twoGroups(context), duration).map(([groups, options]) => partition(groups, options)),
-    fc.tuple(twoGroups(context), duration).map(([[from, to], options]) => partitionOneWay(from, to, options)),
+    fc
+      .tuple(twoGroups(context), duration)
+      .map(([[from, to], options]) => partitionOneWay(from, to, options)),
     ...(nodes.length >= 3 ? [bridges] : []),
     ...(nodes.length >= 4 ? [rings] : []),
   )
@@ -201,7 +220,9 @@ function degradationArbitrary<Id extends string>(
           delay.map((latency) => ({ latency: uniform(latency, Math.ceil(latency * 1.25)) })),
           delay.map((latency) => ({ latency: uniform(0, latency) })),
         ]
-  const links = fc.option(context.nodes.length > 1 ? twoGroups(context) : fc.constant(null), { nil: null })
+  const links = fc.option(context.nodes.length > 1 ? twoGroups(context) : fc.constant(null), {
+    nil: null,
+  })
   return fc
     .tuple(fc.oneof(...changes), links, durationArbitrary(context))
     .map(([change, endpoints, lasts]) => {

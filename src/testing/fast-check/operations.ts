@@ -43,7 +43,10 @@ const checkUnkeyed = is.options<OperationConstraints>(operationChecks)
  * An arbitrary of the operations that one of the scenario's clients draws from a seed, or a
  * subsequence of them. It works for any client and shrinks by dropping operations.
  */
-export function drawnOperations(scenario: Scenario, client: NodeId): fc.Arbitrary<readonly unknown[]> {
+export function drawnOperations(
+  scenario: Scenario,
+  client: NodeId,
+): fc.Arbitrary<readonly unknown[]> {
   is.node(Object.keys(planOf({ ...scenario, swarm: {} }, 0).operations))(
     client,
     'the client of drawnOperations()',
@@ -52,7 +55,10 @@ export function drawnOperations(scenario: Scenario, client: NodeId): fc.Arbitrar
 }
 
 /** All operations that a client of a scenario draws from a seed. */
-export function fullOperationLists(scenario: Scenario, client: NodeId): fc.Arbitrary<readonly unknown[]> {
+export function fullOperationLists(
+  scenario: Scenario,
+  client: NodeId,
+): fc.Arbitrary<readonly unknown[]> {
   return fc
     .nat({ max: 1_000_000 })
     .map((seed) => planOf({ ...scenario, faults: [], swarm: {} }, seed).operations[client] ?? [])
@@ -150,7 +156,10 @@ export function transactionOperations<Input>(
 }
 
 /** Transfers between accounts, and reads of all balances: inputs of `transferTransactions`. */
-export function transferInputs(accounts: readonly string[], amountMax = 20): fc.Arbitrary<BankInput> {
+export function transferInputs(
+  accounts: readonly string[],
+  amountMax = 20,
+): fc.Arbitrary<BankInput> {
   is.list(is.name(), { min: 2, distinct: true })(accounts, 'the accounts of transferInputs()')
   is.integer()(amountMax, 'the largest amount of transferInputs()')
   const pair = fc.shuffledSubarray([...accounts], { minLength: 2, maxLength: 2 })

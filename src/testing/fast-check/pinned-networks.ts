@@ -48,7 +48,10 @@ export function pinnedNetworks(
   constraints: PinnedNetworkConstraints = {},
 ): fc.Arbitrary<PinnedNetwork> {
   is.names([])(nodes, 'the nodes of pinnedNetworks()')
-  const { latencyMax, delayMax, messages, maxLength } = parseConstraints(constraints, 'pinnedNetworks()')
+  const { latencyMax, delayMax, messages, maxLength } = parseConstraints(
+    constraints,
+    'pinnedNetworks()',
+  )
   const latency = scaledDurations(1, latencyMax, ms(1))
   if (nodes.length < 2) return latency.map((baseLatency) => ({ latency: baseLatency, pins: [] }))
   const delay = scaledDurations(1, delayMax, ms(1))

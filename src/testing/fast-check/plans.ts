@@ -4,10 +4,10 @@ import type { TimedFault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import * as is from '../../options/checks.ts'
-import type { PinnedNetwork } from '../../simulation/transport/pinned-network.ts'
 import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
+import type { PinnedNetwork } from '../../simulation/transport/pinned-network.ts'
 import { checkArbitrary } from './arbitrary-check.ts'
 import { drawnConditions, drawnFaults } from './drawn-faults.ts'
 import { drawnOperations, fullOperationLists } from './operations.ts'
@@ -51,7 +51,9 @@ const checkConstraints = is.options<PlanConstraints>({
 export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc.Arbitrary<Plan> {
   checkConstraints(constraints, 'plans()')
   const { swarm = {} } = scenario
-  const choices = Object.entries(swarm).map(([name, values]) => [name, fc.constantFrom(...values)] as const)
+  const choices = Object.entries(swarm).map(
+    ([name, values]) => [name, fc.constantFrom(...values)] as const,
+  )
   const unprintable =
     choices.length === 0
       ? createPlans(scenario, constraints)
@@ -75,7 +77,9 @@ function createPlans(scenario: Scenario, constraints: PlanConstraints): fc.Arbit
       throw new UsageError(
         `Expected plans({ operations }) to name clients with planned operations (${clients.join(', ') || 'there are none'}), got '${id}'.${didYouMean(id, clients)}`,
       )
-  const isLiveness = [...scenario.holds, ...scenario.violates].some(({ type }) => type === 'eventually')
+  const isLiveness = [...scenario.holds, ...scenario.violates].some(
+    ({ type }) => type === 'eventually',
+  )
   const defaultOperations = isLiveness ? fullOperationLists : drawnOperations
   const byClient = clients.map(
     (id) => [id, constraints.operations?.[id] ?? defaultOperations(scenario, id)] as const,

@@ -7,11 +7,15 @@ import type { Micros } from '../../kernel/time.ts'
  */
 export function scaledIntegers(min: number, max: number): fc.Arbitrary<number> {
   const ranges: fc.Arbitrary<number>[] = []
-  for (let low = min; low <= max; low *= 2) ranges.push(fc.integer({ min, max: Math.min(max, low * 2 - 1) }))
+  for (let low = min; low <= max; low *= 2)
+    ranges.push(fc.integer({ min, max: Math.min(max, low * 2 - 1) }))
   return fc.oneof(...ranges)
 }
 
-/** Durations from `min` (1 or more) to `max` µs: multiples of `unit`, if there are any in that range. */
+/**
+ * Durations from `min` (1 or more) to `max` µs: multiples of `unit`, if there are any in that
+ * range.
+ */
 export function scaledDurations(min: Micros, max: Micros, unit: Micros): fc.Arbitrary<Micros> {
   const [countMin, countMax] = [Math.ceil(min / unit), Math.floor(max / unit)]
   return countMin <= countMax

@@ -1,6 +1,12 @@
 import type { MatcherState } from 'vitest'
 import type { Property } from '../../checkers/property.ts'
-import { allowedFaults, type Batch, batchFromRun, emptyBatch, mergeBatches } from '../../explore/batch.ts'
+import {
+  allowedFaults,
+  type Batch,
+  batchFromRun,
+  emptyBatch,
+  mergeBatches,
+} from '../../explore/batch.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { editDistance } from '../../kernel/nearest.ts'
 import * as is from '../../options/checks.ts'
@@ -78,7 +84,9 @@ function countInBatch({ properties, faults }: Pick<Batch, 'properties' | 'faults
 }
 
 function formatExercised(tally: Tally): string[] {
-  const lines = [...tally].filter(([, times]) => times > 0).map(([name, times]) => `  ${name} (${times})`)
+  const lines = [...tally]
+    .filter(([, times]) => times > 0)
+    .map(([name, times]) => `  ${name} (${times})`)
   return lines.length === 0 ? ['  nothing'] : lines
 }
 

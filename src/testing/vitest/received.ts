@@ -26,12 +26,17 @@ export function getReplayableScenario(run: Run): Scenario {
       'Expected a run as simulate(…) returned it, got a copy of one, which is not linked to its scenario.',
     )
   if (run.trace?.injected)
-    throw new UsageError('Expected a run that its plan can reproduce, got one with manually injected faults.')
+    throw new UsageError(
+      'Expected a run that its plan can reproduce, got one with manually injected faults.',
+    )
   return scenario
 }
 
 /** The options that repeat a run, including its early end if it was cut short. */
-export function getReplayOptions({ plan, verdict, endedAt }: Run, { until }: Scenario): SimulationOptions {
+export function getReplayOptions(
+  { plan, verdict, endedAt }: Run,
+  { until }: Scenario,
+): SimulationOptions {
   const endedEarly = verdict === 'undecided' && endedAt < until
   return { plan, ...(endedEarly && { until: endedAt }) }
 }

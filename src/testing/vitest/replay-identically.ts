@@ -30,7 +30,8 @@ const modes: Readonly<Record<string, SimulationOptions>> = {
 export function toReplayIdentically(this: MatcherState, received: unknown): MatcherResult {
   const { scenario, options, hash, source } = getReferenceRun(received)
   const hashes = Object.entries(modes).map(
-    ([mode, modeOptions]) => [mode, simulate(scenario, { ...options, ...modeOptions }).hash] as const,
+    ([mode, modeOptions]) =>
+      [mode, simulate(scenario, { ...options, ...modeOptions }).hash] as const,
   )
   const mismatches = hashes.filter(([, other]) => other !== hash)
   return toMatcherResult(this, toReplayIdentically, {
@@ -40,7 +41,9 @@ export function toReplayIdentically(this: MatcherState, received: unknown): Matc
         ? `Expected a run other than the one with hash ${hash}, but it is identical in plain, immutable and recorded mode.`
         : [
             `Expected the same run again, with the hash ${hash} of ${source}, got:`,
-            ...hashes.map(([mode, other]) => `  ${other} ${mode}${other === hash ? '' : ', which differs'}`),
+            ...hashes.map(
+              ([mode, other]) => `  ${other} ${mode}${other === hash ? '' : ', which differs'}`,
+            ),
             describeDivergence(scenario, options),
           ].join('\n'),
   })
@@ -57,7 +60,12 @@ interface ReferenceRun {
 function getReferenceRun(received: unknown): ReferenceRun {
   if (isRun(received)) {
     const scenario = getReplayableScenario(received)
-    return { scenario, options: getReplayOptions(received, scenario), hash: received.hash, source: 'the run' }
+    return {
+      scenario,
+      options: getReplayOptions(received, scenario),
+      hash: received.hash,
+      source: 'the run',
+    }
   }
   const { scenario, seed, plan, token } = (received ?? {}) as { readonly [field: string]: unknown }
   if (!isScenario(scenario))
@@ -68,7 +76,12 @@ function getReferenceRun(received: unknown): ReferenceRun {
     const saved = parseToken(token)
     const checked = withOnlyProperty(scenario, resolveProperty(scenario, saved.property))
     const options = { plan: saved.plan }
-    return { scenario: checked, options, hash: saved.hash, source: `the token (lightcone ${saved.engine})` }
+    return {
+      scenario: checked,
+      options,
+      hash: saved.hash,
+      source: `the token (lightcone ${saved.engine})`,
+    }
   }
   const options = { plan: plan === undefined ? planOf(scenario, seed as Seed) : (plan as Plan) }
   return { scenario, options, hash: simulate(scenario, options).hash, source: 'the first run' }

@@ -118,7 +118,8 @@ function checkRun(
     'toUphold() got seeds or a token for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
   )
   const checked = withOnlyProperty(scenario, property)
-  const wasChecked = run.verdict === 'passed' && [...scenario.holds, ...scenario.violates].includes(property)
+  const wasChecked =
+    run.verdict === 'passed' && [...scenario.holds, ...scenario.violates].includes(property)
   // Another property's violation may have ended the run early, so repeat it with only this
   // property.
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
@@ -130,7 +131,13 @@ function checkRun(
       if (state.isNot) return `Expected the run not to uphold '${property.name}', but it does.`
       const violated = checkedRun.violations[0]!.property
       const isDeclared = declaresProperty(scenario, property)
-      const failing = { scenario: checked, plan: run.plan, property: violated, isOfSeed: false, isDeclared }
+      const failing = {
+        scenario: checked,
+        plan: run.plan,
+        property: violated,
+        isOfSeed: false,
+        isDeclared,
+      }
       return explainInTest(state, options, failing).text(getPalette(state))
     },
   }
@@ -183,7 +190,10 @@ function checkScenario(state: MatcherState, context: UpholdContext): Expectation
   return {
     isMet: state.isNot,
     text: () =>
-      explainSavedFailure(state, context, failing, failing.found).text(getPalette(state), failing.saved),
+      explainSavedFailure(state, context, failing, failing.found).text(
+        getPalette(state),
+        failing.saved,
+      ),
   }
 }
 
@@ -228,18 +238,24 @@ function checkSeeds(
     guidedRuns.recordRun(run)
     const finding = getPropertyOutcome(run)
     if (finding === 'undecided') undecided++
-    if (run.properties.some(({ name, exercised: times }) => name === property.name && times > 0)) exercised++
+    if (run.properties.some(({ name, exercised: times }) => name === property.name && times > 0))
+      exercised++
     if (finding !== 'violated') continue
     failed++
     failures = [...failures, run].sort((a, b) => a.events - b.events).slice(0, shrinkCandidatesMax)
   }
   const isOfSeed = failures.length > 0
-  const [shortest = expectsNoViolations && first < last ? guidedRuns.runWithinBudget(first) : null] = failures
+  const [
+    shortest = expectsNoViolations && first < last ? guidedRuns.runWithinBudget(first) : null,
+  ] = failures
   if (shortest && !state.isNot) {
     const { plan, violations } = shortest
     const violated = violations[0]!.property
     const others = isOfSeed
-      ? () => failures.slice(1).flatMap((run) => (run.violations[0]!.property === violated ? run.plan : []))
+      ? () =>
+          failures
+            .slice(1)
+            .flatMap((run) => (run.violations[0]!.property === violated ? run.plan : []))
       : (stop: () => boolean) => findOtherFailures(scenario, plan, violated, { stop })
     const found = isOfSeed
       ? `${failed} of ${seedCount} ${failed === 1 ? 'fails' : 'fail'}; the shortest run is that of seed ${plan.seed}.`
@@ -287,5 +303,12 @@ function explainSavedFailure(
 ): ExplainedFailure {
   const { plan } = failure
   const property = run.violations[0]!.property
-  return explainInTest(state, options, { scenario, plan, property, found, isOfSeed: false, isDeclared })
+  return explainInTest(state, options, {
+    scenario,
+    plan,
+    property,
+    found,
+    isOfSeed: false,
+    isDeclared,
+  })
 }

@@ -8,7 +8,10 @@ import { environmentLane, getLane } from './lane.ts'
  * event, and a flow from where a message was sent to where it was handled. Times are in µs. A flow
  * binds to the innermost slice at its time, so the events of one microsecond divide it among them.
  */
-export function* chromeTrace(events: Iterable<TraceEvent>, nodes: readonly string[]): Generator<string> {
+export function* chromeTrace(
+  events: Iterable<TraceEvent>,
+  nodes: readonly string[],
+): Generator<string> {
   const lanes = [environmentLane, ...nodes]
   const slices: Slice[] = []
   yield '{"displayTimeUnit":"ms","traceEvents":['
@@ -64,7 +67,9 @@ function* groupByInstant(events: Iterable<TraceEvent>): Generator<TraceEvent[]> 
   if (instant.length > 0) yield instant
 }
 
-/** Gives each event of a microsecond the first slot after its cause and after those of its track. */
+/**
+ * Gives each event of a microsecond the first slot after its cause and after those of its track.
+ */
 function assignSlots(instant: readonly TraceEvent[], lanes: readonly string[]) {
   const nextSlotByTrack = new Map<number, number>()
   const slotByEvent = new Map<number | null, number>()

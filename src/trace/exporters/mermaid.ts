@@ -12,7 +12,10 @@ const textLengthMax = 50_000
  * run that exceeds Mermaid's size limit is reduced to the violation's causes, the faults and the
  * last events, with a note that says so.
  */
-export function* mermaidDiagram(events: Iterable<TraceEvent>, nodes: readonly string[]): Generator<string> {
+export function* mermaidDiagram(
+  events: Iterable<TraceEvent>,
+  nodes: readonly string[],
+): Generator<string> {
   const participant = (node: string) => `p${nodes.indexOf(node)}`
   const allParticipants = nodes.length > 1 ? `p0,p${nodes.length - 1}` : 'p0'
   const head = [
@@ -78,7 +81,8 @@ function* orderByImportance(all: readonly TraceEvent[]): Generator<TraceEvent> {
   const violations = all.filter(({ kind }) => kind === 'violation')
   const byIndex = new Map(all.map((event) => [event.index, event]))
   for (const end of violations.length > 0 ? violations : all.slice(-1))
-    for (let event: TraceEvent | undefined = end; event; event = byIndex.get(event.cause ?? -1)) yield event
+    for (let event: TraceEvent | undefined = end; event; event = byIndex.get(event.cause ?? -1))
+      yield event
   for (const event of all) if (faultKinds.has(event.kind)) yield event
   yield* all.toReversed()
 }
@@ -92,5 +96,7 @@ function getTextLength(lines: readonly string[]): number {
 
 /** Collapses whitespace, and escapes the characters that are special in Mermaid or HTML. */
 function escapeText(text: string): string {
-  return text.replace(/\s+/g, ' ').replace(/[#;%<>&$]/g, (character) => `#${character.charCodeAt(0)};`)
+  return text
+    .replace(/\s+/g, ' ')
+    .replace(/[#;%<>&$]/g, (character) => `#${character.charCodeAt(0)};`)
 }

@@ -10,7 +10,10 @@ export const shivizParser = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})'
  * execution delimiter, then two lines per event with its vector clock (Mattern 1989). `events` must
  * start with the run's first event.
  */
-export function* shivizLog(events: Iterable<TraceEvent>, nodes: readonly string[]): Generator<string> {
+export function* shivizLog(
+  events: Iterable<TraceEvent>,
+  nodes: readonly string[],
+): Generator<string> {
   yield shivizParser
   yield ''
   const lanes = [environmentLane, ...nodes]

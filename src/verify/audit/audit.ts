@@ -72,7 +72,12 @@ export class Audit {
   /** The pairs of variants that have been compared with the search, and that have been probed. */
   private compared: Coverage = []
   private readonly probed: Coverage = []
-  private readonly exported = { locals: 0, envelopes: 0, memories: [] as number[], needsOrders: false }
+  private readonly exported = {
+    locals: 0,
+    envelopes: 0,
+    memories: [] as number[],
+    needsOrders: false,
+  }
   private hasSkippedCombinations = false
   private hasCheckedIdentity = false
   private hasSampled = false
@@ -174,7 +179,10 @@ export class Audit {
     }
     subject ??= this.findLayoutDependentProperty() ?? this.findLayoutDependentArgument()
     if (subject === null) return null
-    return { reduction: 'layout', reason: `${subject} depends on the order of keys or on shared objects` }
+    return {
+      reduction: 'layout',
+      reason: `${subject} depends on the order of keys or on shared objects`,
+    }
   }
 
   /** The first handler whose result depends on a layout. */
@@ -209,7 +217,9 @@ export class Audit {
     const { local, variants } = this
     const source = local.sources.items[transition]!
     const states =
-      variants === 'shapes' ? local.locals.layouts.getShapes(source) : local.locals.layouts.get(source)
+      variants === 'shapes'
+        ? local.locals.layouts.getShapes(source)
+        : local.locals.layouts.get(source)
     const stimuli = local.listInputVariants(local.inputs.items[transition]!, variants)
     const [rowsCovered, columnsCovered] = coverage[transition] ?? [0, 0]
     // A check may add to `states`.
@@ -273,7 +283,10 @@ export class Audit {
   }
 
   /** Whether an outcome equals that of a transition. Records its layouts as a side effect. */
-  private isSameOutcome(transition: number, { next, sent, effects, violations }: StepOutcome): boolean {
+  private isSameOutcome(
+    transition: number,
+    { next, sent, effects, violations }: StepOutcome,
+  ): boolean {
     const { local } = this
     const expected = local.transitionEffects[transition]!
     const names = (all: StepOutcome['violations']) => all.map(({ property }) => property)
@@ -281,7 +294,10 @@ export class Audit {
     return (
       local.locals.intern(next) === local.transitions.next(transition) &&
       local.historyId(next.node, effects.history) === local.transitions.history(transition) &&
-      equal(local.envelopes.sortForDelivery(envelopes), local.envelopes.sortForDelivery(expected.sent)) &&
+      equal(
+        local.envelopes.sortForDelivery(envelopes),
+        local.envelopes.sortForDelivery(expected.sent),
+      ) &&
       equal(names(violations), names(expected.violations))
     )
   }
@@ -297,7 +313,10 @@ export class Audit {
       if (!call.locals.some((id) => varies[id])) return true
       const layouts = call.locals.map((id) => localLayouts.getStructures(id))
       // Orders that no code reads need not be combined.
-      if (hasTooManyCombinations(layouts) && (this.variants === 'layouts' || call.locals.some(hasShapes)))
+      if (
+        hasTooManyCombinations(layouts) &&
+        (this.variants === 'layouts' || call.locals.some(hasShapes))
+      )
         this.hasSkippedCombinations = true
       const [first, ...others] = combine(layouts)
       const expected = call.repeat(first!, keepNames)

@@ -3,7 +3,8 @@ export const assumptions = {
   layouts: 'nothing depends on the order of keys: there are too many orders to try them all',
   resumed:
     'the steps before the checkpoint do not depend on the order of keys or on symmetric names: only later ones were audited',
-  loopback: 'two queued copies of a message from a node to itself are enough: further ones were left out',
+  loopback:
+    'two queued copies of a message from a node to itself are enough: further ones were left out',
 } as const
 
 export type Gap = keyof typeof assumptions

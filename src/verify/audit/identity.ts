@@ -1,8 +1,8 @@
 /**
  * Finds code that compares shared objects by identity. A run passes messages by reference, so
- * `message.job === state.job` or `state.mode === IDLE` can be true there, while a search gives every
- * handler copies. A sample of the steps and of the properties' evaluations is therefore repeated
- * with equal shared objects merged into one.
+ * `message.job === state.job` or `state.mode === IDLE` can be true there, while a search gives
+ * every handler copies. A sample of the steps and of the properties' evaluations is therefore
+ * repeated with equal shared objects merged into one.
  */
 import { cloneGraph } from '../../data/clone.ts'
 import { equal, identical } from '../../data/equal.ts'
@@ -27,11 +27,14 @@ export function checkIdentity(
   { system: { local }, callLogs }: CheckedModel,
   isSame: (transition: number, outcome: StepOutcome) => boolean,
 ): void {
-  if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared)) return
+  if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared))
+    return
   const external = [...local.runner.sharing.external]
   const subject =
     findIdentityDependentHandler(local, external, isSame) ??
-    callLogs.filter((log) => !ignoresIdentity(log, local, external)).map(({ name }) => `'${name}'`)[0]
+    callLogs
+      .filter((log) => !ignoresIdentity(log, local, external))
+      .map(({ name }) => `'${name}'`)[0]
   if (subject === undefined) return
   throw new UsageError(
     `Expected handlers and properties to compare objects by value when they are verified, but ${subject} depends on the identity of an object that is part of a message, of the options or of a constant, as with ===, includes or a Set. A run passes it by reference, and verify copies it. Compare an id or the fields instead.`,
@@ -45,7 +48,10 @@ function findIdentityDependentHandler(
 ): string | undefined {
   const counts = new Map<string, number>()
   for (let transition = 0; transition < local.transitions.size; transition++) {
-    const before = findMostShared(local.locals.layouts.get(local.sources.items[transition]!), listShared)
+    const before = findMostShared(
+      local.locals.layouts.get(local.sources.items[transition]!),
+      listShared,
+    )
     const input = local.inputs.items[transition]!
     const stimulus = findMostShared(local.listInputVariants(input, 'layouts'), listReceived)
     const [held, received] = [listShared(before), listReceived(stimulus)]
@@ -57,9 +63,13 @@ function findIdentityDependentHandler(
     const count = counts.get(handler) ?? 0
     counts.set(handler, count + 1)
     if (count >= sampleInterval && count % sampleInterval !== 0) continue
-    const merged = new Map([...matchTwins(held, external), ...matchTwins(received, [...external, ...held])])
+    const merged = new Map([
+      ...matchTwins(held, external),
+      ...matchTwins(received, [...external, ...held]),
+    ])
     for (const twin of merged.values()) if (!merged.has(twin)) merged.set(twin, twin)
-    if (merged.size === 0 || isSame(transition, local.runner.run(before, stimulus, merged))) continue
+    if (merged.size === 0 || isSame(transition, local.runner.run(before, stimulus, merged)))
+      continue
     return `what ${local.ids[before.node]} does on ${local.describeInput(input)}`
   }
   return undefined
@@ -82,7 +92,9 @@ function ignoresIdentity(log: CallLog, local: LocalStates, external: readonly ob
 /** Pairs objects with candidates that differ from them in identity alone. */
 function matchTwins(objects: readonly object[], candidates: readonly object[]): [object, object][] {
   return objects.flatMap((object): [object, object][] => {
-    const twin = candidates.includes(object) ? object : candidates.find((other) => identical(object, other))
+    const twin = candidates.includes(object)
+      ? object
+      : candidates.find((other) => identical(object, other))
     return twin === undefined ? [] : [[object, twin]]
   })
 }

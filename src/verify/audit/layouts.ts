@@ -81,7 +81,10 @@ export class Layouts<Value extends Sharing> {
     if (entry.values.length === 1) return entry.values
     entry.structures ??= [
       ...new Map(
-        entry.values.map((value) => [describeLayout(this.contents(value), value, 'sharing'), value]),
+        entry.values.map((value) => [
+          describeLayout(this.contents(value), value, 'sharing'),
+          value,
+        ]),
       ).values(),
     ]
     return entry.structures
@@ -133,9 +136,12 @@ export class Layouts<Value extends Sharing> {
       const { size } = entry.features
       for (const feature of list(value)) entry.features.add(feature)
       if (entry.features.size === size) {
-        const describeShape = (layout: Value) => describeLayout(this.contents(layout), layout, 'order')
+        const describeShape = (layout: Value) =>
+          describeLayout(this.contents(layout), layout, 'order')
         this.skipped.layouts = true
-        this.skipped.shapes ||= !this.getShapes(id).map(describeShape).includes(describeShape(value))
+        this.skipped.shapes ||= !this.getShapes(id)
+          .map(describeShape)
+          .includes(describeShape(value))
         return false
       }
     }

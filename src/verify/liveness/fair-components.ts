@@ -1,5 +1,5 @@
-import { blockedBy, type StepGraph } from './step-graph.ts'
 import type { StemPaths } from './stem-paths.ts'
+import { blockedBy, type StepGraph } from './step-graph.ts'
 
 /** A bound that kept the search from taking a step that fairness requires. */
 export type BlockingBound = keyof typeof blockedBy
@@ -50,7 +50,10 @@ export class FairComponents {
 
   /** Whether a step stays in its component. */
   staysInside(step: number, component: number): boolean {
-    return this.stems.canBeInCycle(step) && this.componentOf[this.graph.targets.items[step]!] === component
+    return (
+      this.stems.canBeInCycle(step) &&
+      this.componentOf[this.graph.targets.items[step]!] === component
+    )
   }
 
   /** Tarjan's algorithm, with an explicit stack. */
@@ -82,7 +85,8 @@ export class FairComponents {
           if (!stems.canBeInCycle(step)) continue
           const target = graph.targets.items[step]!
           if (indexes[target]! < 0) enter(target)
-          else if (componentOf[target]! < 0) lowLinks[state] = Math.min(lowLinks[state]!, indexes[target]!)
+          else if (componentOf[target]! < 0)
+            lowLinks[state] = Math.min(lowLinks[state]!, indexes[target]!)
           continue
         }
         path.pop()

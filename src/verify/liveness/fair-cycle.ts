@@ -49,7 +49,8 @@ export class FairCycleBuilder {
         const target = graph.targets.items[step]!
         if (isLast(step)) {
           const path = [step]
-          for (let last = parents.get(state); last; last = parents.get(last.state)) path.push(last.step)
+          for (let last = parents.get(state); last; last = parents.get(last.state))
+            path.push(last.step)
           for (const pathStep of path.reverse()) this.take(pathStep)
           return
         }

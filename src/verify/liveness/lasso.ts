@@ -1,8 +1,8 @@
 import type { FairComponents } from './fair-components.ts'
 import { FairCycleBuilder } from './fair-cycle.ts'
 import { ShortestFairCycles } from './shortest-fair-cycles.ts'
-import type { StepGraph } from './step-graph.ts'
 import type { StemPaths } from './stem-paths.ts'
+import type { StepGraph } from './step-graph.ts'
 
 /** A fair infinite run that violates a liveness property, as step ids. */
 export interface Lasso {

@@ -1,10 +1,10 @@
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Counterexample, violates } from '../counterexample.ts'
-import type { ExhaustedBound } from '../termination.ts'
 import { type LassoPath, reconstructLasso } from '../path.ts'
 import { createPlanForPath } from '../path-plan.ts'
 import type { Search } from '../search.ts'
+import type { ExhaustedBound } from '../termination.ts'
 import type { BlockingBound } from './fair-components.ts'
 import { checkLiveness } from './liveness.ts'
 
@@ -43,8 +43,14 @@ export function findLivenessViolations(
     const reason = property.check(path.vector, -1) ?? ''
     const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
     const how =
-      type === 'stay' ? 'does not stay true' : hasHeld || type === 'progress' ? 'never again so' : 'never so'
-    endless.push(createLassoCounterexample(scenario, property.name, { how, reason }, path, seed, operations))
+      type === 'stay'
+        ? 'does not stay true'
+        : hasHeld || type === 'progress'
+          ? 'never again so'
+          : 'never so'
+    endless.push(
+      createLassoCounterexample(scenario, property.name, { how, reason }, path, seed, operations),
+    )
   }
   const violated = new Set(endless.map(({ property }) => property))
   if (exhausted !== null)
@@ -62,9 +68,15 @@ function createLassoCounterexample(
   operations: Plan['operations'],
 ): Counterexample {
   const cycleSteps = cycle === null ? [] : steps.slice(cycle)
-  const plan = createPlanForPath(scenario, seed, operations, [...steps, ...cycleSteps, ...cycleSteps], {
-    isEndless: true,
-  })
+  const plan = createPlanForPath(
+    scenario,
+    seed,
+    operations,
+    [...steps, ...cycleSteps, ...cycleSteps],
+    {
+      isEndless: true,
+    },
+  )
   const replays = violates(scenario, plan, property)
   const depth = steps.filter(({ type }) => type !== 'begin').length
   const repetition =

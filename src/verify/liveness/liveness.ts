@@ -1,8 +1,8 @@
 import type { Goal } from '../states/properties/state-properties.ts'
 import { type BlockingBound, FairComponents } from './fair-components.ts'
 import { findShortestLasso, type Lasso } from './lasso.ts'
-import type { StepGraph } from './step-graph.ts'
 import { StemPaths } from './stem-paths.ts'
+import type { StepGraph } from './step-graph.ts'
 
 /** The result of checking one liveness property on the state graph. */
 export interface LivenessResult extends Goal {
@@ -27,7 +27,11 @@ export function checkLiveness(
   heals: boolean,
   heartbeat: () => void,
 ): readonly LivenessResult[] {
-  const requirements = { reach: heals ? 'recurring' : 'once', stay: 'stable', progress: 'progress' } as const
+  const requirements = {
+    reach: heals ? 'recurring' : 'once',
+    stay: 'stable',
+    progress: 'progress',
+  } as const
   return graph.goals.map(({ property, type, holds }) => {
     const stems = new StemPaths(graph, holds, requirements[type])
     const components = new FairComponents(graph, stems, heartbeat)

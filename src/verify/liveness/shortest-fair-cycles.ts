@@ -50,7 +50,11 @@ export class ShortestFairCycles {
     for (let length = 1; length <= lengthMax && frontier.length > 0; length++) {
       const next: SearchNode[] = []
       for (const node of frontier)
-        for (let step = graph.getFirstStep(node.state); step < graph.getStepsEnd(node.state); step++) {
+        for (
+          let step = graph.getFirstStep(node.state);
+          step < graph.getStepsEnd(node.state);
+          step++
+        ) {
           if (this.edgeVisits >= edgeVisitsMax) return null
           if ((++this.edgeVisits & 0xffff) === 0) this.heartbeat()
           if (!components.staysInside(step, component)) continue
@@ -70,7 +74,8 @@ export class ShortestFairCycles {
     let enabled = this.enabledByState.get(state)
     if (enabled === undefined) {
       enabled = 0n
-      for (const action of this.components.stems.listFairActions(state)) enabled |= 1n << BigInt(action)
+      for (const action of this.components.stems.listFairActions(state))
+        enabled |= 1n << BigInt(action)
       this.enabledByState.set(state, enabled)
     }
     return enabled
@@ -91,7 +96,11 @@ function addIfUndominated(seen: Map<number, bigint[]>, { state, starved }: Searc
 
 function traceSteps(node: SearchNode): readonly number[] {
   const steps: number[] = []
-  for (let current: SearchNode | null = node; current !== null && current.step >= 0; current = current.parent)
+  for (
+    let current: SearchNode | null = node;
+    current !== null && current.step >= 0;
+    current = current.parent
+  )
     steps.push(current.step)
   return steps.reverse()
 }

@@ -108,7 +108,11 @@ export class StemPaths {
     for (let state = 0; state < graph.initialCount; state++) reach(state, -1, -1, true)
     for (const vertex of queue) {
       const state = vertex % size
-      for (let step = Math.max(0, graph.getFirstStep(state)); step < graph.getStepsEnd(state); step++) {
+      for (
+        let step = Math.max(0, graph.getFirstStep(state));
+        step < graph.getStepsEnd(state);
+        step++
+      ) {
         const target = targets.items[step]!
         if (target >= 0) reach(target, vertex, step, vertex >= size)
       }

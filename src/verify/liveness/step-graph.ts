@@ -53,7 +53,8 @@ export class StepGraph {
     const id = this.stepStarts.length
     this.stepStarts.push(-1)
     this.stepEnds.push(-1)
-    for (const { property, holds } of this.goals) if (property.check(vector, -1) === null) holds.add(id)
+    for (const { property, holds } of this.goals)
+      if (property.check(vector, -1) === null) holds.add(id)
   }
 
   /** Starts recording the steps of a state. */
@@ -108,7 +109,8 @@ export class StepGraph {
   private hasTimeout(begin: number, node: number, timer: number): boolean {
     for (let step = begin; step < this.targets.length; step++) {
       const action = this.actionsById[this.actions.items[step]!]!
-      if (action.type === actions.timeout && action.node === node && action.detail === timer) return true
+      if (action.type === actions.timeout && action.node === node && action.detail === timer)
+        return true
     }
     return false
   }

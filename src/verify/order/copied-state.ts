@@ -10,7 +10,14 @@ export class CopiedState implements QueuedState {
   low = 0
 
   /** Copies the state whose vector is in `items` at `start`. */
-  copyFrom(items: Int32Array, start: number, length: number, index: number, high: number, low: number): void {
+  copyFrom(
+    items: Int32Array,
+    start: number,
+    length: number,
+    index: number,
+    high: number,
+    low: number,
+  ): void {
     if (this.chunk.length < length) this.chunk = new Int32Array(2 * length)
     for (let i = 0; i < length; i++) this.chunk[i] = items[start + i]!
     this.length = length

@@ -77,7 +77,8 @@ export class Deepening implements Order, SuccessorVisitor {
     const { current, levelStarts, stateIndex } = this
     const id = stateIndex.findId(next)
     const depth = current.depth + 1
-    if (id < levelStarts[depth]! || id >= levelStarts[depth + 1]! || !this.seenThisRound.add(id)) return
+    if (id < levelStarts[depth]! || id >= levelStarts[depth + 1]! || !this.seenThisRound.add(id))
+      return
     const { vector, length, high, low } = next
     current.push(vector, length, id, high, low, depth)
   }

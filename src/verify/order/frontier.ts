@@ -114,7 +114,9 @@ export class Frontier {
     const spare = this.spareChunks.pop()
     // Reuse a chunk if possible, because fresh memory has to be zeroed page by page.
     this.last =
-      spare !== undefined && spare.length >= needed ? spare : new Int32Array(Math.max(length, needed))
+      spare !== undefined && spare.length >= needed
+        ? spare
+        : new Int32Array(Math.max(length, needed))
     this.end = 0
     this.chunks.push(this.last)
     this.lengths.push(0)

@@ -19,7 +19,14 @@ export class StateStack extends CopiedState {
     return this.items.bytes
   }
 
-  push(vector: Int32Array, length: number, index: number, high: number, low: number, depth: number): void {
+  push(
+    vector: Int32Array,
+    length: number,
+    index: number,
+    high: number,
+    low: number,
+    depth: number,
+  ): void {
     const top = this.items.length
     const needed = top + length + trailerLength
     this.items.grow(needed)

@@ -52,7 +52,8 @@ export class Independence {
     const { memories, histories, budgets, consumes, local } = system
     this.system = system
     this.isSet = !consumes
-    this.needsEffects = memories.length > 0 || histories !== null || (this.isSet && budgets.dropsAt >= 0)
+    this.needsEffects =
+      memories.length > 0 || histories !== null || (this.isSet && budgets.dropsAt >= 0)
     this.commutesAcrossNodes = !this.needsEffects && !budgets.areShared
     this.changed = { vector: new Int32Array(local.ids.length) }
   }
@@ -68,7 +69,11 @@ export class Independence {
   addTaken({ type, node, detail }: Action, next: NextState): void {
     const { memories, memoriesAt, isEntangled, transition } = this.system
     let effect = isEntangled ? entangled : memoryUnchanged
-    for (let slot = memoriesAt; slot < memoriesAt + memories.length && effect === memoryUnchanged; slot++)
+    for (
+      let slot = memoriesAt;
+      slot < memoriesAt + memories.length && effect === memoryUnchanged;
+      slot++
+    )
       if (next.vector[slot] !== this.vector[this.start + slot])
         effect = this.classifyChange(node, this.system.configurations.getLocal(next.vector[node]!))
     this.add(type, node, detail, transition, effect)
@@ -104,14 +109,23 @@ export class Independence {
     if (this.commutesAcrossNodes) return actorA !== actorB
     if (actorA === actorB && actorA >= 0) return false
     const type = this.types.items[a]!
-    if (type === this.types.items[b]! && !this.system.budgets.allowsTwo(type, this.vector, this.start))
+    if (
+      type === this.types.items[b]! &&
+      !this.system.budgets.allowsTwo(type, this.vector, this.start)
+    )
       return false
     if (actorA < 0 && !this.commutesWithLoss(a, b)) return false
     if (actorB < 0 && !this.commutesWithLoss(b, a)) return false
     return !this.needsEffects || (this.memoriesCommute(a, b) && this.historiesCommute(a, b))
   }
 
-  private add(type: number, node: number, detail: number, transition: number, effect: number): void {
+  private add(
+    type: number,
+    node: number,
+    detail: number,
+    transition: number,
+    effect: number,
+  ): void {
     const step = this.size++
     const { types, actors, details, transitions, effects } = this
     if (step === types.items.length)
@@ -134,7 +148,12 @@ export class Independence {
     const node = this.actors.items[step]!
     if (node < 0) return -1
     const { types, details } = this
-    return findTransition(this.system.local, this.getLocal(node), types.items[step]!, details.items[step]!)
+    return findTransition(
+      this.system.local,
+      this.getLocal(node),
+      types.items[step]!,
+      details.items[step]!,
+    )
   }
 
   /** Whether the loss of a message commutes with a step of a node, or with another loss. */
@@ -172,7 +191,10 @@ export class Independence {
       const afterB = this.updateMemory(index, memory, localB, nodeB, localB, -1, 0)
       if (afterA === memory && afterB === memory) continue
       const both = this.updateMemory(index, afterA, localB, nodeA, localA, nodeB, localB)
-      if (both < 0 || both !== this.updateMemory(index, afterB, localA, nodeA, localA, nodeB, localB))
+      if (
+        both < 0 ||
+        both !== this.updateMemory(index, afterB, localA, nodeA, localA, nodeB, localB)
+      )
         return false
     }
     return true

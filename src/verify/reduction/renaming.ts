@@ -21,7 +21,9 @@ export class Renaming {
 
   /** A renamed copy. It keeps the order of keys, entries and members, and shared references. */
   apply<Value>(value: Value): Value {
-    return mapStrings(value, (text) => text.replace(this.namePattern, (name) => this.names.get(name)!))
+    return mapStrings(value, (text) =>
+      text.replace(this.namePattern, (name) => this.names.get(name)!),
+    )
   }
 }
 

@@ -28,7 +28,8 @@ class LevelSleepSets {
   }
 
   clear(): void {
-    for (const list of [this.offsets, this.counts, this.steps, this.caches, this.renamings]) list.length = 0
+    for (const list of [this.offsets, this.counts, this.steps, this.caches, this.renamings])
+      list.length = 0
   }
 }
 
@@ -109,7 +110,8 @@ export class SleepSets implements SleepSet {
       const offset = layer.offsets.items[stateIndex]!
       records.push(count)
       records.push(layer.first + stateIndex)
-      for (let cursor = offset; cursor < offset + count; cursor++) records.push(layer.steps.items[cursor]!)
+      for (let cursor = offset; cursor < offset + count; cursor++)
+        records.push(layer.steps.items[cursor]!)
     }
     return records.all
   }
@@ -151,11 +153,16 @@ export class SleepSets implements SleepSet {
     this.sleepingCount = isKnown ? counts.items[stateIndex]! : 0
     const begin = isKnown ? offsets.items[stateIndex]! : 0
     const inverse =
-      this.symmetry === null || !isKnown ? -1 : this.symmetry.getInverse(renamings.items[stateIndex]!)
+      this.symmetry === null || !isKnown
+        ? -1
+        : this.symmetry.getInverse(renamings.items[stateIndex]!)
     for (let cursor = begin; cursor < begin + this.sleepingCount; cursor++) {
       const step = this.rename(steps.items[cursor]!, inverse)
       this.addStep(step)
-      this.independence.addSleeping(this.decodeStep(step), this.usesCaches ? caches.items[cursor]! : 0)
+      this.independence.addSleeping(
+        this.decodeStep(step),
+        this.usesCaches ? caches.items[cursor]! : 0,
+      )
     }
   }
 
@@ -179,7 +186,9 @@ export class SleepSets implements SleepSet {
     const last = steps.length - 1
     for (let index = 0; index < last; index++) {
       if (!independence.commute(index, last)) continue
-      const cache = this.usesCaches ? independence.encodeCache(index, last, this.symmetry !== null) : 0
+      const cache = this.usesCaches
+        ? independence.encodeCache(index, last, this.symmetry !== null)
+        : 0
       this.put(next, this.rename(steps.items[index]!, renaming), cache)
     }
     next.counts.push(next.steps.length - begin)
@@ -228,7 +237,8 @@ export class SleepSets implements SleepSet {
 
   /** Returns a step's index among the current state's sleeping and taken steps, or -1. */
   private indexOf(step: number): number {
-    return step < this.seenInExpansion.items.length && this.seenInExpansion.items[step] === this.expansionId
+    return step < this.seenInExpansion.items.length &&
+      this.seenInExpansion.items[step] === this.expansionId
       ? this.seenAtIndex.items[step]!
       : -1
   }

@@ -6,12 +6,17 @@ import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import type { Call } from '../audit/calls.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'
-import { deliverInput, type Envelope, type LocalState, timeoutInput } from '../states/local-state.ts'
+import {
+  deliverInput,
+  type Envelope,
+  type LocalState,
+  timeoutInput,
+} from '../states/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
 import { counterHigh, type Hashes, lowerHalf } from '../states/state-hash.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
-import { type Hash64, hashText64 } from './text-hash.ts'
 import { listPermutations, Renaming } from './renaming.ts'
+import { type Hash64, hashText64 } from './text-hash.ts'
 
 /** The maximum number of permutations (7!). Each is tried for every state. */
 const permutationLimit = 5_040
@@ -39,7 +44,11 @@ export class Symmetry {
    * @throws UsageError if a group's nodes are configured differently, or there are too many
    *   permutations.
    */
-  constructor(groups: readonly (readonly string[])[], bounds: VerifyBounds, system: TransitionSystem) {
+  constructor(
+    groups: readonly (readonly string[])[],
+    bounds: VerifyBounds,
+    system: TransitionSystem,
+  ) {
     const { local, histories } = system
     if (histories !== null)
       throw new UsageError(
@@ -156,13 +165,18 @@ class RenamedHashes {
     })
     this.memories = memories.map(
       (memory) =>
-        new RenamedHashTable((id) => hashText64(memory.toKey(renaming.apply(memory.values.values[id]!)))),
+        new RenamedHashTable((id) =>
+          hashText64(memory.toKey(renaming.apply(memory.values.values[id]!))),
+        ),
     )
   }
 
   get bytes(): number {
     const { locals, envelopes, configurations, memories } = this
-    return [locals, envelopes, configurations, ...memories].reduce((sum, { bytes }) => sum + bytes, 0)
+    return [locals, envelopes, configurations, ...memories].reduce(
+      (sum, { bytes }) => sum + bytes,
+      0,
+    )
   }
 
   hash(vector: Int32Array): void {
@@ -175,7 +189,10 @@ class RenamedHashes {
     for (let node = 0; node < nodes; node++) this.add(configurations, vector[node]!)
     for (let slot = nodes; slot < memoriesAt; slot++) {
       const isPerNode = timeoutsAt >= 0 && slot >= timeoutsAt
-      const high = counterHigh(isPerNode ? timeoutsAt + to[slot - timeoutsAt]! : slot, vector[slot]!)
+      const high = counterHigh(
+        isPerNode ? timeoutsAt + to[slot - timeoutsAt]! : slot,
+        vector[slot]!,
+      )
       this.high = (this.high + high) | 0
       this.low = (this.low + lowerHalf(high)) | 0
     }
@@ -239,7 +256,11 @@ function findAsymmetricBound(
 }
 
 /** A property that only one of two transitions violates. */
-function findAsymmetricViolation(local: LocalStates, transition: number, other: number): string | null {
+function findAsymmetricViolation(
+  local: LocalStates,
+  transition: number,
+  other: number,
+): string | null {
   const names = [transition, other].flatMap((item) =>
     local.transitionEffects[item]!.violations.map(({ property }) => property),
   )
@@ -268,7 +289,9 @@ function requireSameSetup(renaming: Renaming, local: LocalStates): void {
 function sortNames(value: unknown): unknown {
   if (typeof value === 'function') return undefined
   if (Array.isArray(value))
-    return value.every((part) => typeof part === 'string') ? [...value].sort() : value.map(sortNames)
+    return value.every((part) => typeof part === 'string')
+      ? [...value].sort()
+      : value.map(sortNames)
   if (!isObject(value) || classify(value) !== 'record') return value
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, sortNames(part)]))
 }
@@ -290,11 +313,17 @@ function requireEquivariance(
       ? input
       : input % 2 === 0
         ? deliverInput(
-            local.envelopes.intern(renameEnvelope(renaming, local.envelopes.values[input / 2]!), false),
+            local.envelopes.intern(
+              renameEnvelope(renaming, local.envelopes.values[input / 2]!),
+              false,
+            ),
           )
         : timeoutInput(local.timers.intern(renaming.apply(local.timers.values[(input - 1) / 2]!)))
   const source = local.locals.values[before]!
-  const other = local.transition(local.locals.intern(renameLocal(renaming, source), false), renamedInput)
+  const other = local.transition(
+    local.locals.intern(renameLocal(renaming, source), false),
+    renamedInput,
+  )
   const next = local.locals.intern(
     renameLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
     false,
@@ -312,7 +341,8 @@ function requireEquivariance(
       .join()
   const isSame =
     local.transitions.next(other) === next &&
-    sent(other, (envelope) => envelope) === sent(transition, (envelope) => renameEnvelope(renaming, envelope))
+    sent(other, (envelope) => envelope) ===
+      sent(transition, (envelope) => renameEnvelope(renaming, envelope))
   if (isSame) return other
   const [node, target] = [local.ids[source.node]!, local.ids[renaming.to[source.node]!]!]
   throw new UsageError(

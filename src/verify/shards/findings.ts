@@ -56,7 +56,12 @@ export class LevelFindings {
     return mayBeReported(this.reachedEarlier, this.reached, target, location)
   }
 
-  recordViolation(property: string, location: FindingLocation, message: string, stack?: string): void {
+  recordViolation(
+    property: string,
+    location: FindingLocation,
+    message: string,
+    stack?: string,
+  ): void {
     if (!this.violatedEarlier.has(property))
       keepBest(
         this.violations,

@@ -1,9 +1,9 @@
 import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import type { LayoutBatch, UnsoundReduction } from '../audit/audit.ts'
 import type { Gap } from '../audit/gaps.ts'
-import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from '../termination.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import type { VerifyProgress } from '../progress.ts'
+import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from '../termination.ts'
 import {
   type CandidateFinding,
   type Coordination,
@@ -13,8 +13,8 @@ import {
   type ShardReply,
 } from './protocol.ts'
 import { RoundScheduler } from './round-scheduler.ts'
-import type { Shard } from './shard.ts'
 import { exportVisited, type SearchSnapshot } from './search-snapshot.ts'
+import type { Shard } from './shard.ts'
 import type { SharedMemory } from './table.ts'
 
 /** A violation or a reached `sometimes` target. */
@@ -90,7 +90,10 @@ export class LevelCoordinator {
   private readonly levelSizes: number[] = []
   private isPaused = false
   /** The counts from the checkpoint that this search resumed. */
-  private restoredCounts: Pick<LevelCoordinator, 'generated' | 'unchanged' | 'ends' | 'handlerRuns'> = {
+  private restoredCounts: Pick<
+    LevelCoordinator,
+    'generated' | 'unchanged' | 'ends' | 'handlerRuns'
+  > = {
     generated: 0,
     unchanged: 0,
     ends: 0,
@@ -149,7 +152,9 @@ export class LevelCoordinator {
         return true
       }
       if (this.isPaused) return false
-      const level = this.isLevelDone ? { ...this.known, levelStart: this.firstShard.visited.allocated } : null
+      const level = this.isLevelDone
+        ? { ...this.known, levelStart: this.firstShard.visited.allocated }
+        : null
       if (this.isLevelDone) this.level++
       this.isLevelDone = false
       this.aggregate(yield* this.scheduler.expand(level, this.statesPerRound))
@@ -185,7 +190,8 @@ export class LevelCoordinator {
 
   /** Returns the counts and findings, for a checkpoint. */
   save(): SavedLevels {
-    const { generated, unchanged, states, queued, ends, handlerRuns, depth, level, isLevelDone } = this
+    const { generated, unchanged, states, queued, ends, handlerRuns, depth, level, isLevelDone } =
+      this
     const [violations, reached] = [[...this.violations], [...this.reached]]
     const levels = [...this.levelSizes]
     const { local } = this.firstShard.system
@@ -202,7 +208,10 @@ export class LevelCoordinator {
       level,
       isLevelDone,
       levels,
-      layouts: { locals: [...local.locals.layouts.all], envelopes: [...local.envelopes.layouts.all] },
+      layouts: {
+        locals: [...local.locals.layouts.all],
+        envelopes: [...local.envelopes.layouts.all],
+      },
       gaps: [...new Set([...this.gaps, ...this.firstShard.audit.gaps])],
     }
   }
@@ -246,7 +255,9 @@ export class LevelCoordinator {
     const { restoredCounts } = this
     this.generated = restoredCounts.generated + sum(({ generated }) => generated)
     this.unchanged =
-      restoredCounts.unchanged === null ? null : restoredCounts.unchanged + sum(({ unchanged }) => unchanged)
+      restoredCounts.unchanged === null
+        ? null
+        : restoredCounts.unchanged + sum(({ unchanged }) => unchanged)
     this.states = sum(({ states }) => states)
     this.queued = sum(({ waiting, next }) => waiting + next)
     this.ends = restoredCounts.ends + sum(({ ends }) => ends)
@@ -299,7 +310,8 @@ function pickBestPerProperty(candidates: readonly CandidateFinding[]): readonly 
   const bestByProperty = new Map<string, CandidateFinding>()
   for (const candidate of candidates) {
     const other = bestByProperty.get(candidate.property)
-    if (other === undefined || isBefore(candidate, other)) bestByProperty.set(candidate.property, candidate)
+    if (other === undefined || isBefore(candidate, other))
+      bestByProperty.set(candidate.property, candidate)
   }
   return [...bestByProperty.values()].sort((a, b) => (a.property < b.property ? -1 : 1))
 }

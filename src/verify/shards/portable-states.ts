@@ -7,8 +7,8 @@ import { UsageError } from '../../kernel/errors.ts'
 import { type Frontier, frontierHeader } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from '../states/configurations.ts'
-import type { ClientHistories } from '../states/properties/histories.ts'
 import type { Envelope, LocalState } from '../states/local-state.ts'
+import type { ClientHistories } from '../states/properties/histories.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
@@ -32,7 +32,12 @@ interface IdTable {
 }
 
 /** Lists the tables in an order that all searches of a scenario share. Timers come last. */
-function listTables({ local, configurations, memories, histories }: TransitionSystem): readonly IdTable[] {
+function listTables({
+  local,
+  configurations,
+  memories,
+  histories,
+}: TransitionSystem): readonly IdTable[] {
   const interned = <Value>(
     values: readonly Value[],
     id: (value: Value) => number,
@@ -41,7 +46,8 @@ function listTables({ local, configurations, memories, histories }: TransitionSy
     get size() {
       return values.length
     },
-    value: (number) => (describeSource ? requirePortable(values[number]!, describeSource) : values[number]),
+    value: (number) =>
+      describeSource ? requirePortable(values[number]!, describeSource) : values[number],
     id: (value) => id(value as Value),
   })
   return [
@@ -85,7 +91,9 @@ function listTables({ local, configurations, memories, histories }: TransitionSy
   ]
 }
 
-/** @throws UsageError for a `Buffer`, which would arrive as a `Uint8Array` and behave differently. */
+/**
+ * @throws UsageError for a `Buffer`, which would arrive as a `Uint8Array` and behave differently.
+ */
 function requirePortable<Value>(value: Value, describeSource: (value: Value) => string): Value {
   const found = findUnsupported(value, (part, kind) =>
     kind === 'binary' && isBuffer(part as object) ? 'a Buffer' : null,
@@ -103,7 +111,13 @@ const configurationsTable = 2
 const firstMemoryTable = 3
 
 /** Returns the table of each vector slot, or -1 for a slot that holds a plain counter. */
-function mapSlotsToTables({ local, memoriesAt, memories, historyAt, length }: TransitionSystem): Int32Array {
+function mapSlotsToTables({
+  local,
+  memoriesAt,
+  memories,
+  historyAt,
+  length,
+}: TransitionSystem): Int32Array {
   const slotTables = new Int32Array(length).fill(-1)
   slotTables.fill(configurationsTable, 0, local.ids.length)
   for (const index of memories.keys()) slotTables[memoriesAt + index] = firstMemoryTable + index
@@ -142,10 +156,18 @@ export class IdExporter {
             newIds[table]!,
           )
     const newConfigurations = newIds[configurationsTable]!
-    const states = new Int32Array(newConfigurations.map((number) => configurations.getLocal(number)))
+    const states = new Int32Array(
+      newConfigurations.map((number) => configurations.getLocal(number)),
+    )
     collectUnsent(states, 0, 1, sent[localsTable]!, newIds[localsTable]!)
     for (const number of newConfigurations)
-      collectUnsent(configurations.getMessages(number), 0, 1, sent[envelopesTable]!, newIds[envelopesTable]!)
+      collectUnsent(
+        configurations.getMessages(number),
+        0,
+        1,
+        sent[envelopesTable]!,
+        newIds[envelopesTable]!,
+      )
     const timers = Int32Array.from({ length: tables.at(-1)!.size }, (_, timer) => timer)
     collectUnsent(timers, 0, 1, sent.at(-1)!, newIds.at(-1)!)
     return newIds.map((numbers, table) => ({

@@ -2,10 +2,10 @@
 
 import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
-import type { WorkBatch } from './work-sharing.ts'
+import type { QueueSnapshot } from './queue-snapshot.ts'
 import type { VisitedTable } from './table.ts'
 import { isFingerprintLess } from './visited.ts'
-import type { QueueSnapshot } from './queue-snapshot.ts'
+import type { WorkBatch } from './work-sharing.ts'
 
 /**
  * A violation or reached target at the current depth. Per property, the one with the least

@@ -48,7 +48,9 @@ export class RoundScheduler {
   }
 
   /** Runs one round with a command for each shard. */
-  *broadcast(createCommand: (shard: number) => Partial<ShardCommand>): Coordination<readonly ShardReply[]> {
+  *broadcast(
+    createCommand: (shard: number) => Partial<ShardCommand>,
+  ): Coordination<readonly ShardReply[]> {
     this.replies = yield Array.from({ length: this.shardCount }, (_, shard) => ({
       ...idleCommand,
       ...createCommand(shard),
@@ -88,7 +90,10 @@ export class RoundScheduler {
       const rehashInto = this.createSharedTable(getCapacity(visited.table) + 1, visited.memory!)
       yield* this.broadcast(() => ({ rehashInto }))
     }
-    const transfers = this.planTransfers(level === null ? 'waiting' : 'next', Math.min(expand, batchSizeMin))
+    const transfers = this.planTransfers(
+      level === null ? 'waiting' : 'next',
+      Math.min(expand, batchSizeMin),
+    )
     const giverReplies =
       transfers.length === 0
         ? []
@@ -96,7 +101,8 @@ export class RoundScheduler {
     const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
     visited.table.signals![endedAt] = 0
     return yield* this.broadcast((shard) => {
-      const take = giverReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
+      const take =
+        giverReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
       return { level: giverReplies.length === 0 ? level : null, take, expand, allowance }
     })
   }
@@ -105,7 +111,10 @@ export class RoundScheduler {
    * Plans transfers, indexed by sender. Once a shard is idle, the fullest shard evens out with the
    * emptiest, and so on.
    */
-  private planTransfers(depth: 'waiting' | 'next', sizeMin: number): readonly ShardCommand['give'][] {
+  private planTransfers(
+    depth: 'waiting' | 'next',
+    sizeMin: number,
+  ): readonly ShardCommand['give'][] {
     const waiting = (shard: number) => this.replies[shard]?.[depth] ?? 0
     const shards = Array.from({ length: this.shardCount }, (_, shard) => shard).sort(
       (a, b) => waiting(a) - waiting(b),

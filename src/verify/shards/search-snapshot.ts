@@ -1,9 +1,9 @@
 import { frontierHeader } from '../order/frontier.ts'
 import { sleepSetHeader } from '../reduction/sleep-sets.ts'
 import type { CandidateFinding } from './protocol.ts'
+import type { QueueSnapshot } from './queue-snapshot.ts'
 import { unused } from './table.ts'
 import type { VisitedSet } from './visited.ts'
-import type { QueueSnapshot } from './queue-snapshot.ts'
 
 /**
  * The states of a search, as plain data from which it can resume anywhere. Checkpoints of the first
@@ -28,7 +28,10 @@ export type WithArrays<Record, Replacement> = {
 }
 
 /** A snapshot with each `Int32Array` replaced by another type. */
-export type PartWithArrays<Replacement> = Omit<WithArrays<SearchSnapshot, Replacement>, 'waiting'> & {
+export type PartWithArrays<Replacement> = Omit<
+  WithArrays<SearchSnapshot, Replacement>,
+  'waiting'
+> & {
   readonly waiting: readonly WithArrays<QueueSnapshot, Replacement>[]
 }
 

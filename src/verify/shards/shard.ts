@@ -7,8 +7,14 @@ import { SleepSets } from '../reduction/sleep-sets.ts'
 import { CheckedModel, deadlock } from '../states/checked-model.ts'
 import { Lookahead, statesPerBatch } from '../states/lookahead.ts'
 import type { NextState, SuccessorVisitor } from '../states/next-state.ts'
-import { type SuccessorBatch, successorStride, successorVectorAt } from '../states/successor-batch.ts'
+import {
+  type SuccessorBatch,
+  successorStride,
+  successorVectorAt,
+} from '../states/successor-batch.ts'
 import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
+import { LevelFindings } from './findings.ts'
+import { SearchPosition } from './position.ts'
 import type {
   CandidateFinding,
   JoinRequest,
@@ -17,14 +23,12 @@ import type {
   ShardCommand,
   ShardReply,
 } from './protocol.ts'
-import { LevelFindings } from './findings.ts'
-import { type WorkBatch, WorkSharing } from './work-sharing.ts'
-import { StateChecker } from './state-checker.ts'
-import { SearchPosition } from './position.ts'
+import { exportQueue, importQueues } from './queue-snapshot.ts'
 import { importSnapshots, type SearchSnapshot } from './search-snapshot.ts'
+import { StateChecker } from './state-checker.ts'
 import { endedAt, rehashShare, type SharedMemory, type VisitedTable } from './table.ts'
 import { VisitedSet } from './visited.ts'
-import { exportQueue, importQueues } from './queue-snapshot.ts'
+import { type WorkBatch, WorkSharing } from './work-sharing.ts'
 
 /**
  * One thread's share of a breadth-first search. It expands the states that it inserted into the
@@ -83,12 +87,16 @@ export class Shard implements SuccessorVisitor {
     // constraint. In a synchronous system messages block timers, and with a clock timers block
     // time. On a connection, a sender's step may lose in-flight data.
     const maySleep =
-      this.model.within === null && !bounds.synchronous && (bounds.clock ?? bounds.breaks) === undefined
-    this.sleepSets = maySleep && reductions.sleep ? new SleepSets(this.system, this.model.symmetry) : null
+      this.model.within === null &&
+      !bounds.synchronous &&
+      (bounds.clock ?? bounds.breaks) === undefined
+    this.sleepSets =
+      maySleep && reductions.sleep ? new SleepSets(this.system, this.model.symmetry) : null
     const { symmetry, within } = this.model
     this.lookahead = new Lookahead(this.system)
     this.keepsOrder = this.sleepSets !== null || bounds.states !== undefined
-    this.canBatch = this.system.isPredictable && !this.keepsOrder && symmetry === null && within === null
+    this.canBatch =
+      this.system.isPredictable && !this.keepsOrder && symmetry === null && within === null
     this.workSharing = new WorkSharing(this.system)
     this.reader = this.current.createReader()
   }
@@ -124,7 +132,16 @@ export class Shard implements SuccessorVisitor {
     return this.sleepSets === null && this.labels.length === 0
   }
 
-  execute({ rehashInto, level, give, take, expand, allowance, part, audit }: ShardCommand): ShardReply {
+  execute({
+    rehashInto,
+    level,
+    give,
+    take,
+    expand,
+    allowance,
+    part,
+    audit,
+  }: ShardCommand): ShardReply {
     if (rehashInto !== null) this.rehash(rehashInto)
     if (level !== null) this.startLevel(level)
     if (take !== null) this.take(take)
@@ -146,7 +163,13 @@ export class Shard implements SuccessorVisitor {
       violations: [...this.findings.violations.values()],
       reached: [...this.findings.reached.values()],
       part: part
-        ? exportQueue(this.system, this.reader.rest, this.next.records, this.visited, this.sleepSets)
+        ? exportQueue(
+            this.system,
+            this.reader.rest,
+            this.next.records,
+            this.visited,
+            this.sleepSets,
+          )
         : null,
     }
   }
@@ -169,7 +192,9 @@ export class Shard implements SuccessorVisitor {
   traceTo({ property, parent, high, low }: CandidateFinding): readonly Fingerprint[] {
     const { model, visited } = this
     // The state's parent may have changed since it was checked.
-    const isStateProperty = [...model.invariants, ...model.reachTargets].some(({ name }) => name === property)
+    const isStateProperty = [...model.invariants, ...model.reachTargets].some(
+      ({ name }) => name === property,
+    )
     const id = isStateProperty ? visited.find(high, low) : -1
     const states: Fingerprint[] = property === deadlock ? [] : [{ high, low }]
     for (

@@ -79,7 +79,10 @@ export function rehashShare(
 ): void {
   const bound = (all: number, share: number) => Math.floor((all * share) / count)
   const length = recordLength * allocated
-  to.records.set(from.records.subarray(bound(length, index), bound(length, index + 1)), bound(length, index))
+  to.records.set(
+    from.records.subarray(bound(length, index), bound(length, index + 1)),
+    bound(length, index),
+  )
   const pages = Math.ceil(to.slots.length / pageSlots)
   // Rehashing a large table takes seconds, in the middle of a search.
   runAsActivity(activities.internal, () =>

@@ -136,7 +136,8 @@ export class VisitedSet {
         else entry = this.memory!.compareExchange(slots, slot, 0, own)
         if (entry === 0) break
       }
-      if (signals !== null && ((entry ^ high) & ~mask) === 0 && this.discardIfDuplicate(entry, id)) return -1
+      if (signals !== null && ((entry ^ high) & ~mask) === 0 && this.discardIfDuplicate(entry, id))
+        return -1
     }
     this.size++
     return this.nextId++
@@ -215,7 +216,8 @@ export class VisitedSet {
    */
   private discardIfDuplicate(entry: number, id: number): boolean {
     const other = (entry & this.table.mask) - 1
-    if (this.getHigh(other) !== this.getHigh(id) || this.getLow(other) !== this.getLow(id)) return false
+    if (this.getHigh(other) !== this.getHigh(id) || this.getLow(other) !== this.getLow(id))
+      return false
     this.updateParent(other, this.getParent(id))
     this.table.records[recordLength * id + parentAt] = 0
     return true
@@ -230,6 +232,11 @@ export class VisitedSet {
   }
 }
 
-export function isFingerprintLess(high: number, low: number, otherHigh: number, otherLow: number): boolean {
+export function isFingerprintLess(
+  high: number,
+  low: number,
+  otherHigh: number,
+  otherLow: number,
+): boolean {
   return high < otherHigh || (high === otherHigh && low < otherLow)
 }

@@ -33,7 +33,9 @@ export class Budgets {
       mayFire === undefined ||
       local.timers.types[timer] !== actions.timeout ||
       mayFire.includes(local.timers.values[timer]!.split('\n')[0]!)
-    this.crashable = ids.map((id, node) => mayCrash?.includes(id) ?? !local.getSpec(node).definition.client)
+    this.crashable = ids.map(
+      (id, node) => mayCrash?.includes(id) ?? !local.getSpec(node).definition.client,
+    )
     let nextSlot = ids.length
     const allocateSlots = (isBounded: boolean, count: number) => {
       if (!isBounded) return -1
@@ -66,7 +68,9 @@ export class Budgets {
 
   /** Whether some bound is shared between the steps of different nodes. */
   get areShared(): boolean {
-    return this.crashesAt >= 0 || this.restartsAt >= 0 || this.dropsAt >= 0 || this.duplicatesAt >= 0
+    return (
+      this.crashesAt >= 0 || this.restartsAt >= 0 || this.dropsAt >= 0 || this.duplicatesAt >= 0
+    )
   }
 
   /** Whether a node may take one more step of a type. */

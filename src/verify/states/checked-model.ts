@@ -5,7 +5,12 @@ import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import type { CallLog } from '../audit/calls.ts'
 import { Symmetry } from '../reduction/symmetry.ts'
 import type { NextState } from './next-state.ts'
-import { compileGoals, compileStateProperties, type Goal, StateProperty } from './properties/state-properties.ts'
+import {
+  compileGoals,
+  compileStateProperties,
+  type Goal,
+  StateProperty,
+} from './properties/state-properties.ts'
 import { type Reductions, type SearchReductions, TransitionSystem } from './transition-system.ts'
 
 /** The name of the property that a terminal state violates if it does not satisfy `mayEnd`. */
@@ -50,7 +55,8 @@ export class CheckedModel {
     this.system.onBoot = (node, vector) => {
       for (const property of this.invariants) {
         const message = property.check(vector, node)
-        if (message !== null) this.system.violations.push({ property: property.name, message, node })
+        if (message !== null)
+          this.system.violations.push({ property: property.name, message, node })
       }
     }
     this.goals = compileGoals(checked, configurations)
@@ -59,7 +65,9 @@ export class CheckedModel {
         `Expected no symmetry with a liveness property ('${this.goals[0]!.property.name}'), because fairness applies to each node separately; leave symmetry out.`,
       )
     this.reachTargets = compileStateProperties(scenario.reaches, configurations)
-    this.labels = scenario.reaches.flatMap(({ name, rule }) => (rule?.type === 'note' ? [name] : []))
+    this.labels = scenario.reaches.flatMap(({ name, rule }) =>
+      rule?.type === 'note' ? [name] : [],
+    )
     const condition = (name: string, holds: VerifyBounds['within']) =>
       holds === undefined
         ? null
@@ -92,7 +100,15 @@ export class CheckedModel {
    * Memory use of the interned values, memoized transitions and cached property results, in bytes.
    */
   get bytes(): number {
-    const { system, invariants, reachTargets, goals: livenessGoals, within, mayEnd, symmetry } = this
+    const {
+      system,
+      invariants,
+      reachTargets,
+      goals: livenessGoals,
+      within,
+      mayEnd,
+      symmetry,
+    } = this
     const { memories, histories } = system
     const parts = [
       system,

@@ -78,7 +78,12 @@ export class Configurations {
   }
 
   /** Sets `sum` to the sum of the hashes of the given nodes' local states. */
-  sumLocals(vector: Int32Array, start: number, nodes: Int32Array, sum: { high: number; low: number }): void {
+  sumLocals(
+    vector: Int32Array,
+    start: number,
+    nodes: Int32Array,
+    sum: { high: number; low: number },
+  ): void {
     const { items } = this.rows
     let high = 0
     let low = 0
@@ -103,7 +108,10 @@ export class Configurations {
 
   messageCount(configuration: number): number {
     const { items } = this.rows
-    return items[rowLength * configuration + messagesEnd]! - items[rowLength * configuration + messagesFrom]!
+    return (
+      items[rowLength * configuration + messagesEnd]! -
+      items[rowLength * configuration + messagesFrom]!
+    )
   }
 
   /** Returns the pending messages, in delivery order or, if that is free, in hash order. */
@@ -180,7 +188,9 @@ export class Configurations {
       // A set network redelivers messages forever, which must not grow the loopback queue without
       // bound.
       const mayRepeat = this.rules.isSet && next === this.getLocal(configuration)
-      const copies = mayRepeat ? this.countCopies(configuration, envelope) - Number(removed === envelope) : 0
+      const copies = mayRepeat
+        ? this.countCopies(configuration, envelope) - Number(removed === envelope)
+        : 0
       if (copies < loopbackCopiesMax) this.insert(envelope)
       else this.hasSkippedLoopback = true
     }
@@ -194,7 +204,10 @@ export class Configurations {
   /** Whether two messages are copies of each other, or are in the same FIFO link. */
   areSameGroup(envelope: number, other: number): boolean {
     const { links } = this.local.envelopes
-    return envelope === other || (this.isQueued(envelope) && links.items[envelope] === links.items[other])
+    return (
+      envelope === other ||
+      (this.isQueued(envelope) && links.items[envelope] === links.items[other])
+    )
   }
 
   /** Returns a message's primary sort key. */
@@ -322,7 +335,10 @@ export class Configurations {
   }
 
   private matchesScratch(configuration: number, local: number): boolean {
-    if (this.getLocal(configuration) !== local || this.messageCount(configuration) !== this.scratchLength)
+    if (
+      this.getLocal(configuration) !== local ||
+      this.messageCount(configuration) !== this.scratchLength
+    )
       return false
     const from = this.rows.items[rowLength * configuration + messagesFrom]!
     for (let index = 0; index < this.scratchLength; index++)

@@ -7,7 +7,9 @@ import type { Envelope, LocalRules } from './local-state.ts'
 import { getQueueId } from './nodes/segments.ts'
 import type { SharingAnalysis } from './nodes/sharing.ts'
 
-/** Numbers the distinct messages, and stores the routing of each in columns indexed by that number. */
+/**
+ * Numbers the distinct messages, and stores the routing of each in columns indexed by that number.
+ */
 export class EnvelopeTable extends Interned<Envelope> {
   /** Per message: its receiver, and the id of its link. */
   readonly receivers = new GrowingInts()
@@ -37,7 +39,8 @@ export class EnvelopeTable extends Interned<Envelope> {
       this.loopbacks.push(envelope.from === envelope.to ? 1 : 0)
       const { length } = this.nodeIds
       this.links.push(
-        (getQueueId(envelope, this.nodeIds[envelope.from]!) * length + envelope.from) * length + envelope.to,
+        (getQueueId(envelope, this.nodeIds[envelope.from]!) * length + envelope.from) * length +
+          envelope.to,
       )
     }
     return id

@@ -19,7 +19,12 @@ export class Interned<Value> {
 
   /** Memory use in bytes. The size of keys and values on the JavaScript heap is estimated. */
   get bytes(): number {
-    return this.keyLength * bytesPerCharacter + this.size * bytesPerEntry + this.high.bytes + this.low.bytes
+    return (
+      this.keyLength * bytesPerCharacter +
+      this.size * bytesPerEntry +
+      this.high.bytes +
+      this.low.bytes
+    )
   }
 
   get size(): number {

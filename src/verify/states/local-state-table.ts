@@ -6,13 +6,13 @@ import type { NodeId } from '../../node/context.ts'
 import { describeLayout, Layouts } from '../audit/layouts.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { actions } from './action.ts'
-import { canTick } from './nodes/clock.ts'
-import { isDiskTimer } from './nodes/files.ts'
 import { Interned } from './interned.ts'
 import type { LocalRules, LocalState } from './local-state.ts'
+import { canTick } from './nodes/clock.ts'
+import { isDiskTimer } from './nodes/files.ts'
 import { breakTimer } from './nodes/model-connections.ts'
-import { decodeTimer } from './nodes/timer-encoding.ts'
 import type { SharingAnalysis } from './nodes/sharing.ts'
+import { decodeTimer } from './nodes/timer-encoding.ts'
 
 /** Numbers the labels of timers. */
 export class TimerTable extends Interned<string> {
@@ -21,12 +21,15 @@ export class TimerTable extends Interned<string> {
 
   intern(label: string): number {
     const id = this.getOrAdd(label, () => label)
-    if (id === this.types.length) this.types.push(isDiskTimer(label) ? actions.disk : actions.timeout)
+    if (id === this.types.length)
+      this.types.push(isDiskTimer(label) ? actions.disk : actions.timeout)
     return id
   }
 }
 
-/** Numbers the distinct states of single nodes, and stores what the search reads of each in columns. */
+/**
+ * Numbers the distinct states of single nodes, and stores what the search reads of each in columns.
+ */
 export class LocalStateTable extends Interned<LocalState> {
   /** By local state, 1 if the node is up, else 0. */
   readonly isUp = new GrowingInts()
@@ -42,7 +45,12 @@ export class LocalStateTable extends Interned<LocalState> {
   private readonly sharing: SharingAnalysis
   private readonly timers: TimerTable
 
-  constructor(nodeIds: readonly NodeId[], rules: LocalRules, sharing: SharingAnalysis, timers: TimerTable) {
+  constructor(
+    nodeIds: readonly NodeId[],
+    rules: LocalRules,
+    sharing: SharingAnalysis,
+    timers: TimerTable,
+  ) {
     super()
     this.nodeIds = nodeIds
     this.rules = rules
@@ -55,7 +63,10 @@ export class LocalStateTable extends Interned<LocalState> {
    * @param isReal False for a renamed state, whose layout need not occur in any execution.
    */
   intern(local: LocalState, isReal = true): number {
-    const id = this.getOrAdd(this.toText(local), () => ({ ...local, timers: [...local.timers].sort() }))
+    const id = this.getOrAdd(this.toText(local), () => ({
+      ...local,
+      timers: [...local.timers].sort(),
+    }))
     if ((isReal || id === this.timersByState.length) && this.layouts.add(id, local))
       this.sharing.addResult(local.state)
     if (id === this.timersByState.length) {
@@ -75,7 +86,9 @@ export class LocalStateTable extends Interned<LocalState> {
     const text = stateFingerprint(state, () => `the state of ${this.nodeIds[node]}`)
     const time = now === undefined ? '' : `${now} `
     const disk =
-      files === undefined ? '' : ` ${stateFingerprint(files, () => `the files of ${this.nodeIds[node]}`)}`
+      files === undefined
+        ? ''
+        : ` ${stateFingerprint(files, () => `the files of ${this.nodeIds[node]}`)}`
     const connections = ends === undefined ? '' : ` ${stateFingerprint(ends, () => 'connections')}`
     const layout = this.rules.keepsLayouts ? describeLayout(state, local) : ''
     const labels =

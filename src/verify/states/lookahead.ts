@@ -12,6 +12,7 @@ import {
   spanLength,
   stepLength,
 } from './node-steps.ts'
+import { incrementDelta } from './state-hash.ts'
 import {
   SuccessorBatch,
   successorHighAt,
@@ -21,7 +22,6 @@ import {
   successorStride,
   successorVectorAt,
 } from './successor-batch.ts'
-import { incrementDelta } from './state-hash.ts'
 import type { TransitionSystem } from './transition-system.ts'
 
 /** The integers per deferred step: the step, its node, and the index of its source state. */
@@ -209,7 +209,13 @@ export class Lookahead {
     }
   }
 
-  private applyEffects(step: number, node: number, flags: number, vectors: Int32Array, offset: number): void {
+  private applyEffects(
+    step: number,
+    node: number,
+    flags: number,
+    vectors: Int32Array,
+    offset: number,
+  ): void {
     const { steps, budgets, configurations } = this.system
     if ((flags & effects.spendsBudget) !== 0)
       vectors[offset + budgets.getCounterSlot(steps.getType(step), node)]!++

@@ -104,7 +104,8 @@ export class NextState {
   private compose(target: Int32Array, offset: number): void {
     const { source, start, length, slots, values, changes, step } = this
     for (let slot = 0; slot < length; slot++) target[offset + slot] = source[start + slot]!
-    for (let change = 0; change < changes; change++) target[offset + slots[change]!] = values[change]!
+    for (let change = 0; change < changes; change++)
+      target[offset + slots[change]!] = values[change]!
     if (step < 0) return
     const { steps } = this
     const { items } = steps.rows

@@ -90,7 +90,12 @@ export class NodeSteps {
   /** Configurations with no-op steps that `refresh` has to remove. */
   private readonly outdated = new GrowingInts(64)
 
-  constructor(local: LocalStates, configurations: Configurations, budgets: Budgets, rules: StepRules) {
+  constructor(
+    local: LocalStates,
+    configurations: Configurations,
+    budgets: Budgets,
+    rules: StepRules,
+  ) {
     this.local = local
     this.configurations = configurations
     this.budgets = budgets
@@ -169,10 +174,12 @@ export class NodeSteps {
     items[step + nextAt] = next
     items[step + highAt] = configurations.high(next) - configurations.high(configuration)
     items[step + lowAt] = configurations.low(next) - configurations.low(configuration)
-    const spendsBudget = this.budgets.getCounterSlot(type, this.getNode(step)) >= 0 ? effects.spendsBudget : 0
+    const spendsBudget =
+      this.budgets.getCounterSlot(type, this.getNode(step)) >= 0 ? effects.spendsBudget : 0
     const isChecked =
       transition !== none &&
-      (transitions.history(transition) !== 0 || local.transitionEffects[transition]!.violations.length > 0)
+      (transitions.history(transition) !== 0 ||
+        local.transitionEffects[transition]!.violations.length > 0)
     items[step + effectsAt] =
       spendsBudget |
       (transition === none ? 0 : this.addSends(step, transition)) |
@@ -230,11 +237,15 @@ export class NodeSteps {
         )
           this.add(local.timers.types[timer]!, node, timer)
       if (budgets.breaksAt >= 0)
-        for (const timer of local.locals.listBreakTimers(before)) this.add(actions.break, node, timer)
+        for (const timer of local.locals.listBreakTimers(before))
+          this.add(actions.break, node, timer)
       if (budgets.crashesAt >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
     } else this.add(actions.restart, node, none)
     spans.items[offset + endAt] = rows.length
-    this.stepsMax = Math.max(this.stepsMax, (rows.length - spans.items[offset + beginAt]!) / stepLength)
+    this.stepsMax = Math.max(
+      this.stepsMax,
+      (rows.length - spans.items[offset + beginAt]!) / stepLength,
+    )
   }
 
   private add(type: number, node: number, detail: number): void {
@@ -280,7 +291,12 @@ export class NodeSteps {
 }
 
 /** Returns the local transition for a step, or -1 if it makes none. */
-export function findTransition(local: LocalStates, before: number, type: number, detail: number): number {
+export function findTransition(
+  local: LocalStates,
+  before: number,
+  type: number,
+  detail: number,
+): number {
   switch (type) {
     case actions.timeout:
     case actions.disk:

@@ -44,7 +44,8 @@ export class PairTable {
     this.mask = 2 * this.mask + 1
     this.slots = new Int32Array(3 * (this.mask + 1))
     for (let offset = 0; offset < before.length; offset += 3)
-      if (before[offset] !== 0) this.put(before[offset]! - 1, before[offset + 1]!, before[offset + 2]!)
+      if (before[offset] !== 0)
+        this.put(before[offset]! - 1, before[offset + 1]!, before[offset + 2]!)
   }
 }
 

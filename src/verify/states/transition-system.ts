@@ -6,11 +6,8 @@ import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions, type SleepSet } from './action.ts'
 import { Budgets } from './budgets.ts'
 import { Configurations, none } from './configurations.ts'
-import { Histories } from './properties/histories.ts'
 import type { Interned } from './interned.ts'
 import { bootInput, type Fields, type StepViolation, tickInput } from './local-state.ts'
-import { LocalStates } from './nodes/local-states.ts'
-import { PropertyMemory } from './properties/memories.ts'
 import { NextState, type SuccessorVisitor } from './next-state.ts'
 import {
   beginAt,
@@ -25,6 +22,9 @@ import {
   spanLength,
   stepLength,
 } from './node-steps.ts'
+import { LocalStates } from './nodes/local-states.ts'
+import { Histories } from './properties/histories.ts'
+import { PropertyMemory } from './properties/memories.ts'
 import { counterHigh, incrementDelta, lowerHalf } from './state-hash.ts'
 
 /**
@@ -178,7 +178,8 @@ export class TransitionSystem {
     nextSlot += this.memories.length
     const historyProperties = properties.filter(({ rule }) => rule?.type === 'history')
     this.historyAt = historyProperties.length > 0 ? nextSlot++ : -1
-    this.histories = historyProperties.length > 0 ? new Histories(this.local, historyProperties) : null
+    this.histories =
+      historyProperties.length > 0 ? new Histories(this.local, historyProperties) : null
     this.length = nextSlot
     this.steps = new NodeSteps(this.local, this.configurations, this.budgets, {
       consumes: this.consumes,
@@ -277,7 +278,8 @@ export class TransitionSystem {
     const { messageSteps, ownSteps } = this
     for (let index = 0; index < messageSteps.length; index++)
       this.take(messageSteps.items[index]!, visitor, sleepSet)
-    for (let index = 0; index < ownSteps.length; index++) this.take(ownSteps.items[index]!, visitor, sleepSet)
+    for (let index = 0; index < ownSteps.length; index++)
+      this.take(ownSteps.items[index]!, visitor, sleepSet)
     if (this.hasClock) this.tick(visitor)
   }
 
@@ -360,7 +362,11 @@ export class TransitionSystem {
     keys.push(key)
     for (; position > 0; position--) {
       const other = keys.items[position - 1]!
-      if (other < key || (other === key && !this.sortsAfter(messageSteps.items[position - 1]!, step))) break
+      if (
+        other < key ||
+        (other === key && !this.sortsAfter(messageSteps.items[position - 1]!, step))
+      )
+        break
       keys.items[position] = other
       messageSteps.items[position] = messageSteps.items[position - 1]!
     }
@@ -442,7 +448,8 @@ export class TransitionSystem {
       const lowBefore = next.low
       this.isEntangled = false
       if (this.transition !== none) this.observe(steps.getNode(step), this.transition)
-      const isUnchanged = highBefore === next.high && lowBefore === next.low && this.violations.length === 0
+      const isUnchanged =
+        highBefore === next.high && lowBefore === next.low && this.violations.length === 0
       if (isUnchanged && (flags & effects.isIdle) !== 0) return
     }
     visitor.found(next)
@@ -463,7 +470,8 @@ export class TransitionSystem {
     let shortest = Infinity
     for (let node = 0; node < this.nodeCount; node++) {
       const configuration = vector[start + node]!
-      if (configurations.messageCount(configuration) > 0 && this.steps.hasDelivery(configuration)) return -1
+      if (configurations.messageCount(configuration) > 0 && this.steps.hasDelivery(configuration))
+        return -1
       for (const duration of local.locals.durationsByState[configurations.getLocal(configuration)]!)
         if (duration < shortest) shortest = duration
     }
@@ -482,7 +490,8 @@ export class TransitionSystem {
       if (history !== 0) {
         const id = histories.next(next.before(historyAt), node, history)
         this.setInterned(historyAt, id, histories.values)
-        for (const violation of histories.getViolations(id)) this.violations.push({ ...violation, node })
+        for (const violation of histories.getViolations(id))
+          this.violations.push({ ...violation, node })
       }
     }
     for (let index = 0; index < memories.length; index++)

@@ -1,6 +1,6 @@
 import { MessagesInFlight } from '../panels/messages-in-flight.tsx'
-import { MetricCharts } from '../views/shared/metric-charts.tsx'
 import { MessageCharts } from '../views/shared/message-charts.tsx'
+import { MetricCharts } from '../views/shared/metric-charts.tsx'
 import { ClusterRing } from './cluster-ring.tsx'
 import { ProtocolPanels } from './protocol-panels.tsx'
 

@@ -1,8 +1,8 @@
 import { formatTime } from '../../kernel/time.ts'
 import { getMinority } from '../model/fault-bands.ts'
+import type { Flight } from '../model/flights.ts'
 import { getEpochHue } from '../model/hues.ts'
 import { findMarkAt } from '../model/lane-marks.ts'
-import type { Flight } from '../model/flights.ts'
 import { useViewer } from '../viewer-context.ts'
 import { layOutNodes, type NodePosition } from './ring-layout.ts'
 
@@ -17,7 +17,8 @@ export function ClusterRing() {
   const states = viewer.nodeStates.value
   const marks = viewer.colours.marks.value.get(viewer.run.value)
   const positions = layOutNodes(nodes, width, height)
-  const getColour = (flight: Flight) => `var(--hue-${viewer.colours.hues.value.getFlightHue(flight)})`
+  const getColour = (flight: Flight) =>
+    `var(--hue-${viewer.colours.hues.value.getFlightHue(flight)})`
   const activeBands = bands.filter(({ from, to }) => from <= now && to > now)
   const minorities = activeBands.filter(({ kind }) => kind === 'cut').map(getMinority)
   const selectedNode = timeline.entryNodes[viewer.cursor.value]
@@ -27,7 +28,11 @@ export function ClusterRing() {
   const drawn = layOutMessages(inFlight, positions, now)
   return (
     <figure class="cluster-ring">
-      <svg viewBox={`0 0 ${width} ${height}`} role="img" aria-label={`The cluster at ${formatTime(now)}`}>
+      <svg
+        viewBox={`0 0 ${width} ${height}`}
+        role="img"
+        aria-label={`The cluster at ${formatTime(now)}`}
+      >
         {inFlight.map((flight, index) => {
           const [a, b] = [positions[flight.from]!, positions[flight.to]!]
           return (
@@ -72,7 +77,10 @@ export function ClusterRing() {
                 />
               )}
               {state?.paused && (
-                <path class="paused" d={`M${x - 5} ${y - 9} V${y + 9} M${x + 5} ${y - 9} V${y + 9}`} />
+                <path
+                  class="paused"
+                  d={`M${x - 5} ${y - 9} V${y + 9} M${x + 5} ${y - 9} V${y + 9}`}
+                />
               )}
               <text
                 class={`id ${mark?.strong && id.length <= 5 ? 'on-colour' : ''}`}
@@ -83,7 +91,12 @@ export function ClusterRing() {
                 {id.length > 14 ? `${id.slice(0, 13)}…` : id}
               </text>
               {mark && (
-                <text class="role" x={x} y={y + radius + (id.length > 5 ? 24 : 13)} text-anchor="middle">
+                <text
+                  class="role"
+                  x={x}
+                  y={y + radius + (id.length > 5 ? 24 : 13)}
+                  text-anchor="middle"
+                >
                   {mark.epoch === '' ? mark.role : `${mark.role} · ${mark.epoch}`}
                 </text>
               )}
@@ -101,7 +114,9 @@ export function ClusterRing() {
           </g>
         ))}
       </svg>
-      {activeBands.length > 0 && <figcaption>{activeBands.map(({ label }) => label).join('; ')}</figcaption>}
+      {activeBands.length > 0 && (
+        <figcaption>{activeBands.map(({ label }) => label).join('; ')}</figcaption>
+      )}
     </figure>
   )
 }

@@ -7,7 +7,11 @@ export interface NodePosition {
 }
 
 /** Servers on a ring, the first at the top; clients in a row below. */
-export function layOutNodes(nodes: readonly RecordedNode[], width: number, height: number): NodePosition[] {
+export function layOutNodes(
+  nodes: readonly RecordedNode[],
+  width: number,
+  height: number,
+): NodePosition[] {
   const servers = nodes.filter(({ client }) => !client)
   const clients = nodes.filter(({ client }) => client)
   const ringHeight = clients.length > 0 ? height - 62 : height
@@ -20,6 +24,10 @@ export function layOutNodes(nodes: readonly RecordedNode[], width: number, heigh
       return { x: (width * (index + 0.5)) / clients.length, y: height - 32, radius: 14 }
     }
     const angle = (2 * Math.PI * servers.indexOf(node)) / servers.length - Math.PI / 2
-    return { x: centreX + ring * 1.25 * Math.cos(angle), y: centreY + ring * Math.sin(angle), radius }
+    return {
+      x: centreX + ring * 1.25 * Math.cos(angle),
+      y: centreY + ring * Math.sin(angle),
+      radius,
+    }
   })
 }

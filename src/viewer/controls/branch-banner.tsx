@@ -1,8 +1,8 @@
+import type { ShownRun } from '../model/shown-run.ts'
 import { describeChange } from '../model/what-if/changes.ts'
 import { describeDifference } from '../model/what-if/difference.ts'
-import type { ShownRun } from '../model/shown-run.ts'
-import { RunSwitch } from './run-switch.tsx'
 import { useViewer } from '../viewer-context.ts'
+import { RunSwitch } from './run-switch.tsx'
 
 /** Lists the what-if changes, summarizes their effect and switches between the two runs. */
 export function BranchBanner() {
@@ -18,7 +18,10 @@ export function BranchBanner() {
       {userChanges.length > 0 && (
         <p role="status">
           What if{' '}
-          {userChanges.map((change) => describeChange(change, viewer.runs.basePlan, baseline)).join('; ')}?{' '}
+          {userChanges
+            .map((change) => describeChange(change, viewer.runs.basePlan, baseline))
+            .join('; ')}
+          ?{' '}
           {'problem' in branch ? (
             <b class="violated">{branch.problem}</b>
           ) : (
@@ -44,7 +47,11 @@ function Difference({ branch }: { branch: ShownRun }) {
   const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
   const at = times[Math.min(divergence, times.length - 1)]!
-  const [first, ...more] = describeDifference(withMarks(branch), withMarks(viewer.runs.baseline.value), at)
+  const [first, ...more] = describeDifference(
+    withMarks(branch),
+    withMarks(viewer.runs.baseline.value),
+    at,
+  )
   return (
     <>
       <b class={branch.recording.verdict}>{first}</b> {more.join(' ')}

@@ -26,7 +26,9 @@ export function FailureSummary() {
             type="button"
             aria-label="Previous step"
             disabled={current === 0}
-            onClick={() => viewer.showTraceStep(current === null ? traceSteps.length - 1 : current - 1)}
+            onClick={() =>
+              viewer.showTraceStep(current === null ? traceSteps.length - 1 : current - 1)
+            }
           >
             ◀
           </button>

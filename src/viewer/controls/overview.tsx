@@ -38,7 +38,10 @@ export function Overview() {
     if (element === null || width.value === 0 || schemeVersion.value < 0) return
     const colours = readColours(element)
     const ratio = devicePixelRatio || 1
-    Object.assign(element, { width: Math.round(width.value * ratio), height: Math.round(height * ratio) })
+    Object.assign(element, {
+      width: Math.round(width.value * ratio),
+      height: Math.round(height * ratio),
+    })
     const context = element.getContext('2d')!
     context.scale(ratio, ratio)
     const { timeline, bands } = viewer.run.value

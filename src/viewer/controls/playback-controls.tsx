@@ -1,11 +1,11 @@
 import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
 import { formatCount } from '../format-count.ts'
-import { Icon } from './icon.tsx'
 import { findNextStop, type StopKind } from '../navigation.ts'
-import { Overview } from './overview.tsx'
 import { speeds } from '../playback.ts'
 import { useViewer } from '../viewer-context.ts'
+import { Icon } from './icon.tsx'
+import { Overview } from './overview.tsx'
 
 /** The scrubber and the step, play and zoom buttons. */
 export function PlaybackControls() {
@@ -59,14 +59,27 @@ export function PlaybackControls() {
         >
           <Icon name={isPlaying ? 'pause' : 'play'} />
         </button>
-        <button type="button" title="Next event (→)" aria-label="Next event" onClick={stepTo('event', 1)}>
+        <button
+          type="button"
+          title="Next event (→)"
+          aria-label="Next event"
+          onClick={stepTo('event', 1)}
+        >
           <Icon name="next" />
         </button>
-        <button type="button" title="Next fault (F)" aria-label="Next fault" onClick={stepTo('fault', 1)}>
+        <button
+          type="button"
+          title="Next fault (F)"
+          aria-label="Next fault"
+          onClick={stepTo('fault', 1)}
+        >
           <span>fault </span>
           <Icon name="nextStop" />
         </button>
-        <label class="speed" title="At 1×, one event a second, however long nothing happens in between">
+        <label
+          class="speed"
+          title="At 1×, one event a second, however long nothing happens in between"
+        >
           <span>Speed</span>
           <select
             value={viewer.speed.value}
@@ -104,7 +117,11 @@ export function PlaybackControls() {
           >
             +
           </button>
-          <button type="button" title="Show the whole run (0)" onClick={() => viewer.viewport.fit()}>
+          <button
+            type="button"
+            title="Show the whole run (0)"
+            onClick={() => viewer.viewport.fit()}
+          >
             All
           </button>
           <button

@@ -1,8 +1,8 @@
 import { formatTime } from '../../kernel/time.ts'
 import { copyLink } from '../clipboard.ts'
 import { formatCount } from '../format-count.ts'
-import { Notice } from './notice.tsx'
 import { useViewer } from '../viewer-context.ts'
+import { Notice } from './notice.tsx'
 
 /** The run's title, verdict, seed and hash, and the global buttons. */
 export function TopBar() {
@@ -10,7 +10,11 @@ export function TopBar() {
   const { recording } = viewer.run.value
   const { origin, live } = viewer.embedded
   const [first] = recording.violations
-  const verdict = first ? `✗ ${first.property}` : recording.verdict === 'passed' ? '✓ passed' : '? undecided'
+  const verdict = first
+    ? `✗ ${first.property}`
+    : recording.verdict === 'passed'
+      ? '✓ passed'
+      : '? undecided'
   return (
     <header class="top">
       <div class="title">
@@ -75,8 +79,8 @@ function ReplayBadge() {
     )
   return (
     <span class="badge bad" role="alert">
-      this browser comes to another run, {replayHash}: the recording is shown, its states are not to be
-      trusted
+      this browser comes to another run, {replayHash}: the recording is shown, its states are not to
+      be trusted
     </span>
   )
 }

@@ -20,7 +20,8 @@ export function animateViewTo(viewer: Viewer, from: number, to: number): void {
     const [before, after] = [start.to - start.from, to - from]
     const width = before * (after / before) ** eased
     const moved = before === after ? eased : (before - width) / (before - after)
-    const centre = (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * moved
+    const centre =
+      (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * moved
     viewer.viewport.setView(centre - width / 2, centre + width / 2)
     if (progress < 1) frame = requestAnimationFrame(step)
   }

@@ -18,7 +18,9 @@ export function Diagram() {
     const dark = matchMedia('(prefers-color-scheme: dark)')
     dark.addEventListener('change', read)
     // On small screens, leave the space to the diagram.
-    viewer.display.showsLegend.value = matchMedia('(min-width: 700px) and (min-height: 800px)').matches
+    viewer.display.showsLegend.value = matchMedia(
+      '(min-width: 700px) and (min-height: 800px)',
+    ).matches
     const themes = new MutationObserver(read)
     themes.observe(document.documentElement, {
       attributes: true,

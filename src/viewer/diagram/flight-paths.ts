@@ -29,7 +29,13 @@ export function computeFlightPath(scene: Scene, flight: Flight): FlightPath {
   if (status === 'lost' && endedAt <= sentAt) {
     const x1 = timeToX(scene, sentAt + lostFraction * getMedianLatency(run.timeline, run.flights))
     const minLength = axis.kind === 'order' ? 6 : 0
-    return { x0, y0, x1: Math.max(x1, x0 + minLength), y1: y0 + (target - y0) * lostFraction + bulge, x2: x1 }
+    return {
+      x0,
+      y0,
+      x1: Math.max(x1, x0 + minLength),
+      y1: y0 + (target - y0) * lostFraction + bulge,
+      x2: x1,
+    }
   }
   if (status === 'flying' || endedAt < due) {
     const progress = Math.min(1, (endedAt - sentAt) / Math.max(1, due - sentAt))

@@ -20,13 +20,23 @@ export function HistoryDrawing({
   )
 }
 
-function LinearizationLine({ scene, linearization }: { scene: Scene; linearization: DrawnLinearization }) {
+function LinearizationLine({
+  scene,
+  linearization,
+}: {
+  scene: Scene
+  linearization: DrawnLinearization
+}) {
   const { run, lanes } = scene
   const { history } = run.recording
-  const points = computeLinearizationPoints(linearization, history, run.timeline.end).flatMap((point) => {
-    const operation = run.operations[point.operationIndex]
-    return operation ? [{ ...point, x: timeToX(scene, point.at), y: lanes.y[operation.node]! }] : []
-  })
+  const points = computeLinearizationPoints(linearization, history, run.timeline.end).flatMap(
+    (point) => {
+      const operation = run.operations[point.operationIndex]
+      return operation
+        ? [{ ...point, x: timeToX(scene, point.at), y: lanes.y[operation.node]! }]
+        : []
+    },
+  )
   const stuck = linearization.stuck && run.operations[linearization.stuck.place]
   return (
     <>
@@ -85,7 +95,10 @@ function Cycle({ scene, cycle }: { scene: Scene; cycle: DrawnCycle }) {
         const [middleX, middleY] = [(a.x + b.x) / 2, (a.y + b.y) / 2 - bend]
         return (
           <g key={`${from} ${to}`} class="dependency">
-            <path d={`M${a.x} ${a.y} Q${middleX} ${middleY} ${b.x} ${b.y}`} marker-end="url(#cycle-head)" />
+            <path
+              d={`M${a.x} ${a.y} Q${middleX} ${middleY} ${b.x} ${b.y}`}
+              marker-end="url(#cycle-head)"
+            />
             <text
               x={(a.x + 2 * middleX + b.x) / 4}
               y={(a.y + 2 * middleY + b.y) / 4 - 4}

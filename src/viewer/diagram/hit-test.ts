@@ -1,8 +1,8 @@
-import type { Fold } from '../model/folds.ts'
 import type { Flight } from '../model/flights.ts'
+import type { Fold } from '../model/folds.ts'
 import type { MenuTarget } from '../model/what-if/change-options.ts'
-import { findFoldAt } from './paint/paint-folds.ts'
 import { computeFlightPath } from './flight-paths.ts'
+import { findFoldAt } from './paint/paint-folds.ts'
 import { entryToX, getOpacity, type Scene } from './scene.ts'
 
 /** The object under the pointer: an event, a message or a group of folded messages. */
@@ -78,9 +78,17 @@ function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
   return best
 }
 
-function distanceToSegment(x: number, y: number, x0: number, y0: number, x1: number, y1: number): number {
+function distanceToSegment(
+  x: number,
+  y: number,
+  x0: number,
+  y0: number,
+  x1: number,
+  y1: number,
+): number {
   const [dx, dy] = [x1 - x0, y1 - y0]
   const squared = dx * dx + dy * dy
-  const fraction = squared === 0 ? 0 : Math.max(0, Math.min(1, ((x - x0) * dx + (y - y0) * dy) / squared))
+  const fraction =
+    squared === 0 ? 0 : Math.max(0, Math.min(1, ((x - x0) * dx + (y - y0) * dy) / squared))
   return Math.hypot(x - x0 - fraction * dx, y - y0 - fraction * dy)
 }

@@ -4,7 +4,9 @@ import { layOutLanes } from './lanes.ts'
 /** Ids of the nodes with a visible lane, from top to bottom. */
 function listVisibleNodes(viewer: Viewer): string[] {
   const { nodes } = viewer.run.value.recording
-  return layOutLanes(nodes, 0, viewer.display.arrangement.value).order.map((node) => nodes[node]!.id)
+  return layOutLanes(nodes, 0, viewer.display.arrangement.value).order.map(
+    (node) => nodes[node]!.id,
+  )
 }
 
 /** Moves a node's lane to a position counted from the top. */
@@ -14,7 +16,10 @@ export function moveLane(viewer: Viewer, id: string, position: number): void {
   const at = Math.max(0, Math.min(others.length, position))
   if (shown.indexOf(id) === at) return
   const { hidden } = viewer.display.arrangement.value
-  viewer.display.arrangement.value = { hidden, first: [...others.slice(0, at), id, ...others.slice(at)] }
+  viewer.display.arrangement.value = {
+    hidden,
+    first: [...others.slice(0, at), id, ...others.slice(at)],
+  }
 }
 
 /** Moves a node's lane up or down. */

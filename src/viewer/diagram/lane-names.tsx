@@ -46,7 +46,11 @@ export function LaneNames({
     >
       {hiddenCount > 0 && (
         <li class="hidden-lanes">
-          <button type="button" title="Show all lanes (Shift+I)" onClick={() => showAllLanes(viewer)}>
+          <button
+            type="button"
+            title="Show all lanes (Shift+I)"
+            onClick={() => showAllLanes(viewer)}
+          >
             {hiddenCount} hidden
           </button>
         </li>
@@ -69,10 +73,18 @@ export function LaneNames({
               <small>{mark?.role ?? kind}</small>
             </button>
             <span class="lane-tools">
-              <button type="button" aria-label={`Move ${id} up`} onClick={() => shiftLane(viewer, id, -1)}>
+              <button
+                type="button"
+                aria-label={`Move ${id} up`}
+                onClick={() => shiftLane(viewer, id, -1)}
+              >
                 ↑
               </button>
-              <button type="button" aria-label={`Move ${id} down`} onClick={() => shiftLane(viewer, id, 1)}>
+              <button
+                type="button"
+                aria-label={`Move ${id} down`}
+                onClick={() => shiftLane(viewer, id, 1)}
+              >
                 ↓
               </button>
               <button type="button" aria-label={`Hide ${id}`} onClick={() => hideLane(viewer, id)}>

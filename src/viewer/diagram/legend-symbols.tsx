@@ -22,14 +22,23 @@ const eventSymbols: Readonly<Partial<Record<EventKind, LegendSymbol>>> = {
     icon: <path d="M13 1.5 l5 5.5 l-5 5.5 l-5 -5.5 Z" {...outline} />,
   },
   boot: { meaning: 'starts', icon: <circle cx="13" cy="7" r="5" {...outline} /> },
-  crash: { meaning: 'crashes', icon: <path d="M8 2 l10 10 m0 -10 l-10 10" {...bad} stroke-width="2.5" /> },
+  crash: {
+    meaning: 'crashes',
+    icon: <path d="M8 2 l10 10 m0 -10 l-10 10" {...bad} stroke-width="2.5" />,
+  },
   synced: { meaning: 'is on disk', icon: <rect x="10" y="4" width="6" height="6" {...outline} /> },
-  worked: { meaning: 'has done work', icon: <rect x="10" y="4" width="6" height="6" {...outline} /> },
+  worked: {
+    meaning: 'has done work',
+    icon: <rect x="10" y="4" width="6" height="6" {...outline} />,
+  },
   note: {
     meaning: 'notes something',
     icon: <path d="M10 13 V2 L18 4.5 L10 7" stroke="var(--ink)" fill="var(--accent)" />,
   },
-  fault: { meaning: 'a fault is injected', icon: <path d="M8.5 3.5 h9 l-4.5 7.5 Z" fill="var(--ink)" /> },
+  fault: {
+    meaning: 'a fault is injected',
+    icon: <path d="M8.5 3.5 h9 l-4.5 7.5 Z" fill="var(--ink)" />,
+  },
   violation: {
     meaning: 'a property is violated',
     icon: (
@@ -54,7 +63,9 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       meaning: 'leads or decides',
       icon: <path d="M1 7 H25" stroke="currentColor" stroke-width="7" />,
     },
-    ...(Object.keys(eventSymbols) as EventKind[]).map((kind) => kinds.has(kind) && eventSymbols[kind]),
+    ...(Object.keys(eventSymbols) as EventKind[]).map(
+      (kind) => kinds.has(kind) && eventSymbols[kind],
+    ),
     faults.some(({ type }) => type === 'clockJump') && {
       meaning: 'a clock is set',
       icon: (
@@ -122,7 +133,16 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       meaning: 'similar messages: click to expand',
       icon: (
         <g>
-          <rect x="1" y="1" width="24" height="12" rx="3" {...line} fill="var(--band)" stroke-width="1" />
+          <rect
+            x="1"
+            y="1"
+            width="24"
+            height="12"
+            rx="3"
+            {...line}
+            fill="var(--band)"
+            stroke-width="1"
+          />
           <text x="13" y="10.5" text-anchor="middle" font-size="9" fill="var(--ink)">
             12
           </text>
@@ -133,7 +153,17 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
     hasBand('paused') && { meaning: 'is paused', icon: <Hatched slant={0} /> },
     hasBand('slow', 'clock', 'disk') && {
       meaning: 'is slow, or its clock or disk is wrong',
-      icon: <rect x="1" y="1.5" width="24" height="11" {...line} stroke-dasharray="2 3" stroke-width="1" />,
+      icon: (
+        <rect
+          x="1"
+          y="1.5"
+          width="24"
+          height="11"
+          {...line}
+          stroke-dasharray="2 3"
+          stroke-width="1"
+        />
+      ),
     },
     hasBand('cut') && {
       meaning: 'is cut off',

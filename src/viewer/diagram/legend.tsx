@@ -13,7 +13,8 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
   const hues = viewer.colours.hues.value
   const run = viewer.run.value
   const hasLeader =
-    viewer.colours.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ?? false
+    viewer.colours.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ??
+    false
   const epochs = hues.by === 'epoch' ? [...hues.hueByKey] : []
   return (
     <details

@@ -6,11 +6,11 @@ import type { Flight } from '../model/flights.ts'
 import type { Timeline } from '../model/timeline.ts'
 import { SearchHighlights } from '../panels/search-highlights.tsx'
 import { useViewer } from '../viewer-context.ts'
-import type { Hit } from './hit-test.ts'
+import { computeFlightPath } from './flight-paths.ts'
 import { HistoryDrawing } from './history-drawing.tsx'
+import type { Hit } from './hit-test.ts'
 import { locateInFlight } from './paint/paint-flights.ts'
 import { listFoldLabels } from './paint/paint-folds.ts'
-import { computeFlightPath } from './flight-paths.ts'
 import { entryToX, positionToX, type Scene, timeToX } from './scene.ts'
 
 /** An SVG layer over the canvas for the selection and the hover highlight. */
@@ -73,7 +73,14 @@ export function Overlay({
         {locateInFlight(scene, viewer.playhead.value)
           .slice(0, 200)
           .map(({ flight, x: at, y }, index) => (
-            <circle key={index} class="airborne" cx={at} cy={y} r="3.5" fill={scene.getColour(flight)} />
+            <circle
+              key={index}
+              class="airborne"
+              cx={at}
+              cy={y}
+              r="3.5"
+              fill={scene.getColour(flight)}
+            />
           ))}
         {node >= 0 && <circle class="chosen" cx={x} cy={lanes.y[node]} r="8" />}
         {hit?.type === 'flight' && <FlightLine scene={scene} flight={hit.flight} kind="hovered" />}
@@ -141,7 +148,8 @@ export function describeFlight(timeline: Timeline, flight: Flight): string {
   const { nodes } = timeline.recording
   const summary = formatMessage(flight.message)
   const when = `${formatTime(flight.sentAt)} – ${flight.end < 0 ? '' : formatTime(flight.endedAt)}`
-  const lost = flight.status === 'lost' ? (timeline.detail(flight.end) as { reason: string }).reason : ''
+  const lost =
+    flight.status === 'lost' ? (timeline.detail(flight.end) as { reason: string }).reason : ''
   const statusText = {
     delivered: '',
     late: ', held up',

@@ -1,7 +1,7 @@
 import type { Axis } from '../model/axis.ts'
+import type { Flight } from '../model/flights.ts'
 import type { Folding } from '../model/folds.ts'
 import type { LaneMark } from '../model/lane-marks.ts'
-import type { Flight } from '../model/flights.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 import type { VisibleRange } from '../viewport.ts'
 import type { Colours } from './colours.ts'

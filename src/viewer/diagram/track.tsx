@@ -4,9 +4,9 @@ import { Axis } from '../model/axis.ts'
 import { type Fold, foldFlights } from '../model/folds.ts'
 import type { ShownRun } from '../model/shown-run.ts'
 import { useViewer } from '../viewer-context.ts'
+import { animateViewTo } from './animate-view.ts'
 import type { Colours } from './colours.ts'
 import { getTimeAndNodeAt, type Hit, hitTest } from './hit-test.ts'
-import { animateViewTo } from './animate-view.ts'
 import { LaneNames } from './lane-names.tsx'
 import { layOutLanes } from './lanes.ts'
 import { Overlay } from './overlay.tsx'
@@ -15,7 +15,13 @@ import type { Scene } from './scene.ts'
 import { useZoom } from './zoom.ts'
 
 /** The diagram of one run: a canvas, with an SVG overlay for the selection. */
-export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal<Colours | null> }) {
+export function Track({
+  run,
+  colours,
+}: {
+  run: ShownRun
+  colours: ReadonlySignal<Colours | null>
+}) {
   const viewer = useViewer()
   const currentRun = useSignal(run)
   currentRun.value = run
@@ -99,8 +105,8 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
     const element = canvas.current
     if (currentScene === null || element === null) return
     const ratio = devicePixelRatio || 1
-    const [pixelWidth, pixelHeight] = [currentScene.width, currentScene.lanes.height].map((length) =>
-      Math.round(length * ratio * currentScene.colours.zoom),
+    const [pixelWidth, pixelHeight] = [currentScene.width, currentScene.lanes.height].map(
+      (length) => Math.round(length * ratio * currentScene.colours.zoom),
     )
     if (element.width !== pixelWidth || element.height !== pixelHeight)
       Object.assign(element, { width: pixelWidth, height: pixelHeight })
@@ -120,14 +126,20 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
   const hitTestEvent = (event: { clientX: number; clientY: number }): Hit | null => {
     if (scene.value === null) return null
     const { left, top } = canvas.current!.getBoundingClientRect()
-    return hitTest(scene.value, (event.clientX - left) / zoom.value, (event.clientY - top) / zoom.value)
+    return hitTest(
+      scene.value,
+      (event.clientX - left) / zoom.value,
+      (event.clientY - top) / zoom.value,
+    )
   }
   /** Zooms in at the click until the fold's messages are drawn individually. */
   const expandFold = (fold: Fold, x: number) => {
     const { from, to } = view.value
     const at = from + (x / size.value.width) * (to - from)
     const { flights, gap, types } = fold
-    const nearest = flights.findLast(({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= at)
+    const nearest = flights.findLast(
+      ({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= at,
+    )
     viewer.select(nearest?.origin ?? currentRun.value.timeline.lastAt(flights[0]!.sentAt))
     const span = (width.value * gap) / (types.length === 1 ? 90 : 30)
     animateViewTo(viewer, at - span / 2, at + span / 2)
@@ -168,7 +180,10 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
         >
           <canvas
             ref={canvas}
-            style={{ width: `${size.value.width}px`, height: `${lanes.value.height * zoom.value}px` }}
+            style={{
+              width: `${size.value.width}px`,
+              height: `${lanes.value.height * zoom.value}px`,
+            }}
             role="img"
             aria-label={`The ${run.name} run as a diagram; the panel Events has the same as a table.`}
           />

@@ -23,7 +23,8 @@ export function useZoom(
     const behaviour: ZoomBehavior<HTMLElement, unknown> = zoom<HTMLElement, unknown>()
       .clickDistance(4)
       .filter(
-        (event: Event) => !(event instanceof WheelEvent && event.shiftKey) && !(event as MouseEvent).button,
+        (event: Event) =>
+          !(event instanceof WheelEvent && event.shiftKey) && !(event as MouseEvent).button,
       )
       .on('zoom', ({ transform }: D3ZoomEvent<HTMLElement, unknown>) => {
         if (isSyncing) return

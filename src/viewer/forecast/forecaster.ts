@@ -1,8 +1,11 @@
 import { signal } from '@preact/signals'
 import type { LiveScenario } from '../../explore/recording/live-scenario.ts'
-import { FuturesWorker } from './futures-worker.ts'
-import { type FailureSample, sampleFailureProbability } from '../model/what-if/failure-probability.ts'
 import type { ShownRun } from '../model/shown-run.ts'
+import {
+  type FailureSample,
+  sampleFailureProbability,
+} from '../model/what-if/failure-probability.ts'
+import { FuturesWorker } from './futures-worker.ts'
 
 /** The estimated failure probability over the course of a run, possibly still incomplete. */
 export interface Forecast {

@@ -6,8 +6,8 @@ import {
   futuresPerSample,
   getTransitionEntry,
 } from '../model/what-if/failure-probability.ts'
-import { ForecastCurve } from './forecast-curve.tsx'
 import { useViewer } from '../viewer-context.ts'
+import { ForecastCurve } from './forecast-curve.tsx'
 
 /** Estimates, on request and in the background, when the failure became inevitable. */
 export function InevitabilityPanel() {
@@ -65,7 +65,10 @@ export function InevitabilityPanel() {
 function PassingFutureButton({ at, passingSeed }: FailureSample & { passingSeed: string }) {
   const viewer = useViewer()
   return (
-    <button type="button" onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}>
+    <button
+      type="button"
+      onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}
+    >
       See it go well
     </button>
   )

@@ -28,7 +28,10 @@ export class Axis {
   timePosition(time: Micros): number {
     if (this.kind === 'time') return time
     const next = firstAbove(this.stepTimes, time)
-    const [before, after] = [this.stepTimes[next - 1] ?? 0, this.stepTimes[next] ?? this.timeline.end]
+    const [before, after] = [
+      this.stepTimes[next - 1] ?? 0,
+      this.stepTimes[next] ?? this.timeline.end,
+    ]
     return next - 1 + (after > before ? (time - before) / (after - before) : 0)
   }
 

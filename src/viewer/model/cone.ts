@@ -20,7 +20,10 @@ export function computeCone(timeline: Timeline, selected: number): Uint8Array {
   }
   cone[selected] = ConeRelation.selected
   for (let entry = selected + 1; entry < timeline.length; entry++)
-    if (isSelectedOrFuture(cone[previous[entry]!]) || isSelectedOrFuture(cone[timeline.entryCauses[entry]!]))
+    if (
+      isSelectedOrFuture(cone[previous[entry]!]) ||
+      isSelectedOrFuture(cone[timeline.entryCauses[entry]!])
+    )
       cone[entry] = ConeRelation.future
   return cone
 }

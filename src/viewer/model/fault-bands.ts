@@ -51,8 +51,16 @@ export function computeBands(timeline: Timeline): Band[] {
     if (kind === 'crash') {
       close((band) => band.kind === 'down' && band.nodes[0] === node, from)
       const state = timeline.detail(entry) === 'removed' ? 'has gone' : 'is down'
-      open.push({ kind: 'down', label: `${nodes[node]} ${state}`, from, nodes: [node], entry, fault: null })
-    } else if (kind === 'boot') close((band) => band.kind === 'down' && band.nodes[0] === node, from)
+      open.push({
+        kind: 'down',
+        label: `${nodes[node]} ${state}`,
+        from,
+        nodes: [node],
+        entry,
+        fault: null,
+      })
+    } else if (kind === 'boot')
+      close((band) => band.kind === 'down' && band.nodes[0] === node, from)
     else if (kind === 'heal') close((band) => band.kind !== 'down', from)
     else if (kind === 'fault-end') {
       const fault = timeline.detail(entry) as Fault
@@ -64,7 +72,8 @@ export function computeBands(timeline: Timeline): Band[] {
         close((band) => band.kind === 'paused' && band.nodes[0] === nodes.indexOf(fault.node), from)
       const band = getBandKind(fault)
       if (band === null) continue
-      const sides = band === 'cut' && fault.type === 'partition' ? assignSides(fault, nodes) : undefined
+      const sides =
+        band === 'cut' && fault.type === 'partition' ? assignSides(fault, nodes) : undefined
       const affected = sides ? [...sides.keys()] : listAffectedNodes(fault, nodes)
       open.push({
         kind: band,

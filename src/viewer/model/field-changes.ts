@@ -16,7 +16,10 @@ export interface FieldChange {
 }
 
 /** A field's values over time, found by replaying the whole run once. */
-export function listFieldChanges({ timeline, rewinder }: ShownRun, { node, path }: Field): FieldChange[] {
+export function listFieldChanges(
+  { timeline, rewinder }: ShownRun,
+  { node, path }: Field,
+): FieldChange[] {
   if (rewinder === null) return []
   const changes: FieldChange[] = []
   let lastStep = -1

@@ -65,7 +65,12 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
     const closeReason = getDisconnectReason(message)
     if (closeReason === 'timed out' || closeReason === 'reset') continue
     const at = timeline.times[entry]!
-    const match = matchArrival(expected.get(`${from}>${to}`) ?? [], message, at, reason === 'cut in flight')
+    const match = matchArrival(
+      expected.get(`${from}>${to}`) ?? [],
+      message,
+      at,
+      reason === 'cut in flight',
+    )
     // Sends over a connection have no journal entry.
     const origin = reason === 'cut in flight' && match !== null ? -1 : timeline.entryCauses[entry]!
     const isDamaged = kind === 'corrupted' || (match !== null && match.message !== message)
@@ -121,7 +126,15 @@ function listExpectedArrivals(timeline: Timeline): Map<string, ExpectedArrival[]
     const duplicated = arrivals.length > 1
     // A message dropped on sending ends at its send time.
     for (const delay of arrivals.length === 0 ? [0] : arrivals)
-      link.push({ sent: index, at, arrival: at + delay, message, isDamaged, isMatched: false, duplicated })
+      link.push({
+        sent: index,
+        at,
+        arrival: at + delay,
+        message,
+        isDamaged,
+        isMatched: false,
+        duplicated,
+      })
   }
   return links
 }

@@ -38,7 +38,8 @@ export function computeLaneMarks(
       getStatus(recording.nodes[node]!, state),
     )
     const last = marks[node]!.at(-1)
-    if (status === null || (last && last.role === status.role && last.epoch === status.epoch)) continue
+    if (status === null || (last && last.role === status.role && last.epoch === status.epoch))
+      continue
     marks[node]!.push({ ...status, from: timeline.times[entry]!, entry })
   }
   return marks
@@ -86,11 +87,12 @@ export function inferStatus(state: unknown): NodeStatus | null {
  * The status of a node's only nested protocol or, if it has several, a list of those that it leads.
  */
 function getStatusFromNestedProtocols(parts: unknown): NodeStatus | null {
-  const statuses = Object.entries((parts ?? {}) as ParentState['parts']).flatMap(([kind, instances]) =>
-    Object.entries(instances).flatMap(([id, part]) => {
-      const status = inferStatus(part?.state)
-      return status === null ? [] : [{ name: id === '' ? kind : id, ...status }]
-    }),
+  const statuses = Object.entries((parts ?? {}) as ParentState['parts']).flatMap(
+    ([kind, instances]) =>
+      Object.entries(instances).flatMap(([id, part]) => {
+        const status = inferStatus(part?.state)
+        return status === null ? [] : [{ name: id === '' ? kind : id, ...status }]
+      }),
   )
   const [only] = statuses
   if (only === undefined) return null

@@ -35,7 +35,8 @@ export function listOperations(timeline: Timeline): ShownOperation[] {
     if (!operation) return []
     const returned = returns.get(index) ?? -1
     const next = nextByIndex[index]!
-    const to = returned >= 0 ? timeline.times[returned]! : next < 0 ? timeline.end : timeline.times[next]!
+    const to =
+      returned >= 0 ? timeline.times[returned]! : next < 0 ? timeline.end : timeline.times[next]!
     return {
       operation,
       node: timeline.entryNodes[invoked]!,
@@ -62,14 +63,19 @@ function findNextInvocations({ entryNodes }: Timeline, invocations: readonly num
 /** Formats as `append k1 "c.2" → ok`. */
 export function describeOperation({ input, outcome, output }: Operation): string {
   const result =
-    outcome !== 'ok' ? outcome : output === undefined || output === null ? 'ok' : formatValue(output)
+    outcome !== 'ok'
+      ? outcome
+      : output === undefined || output === null
+        ? 'ok'
+        : formatValue(output)
   return `${formatValue(input)} → ${result}`
 }
 
 function formatValue(value: unknown): string {
   const steps = formatTransaction(value)
   if (steps !== null) return steps
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return shortJson(value, 60)
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return shortJson(value, 60)
   const { f, type, ...rest } = value as Readonly<Record<string, unknown>>
   const name = f ?? type
   if (typeof name !== 'string') return shortJson(value, 60)
@@ -89,5 +95,11 @@ function formatTransaction(value: unknown): string | null {
 }
 
 function isTransaction(value: unknown): value is { readonly value: unknown } {
-  return typeof value === 'object' && value !== null && 'f' in value && value.f === 'txn' && 'value' in value
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'f' in value &&
+    value.f === 'txn' &&
+    'value' in value
+  )
 }

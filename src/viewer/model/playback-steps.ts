@@ -13,6 +13,7 @@ export function findNextPlaybackStep(
   let next = cursor + 1
   while (next < length && (times[next] === times[cursor] || isSkipped(next))) next++
   if (next >= length) return cursor
-  for (let later = next + 1; times[later] === times[next]; later++) if (!isSkipped(later)) next = later
+  for (let later = next + 1; times[later] === times[next]; later++)
+    if (!isSkipped(later)) next = later
   return next
 }

@@ -14,7 +14,9 @@ export function searchEntries(timeline: Timeline, query: string): number[] {
 }
 
 function parseQuery(query: string): string[] {
-  return [...query.toLowerCase().matchAll(/"([^"]+)"?|[^\s"]+/g)].map(([word, phrase]) => phrase ?? word)
+  return [...query.toLowerCase().matchAll(/"([^"]+)"?|[^\s"]+/g)].map(
+    ([word, phrase]) => phrase ?? word,
+  )
 }
 
 function getSearchText(timeline: Timeline): readonly string[] {

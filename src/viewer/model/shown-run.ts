@@ -20,7 +20,11 @@ export interface ShownRun {
   readonly rewinder: Rewinder | null
 }
 
-export function createShownRun(name: string, recording: Recording, live: LiveScenario | null): ShownRun {
+export function createShownRun(
+  name: string,
+  recording: Recording,
+  live: LiveScenario | null,
+): ShownRun {
   const timeline = new Timeline(recording)
   const flights = reconstructFlights(timeline)
   return {

@@ -16,12 +16,16 @@ export function BranchSummary() {
       <ol>
         {changes.map((change, index) => (
           <li key={serialize(change)}>
-            <span>{describeChange(change, viewer.runs.basePlan, viewer.runs.baseline.value.recording)}</span>
+            <span>
+              {describeChange(change, viewer.runs.basePlan, viewer.runs.baseline.value.recording)}
+            </span>
             <button
               type="button"
               aria-label="Undo this change"
               title="Undo this change"
-              onClick={() => viewer.setChanges(changes.toSpliced(index, 1), viewer.runs.showsBranch.value)}
+              onClick={() =>
+                viewer.setChanges(changes.toSpliced(index, 1), viewer.runs.showsBranch.value)
+              }
             >
               ✕
             </button>

@@ -11,7 +11,10 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
   const count = cycle.operations.length
   const getPosition = (index: number) => {
     const angle = (2 * Math.PI * index) / count - Math.PI / 2
-    return { x: width / 2 + radius * 1.4 * Math.cos(angle), y: height / 2 + radius * Math.sin(angle) }
+    return {
+      x: width / 2 + radius * 1.4 * Math.cos(angle),
+      y: height / 2 + radius * Math.sin(angle),
+    }
   }
   return (
     <figure class="cycle-graph">
@@ -66,7 +69,8 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
             shown && (
               <li key={operationIndex}>
                 <button type="button" onClick={() => viewer.select(shown.invoked)}>
-                  <b>T{index + 1}</b> {shown.operation.process}: {describeOperation(shown.operation)}
+                  <b>T{index + 1}</b> {shown.operation.process}:{' '}
+                  {describeOperation(shown.operation)}
                 </button>
               </li>
             )

@@ -18,7 +18,8 @@ export function EventTable() {
   const rows = useComputed(() => {
     const { timeline } = viewer.run.value
     const cone = viewer.display.hidesOutside.value ? viewer.cone.value : null
-    const entries = viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
+    const entries =
+      viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
     return cone === null ? entries : entries.filter((entry) => cone[entry] !== 0)
   })
   useEffect(() => {
@@ -81,7 +82,11 @@ export function EventTable() {
                 >
                   <td>{formatTime(event.at)}</td>
                   <td>
-                    <button type="button" tabIndex={isSelected ? 0 : -1} onClick={() => viewer.select(entry)}>
+                    <button
+                      type="button"
+                      tabIndex={isSelected ? 0 : -1}
+                      onClick={() => viewer.select(entry)}
+                    >
                       {describeEvent(event)}
                     </button>
                   </td>
@@ -96,7 +101,8 @@ export function EventTable() {
 }
 
 function getRowClass(kind: EventKind): string {
-  if (kind === 'violation' || kind === 'crash' || kind === 'lost' || kind === 'corrupted') return 'bad'
+  if (kind === 'violation' || kind === 'crash' || kind === 'lost' || kind === 'corrupted')
+    return 'bad'
   if (kind === 'fault' || kind === 'fault-end' || kind === 'heal') return 'fault'
   return kind === 'note' || kind === 'invoke' || kind === 'return' ? 'client' : ''
 }

@@ -15,7 +15,9 @@ export function FailureExplanation({
     <section class="told">
       <h3>{plan === null ? 'What happens' : 'The same failure, shrunk'}</h3>
       {!minimal && (
-        <p class="compare">Shrinking stopped after a few seconds; “lightcone explain” shrinks further.</p>
+        <p class="compare">
+          Shrinking stopped after a few seconds; “lightcone explain” shrinks further.
+        </p>
       )}
       <details open={script.length <= 12}>
         <summary>The script ({script.length} lines)</summary>

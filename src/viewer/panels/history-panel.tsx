@@ -1,4 +1,8 @@
-import type { DrawnCycle, DrawnLinearization, HistoryPicture } from '../../checkers/history-diagram.ts'
+import type {
+  DrawnCycle,
+  DrawnLinearization,
+  HistoryPicture,
+} from '../../checkers/history-diagram.ts'
 import { describeOperation } from '../model/operations.ts'
 import { useViewer } from '../viewer-context.ts'
 import { CycleGraph } from './cycle-graph.tsx'
@@ -39,7 +43,9 @@ export function HistoryPanel() {
         </p>
       )}
       {shown && <PartSelector picture={shown} />}
-      {shown?.linearizations[part] && <LinearizationOrder linearization={shown.linearizations[part]} />}
+      {shown?.linearizations[part] && (
+        <LinearizationOrder linearization={shown.linearizations[part]} />
+      )}
       {shown?.cycles[part] && <Cycle cycle={shown.cycles[part]} />}
       {shown === undefined && (
         <ol class="story">
@@ -111,7 +117,10 @@ function LinearizationOrder({
       </ol>
       {stuck && (
         <div class="stuck">
-          <p>Here every order gets stuck. It leaves {stuck.states.join(', or ')}, which does not allow:</p>
+          <p>
+            Here every order gets stuck. It leaves {stuck.states.join(', or ')}, which does not
+            allow:
+          </p>
           {renderOperation(stuck)}
         </div>
       )}

@@ -9,7 +9,8 @@ export function MessagesInFlight() {
   const { flightIndex, recording } = viewer.run.value
   const now = viewer.playhead.value
   const inFlight = flightIndex.at(now)
-  if (inFlight.length === 0) return <p class="empty">No message is in flight at {formatTime(now)}.</p>
+  if (inFlight.length === 0)
+    return <p class="empty">No message is in flight at {formatTime(now)}.</p>
   return (
     <ol class="flights">
       {inFlight.map((flight, index) => {

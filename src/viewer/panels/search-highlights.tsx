@@ -19,7 +19,14 @@ export function SearchHighlights({ scene }: { scene: Scene }) {
     <g class="found-marks">
       {inView.map((entry) => {
         const node = run.timeline.entryNodes[entry]!
-        return <circle key={entry} cx={entryToX(scene, entry)} cy={node < 0 ? 40 : lanes.y[node]} r="9" />
+        return (
+          <circle
+            key={entry}
+            cx={entryToX(scene, entry)}
+            cy={node < 0 ? 40 : lanes.y[node]}
+            r="9"
+          />
+        )
       })}
     </g>
   )

@@ -1,8 +1,8 @@
 import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
 import { useViewer } from '../viewer-context.ts'
-import { WatchedField } from './watched-field.tsx'
 import { StateTree } from './state-tree.tsx'
+import { WatchedField } from './watched-field.tsx'
 
 /** Each node's state at the cursor, with differences from the comparison point highlighted. */
 export function StatePanel() {

@@ -10,7 +10,15 @@ const maxItems = 12
 type WatchField = (path: readonly string[]) => void
 
 /** Renders a value as a tree, highlighting its differences from `before`. */
-export function StateTree({ value, before, watch }: { value: unknown; before: unknown; watch: WatchField }) {
+export function StateTree({
+  value,
+  before,
+  watch,
+}: {
+  value: unknown
+  before: unknown
+  watch: WatchField
+}) {
   if (listNamedChildren(value) === null) return <Leaf value={value} before={before} />
   return (
     <ul class="tree">

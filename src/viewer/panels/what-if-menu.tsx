@@ -2,8 +2,12 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
 import { describeFlight } from '../diagram/overlay.tsx'
-import { getTargetTime, listChangeOptions, type MenuTarget } from '../model/what-if/change-options.ts'
 import type { ShownRun } from '../model/shown-run.ts'
+import {
+  getTargetTime,
+  listChangeOptions,
+  type MenuTarget,
+} from '../model/what-if/change-options.ts'
 import type { Viewer } from '../viewer.ts'
 import { useViewer } from '../viewer-context.ts'
 
@@ -49,8 +53,12 @@ export function WhatIfMenu() {
     event.preventDefault()
   }
   const position = {
-    ...(x > innerWidth / 2 ? { '--right': `${innerWidth - x + 12}px` } : { '--left': `${x + 12}px` }),
-    ...(y > innerHeight / 2 ? { '--bottom': `${innerHeight - y + 12}px` } : { '--top': `${y + 12}px` }),
+    ...(x > innerWidth / 2
+      ? { '--right': `${innerWidth - x + 12}px` }
+      : { '--left': `${x + 12}px` }),
+    ...(y > innerHeight / 2
+      ? { '--bottom': `${innerHeight - y + 12}px` }
+      : { '--top': `${y + 12}px` }),
   }
   return (
     <div

@@ -27,10 +27,12 @@ export function WhatIf() {
   if (viewer.embedded.live === null)
     return (
       <p class="empty">
-        What-if changes need the scenario's code, which this page lacks. {viewer.embedded.origin.notLive}
+        What-if changes need the scenario's code, which this page lacks.{' '}
+        {viewer.embedded.origin.notLive}
       </p>
     )
-  const inject = (fault: Fault) => viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
+  const inject = (fault: Fault) =>
+    viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = duration.value === null ? {} : { lasts: duration.value }
   const removedFaults = new Set(
     viewer.runs.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])),
@@ -69,13 +71,19 @@ export function WhatIf() {
           ))}
         </select>
         <div class="choices">
-          <button type="button" onClick={() => inject({ type: 'crash', node: node.value, ...lasts })}>
+          <button
+            type="button"
+            onClick={() => inject({ type: 'crash', node: node.value, ...lasts })}
+          >
             crashes
           </button>
           <button type="button" onClick={() => inject({ type: 'restart', node: node.value })}>
             restarts
           </button>
-          <button type="button" onClick={() => inject({ type: 'pause', node: node.value, ...lasts })}>
+          <button
+            type="button"
+            onClick={() => inject({ type: 'pause', node: node.value, ...lasts })}
+          >
             is paused
           </button>
           <button type="button" onClick={() => inject({ type: 'resume', node: node.value })}>
@@ -89,17 +97,26 @@ export function WhatIf() {
           >
             is cut off
           </button>
-          <button type="button" onClick={() => inject({ type: 'wipe', node: node.value, ...lasts })}>
+          <button
+            type="button"
+            onClick={() => inject({ type: 'wipe', node: node.value, ...lasts })}
+          >
             loses its disk
           </button>
-          <button type="button" onClick={() => inject({ type: 'clockJump', node: node.value, by: 500_000 })}>
+          <button
+            type="button"
+            onClick={() => inject({ type: 'clockJump', node: node.value, by: 500_000 })}
+          >
             has its clock set 500 ms forward
           </button>
         </div>
       </fieldset>
       <fieldset>
         <legend>the network</legend>
-        <PartitionForm nodes={recording.nodes} cut={(cut) => inject({ type: 'partition', cut, ...lasts })} />
+        <PartitionForm
+          nodes={recording.nodes}
+          cut={(cut) => inject({ type: 'partition', cut, ...lasts })}
+        />
         <button type="button" onClick={() => inject({ type: 'heal' })}>
           Heal all links
         </button>
@@ -135,7 +152,8 @@ export function WhatIf() {
         <form
           onSubmit={(event) => {
             event.preventDefault()
-            if (seed.value.trim() !== '') viewer.addChange({ type: 'seed', seed: seed.value.trim() })
+            if (seed.value.trim() !== '')
+              viewer.addChange({ type: 'seed', seed: seed.value.trim() })
           }}
         >
           <input
@@ -166,7 +184,10 @@ function MessageChanges() {
         const pin = pinSentMessage(recording, flight.sent)
         return (
           <li key={`${flight.sent} ${flight.due}`}>
-            <button type="button" onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}>
+            <button
+              type="button"
+              onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}
+            >
               drop
             </button>{' '}
             <button

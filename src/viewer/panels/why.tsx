@@ -2,9 +2,9 @@ import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
 import { ConeRelation } from '../model/cone.ts'
 import { useViewer } from '../viewer-context.ts'
+import { FailureExplanation } from './failure-explanation.tsx'
 import { PlanScript } from './plan-script.tsx'
 import { Properties } from './properties.tsx'
-import { FailureExplanation } from './failure-explanation.tsx'
 
 /**
  * Explains the run: properties, the shrunk failure, the plan and the causes of the selected event.

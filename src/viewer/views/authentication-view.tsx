@@ -25,7 +25,10 @@ function ReplayWindows({ nodes }: { nodes: readonly ViewedNode[] }) {
       const refused = log.findLast(
         ({ fate, sealed }) => sealed.from === from && fate !== 'sent' && fate !== 'accepted',
       )
-      const numbers = Array.from({ length: numbersShown }, (_, offset) => highest - numbersShown + 1 + offset)
+      const numbers = Array.from(
+        { length: numbersShown },
+        (_, offset) => highest - numbersShown + 1 + offset,
+      )
       const oldest = Math.max(0, highest - endpoint.windowSize)
       return (
         <tr key={`${from} ${id}`} class={up ? '' : 'down'}>
@@ -33,11 +36,16 @@ function ReplayWindows({ nodes }: { nodes: readonly ViewedNode[] }) {
             {from} → {id}
           </th>
           {numbers.map((number) => (
-            <td key={number} class={number <= oldest ? '' : seen.includes(number) ? 'good' : 'open'}>
+            <td
+              key={number}
+              class={number <= oldest ? '' : seen.includes(number) ? 'good' : 'open'}
+            >
               {number > oldest ? number : ''}
             </td>
           ))}
-          <td class={refused ? 'bad' : ''}>{refused && `${refused.sealed.number} ${refused.fate}`}</td>
+          <td class={refused ? 'bad' : ''}>
+            {refused && `${refused.sealed.number} ${refused.fate}`}
+          </td>
         </tr>
       )
     })

@@ -23,8 +23,11 @@ function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
   const recordVersion = (key: string, version: number) =>
     latest.set(key, Math.max(version, latest.get(key) ?? 0))
   for (const state of nodes.map((node) => node.state as Database | Memcached))
-    if ('log' in state) for (const [index, { key }] of state.log.entries()) recordVersion(key, index + 1)
-    else for (const key of Object.keys({ ...state.items.byKey, ...state.leases })) recordVersion(key, 0)
+    if ('log' in state)
+      for (const [index, { key }] of state.log.entries()) recordVersion(key, index + 1)
+    else
+      for (const key of Object.keys({ ...state.items.byKey, ...state.leases }))
+        recordVersion(key, 0)
   if (latest.size === 0) return <p class="empty">No key has been asked for.</p>
   const lastWritten = [...latest].sort((a, b) => b[1] - a[1]).slice(0, keysMax)
   return (

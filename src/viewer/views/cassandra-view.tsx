@@ -38,7 +38,10 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
   return (
     <>
       <StateGrid headings={['Key', ...nodes.map(({ id }) => id)]} rows={copies} />
-      <StateGrid headings={['Node', 'In the ring', 'Considers down', 'Has hints for']} rows={members} />
+      <StateGrid
+        headings={['Node', 'In the ring', 'Considers down', 'Has hints for']}
+        rows={members}
+      />
     </>
   )
 }

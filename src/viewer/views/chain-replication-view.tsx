@@ -26,9 +26,11 @@ function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
     .flatMap(({ state }) => (state as ChainServer | ChainMaster).configuration ?? [])
     .sort((a, b) => b.number - a.number)
   const servers = nodes.filter(({ state }) => !isMaster(state))
-  if (latest === undefined || servers.length === 0) return <p class="empty">There is no chain yet.</p>
+  if (latest === undefined || servers.length === 0)
+    return <p class="empty">There is no chain yet.</p>
   const { chain, joining, number } = latest
-  const getSortKey = (id: string) => (chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001)
+  const getSortKey = (id: string) =>
+    chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001
   const acknowledged = Math.min(
     ...servers
       .filter(({ id }) => chain.includes(id))
@@ -51,7 +53,11 @@ function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function createUpdateBoxes(first: number, { applied, sent }: ChainServer, number: number): LogBox[] {
+function createUpdateBoxes(
+  first: number,
+  { applied, sent }: ChainServer,
+  number: number,
+): LogBox[] {
   const inFlight = new Map(sent.map((update) => [update.index, update.entry]))
   return Array.from({ length: Math.max(0, applied - first + 1) }, (_, offset) => {
     const index = first + offset

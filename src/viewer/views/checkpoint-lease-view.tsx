@@ -1,7 +1,7 @@
 import type { Lease } from '../../systems/checkpoint-lease/leases.ts'
 import type { CheckpointingReplica } from '../../systems/checkpoint-lease/replica.ts'
-import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /**
@@ -31,6 +31,9 @@ function CheckpointLeases({ nodes }: { nodes: readonly ViewedNode[] }) {
     }
   })
   return (
-    <StateGrid headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Knows as complete']} rows={rows} />
+    <StateGrid
+      headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Knows as complete']}
+      rows={rows}
+    />
   )
 }

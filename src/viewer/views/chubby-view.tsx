@@ -15,7 +15,11 @@ export default {
     const { master } = state as ChubbyReplica
     if (master === null) return { role: 'replica', epoch: '', strong: false }
     const isTakingOver = master.unawareCount > 0
-    return { role: isTakingOver ? 'taking over' : 'master', epoch: String(master.epoch), strong: true }
+    return {
+      role: isTakingOver ? 'taking over' : 'master',
+      epoch: String(master.epoch),
+      strong: true,
+    }
   },
   Panel: Files,
 } satisfies ProtocolView
@@ -27,7 +31,8 @@ function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
   if (latest === undefined) return <p class="empty">The cell has no master.</p>
   const master = getMaster(latest)
   const { files, sessions } = getDatabase(latest.state)
-  const formatClients = (ids: readonly SessionId[]) => ids.map((id) => sessions[id]?.client ?? id).join(' ')
+  const formatClients = (ids: readonly SessionId[]) =>
+    ids.map((id) => sessions[id]?.client ?? id).join(' ')
   return (
     <table class="grid">
       <thead>

@@ -30,7 +30,9 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
             <th scope="row" class={up ? '' : 'down'}>
               {id}
             </th>
-            <td class={countUpdates(state) < maxUpdates ? 'open' : 'good'}>{countUpdates(state)}</td>
+            <td class={countUpdates(state) < maxUpdates ? 'open' : 'good'}>
+              {countUpdates(state)}
+            </td>
             <td>{shortJson((state as CrdtReplica).data, 200)}</td>
           </tr>
         ))}

@@ -10,7 +10,9 @@ export default {
     const [suspects, dead] = ['suspect', 'faulty'].map(
       (status) => statuses.filter((other) => other === status).length,
     )
-    const role = [suspects && `suspects ${suspects}`, dead && `${dead} dead`].filter(Boolean).join(', ')
+    const role = [suspects && `suspects ${suspects}`, dead && `${dead} dead`]
+      .filter(Boolean)
+      .join(', ')
     return { role: role || 'all alive', epoch: '', strong: false }
   },
   Panel: Suspicions,
@@ -29,7 +31,9 @@ function Suspicions({ nodes }: { nodes: readonly ViewedNode[] }) {
       if (standing !== 'alive') reports.get(member)?.[standing].push(id)
   const suspected = [...reports]
     .filter(([, { up, faulty, suspect }]) => !up || faulty.length + suspect.length > 0)
-    .sort(([, a], [, b]) => b.faulty.length - a.faulty.length || b.suspect.length - a.suspect.length)
+    .sort(
+      ([, a], [, b]) => b.faulty.length - a.faulty.length || b.suspect.length - a.suspect.length,
+    )
   if (suspected.length === 0) return <p class="empty">All members are up and none is suspected.</p>
   const renderObservers = (ids: readonly string[], colour: string) => {
     const share = `${(100 * ids.length) / observers.length}%`

@@ -26,7 +26,8 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
   const [selected, select] = useState<string | null>(null)
   const states = nodes.map(({ state }) => state as StoreNode)
   const latest = states.reduce<View | null>(
-    (best, { view }) => (view !== null && (best === null || view.number > best.number) ? view : best),
+    (best, { view }) =>
+      view !== null && (best === null || view.number > best.number) ? view : best,
     null,
   )
   if (latest === null) return <p class="empty">No view has been installed.</p>
@@ -51,7 +52,10 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
             </path>
           ))}
           {keys.map((key) => {
-            const [x, y] = getRingPoint(placement.position(key) / placement.circumference, radius - thickness)
+            const [x, y] = getRingPoint(
+              placement.position(key) / placement.circumference,
+              radius - thickness,
+            )
             const owner = preferenceList(settings, latest.members, key)[0]!
             return (
               <circle
@@ -89,7 +93,9 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
         <tbody>
           {nodes.map(({ id, up }, index) => {
             const { view, cells } = states[index]!
-            const primaryKeys = keys.filter((key) => preferenceList(settings, latest.members, key)[0] === id)
+            const primaryKeys = keys.filter(
+              (key) => preferenceList(settings, latest.members, key)[0] === id,
+            )
             return (
               <tr key={id} class={up ? '' : 'down'}>
                 <th scope="row">

@@ -14,7 +14,8 @@ export default {
   kinds: ['hdfs-name-node', 'hdfs-journal-node', 'hdfs-data-node'],
   getStatus(rawState) {
     const state = rawState as NameNode | JournalNode | DataNode
-    if ('promisedEpoch' in state) return { role: 'journal', epoch: `${state.promisedEpoch}`, strong: false }
+    if ('promisedEpoch' in state)
+      return { role: 'journal', epoch: `${state.promisedEpoch}`, strong: false }
     if ('receivers' in state)
       return {
         role: Object.keys(state.receivers).length > 0 ? 'in a pipeline' : 'stores',

@@ -66,7 +66,10 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
           cells: [
             leader ?? ['none', 'bad'],
             leaderEpoch,
-            [isr.join(' '), isr.length < minIsr ? 'bad' : isr.length < replicas.length ? 'open' : 'good'],
+            [
+              isr.join(' '),
+              isr.length < minIsr ? 'bad' : isr.length < replicas.length ? 'open' : 'good',
+            ],
             elr.join(' '),
           ],
         }))}
@@ -79,12 +82,18 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
 const markerSymbols: Partial<Record<Entry['kind'], string>> = { commit: '✓', abort: '✗' }
 
 /** For a broker that is down, shows only the flushed records. */
-function createLogRow({ id, up, state }: ViewedNode, partition: string, { isr }: PartitionState): LogRow[] {
+function createLogRow(
+  { id, up, state }: ViewedNode,
+  partition: string,
+  { isr }: PartitionState,
+): LogRow[] {
   const { logs, replicas } = state as KafkaBroker
   const log = logs[partition]
   if (log === undefined) return []
   const replica = replicas[partition]
-  const [end, watermark] = up ? [log.endOffset, log.highWatermark] : [log.flushedOffset, log.flushedWatermark]
+  const [end, watermark] = up
+    ? [log.endOffset, log.highWatermark]
+    : [log.flushedOffset, log.flushedWatermark]
   const first = log.start.offset
   const boxes = new Array<LogBox | null>(end - first)
   for (const { offset, epoch, kind, key, value } of log.entries
@@ -97,7 +106,8 @@ function createLogRow({ id, up, state }: ViewedNode, partition: string, { isr }:
         isCommitted: offset < watermark,
         title: `offset ${offset}, epoch ${epoch}: ${kind === 'data' ? `${key === null ? '' : `${key} = `}${shortJson(value, 120)}` : kind}`,
       }
-  const role = replica?.role.type === 'leader' ? 'leader' : isr.includes(id) ? 'in sync' : 'out of sync'
+  const role =
+    replica?.role.type === 'leader' ? 'leader' : isr.includes(id) ? 'in sync' : 'out of sync'
   const note = replica === undefined ? 'offline' : `${role}, e${replica.metadata.leaderEpoch}`
   return [{ id, up, note: `${note}, HW ${watermark}`, first, boxes }]
 }

@@ -1,8 +1,8 @@
 import { ms } from '../../kernel/time.ts'
 import type { Queues } from '../../systems/lease-lock/queues.ts'
 import type { LeaseServer } from '../../systems/lease-lock/server.ts'
-import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /** Lease locks: holders, waiters and remaining lease times, according to the latest leader. */
@@ -24,9 +24,16 @@ function Owners({ nodes }: { nodes: readonly ViewedNode[] }) {
     owners.map((id, position): GridRow => {
       const until = getLeaderState(leader)!.leases[id]
       const remaining =
-        until === undefined ? '' : `${Math.max(0, Math.ceil((until - leader.steadyNow) / ms(1)))} ms`
+        until === undefined
+          ? ''
+          : `${Math.max(0, Math.ceil((until - leader.steadyNow) / ms(1)))} ms`
       return { id, cells: [name, position === 0 ? [token, 'good'] : 'waits', remaining] }
     }),
   )
-  return <StateGrid headings={[`Owner, as ${leader.id} has it`, 'Lock', 'Token', 'Lease left']} rows={rows} />
+  return (
+    <StateGrid
+      headings={[`Owner, as ${leader.id} has it`, 'Lock', 'Token', 'Lease left']}
+      rows={rows}
+    />
+  )
 }

@@ -80,7 +80,8 @@ function UpstreamTable({ id, state }: { id: string; state: Balancer }) {
           <th scope="row">retries</th>
           <td colSpan={4}>
             {retries}
-            {promised.budget && `, with ${tokens / 1_000_000} of ${promised.budget.tokens} tokens left`}
+            {promised.budget &&
+              `, with ${tokens / 1_000_000} of ${promised.budget.tokens} tokens left`}
           </td>
         </tr>
       </tbody>

@@ -1,7 +1,12 @@
 import type { MapReduceMaster } from '../../systems/mapreduce/state.ts'
 import { createWorkerRow, Outcomes } from './shared/batch-tables.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
-import { createProgressRow, getWorkerStatus, progressColumns, Table } from './shared/task-tables.tsx'
+import {
+  createProgressRow,
+  getWorkerStatus,
+  progressColumns,
+  Table,
+} from './shared/task-tables.tsx'
 
 /** MapReduce: the progress of map and reduce tasks, and each worker's activity. */
 export default {
@@ -12,7 +17,9 @@ export default {
 } satisfies ProtocolView
 
 function Jobs({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const master = nodes.find(({ kind }) => kind === 'mapreduce-master')?.state as MapReduceMaster | undefined
+  const master = nodes.find(({ kind }) => kind === 'mapreduce-master')?.state as
+    | MapReduceMaster
+    | undefined
   return (
     <>
       <Table

@@ -52,7 +52,9 @@ function Ballots({ nodes }: { nodes: readonly ViewedNode[] }) {
                   `${formatBallot(attempt.ballot)}, ${attempt.promises ? `${attempt.promises.length} promises` : 'phase 2'}`}
               </td>
               <td>{promised && formatBallot(promised)}</td>
-              <td>{accepted && `${formatBallot(accepted.ballot)}: ${shortJson(accepted.value, 20)}`}</td>
+              <td>
+                {accepted && `${formatBallot(accepted.ballot)}: ${shortJson(accepted.value, 20)}`}
+              </td>
               <td>
                 <b>{decided}</b>
               </td>

@@ -31,7 +31,12 @@ function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
       ],
     }
   })
-  return <StateGrid headings={['Server', 'Believed role', 'Operations', 'Pending responses']} rows={rows} />
+  return (
+    <StateGrid
+      headings={['Server', 'Believed role', 'Operations', 'Pending responses']}
+      rows={rows}
+    />
+  )
 }
 
 function getRole({ roles, starts }: PrimaryBackupServer, id: string): string {

@@ -1,7 +1,7 @@
 import type { Server } from '../../protocols/raft/state.ts'
 import type { Range } from '../../systems/ranges/range.ts'
-import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { getNestedRaftServers } from './shared/nested-raft.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 
 /** Key ranges in order, with each store's version of them. */
@@ -19,11 +19,14 @@ export default {
 
 function Ranges({ nodes }: { nodes: readonly ViewedNode[] }) {
   const stores = nodes.map(
-    ({ state }) => new Map(getNestedRaftServers(state, 'ranges').map((group) => [getRange(group).id, group])),
+    ({ state }) =>
+      new Map(getNestedRaftServers(state, 'ranges').map((group) => [getRange(group).id, group])),
   )
   const all = stores.flatMap((groups) => [...groups.values()].map(getRange))
   const absorbed = new Set(all.flatMap((range) => range.absorbed))
-  const latest = new Map(all.sort((a, b) => a.version - b.version).map((range) => [range.id, range]))
+  const latest = new Map(
+    all.sort((a, b) => a.version - b.version).map((range) => [range.id, range]),
+  )
   const rows = [...latest.values()]
     .filter(({ id, version, isOver }) => version > 0 && !isOver && !absorbed.has(id))
     .sort((a, b) => (a.start < b.start ? -1 : 1))

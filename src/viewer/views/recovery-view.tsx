@@ -21,8 +21,18 @@ function RecoveryPoints({ nodes }: { nodes: readonly ViewedNode[] }) {
     return {
       id,
       up,
-      cells: [[now.events, status === 'running' ? 'good' : 'open'], shown.join(' '), log.length, rollbacks],
+      cells: [
+        [now.events, status === 'running' ? 'good' : 'open'],
+        shown.join(' '),
+        log.length,
+        rollbacks,
+      ],
     }
   })
-  return <StateGrid headings={['Process', 'Events', 'Checkpoints at', 'Logged', 'Rollbacks']} rows={rows} />
+  return (
+    <StateGrid
+      headings={['Process', 'Events', 'Checkpoints at', 'Logged', 'Rollbacks']}
+      rows={rows}
+    />
+  )
 }

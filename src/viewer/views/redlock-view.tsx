@@ -8,13 +8,19 @@ export default {
   kinds: ['redlock-instance'],
   getStatus(state) {
     const holders = Object.values((state as Instance).keys).map(({ value }) => value)
-    return { role: holders.length === 0 ? 'no key' : `keeps ${holders.join(' ')}`, epoch: '', strong: false }
+    return {
+      role: holders.length === 0 ? 'no key' : `keeps ${holders.join(' ')}`,
+      epoch: '',
+      strong: false,
+    }
   },
   Panel: Keys,
 } satisfies ProtocolView
 
 function Keys({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const names = [...new Set(nodes.flatMap(({ state }) => Object.keys((state as Instance).keys)))].sort()
+  const names = [
+    ...new Set(nodes.flatMap(({ state }) => Object.keys((state as Instance).keys))),
+  ].sort()
   if (names.length === 0) return <p class="empty">No key is set.</p>
   return names.map((name) => {
     const holder = findHolder(name, nodes)
@@ -34,7 +40,9 @@ function Keys({ nodes }: { nodes: readonly ViewedNode[] }) {
               <tr key={node.id} class={node.up ? '' : 'down'}>
                 <th scope="row">{node.id}</th>
                 <td class={remaining <= 0 ? '' : value === holder ? 'good' : 'open'}>{value}</td>
-                <td>{value && (remaining > 0 ? formatTime(ms(Math.ceil(remaining / ms(1)))) : 'over')}</td>
+                <td>
+                  {value && (remaining > 0 ? formatTime(ms(Math.ceil(remaining / ms(1)))) : 'over')}
+                </td>
               </tr>
             )
           })}
@@ -59,7 +67,10 @@ function findHolder(name: string, nodes: readonly ViewedNode[]): string | null {
 }
 
 /** A key's value at an instance and its remaining lifetime in µs. */
-function readKey(name: string, { state, now, steadyNow }: ViewedNode): [value: string, left: Micros] {
+function readKey(
+  name: string,
+  { state, now, steadyNow }: ViewedNode,
+): [value: string, left: Micros] {
   const key = (state as Instance).keys[name]
   if (key === undefined) return ['', 0]
   const [bySteadyClock, byWallClock] = [key.until - steadyNow, key.until - now]

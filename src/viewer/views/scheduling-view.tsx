@@ -2,7 +2,12 @@ import type { ResourceManager } from '../../protocols/scheduling/resource-manage
 import { dominantShare } from '../../protocols/scheduling/resources.ts'
 import type { Scheduler } from '../../protocols/scheduling/state.ts'
 import type { ProtocolView } from './shared/protocol-view.ts'
-import { createProgressRow, getWorkerStatus, progressColumns, Table } from './shared/task-tables.tsx'
+import {
+  createProgressRow,
+  getWorkerStatus,
+  progressColumns,
+  Table,
+} from './shared/task-tables.tsx'
 
 /** A scheduler: each user's share of the cluster, and job progress. */
 export default {
@@ -28,7 +33,10 @@ function Shares({ scheduler: { users, total, sets } }: { scheduler: Scheduler })
   return (
     <>
       <Table columns={['user', 'CPUs', 'memory', 'dominant share']} rows={rows} />
-      <Table columns={['job', ...progressColumns]} rows={Object.values(sets).map(createProgressRow)} />
+      <Table
+        columns={['job', ...progressColumns]}
+        rows={Object.values(sets).map(createProgressRow)}
+      />
     </>
   )
 }

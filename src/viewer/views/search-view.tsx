@@ -38,7 +38,9 @@ function Searches({ nodes }: { nodes: readonly ViewedNode[] }) {
             <td class="open">
               waits {formatTime(root.steadyNow - since)} for{' '}
               {attempts
-                .flatMap((shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [])
+                .flatMap(
+                  (shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [],
+                )
                 .join(', ')}
             </td>
           </tr>

@@ -36,5 +36,7 @@ function Records({ nodes }: { nodes: readonly ViewedNode[] }) {
     ),
   )
   if (rows.length === 0) return <p class="empty">No snapshot has begun.</p>
-  return <StateGrid headings={['Record of', 'State', 'In flight from', 'Markers missing']} rows={rows} />
+  return (
+    <StateGrid headings={['Record of', 'State', 'In flight from', 'Markers missing']} rows={rows} />
+  )
 }

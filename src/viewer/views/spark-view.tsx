@@ -2,7 +2,13 @@ import type { SparkExecutor } from '../../systems/spark/executor.ts'
 import type { SparkDriver } from '../../systems/spark/state.ts'
 import { createWorkerRow, Outcomes } from './shared/batch-tables.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
-import { createProgressRow, getWorkerStatus, progressColumns, type Row, Table } from './shared/task-tables.tsx'
+import {
+  createProgressRow,
+  getWorkerStatus,
+  progressColumns,
+  type Row,
+  Table,
+} from './shared/task-tables.tsx'
 
 /** Spark: unfinished stages, and each executor's tasks and cached partitions. */
 export default {

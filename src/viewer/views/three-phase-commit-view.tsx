@@ -21,15 +21,21 @@ export default {
 
 function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
   const listTransactions = (state: unknown) => Object.keys((state as Site).transactions)
-  const describeStatus = (state: unknown, name: string) => formatStatus((state as Site).transactions[name])
+  const describeStatus = (state: unknown, name: string) =>
+    formatStatus((state as Site).transactions[name])
   return (
-    <TransactionTable nodes={nodes} listTransactions={listTransactions} describeStatus={describeStatus} />
+    <TransactionTable
+      nodes={nodes}
+      listTransactions={listTransactions}
+      describeStatus={describeStatus}
+    />
   )
 }
 
 function formatStatus(transaction: SiteStanding | undefined): [tone: string, text: string] {
   if (transaction === undefined) return ['', '']
-  if (!isOpen(transaction)) return transaction.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
+  if (!isOpen(transaction))
+    return transaction.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
   const { status, round, recovered } = transaction
   const label = status === 'committable' ? 'pre-committed' : '? voted yes'
   if (round) return ['open', `${label}; waits for ${round.awaits}`]

@@ -10,7 +10,10 @@ export default {
   kinds: ['coordinator', 'participant'],
   getStatus(state): NodeStatus | null {
     if (isCoordinator(state)) {
-      const [voting, committed] = [Object.keys(state.voting).length, Object.keys(state.committed).length]
+      const [voting, committed] = [
+        Object.keys(state.voting).length,
+        Object.keys(state.committed).length,
+      ]
       if (voting > 0) return { role: 'voting', epoch: '', strong: true }
       return { role: committed > 0 ? 'committing' : 'idle', epoch: '', strong: committed > 0 }
     }
@@ -24,7 +27,11 @@ export default {
 
 function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
   return (
-    <TransactionTable nodes={nodes} listTransactions={listTransactions} describeStatus={describeStatus} />
+    <TransactionTable
+      nodes={nodes}
+      listTransactions={listTransactions}
+      describeStatus={describeStatus}
+    />
   )
 }
 
@@ -45,7 +52,9 @@ function describeStatus(state: unknown, transaction: string): [tone: string, tex
     if (voting) return ['open', `${voting.yes.length} of ${voting.participants.length} voted yes`]
     const missing = state.committed[transaction]
     if (missing) return ['good', `commit; waits for ${missing.join(' ')}`]
-    const last = [...state.log, ...state.tail].findLast((record) => record.transaction === transaction)
+    const last = [...state.log, ...state.tail].findLast(
+      (record) => record.transaction === transaction,
+    )
     if (last === undefined) return ['', '']
     return last.type === 'abort' ? ['bad', '✗ abort'] : ['good', '✓ commit, done']
   }

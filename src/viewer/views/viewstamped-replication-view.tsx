@@ -12,7 +12,11 @@ export default {
   kinds: ['viewstamped-replication'],
   getStatus(state) {
     const { status, viewNumber } = state as ViewstampedReplica
-    return { role: roles[status.type], epoch: String(viewNumber), strong: status.type === 'primary' }
+    return {
+      role: roles[status.type],
+      epoch: String(viewNumber),
+      strong: status.type === 'primary',
+    }
   },
   Panel: Logs,
 } satisfies ProtocolView

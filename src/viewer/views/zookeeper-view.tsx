@@ -117,6 +117,8 @@ function getServer({ state }: ViewedNode): ZookeeperServer {
 
 /** Zab runs either standalone or nested in ZooKeeper. */
 function getZabState(state: unknown): ZabServer {
-  const { parts } = state as { readonly parts?: { readonly zab: { '': { readonly state: ZabServer } } } }
+  const { parts } = state as {
+    readonly parts?: { readonly zab: { '': { readonly state: ZabServer } } }
+  }
   return parts?.zab[''].state ?? (state as ZabServer)
 }

@@ -54,7 +54,9 @@ it('a transaction has the keywords that Elle expects, and round-trips', () => {
   }
   const lines = [...ednLinesOf([operation])]
   expect(lines[1]).toContain(':value [[:append "x" 1] [:r "x" [1]]]')
-  const asBefore = lines.map((line) => line.replaceAll(':append', '"append"').replaceAll(':r ', '"r" '))
+  const asBefore = lines.map((line) =>
+    line.replaceAll(':append', '"append"').replaceAll(':r ', '"r" '),
+  )
   for (const text of [lines, asBefore])
     expect(readHistory(text.join('\n'))).toEqual([{ ...operation, process: '0' }])
 })
@@ -82,7 +84,11 @@ it('an independent EDN parser reads the same values', () => {
   const plain = { mapAs: 'object', listAs: 'array', setAs: 'array', keywordAs: 'string' } as const
   fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
-      const operation = { process: 'a', input: { f: 'write', value }, outcome: 'indeterminate' } as const
+      const operation = {
+        process: 'a',
+        input: { f: 'write', value },
+        outcome: 'indeterminate',
+      } as const
       const [line] = ednLinesOf([{ ...operation, invoked: 0, returned: null, invokedAt: 7 }])
       const given = JSON.parse(JSON.stringify(value))
       expect(parseEDNString(line!, plain)).toEqual({
@@ -119,7 +125,11 @@ it.each([
     /:type :ok.* :value {:from "x", :to "y", :amount 6}/,
   ],
   [{ f: 'transfer', from: 'x', to: 'y', amount: 6 }, false, /:type :fail/],
-  [{ f: 'send', value: [['send', 'l', 1]] }, [['send', 'l', [0, 1]]], /:value \[\[:send "l" \[0 1\]\]\]/],
+  [
+    { f: 'send', value: [['send', 'l', 1]] },
+    [['send', 'l', [0, 1]]],
+    /:value \[\[:send "l" \[0 1\]\]\]/,
+  ],
   [{ f: 'poll', value: [['poll']] }, [['poll', { l: [] }]], /:value \[\[:poll {"l" \[\]}\]\]/],
   [{ f: 'read' }, undefined, /:type :info/],
 ])("%j that returned %j completes by Jepsen's conventions", (input, output, completion) => {
@@ -133,7 +143,12 @@ it.each<[string, Model<unknown, never, never>, Operation[], string]>([
     inSequence([{ f: 'acquire', owner: 'a' }, true], [{ f: 'release', owner: 'b' }]),
     'not-linearizable',
   ],
-  ['a wrong refusal', casRegister(), inSequence([{ f: 'cas', value: [null, 1] }, false]), 'not-linearizable'],
+  [
+    'a wrong refusal',
+    casRegister(),
+    inSequence([{ f: 'cas', value: [null, 1] }, false]),
+    'not-linearizable',
+  ],
   [
     'keys without a read',
     casRegister(),
@@ -152,7 +167,12 @@ it.each<[string, Model<unknown, never, never>, Operation[], string]>([
     inSequence([{ f: 'add', value: 1 }], [{ f: 'add', value: 1 }, 1]),
     'not-linearizable',
   ],
-  ['the result of contains', set(), inSequence([{ f: 'contains', value: true }, true]), 'not-linearizable'],
+  [
+    'the result of contains',
+    set(),
+    inSequence([{ f: 'contains', value: true }, true]),
+    'not-linearizable',
+  ],
   [
     'a read without a result',
     casRegister(),
@@ -160,7 +180,9 @@ it.each<[string, Model<unknown, never, never>, Operation[], string]>([
     'linearizable',
   ],
 ] as never)('an export keeps %s', (_what, model, original, verdict) => {
-  const exports = [ednLinesOf, jsonLinesOf].map((format) => readHistory([...format(original)].join('\n')))
+  const exports = [ednLinesOf, jsonLinesOf].map((format) =>
+    readHistory([...format(original)].join('\n')),
+  )
   for (const one of [original, ...exports])
     expect(checkLinearizability(one as History<never, never>, model).verdict).toBe(verdict)
 })

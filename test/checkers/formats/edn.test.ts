@@ -115,11 +115,15 @@ describe('an EDN text', () => {
       ),
     })).value
     fc.assert(
-      fc.property(fc.array(value, { maxLength: 6 }), fc.integer({ min: 1, max: 9 }), (values, length) => {
-        const text = values.map((each) => `{:v ${each}}`).join('\n')
-        expect(parseInChunks(text, length)).toEqual(parseInChunks(text))
-        expect(parseInChunks(`[${text}]`, length)).toEqual(parseInChunks(text))
-      }),
+      fc.property(
+        fc.array(value, { maxLength: 6 }),
+        fc.integer({ min: 1, max: 9 }),
+        (values, length) => {
+          const text = values.map((each) => `{:v ${each}}`).join('\n')
+          expect(parseInChunks(text, length)).toEqual(parseInChunks(text))
+          expect(parseInChunks(`[${text}]`, length)).toEqual(parseInChunks(text))
+        },
+      ),
     )
   })
 

@@ -14,7 +14,9 @@ function groupByClient(...times: unknown[]): string {
 }
 
 const listPositions = (text: string, order: 'file' | 'time') =>
-  readHistory(text, { order }).map(({ input, invoked, returned }) => [input.f, invoked, returned].join(' '))
+  readHistory(text, { order }).map(({ input, invoked, returned }) =>
+    [input.f, invoked, returned].join(' '),
+  )
 
 it.each([
   ['small numbers', [5, 6, 1, 2]],
@@ -23,11 +25,15 @@ it.each([
   ['ISO 8601', ['01.5', '02', '01', '01.25'].map((seconds) => `2024-05-01T10:00:${seconds}Z`)],
   [
     'two time zones',
-    ['09:00:05Z', '09:00:06Z', '11:00:01+02:00', '14:30:02+0530'].map((time) => `2024-05-01T${time}`),
+    ['09:00:05Z', '09:00:06Z', '11:00:01+02:00', '14:30:02+0530'].map(
+      (time) => `2024-05-01T${time}`,
+    ),
   ],
 ])('times in %s that go backwards are refused unless an order is given', (_unit, times) => {
   const text = groupByClient(...times)
-  expect(() => readHistory(text)).toThrow(/^line 3: time goes backwards: .* line 2\. Set the option `order`/)
+  expect(() => readHistory(text)).toThrow(
+    /^line 3: time goes backwards: .* line 2\. Set the option `order`/,
+  )
   expect(listPositions(text, 'file')).toEqual(['read 0 1', 'write 2 3'])
   expect(listPositions(text, 'time')).toEqual(['write 0 1', 'read 2 3'])
 })
@@ -47,7 +53,9 @@ it('equal times, and invocations out of order, are no reversal', () => {
 
 it('sorting needs a time on every event, and one that advances within each process', () => {
   expect(() => listPositions(groupByClient(5, 6, 1), 'time')).toThrow(/^line 4: expected a `time`/)
-  expect(() => listPositions(groupByClient(6, 5, 7, 8), 'time')).toThrow(/^line 2: .* within process 0/)
+  expect(() => listPositions(groupByClient(6, 5, 7, 8), 'time')).toThrow(
+    /^line 2: .* within process 0/,
+  )
 })
 
 it.each([

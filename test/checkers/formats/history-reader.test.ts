@@ -71,8 +71,12 @@ describe('a history', () => {
 
   it('may be empty, but a text may not', () => {
     expect(readHistory('[]')).toEqual([])
-    expect(() => readHistory(' \n')).toThrow(new UsageError('Expected a history, got an empty text.'))
-    expect(() => readHistory('[')).toThrow('line 1: expected a history as EDN, JSON or log lines, got "[".')
+    expect(() => readHistory(' \n')).toThrow(
+      new UsageError('Expected a history, got an empty text.'),
+    )
+    expect(() => readHistory('[')).toThrow(
+      'line 1: expected a history as EDN, JSON or log lines, got "[".',
+    )
     const other = { format: 'xml' } as unknown as HistoryReaderOptions
     expect(() => readHistory('', other)).toThrow("one of edn, json, log, got 'xml'")
   })
@@ -87,7 +91,11 @@ describe('a history', () => {
   })
 
   it.each<[string, string, unknown]>([
-    ['register', '0 :invoke :read nil\n0 :ok :read nil', { input: { f: 'read', value: null }, output: null }],
+    [
+      'register',
+      '0 :invoke :read nil\n0 :ok :read nil',
+      { input: { f: 'read', value: null }, output: null },
+    ],
     [
       'CAS register',
       '0 :invoke :cas [1 2]\n0 :ok :cas [1 2]',
@@ -96,7 +104,11 @@ describe('a history', () => {
     ['queue', '0 :invoke :dequeue nil\n0 :ok :dequeue 7', { input: { f: 'dequeue' }, output: 7 }],
     ['set', '0 :invoke :read nil\n0 :ok :read #{1 2}', { input: { f: 'read' }, output: [1, 2] }],
     ['counter', '0 :invoke :add 5\n0 :ok :add 5', { input: { f: 'add', value: 5 }, output: null }],
-    ['mutex', '0 :invoke :acquire nil\n0 :ok :acquire nil', { input: { f: 'acquire' }, output: null }],
+    [
+      'mutex',
+      '0 :invoke :acquire nil\n0 :ok :acquire nil',
+      { input: { f: 'acquire' }, output: null },
+    ],
     [
       'transaction',
       '0 :invoke :txn [[:w :x 1] [:r :y nil]]\n0 :ok :txn [[:w :x 1] [:r :y 2]]',
@@ -140,7 +152,10 @@ describe('a history', () => {
       { process: 2, type: 'ok', f: 'txn', value: [['r', 'x', 1]] },
     ]
     const history = readHistory(text.map((event) => JSON.stringify(event)).join('\n'))
-    expect(checkReadWriteRegister(history)).toMatchObject({ verdict: 'invalid', counts: { G1a: 1 } })
+    expect(checkReadWriteRegister(history)).toMatchObject({
+      verdict: 'invalid',
+      counts: { G1a: 1 },
+    })
   })
 })
 

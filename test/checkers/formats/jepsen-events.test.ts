@@ -4,7 +4,10 @@ import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import type { History, Operation } from '../../../src/checkers/history.ts'
 import { CONSISTENCY_MODELS } from '../../../src/checkers/isolation/consistency-model.ts'
 import type { Property } from '../../../src/checkers/property.ts'
-import { createHistoryChecker, type HistoryCheckOptions } from '../../../src/runner/history/history-models.ts'
+import {
+  createHistoryChecker,
+  type HistoryCheckOptions,
+} from '../../../src/runner/history/history-models.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { importScenario } from '../../released/scenario-hashes.ts'
 import { scenarioPaths } from '../../scenarios/scenario-paths.ts'
@@ -14,7 +17,10 @@ type Input = Record<string, unknown> & { readonly f: string }
 /**
  * Returns the `check-history` options for a property, or `null` if the command has no model for it.
  */
-function chooseQuestion({ name }: Property, history: History<Input>): Partial<HistoryCheckOptions> | null {
+function chooseQuestion(
+  { name }: Property,
+  history: History<Input>,
+): Partial<HistoryCheckOptions> | null {
   const has = (f: string) => history.some(({ input }) => input.f === f)
   const mentions = (text: string) => JSON.stringify(history).includes(text)
   if ((CONSISTENCY_MODELS as readonly string[]).includes(name))

@@ -4,14 +4,18 @@ import { JepsenLogReader } from '../../../src/checkers/formats/jepsen-log.ts'
 function parseInChunks(text: string, length = text.length) {
   const reader = new JepsenLogReader()
   const found = []
-  for (let i = 0; i < text.length; i += length) found.push(...reader.push(text.slice(i, i + length)))
+  for (let i = 0; i < text.length; i += length)
+    found.push(...reader.push(text.slice(i, i + length)))
   return [...found, ...reader.finish()]
 }
 
 describe("Jepsen's log", () => {
   it.each([
     ['0\t:invoke\t:read\tnil', { process: '0', type: 'invoke', f: 'read', value: null }],
-    ['INFO  jepsen.util - 12\t:ok\t:cas\t[3 0]', { process: '12', type: 'ok', f: 'cas', value: [3, 0] }],
+    [
+      'INFO  jepsen.util - 12\t:ok\t:cas\t[3 0]',
+      { process: '12', type: 'ok', f: 'cas', value: [3, 0] },
+    ],
     [
       '2024-05-01 10:00:00,123{GMT}\tINFO\t[jepsen worker 4] jepsen.util: 4\t:info\t:write\t:timed-out',
       { process: '4', type: 'info', f: 'write', value: 'timed-out' },
@@ -32,7 +36,10 @@ describe("Jepsen's log", () => {
         ],
       },
     ],
-    [':nemesis\t:info\t:start\tnil', { process: ':nemesis', type: 'info', f: 'start', value: null }],
+    [
+      ':nemesis\t:info\t:start\tnil',
+      { process: ':nemesis', type: 'info', f: 'start', value: null },
+    ],
     ['1 :invoke :acquire', { process: '1', type: 'invoke', f: 'acquire' }],
     ['c1 :invoke :read nil', { process: 'c1', type: 'invoke', f: 'read', value: null }],
     ['INFO - db-2/7 :ok :read 7', { process: 'db-2/7', type: 'ok', f: 'read', value: 7 }],

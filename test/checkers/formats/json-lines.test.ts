@@ -35,7 +35,8 @@ const histories: fc.Arbitrary<History> = fc
         operation.returned = position++
         operation.returnedAt = i
         if (end > 1)
-          operation.output = (operation.input as { f: string }).f === 'read' ? (end > 2 ? i : null) : null
+          operation.output =
+            (operation.input as { f: string }).f === 'read' ? (end > 2 ? i : null) : null
       }
     }
     return history

@@ -20,15 +20,34 @@ const invoke = (process: unknown, f: string, value: unknown = null): Event => ({
   f,
   value,
 })
-const ok = (process: unknown, f: string, value: unknown = null): Event => ({ process, type: 'ok', f, value })
+const ok = (process: unknown, f: string, value: unknown = null): Event => ({
+  process,
+  type: 'ok',
+  f,
+  value,
+})
 
 describe('events', () => {
   it('are paired by process, and numbered in one total order', () => {
     expect(
       pairEvents([invoke(0, 'write', 3), invoke(1, 'read'), ok(1, 'read', 3), ok(0, 'write', 3)]),
     ).toEqual([
-      { process: '0', input: { f: 'write', value: 3 }, outcome: 'ok', output: null, invoked: 0, returned: 3 },
-      { process: '1', input: { f: 'read', value: null }, outcome: 'ok', output: 3, invoked: 1, returned: 2 },
+      {
+        process: '0',
+        input: { f: 'write', value: 3 },
+        outcome: 'ok',
+        output: null,
+        invoked: 0,
+        returned: 3,
+      },
+      {
+        process: '1',
+        input: { f: 'read', value: null },
+        outcome: 'ok',
+        output: 3,
+        invoked: 1,
+        returned: 2,
+      },
     ])
   })
 
@@ -53,8 +72,20 @@ describe('events', () => {
       { process: 0, type: 'info', f: 'write', value: 'timed-out' },
     ])
     expect(history).toEqual([
-      { process: '0', input: { f: 'write', value: 4 }, outcome: 'indeterminate', invoked: 0, returned: null },
-      { process: '1', input: { f: 'write', value: 5 }, outcome: 'indeterminate', invoked: 1, returned: null },
+      {
+        process: '0',
+        input: { f: 'write', value: 4 },
+        outcome: 'indeterminate',
+        invoked: 0,
+        returned: null,
+      },
+      {
+        process: '1',
+        input: { f: 'write', value: 5 },
+        outcome: 'indeterminate',
+        invoked: 1,
+        returned: null,
+      },
     ])
   })
 
@@ -74,7 +105,12 @@ describe('events', () => {
   it('of the nemesis are left out', () => {
     const nemesis = { process: 'nemesis', type: 'info', f: 'start', value: 'n1' }
     expect(
-      pairEvents([nemesis, invoke(0, 'read'), { ...nemesis, process: ':nemesis' }, ok(0, 'read', 1)]),
+      pairEvents([
+        nemesis,
+        invoke(0, 'read'),
+        { ...nemesis, process: ':nemesis' },
+        ok(0, 'read', 1),
+      ]),
     ).toHaveLength(1)
   })
 
@@ -142,7 +178,9 @@ describe('independent keys', () => {
   it('are not inferred from the pairs of a CAS', () => {
     const pairs = [invoke(0, 'cas', [1, 2]), ok(0, 'cas', [1, 2])]
     expect(pairEvents(pairs)).toMatchObject([{ input: { f: 'cas', value: [1, 2] } }])
-    expect(pairEvents(pairs, 'independent')).toMatchObject([{ input: { f: 'cas', key: 1, value: 2 } }])
+    expect(pairEvents(pairs, 'independent')).toMatchObject([
+      { input: { f: 'cas', key: 1, value: 2 } },
+    ])
   })
 
   it('must be present if requested, and match between invocation and completion', () => {
@@ -247,18 +285,26 @@ describe("Jepsen's drain", () => {
       '0 dequeue',
     ])
     const positions = history.flatMap(({ invoked, returned }) => [invoked, returned])
-    expect([...positions].sort((a, b) => a! - b!)).toEqual(Array.from({ length: 10 }, (_, index) => index))
-    expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe('linearizable')
+    expect([...positions].sort((a, b) => a! - b!)).toEqual(
+      Array.from({ length: 10 }, (_, index) => index),
+    )
+    expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe(
+      'linearizable',
+    )
   })
 
   it('reveals a lost value', () => {
     const history = drained({ type: 'ok', value: [2] })
-    expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe('not-linearizable')
+    expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe(
+      'not-linearizable',
+    )
   })
 
   it('has no effect if it failed, and is rejected if it never returned', () => {
     expect(drained({ type: 'fail', value: null })).toHaveLength(3)
-    expect(() => drained({ type: 'info', value: null })).toThrow(/^line 5: expected the drain to complete/)
+    expect(() => drained({ type: 'info', value: null })).toThrow(
+      /^line 5: expected the drain to complete/,
+    )
     expect(() => drained({ type: 'ok', value: 7 })).toThrow(
       /^line 6: expected a drain to return a list, got 7/,
     )

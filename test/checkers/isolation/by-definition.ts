@@ -20,17 +20,23 @@ export function hasVersionOrder(history: History, cycles: Cycles, ordering: Orde
   const members = listCommitted(history)
   const effects = members.map(collectEffects)
   const size = members.length
-  const keys = [...new Set(effects.flatMap(({ reads, writes }) => [...reads.keys(), ...writes.keys()]))]
+  const keys = [
+    ...new Set(effects.flatMap(({ reads, writes }) => [...reads.keys(), ...writes.keys()])),
+  ]
   const relation = (holds: (a: number, b: number) => boolean): Relation =>
-    Array.from({ length: size }, (_, a) => Array.from({ length: size }, (_, b) => a !== b && holds(a, b)))
+    Array.from({ length: size }, (_, a) =>
+      Array.from({ length: size }, (_, b) => a !== b && holds(a, b)),
+    )
   const before = relation((a, b) => {
     const [first, second] = [members[a]!, members[b]!]
-    if (ordering === 'data' || first.returned === null || first.returned > second.invoked) return false
+    if (ordering === 'data' || first.returned === null || first.returned > second.invoked)
+      return false
     return ordering === 'real time' || first.process === second.process
   })
   const wr = relation((a, b) =>
     keys.some(
-      (key) => effects[a]!.writes.has(key) && effects[a]!.writes.get(key) === effects[b]!.reads.get(key),
+      (key) =>
+        effects[a]!.writes.has(key) && effects[a]!.writes.get(key) === effects[b]!.reads.get(key),
     ),
   )
   const writersOf = keys.map((key) =>
@@ -42,7 +48,9 @@ export function hasVersionOrder(history: History, cycles: Cycles, ordering: Orde
         ? -1
         : orders[key]!.findIndex((writer) => effects[writer]!.writes.get(keys[key]!) === value)
     const ww = relation((a, b) =>
-      keys.some((_, key) => orders[key]!.includes(a) && orders[key]!.indexOf(a) < orders[key]!.indexOf(b)),
+      keys.some(
+        (_, key) => orders[key]!.includes(a) && orders[key]!.indexOf(a) < orders[key]!.indexOf(b),
+      ),
     )
     const rw = relation((a, b) =>
       keys.some((name, key) => {
@@ -83,10 +91,12 @@ export function isSerializable(history: History, ordering: Ordering): boolean {
       const { reads, writes } = effects[next]!
       const isFirst = left.every((other) => {
         const [earlier, later] = [members[other]!, members[next]!]
-        if (ordering === 'data' || earlier.returned === null || earlier.returned > later.invoked) return true
+        if (ordering === 'data' || earlier.returned === null || earlier.returned > later.invoked)
+          return true
         return ordering === 'sessions' && earlier.process !== later.process
       })
-      if (!isFirst || [...reads].some(([key, value]) => (state.get(key) ?? null) !== value)) return false
+      if (!isFirst || [...reads].some(([key, value]) => (state.get(key) ?? null) !== value))
+        return false
       return run(
         left.filter((other) => other !== next),
         new Map([...state, ...writes]),
@@ -99,11 +109,15 @@ export function isSerializable(history: History, ordering: Ordering): boolean {
  * Brute force: whether some total commit order satisfies an axiom of Biswas and Enea. If a reader
  * reads a key from one writer, every other visible writer commits before that one.
  */
-export function hasCommitOrder(history: History, level: 'read-atomic' | 'causal' | 'prefix'): boolean {
+export function hasCommitOrder(
+  history: History,
+  level: 'read-atomic' | 'causal' | 'prefix',
+): boolean {
   const members = listCommitted(history)
   const effects = members.map(collectEffects)
   const all = [...members.keys()]
-  const findSource = (key: Json, value: Json) => effects.findIndex(({ writes }) => writes.get(key) === value)
+  const findSource = (key: Json, value: Json) =>
+    effects.findIndex(({ writes }) => writes.get(key) === value)
   const direct = members.map((first, a) =>
     members.map(
       (second, b) =>
@@ -155,7 +169,8 @@ function collectEffects(operation: Operation) {
   const writes = new Map<Json, Json>()
   for (const [f, key, value] of microOperations(operation)) {
     if (f === 'w') writes.set(key, value)
-    else if (operation.outcome === 'ok' && !reads.has(key) && !writes.has(key)) reads.set(key, value)
+    else if (operation.outcome === 'ok' && !reads.has(key) && !writes.has(key))
+      reads.set(key, value)
   }
   return { reads, writes }
 }

@@ -77,9 +77,9 @@ describe.each(checkers)('a database of %s', (data, check) => {
   })
 
   it('without conflict checks loses updates', () => {
-    expect(collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation')).toContain(
-      'lost-update',
-    )
+    expect(
+      collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation'),
+    ).toContain('lost-update')
   })
 
   it('with dirty reads has aborted, intermediate and circular reads', () => {
@@ -114,7 +114,9 @@ describe('the verdict', () => {
   })
 
   it('is valid if only a stronger level forbids the anomaly, which is still reported', () => {
-    const result = checkListAppend(concurrently('rx ay1', 'ry ax1'), { level: 'snapshot-isolation' })
+    const result = checkListAppend(concurrently('rx ay1', 'ry ax1'), {
+      level: 'snapshot-isolation',
+    })
     expect(result).toMatchObject({
       verdict: 'valid',
       ruledOut: ['repeatable-read'],
@@ -127,7 +129,10 @@ describe('the verdict', () => {
 
   it('covers session and real-time anomalies only if the level forbids them', () => {
     const stale = inSequence('p0 ax1', 'p0 rx', 'p1 rx1')
-    expect(checkListAppend(stale, { level: 'serializable' })).toMatchObject({ verdict: 'valid', counts: {} })
+    expect(checkListAppend(stale, { level: 'serializable' })).toMatchObject({
+      verdict: 'valid',
+      counts: {},
+    })
     const bySession = checkListAppend(stale, { level: 'strong-session-snapshot-isolation' })
     expect(bySession).toMatchObject({ verdict: 'invalid', counts: { 'G-single-process': 1 } })
     expect(checkListAppend(stale).level).toBe('strict-serializable')
@@ -135,7 +140,9 @@ describe('the verdict', () => {
   })
 
   it('counts every anomaly but explains only the requested number', () => {
-    const history = concurrently(...Array.from({ length: 5 }, (_, i) => [`failed ax${i}`, `rx${i}`]).flat())
+    const history = concurrently(
+      ...Array.from({ length: 5 }, (_, i) => [`failed ax${i}`, `rx${i}`]).flat(),
+    )
     const result = checkListAppend(history, { level: 'serializable', examples: 2 })
     expect(result.counts.G1a).toBe(5)
     expect(result.anomalies.filter(({ name }) => name === 'G1a')).toHaveLength(2)
@@ -155,7 +162,8 @@ describe('the verdict', () => {
           // must agree.
           const without = (models: readonly string[]) =>
             models.filter(
-              (model) => !/^(consistent-view|forward-consistent-view|update-serializable)$/.test(model),
+              (model) =>
+                !/^(consistent-view|forward-consistent-view|update-serializable)$/.test(model),
             )
           expect(without([...none.ruledOut, ...none.alsoRuledOut]).sort()).toEqual(
             without([...much.ruledOut, ...much.alsoRuledOut]).sort(),

@@ -12,7 +12,8 @@ import {
   parseConsistencyModel,
 } from '../../../src/checkers/isolation/consistency-model.ts'
 
-const boundary = (...anomalies: AnomalyName[]) => [...findWeakest(modelsRuledOutBy(anomalies))].sort()
+const boundary = (...anomalies: AnomalyName[]) =>
+  [...findWeakest(modelsRuledOutBy(anomalies))].sort()
 
 const FROM_CONSISTENT_VIEW: ConsistencyModel[] = [
   'consistent-view',
@@ -101,7 +102,9 @@ describe('the anomalies', () => {
   })
 
   it('with one anti-dependency imply those with any number', () => {
-    expect([...impliedAnomalies(['G-single'])]).toEqual(expect.arrayContaining(['G-nonadjacent', 'G2-item']))
+    expect([...impliedAnomalies(['G-single'])]).toEqual(
+      expect.arrayContaining(['G-nonadjacent', 'G2-item']),
+    )
   })
 })
 

@@ -64,7 +64,8 @@ export function runDatabase(
 
   const writtenBy = (key: string, until: number) =>
     (committed.get(key) ?? []).filter(({ at }) => at <= until).flatMap(({ values }) => values)
-  const toReadResult = (values: readonly number[]) => (data === 'lists' ? values : (values.at(-1) ?? null))
+  const toReadResult = (values: readonly number[]) =>
+    data === 'lists' ? values : (values.at(-1) ?? null)
 
   const runStep = (session: Session, [f, key, written]: Session['steps'][number]): void => {
     if (f !== 'r') {
@@ -78,7 +79,8 @@ export function runDatabase(
       return
     }
     let until = isolation === 'snapshot isolation' ? session.startTime : time
-    if (bug === 'stale read' && session.steps.every(([how]) => how === 'r')) until = Math.max(0, time - 2)
+    if (bug === 'stale read' && session.steps.every(([how]) => how === 'r'))
+      until = Math.max(0, time - 2)
     const others =
       bug === 'dirty read'
         ? sessions.flatMap((other) => (other === session ? [] : (other?.written.get(key) ?? [])))
@@ -110,7 +112,9 @@ export function runDatabase(
       if (planned === undefined) return
       next++
       const steps = planned.steps.map(({ writes, key }) =>
-        writes ? ([data === 'lists' ? 'append' : 'w', key, ++value] as const) : (['r', key, null] as const),
+        writes
+          ? ([data === 'lists' ? 'append' : 'w', key, ++value] as const)
+          : (['r', key, null] as const),
       )
       const operation = {
         process: `client ${client}`,
@@ -141,7 +145,9 @@ export function runDatabase(
     const conflicts =
       isolation === 'snapshot isolation' &&
       bug !== 'lost update' &&
-      [...session.written.keys()].some((key) => (committed.get(key)?.at(-1)?.at ?? 0) > session.startTime)
+      [...session.written.keys()].some(
+        (key) => (committed.get(key)?.at(-1)?.at ?? 0) > session.startTime,
+      )
     end(session, session.isAborted || session.doomed || conflicts ? 'failed' : 'ok')
   }
 

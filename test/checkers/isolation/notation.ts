@@ -21,7 +21,10 @@ function parseTransaction(line: string, index: number): Omit<Operation, 'invoked
       else micro.push(['r', key, value === '' ? [] : value!.split(',').map(Number)])
     }
   }
-  const input = { f: 'txn', value: micro.map(([f, key, value]) => [f, key, f === 'r' ? null : value]) }
+  const input = {
+    f: 'txn',
+    value: micro.map(([f, key, value]) => [f, key, f === 'r' ? null : value]),
+  }
   return outcome === 'ok' ? { process, input, outcome, output: micro } : { process, input, outcome }
 }
 
@@ -29,7 +32,11 @@ function parseTransaction(line: string, index: number): Omit<Operation, 'invoked
 export function concurrently(...lines: string[]): History {
   return lines.map((line, i) => {
     const parsed = parseTransaction(line, i)
-    return { ...parsed, invoked: i, returned: parsed.outcome === 'indeterminate' ? null : lines.length + i }
+    return {
+      ...parsed,
+      invoked: i,
+      returned: parsed.outcome === 'indeterminate' ? null : lines.length + i,
+    }
   })
 }
 
@@ -37,12 +44,20 @@ export function concurrently(...lines: string[]): History {
 export function inSequence(...lines: string[]): History {
   return lines.map((line, i) => {
     const parsed = parseTransaction(line, i)
-    return { ...parsed, invoked: 2 * i, returned: parsed.outcome === 'indeterminate' ? null : 2 * i + 1 }
+    return {
+      ...parsed,
+      invoked: 2 * i,
+      returned: parsed.outcome === 'indeterminate' ? null : 2 * i + 1,
+    }
   })
 }
 
-/** Transactions with the positions of their invocations and returns, each in a process of its own. */
-export function during(...entries: (readonly [invoked: number, returned: number, line: string])[]): History {
+/**
+ * Transactions with the positions of their invocations and returns, each in a process of its own.
+ */
+export function during(
+  ...entries: (readonly [invoked: number, returned: number, line: string])[]
+): History {
   return entries
     .map(([invoked, returned, line], i) => ({ ...parseTransaction(line, i), invoked, returned }))
     .sort((a, b) => a.invoked - b.invoked)

@@ -40,7 +40,10 @@ export function generateRegisterHistory(seed: number, size: Size): Operation[] {
   const latest = new Map<number, number>()
   const remaining = [...plans.keys()]
   while (remaining.length > 0) {
-    const [plan] = remaining.splice(size.isTimely ? remaining.length - 1 : upTo(remaining.length), 1)
+    const [plan] = remaining.splice(
+      size.isTimely ? remaining.length - 1 : upTo(remaining.length),
+      1,
+    )
     found.set(plan!, new Map(latest))
     for (const { key, value } of plans[plan!]!) if (value !== null) latest.set(key, value)
   }
@@ -67,7 +70,10 @@ export function generateRegisterHistory(seed: number, size: Size): Operation[] {
         }
         return [value === null ? 'r' : 'w', `k${key}`, state.get(key)!]
       })
-      const input = { f: 'txn', value: output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]) }
+      const input = {
+        f: 'txn',
+        value: output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]),
+      }
       const invocation = { process, input, output, invoked: position++, returned: null }
       history.push({ ...invocation, outcome: 'ok' })
       inFlight.set(process, history.at(-1)!)
@@ -77,6 +83,11 @@ export function generateRegisterHistory(seed: number, size: Size): Operation[] {
     if ((seed + i) % 11 > 0) return operation
     // Make this one indeterminate.
     const { output: _output, ...rest } = operation
-    return { ...rest, process: `${operation.process}-${i}`, outcome: 'indeterminate', returned: null }
+    return {
+      ...rest,
+      process: `${operation.process}-${i}`,
+      outcome: 'indeterminate',
+      returned: null,
+    }
   })
 }

@@ -28,8 +28,14 @@ describe('a parsed history', () => {
       { input: { f: 'txn', value: [['w', 'x', 1]] } },
       /to be \['r', key, value\] or \['append', key, value\], got \["w","x",1\]\.$/,
     ],
-    [{ input: { f: 'txn', value: [['r']] } }, /every micro-operation of operation 0 .* got \["r"\]\.$/],
-    [{ outcome: 'ok', returned: 1, output: [['r', 'x', 3]] }, /to read a list or null, got \["r","x",3\]\.$/],
+    [
+      { input: { f: 'txn', value: [['r']] } },
+      /every micro-operation of operation 0 .* got \["r"\]\.$/,
+    ],
+    [
+      { outcome: 'ok', returned: 1, output: [['r', 'x', 3]] },
+      /to read a list or null, got \["r","x",3\]\.$/,
+    ],
   ])('rejects %j with a specific message', (fields, message) => {
     expect(() => parseTransactions([operation(fields)], 'append')).toThrow(message)
     expect(() => parseTransactions([operation(fields)], 'append')).toThrow(UsageError)

@@ -23,7 +23,10 @@ it('an element that was added and appears in the final read is stable', () => {
 
 it.each([
   ['once it was added', [...added, ...read('[]')]],
-  ['once it was read, whatever became of its add', ['0 invoke add 7', ...read('[7]'), ...read('[]')]],
+  [
+    'once it was read, whatever became of its add',
+    ['0 invoke add 7', ...read('[7]'), ...read('[]')],
+  ],
 ])('an element is lost if it stays missing %s', (_when, events) => {
   const { verdict, explanation } = checkEvents(events)
   expect(verdict).toBe('invalid')
@@ -54,6 +57,8 @@ it('elements of one set are not missing from another (independent keys)', () => 
     `1 ok read [${key} ${elements}]`,
   ]
   const events = ['0 invoke add [1 7]', '0 ok add [1 7]', '0 invoke add [2 7]', '0 ok add [2 7]']
-  expect(checkEvents([...events, ...read('1', '[7]'), ...read('2', '[7]')], true).verdict).toBe('valid')
+  expect(checkEvents([...events, ...read('1', '[7]'), ...read('2', '[7]')], true).verdict).toBe(
+    'valid',
+  )
   expect(checkEvents([...events, ...read('1', '[7]'), ...read('2', '[]')]).verdict).toBe('invalid')
 })

@@ -6,7 +6,8 @@ function liftToAllKeys<Input, Output>(
   model: Model<unknown, Input, Output>,
 ): Model<ReadonlyMap<unknown, unknown>, Input, Output> {
   // A set, and registers that are written together, are one object whatever their keys.
-  const getKey = (input: Input) => (['set', 'multi-register'].includes(model.name) ? '' : model.key?.(input))
+  const getKey = (input: Input) =>
+    ['set', 'multi-register'].includes(model.name) ? '' : model.key?.(input)
   const getState = (states: ReadonlyMap<unknown, unknown>, input: Input) =>
     states.has(getKey(input)) ? states.get(getKey(input)) : model.initial()
   return {
@@ -32,7 +33,9 @@ export function isLinearizableByDefinition<Input, Output>(
 ): boolean {
   const model = liftToAllKeys(objectModel)
   type State = ReadonlyMap<unknown, unknown>
-  const operations = history.filter(({ outcome }) => outcome !== 'failed' || model.mayFail !== undefined)
+  const operations = history.filter(
+    ({ outcome }) => outcome !== 'failed' || model.mayFail !== undefined,
+  )
   const extend = (state: State, left: readonly Operation<Input, Output>[]): boolean =>
     left.every(({ outcome }) => outcome === 'indeterminate') ||
     left.some((next) => {
@@ -63,15 +66,21 @@ export function precedes(a: Operation, b: Operation): boolean {
   return a.returned !== null && a.returned < b.invoked
 }
 
-/** Whether `order` is a linearization of `history`, leaving out at most indeterminate operations. */
+/**
+ * Whether `order` is a linearization of `history`, leaving out at most indeterminate operations.
+ */
 export function isLinearizationOf<State, Input, Output>(
   order: readonly Operation<Input, Output>[],
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
 ): boolean {
   const present = new Set(order)
-  const complete = history.every((operation) => present.has(operation) || operation.outcome !== 'ok')
-  const ordered = order.every((later, i) => !order.slice(0, i).some((earlier) => precedes(later, earlier)))
+  const complete = history.every(
+    (operation) => present.has(operation) || operation.outcome !== 'ok',
+  )
+  const ordered = order.every(
+    (later, i) => !order.slice(0, i).some((earlier) => precedes(later, earlier)),
+  )
   let state: State | typeof impossible = model.initial()
   for (const operation of order) if (state !== impossible) state = apply(model, state, operation)
   return complete && ordered && present.size === order.length && state !== impossible

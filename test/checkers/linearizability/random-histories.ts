@@ -4,7 +4,10 @@ import type { Model } from '../../../src/checkers/linearizability/model.ts'
 import { type CasRegisterInput, casRegister } from '../../../src/checkers/models/cas-register.ts'
 import { counter } from '../../../src/checkers/models/counter.ts'
 import { type KeyValueInput, keyValue } from '../../../src/checkers/models/key-value.ts'
-import { type MultiRegisterOutput, multiRegister } from '../../../src/checkers/models/multi-register.ts'
+import {
+  type MultiRegisterOutput,
+  multiRegister,
+} from '../../../src/checkers/models/multi-register.ts'
 import { type MutexInput, mutex } from '../../../src/checkers/models/mutex.ts'
 import { queue } from '../../../src/checkers/models/queue.ts'
 import { register } from '../../../src/checkers/models/register.ts'
@@ -92,7 +95,8 @@ function locks({ f, key: lock, owner }: MutexInput, holders: Map<unknown, string
     holders.set(lock, owner ?? true)
     return true
   }
-  if (holder === undefined || (owner !== undefined && holder !== true && holder !== owner)) return undefined
+  if (holder === undefined || (owner !== undefined && holder !== true && holder !== owner))
+    return undefined
   holders.delete(lock)
   return true
 }
@@ -106,7 +110,13 @@ const locking = fc.record(
 /** Every model, with variants that take different paths through the checker. */
 export const subjects: readonly Subject[] = [
   subject('register', register(), fc.oneof(read, write), registerOutputs, registers),
-  subject('cas-register', casRegister(), fc.oneof(read, write, cas, cas), registerOutputs, registers),
+  subject(
+    'cas-register',
+    casRegister(),
+    fc.oneof(read, write, cas, cas),
+    registerOutputs,
+    registers,
+  ),
   subject(
     'cas-register whose failures are observed',
     casRegister({ failures: 'observed' }),
@@ -138,7 +148,11 @@ export const subjects: readonly Subject[] = [
     keyValue({ initial: '' }),
     fc.oneof(
       read,
-      fc.record({ f: fc.constant('append' as const), key, value: fc.constantFrom('', 'a', 'ab', 'b') }),
+      fc.record({
+        f: fc.constant('append' as const),
+        key,
+        value: fc.constantFrom('', 'a', 'ab', 'b'),
+      }),
     ),
     fc.constantFrom('', 'a', 'ab', 'aba', 'b', 'ba'),
     keyValues(''),
@@ -211,10 +225,16 @@ export const subjects: readonly Subject[] = [
     ),
   ),
   ...(['ignored', 'observed'] as const).map((failures) =>
-    subject(`mutex whose failures are ${failures}`, mutex({ failures }), locking, fc.boolean(), () => {
-      const holders = new Map<unknown, string | true>()
-      return (input) => locks(input, holders)
-    }),
+    subject(
+      `mutex whose failures are ${failures}`,
+      mutex({ failures }),
+      locking,
+      fc.boolean(),
+      () => {
+        const holders = new Map<unknown, string | true>()
+        return (input) => locks(input, holders)
+      },
+    ),
   ),
   subject(
     'multi-register',
@@ -290,7 +310,8 @@ export function histories(
       const result = invoke(input)
       if (drawn === 'indeterminate')
         return [{ process: `p${i}`, input, outcome: drawn, ...times, returned: null }]
-      if (result === undefined) return lies ? [{ process: `p${i}`, input, outcome: drawn, ...times }] : []
+      if (result === undefined)
+        return lies ? [{ process: `p${i}`, input, outcome: drawn, ...times }] : []
       return [
         {
           process: `p${i}`,
@@ -305,7 +326,10 @@ export function histories(
   })
 }
 
-/** The same history with positions 0, 1, 2, …, ties broken by the order of the list, and ordered by invocation. */
+/**
+ * The same history with positions 0, 1, 2, …, ties broken by the order of the list, and ordered by
+ * invocation.
+ */
 function renumberEvents(operations: readonly Operation[]): Operation[] {
   const events = operations.flatMap(({ invoked, returned }, i) => [
     { at: invoked, i, returns: false },

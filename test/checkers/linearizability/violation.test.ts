@@ -77,8 +77,26 @@ describe.each(subjects)('$name', (subject) => {
 
 test('a check that is stopped right after its verdict does not blame the wrong operation', () => {
   const events = [
-    ['7 i cas 1,1', '6 i write 2', '6 o', '4 i cas 0,3', '8 i write 1', '8 o', '10 i write 3', '10 o'],
-    ['11 i write 4', '3 i write 0', '0 i write 1', '5 i read', '14 i cas 3,0', '13 i write 4', '3 o', '14 o'],
+    [
+      '7 i cas 1,1',
+      '6 i write 2',
+      '6 o',
+      '4 i cas 0,3',
+      '8 i write 1',
+      '8 o',
+      '10 i write 3',
+      '10 o',
+    ],
+    [
+      '11 i write 4',
+      '3 i write 0',
+      '0 i write 1',
+      '5 i read',
+      '14 i cas 3,0',
+      '13 i write 4',
+      '3 o',
+      '14 o',
+    ],
     [
       '0 o',
       '13 o',
@@ -95,7 +113,12 @@ test('a check that is stopped right after its verdict does not blame the wrong o
   ].flat()
   const history: Operation<CasRegisterInput>[] = []
   for (const [position, event] of events.entries()) {
-    const [process, what, f, argument] = event.split(' ') as [string, string, CasRegisterInput['f'], string?]
+    const [process, what, f, argument] = event.split(' ') as [
+      string,
+      string,
+      CasRegisterInput['f'],
+      string?,
+    ]
     const value = argument?.includes(',') ? argument.split(',').map(Number) : Number(argument)
     const at = history.findIndex((operation) => operation.process === process)
     if (what === 'i')
@@ -106,7 +129,13 @@ test('a check that is stopped right after its verdict does not blame the wrong o
         invoked: position,
         returned: null,
       })
-    else history[at] = { ...history[at]!, outcome: 'ok', output: f ? Number(f) : null, returned: position }
+    else
+      history[at] = {
+        ...history[at]!,
+        outcome: 'ok',
+        output: f ? Number(f) : null,
+        returned: position,
+      }
   }
   let calls = 0
   const result = checkLinearizability(history, casRegister(), { stop: () => calls++ > 0 })

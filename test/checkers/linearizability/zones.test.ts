@@ -29,7 +29,8 @@ const histories: fc.Arbitrary<Operation[]> = fc
       // Without some plausible outputs, hardly any history would be linearizable.
       const value: number | null = plausible || found < 6 ? last : found
       if (f !== 'read') last = i
-      const input = f === 'read' ? { f } : f === 'write' ? { f, value: i } : { f, value: [value, i] }
+      const input =
+        f === 'read' ? { f } : f === 'write' ? { f, value: i } : { f, value: [value, i] }
       events.push({ at: 10 * i, i }, ...(indeterminate ? [] : [{ at: 10 * i + length, i: ~i }]))
       return {
         process: `p${i}`,

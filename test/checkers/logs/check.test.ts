@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import { checkLogs, type LogOptions } from '../../../src/checkers/logs/check.ts'
 
-/** Operations one after the other, such as `1 ok txn [[:send :x 1]] [[:send :x [0 1]]]`, in Jepsen's notation. */
+/**
+ * Operations one after the other, such as `1 ok txn [[:send :x 1]] [[:send :x [0 1]]]`, in Jepsen's
+ * notation.
+ */
 function checkOperations(operations: readonly (readonly unknown[])[], options: LogOptions = {}) {
   const lines = operations.flatMap(([process, type, f, given, returned = given]) => [
     `{:process ${process}, :type :invoke, :f :${f}, :value ${given}}`,
@@ -21,11 +24,16 @@ const sent = (count: number) => Array.from({ length: count }, (_, value) => send
 describe('logs', () => {
   it('are intact if each client polls everything that was sent, in order', () => {
     const operations = [...sent(4), poll(1, '[0 0]', '[1 1]'), poll(1), poll(1, '[2 2]', '[3 3]')]
-    expect(checkOperations(operations, { drained: true })).toEqual({ verdict: 'valid', anomalies: [] })
+    expect(checkOperations(operations, { drained: true })).toEqual({
+      verdict: 'valid',
+      anomalies: [],
+    })
   })
 
   it('may have gaps in their offsets', () => {
-    expect(checkOperations([send(0, 1, 3), send(0, 2, 9), poll(1, '[3 1]', '[9 2]')]).verdict).toBe('valid')
+    expect(checkOperations([send(0, 1, 3), send(0, 2, 9), poll(1, '[3 1]', '[9 2]')]).verdict).toBe(
+      'valid',
+    )
   })
 
   it.each([
@@ -37,7 +45,11 @@ describe('logs', () => {
     ['duplicate', [send(0, 1), poll(1, '[1 1]', '[2 1]')], '1 appears in x at 1, 2.'],
     ['lost-write', [...sent(3), poll(1, '[0 0]', '[2 2]')], 'sent 1 at 1 to x, and nobody got it'],
     ['garbage-read', [send(0, 1), poll(1, '[1 1]', '[2 7]')], 'got 7 at 2 of x, which nobody sent'],
-    ['G1a', [[0, 'fail', 'send', '[[:send :x 1]]'], poll(1, '[0 1]')], 'though its send had failed'],
+    [
+      'G1a',
+      [[0, 'fail', 'send', '[[:send :x 1]]'], poll(1, '[0 1]')],
+      'though its send had failed',
+    ],
     [
       'precommitted-read',
       [[0, 'ok', 'txn', '[[:send :x 1] [:poll]]', '[[:send :x [0 1]] [:poll {:x [[0 1]]}]]']],
@@ -48,8 +60,16 @@ describe('logs', () => {
       [...sent(2), poll(1, '[0 0]', '[1 1]'), poll(1, '[1 1]')],
       'got 1 at 1 of x after 1 at 1',
     ],
-    ['poll-skip', [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]'), poll(1, '[2 2]')], 'the first 1 at 1'],
-    ['int-nonmonotonic-poll', [...sent(2), poll(1, '[1 1]', '[0 0]')], 'got 0 at 0 of x after 1 at 1'],
+    [
+      'poll-skip',
+      [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]'), poll(1, '[2 2]')],
+      'the first 1 at 1',
+    ],
+    [
+      'int-nonmonotonic-poll',
+      [...sent(2), poll(1, '[1 1]', '[0 0]')],
+      'got 0 at 0 of x after 1 at 1',
+    ],
     ['int-poll-skip', [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]', '[2 2]')], 'passed over 1'],
     [
       'nonmonotonic-send',
@@ -69,14 +89,24 @@ describe('logs', () => {
     expect(verdict).toBe('invalid')
     const found = anomalies.find((anomaly) => anomaly.name === name)
     expect(found?.examples[0]).toContain(message)
-    expect(checkOperations(operations, { allow: anomalies.map((anomaly) => anomaly.name) }).verdict).toBe(
-      'valid',
-    )
+    expect(
+      checkOperations(operations, { allow: anomalies.map((anomaly) => anomaly.name) }).verdict,
+    ).toBe('valid')
   })
 
   it('may interleave other records with the sends of a transaction', () => {
-    const both = [0, 'ok', 'txn', '[[:send :x 1] [:send :x 3]]', '[[:send :x [1 1]] [:send :x [3 3]]]']
-    const { verdict, anomalies } = checkOperations([both, send(2, 2), poll(1, '[1 1]', '[2 2]', '[3 3]')])
+    const both = [
+      0,
+      'ok',
+      'txn',
+      '[[:send :x 1] [:send :x 3]]',
+      '[[:send :x [1 1]] [:send :x [3 3]]]',
+    ]
+    const { verdict, anomalies } = checkOperations([
+      both,
+      send(2, 2),
+      poll(1, '[1 1]', '[2 2]', '[3 3]'),
+    ])
     expect(verdict).toBe('valid')
     expect(anomalies.map(({ name }) => name)).toEqual(['int-send-skip'])
   })

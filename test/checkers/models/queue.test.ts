@@ -11,7 +11,10 @@ import { isLinearizableByDefinition, isLinearizationOf } from '../linearizabilit
 
 type QueueOperation = Operation<QueueInput, QueueOutput>
 
-/** Up to four enqueues of different values and four dequeues of any of them or of nothing, in random intervals. */
+/**
+ * Up to four enqueues of different values and four dequeues of any of them or of nothing, in random
+ * intervals.
+ */
 const histories: fc.Arbitrary<QueueOperation[]> = fc
   .record({
     enqueues: fc.array(fc.boolean(), { maxLength: 4 }),
@@ -25,7 +28,10 @@ const histories: fc.Arbitrary<QueueOperation[]> = fc
       const [a, b] = [order[2 * operations.length]!, order[2 * operations.length + 1]!]
       // Narrow intervals overlap less, which gives more precedence constraints.
       const invoked = 2 * Math.min(a, b)
-      return { invoked, returned: isNarrow ? Math.min(2 * Math.max(a, b), invoked + 5) : 2 * Math.max(a, b) }
+      return {
+        invoked,
+        returned: isNarrow ? Math.min(2 * Math.max(a, b), invoked + 5) : 2 * Math.max(a, b),
+      }
     }
     enqueues.forEach((isSure, value) => {
       const { invoked, returned } = interval()
@@ -40,7 +46,13 @@ const histories: fc.Arbitrary<QueueOperation[]> = fc
       })
     })
     dequeues.forEach((output, i) => {
-      operations.push({ process: `d${i}`, input: { f: 'dequeue' }, outcome: 'ok', output, ...interval() })
+      operations.push({
+        process: `d${i}`,
+        input: { f: 'dequeue' },
+        outcome: 'ok',
+        output,
+        ...interval(),
+      })
     })
     return operations.sort((a, b) => a.invoked - b.invoked)
   })
@@ -53,7 +65,8 @@ test('the queue decision procedure matches the definition for unique values, and
       const settled = decideByOrder(history)!
       expect(settled.linearizable).toBe(isLinearizableByDefinition(history, model))
       seen[settled.linearizable ? 'yes' : 'no']++
-      if (settled.linearizable) expect(isLinearizationOf(settled.order(), history, model)).toBe(true)
+      if (settled.linearizable)
+        expect(isLinearizationOf(settled.order(), history, model)).toBe(true)
     }),
     { numRuns: cases(5000) },
   )
@@ -84,7 +97,9 @@ test('the dequeues of a drain are linearized in order, regardless of interleavin
       const positions = spread.flatMap(({ invoked, returned }) =>
         returned === null ? invoked : [invoked, returned],
       )
-      const places = new Map(positions.sort((a, b) => a - b).map((position, index) => [position, index]))
+      const places = new Map(
+        positions.sort((a, b) => a - b).map((position, index) => [position, index]),
+      )
       const history = spread.map((operation) => ({
         ...operation,
         invoked: places.get(operation.invoked)!,
@@ -94,7 +109,8 @@ test('the dequeues of a drain are linearized in order, regardless of interleavin
       const expected = isLinearizableByDefinition(history, model)
       const settled = decideByOrder(history)!
       expect(settled.linearizable).toBe(expected)
-      if (settled.linearizable) expect(isLinearizationOf(settled.order(), history, model)).toBe(true)
+      if (settled.linearizable)
+        expect(isLinearizationOf(settled.order(), history, model)).toBe(true)
       const searched = checkLinearizability(history, { ...queue(), settle: () => undefined })
       expect(searched.verdict).toBe(expected ? 'linearizable' : 'not-linearizable')
       seen[expected ? 'yes' : 'no']++

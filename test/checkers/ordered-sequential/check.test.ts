@@ -44,7 +44,10 @@ const indeterminate: Partial<OperationSpec> = { outcome: 'indeterminate', output
 it.each([
   ['a read may be old', [write('a', 1, 1), write('a', 2, 2), read('b', 1, 1), read('b', 2, 2)]],
   ['a read shows what its client wrote', [write('a', 1, 1), read('a', 1, 1)]],
-  ['before the first write there is nothing', [read('b', null, 0), write('a', 1, 1), read('b', null, 0)]],
+  [
+    'before the first write there is nothing',
+    [read('b', null, 0), write('a', 1, 1), read('b', null, 0)],
+  ],
   [
     'a write whose answer was lost may show',
     [write('a', 1, 1), write('b', 2, 0, indeterminate), read('c', 2, 5), read('c', 2, 6)],
@@ -109,7 +112,10 @@ it.each([
   ],
   [
     'a condition did not hold',
-    [write('a', 1, 1), { process: 'b', input: { f: 'cas', key: '/a', value: [5, 6] }, output: { zxid: 2 } }],
+    [
+      write('a', 1, 1),
+      { process: 'b', input: { f: 'cas', key: '/a', value: [5, 6] }, output: { zxid: 2 } },
+    ],
     'cas 1 (process b, zxid 2) found 5 at /a, which held 1',
   ],
 ])('it is a violation if %s', (_case, operations, message) => {
@@ -136,7 +142,7 @@ it('several keys are written at once', () => {
 })
 
 it('a response must have a zxid', () => {
-  expect(() => checkOperations({ process: 'b', input: { f: 'read', key: '/a' }, output: 1 })).toThrow(
-    '{ zxid: 7 }, got 1',
-  )
+  expect(() =>
+    checkOperations({ process: 'b', input: { f: 'read', key: '/a' }, output: 1 }),
+  ).toThrow('{ zxid: 7 }, got 1')
 })

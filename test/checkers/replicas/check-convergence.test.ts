@@ -14,11 +14,12 @@ const checkReads = (...outputs: readonly unknown[]) =>
   )
 
 it('after the same updates, in whatever order, replicas show the same state', () => {
-  expect(checkReads({ updates: ['a', 'b'], state: 2 }, { updates: ['b', 'a', 'b'], state: 2 }).verdict).toBe(
-    'valid',
-  )
   expect(
-    checkReads({ updates: { a: 1, b: 2 }, state: 2 }, { updates: { b: 2, a: 1 }, state: 2 }).verdict,
+    checkReads({ updates: ['a', 'b'], state: 2 }, { updates: ['b', 'a', 'b'], state: 2 }).verdict,
+  ).toBe('valid')
+  expect(
+    checkReads({ updates: { a: 1, b: 2 }, state: 2 }, { updates: { b: 2, a: 1 }, state: 2 })
+      .verdict,
   ).toBe('valid')
   const { verdict, explanation } = checkReads(
     { updates: ['a', 'b'], state: 2 },
@@ -31,7 +32,9 @@ it('after the same updates, in whatever order, replicas show the same state', ()
 })
 
 it('states may differ after different updates, which gives unknown', () => {
-  expect(checkReads({ updates: ['a'], state: 1 }, { updates: ['a', 'b'], state: 2 }).verdict).toBe('unknown')
+  expect(checkReads({ updates: ['a'], state: 1 }, { updates: ['a', 'b'], state: 2 }).verdict).toBe(
+    'unknown',
+  )
 })
 
 it('a read must return the applied updates', () => {

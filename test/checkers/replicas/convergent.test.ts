@@ -12,21 +12,24 @@ interface Add {
 }
 
 /** Sums the amounts that it receives. With `bad`, an amount of 2 doubles the sum instead. */
-const replica = defineNode<{ taken: number[]; sum: number }, Add, { bad: boolean }, 'add'>('replica', {
-  initial: () => ({ taken: [], sum: 0 }),
-  boot: (_state, ctx) => ctx.after([ms(1), ms(50)], 'add'),
-  timeout: {
-    add(_state, ctx) {
-      ctx.broadcast({ type: 'add', amount: Number(ctx.self.slice(1)) }, ctx.nodes)
+const replica = defineNode<{ taken: number[]; sum: number }, Add, { bad: boolean }, 'add'>(
+  'replica',
+  {
+    initial: () => ({ taken: [], sum: 0 }),
+    boot: (_state, ctx) => ctx.after([ms(1), ms(50)], 'add'),
+    timeout: {
+      add(_state, ctx) {
+        ctx.broadcast({ type: 'add', amount: Number(ctx.self.slice(1)) }, ctx.nodes)
+      },
+    },
+    on: {
+      add(state, { amount }, ctx) {
+        state.taken.push(amount)
+        state.sum = ctx.options.bad && amount === 2 ? state.sum * 2 : state.sum + amount
+      },
     },
   },
-  on: {
-    add(state, { amount }, ctx) {
-      state.taken.push(amount)
-      state.sum = ctx.options.bad && amount === 2 ? state.sum * 2 : state.sum + amount
-    },
-  },
-})
+)
 
 const runReplicas = (bad: boolean) => {
   const sums = convergent('sums agree', replica, {

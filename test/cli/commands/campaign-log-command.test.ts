@@ -3,7 +3,11 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { summarizeLog } from '../../../src/cli/output/campaign-log-summary.ts'
 import { createLogCharts } from '../../../src/cli/pages/campaign-log-page.ts'
-import { appendEntries, type LogEntry, readCampaignLog } from '../../../src/runner/campaign-log/log-file.ts'
+import {
+  appendEntries,
+  type LogEntry,
+  readCampaignLog,
+} from '../../../src/runner/campaign-log/log-file.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand
@@ -22,7 +26,14 @@ function night(day: number, code: string, properties: string[], situations: numb
       code,
       engine: '1',
     },
-    ...{ strategy: 'random', games: 0, events: 1, hash: `${day}`, situations, failed: properties.length },
+    ...{
+      strategy: 'random',
+      games: 0,
+      events: 1,
+      hash: `${day}`,
+      situations,
+      failed: properties.length,
+    },
     seeds: [{ first: 1_000 * day, last: 1_000 * day + 999 }],
     failures: properties.map((property) => ({ property, seed: `${1_000 * day}`, count: 1 })),
   }
@@ -51,7 +62,9 @@ it("compares with last night's run even if it ended less than a day ago", () => 
 })
 
 it('does not report a failure as gone if there was no recent run', () => {
-  expect(summarizeLog(nights, Date.parse('2020-02-01T00:00:00Z'))).toMatchObject([{ seeds: 0, failures: [] }])
+  expect(summarizeLog(nights, Date.parse('2020-02-01T00:00:00Z'))).toMatchObject([
+    { seeds: 0, failures: [] },
+  ])
 })
 
 it('charts failures, coverage and speed, excluding the time between runs', () => {
@@ -76,7 +89,10 @@ it('skips a truncated line and deduplicates entries', async () => {
 
 it.each([
   ['one byte', Buffer.from('{')],
-  ['half a character', Buffer.from('{"format":"lightcone-ledger/1","scenario":"a→').subarray(0, -1)],
+  [
+    'half a character',
+    Buffer.from('{"format":"lightcone-ledger/1","scenario":"a→').subarray(0, -1),
+  ],
   ['zeros', Buffer.alloc(512)],
   ['zeros within a record', Buffer.concat([Buffer.from('{"format":"light'), Buffer.alloc(512)])],
 ])('loses only a torn record that ends with %s', async (name, tail) => {
@@ -96,7 +112,10 @@ it.each([
 })
 
 it('names the line and the field that are wrong', async () => {
-  appendEntries(join(command.folder, 'wrong.jsonl'), [nights[0]!, { ...nights[1]!, at: '01/02/2020' }])
+  appendEntries(join(command.folder, 'wrong.jsonl'), [
+    nights[0]!,
+    { ...nights[1]!, at: '01/02/2020' },
+  ])
   const { code, err } = await command.run(['ledger', 'wrong.jsonl'])
   expect([code, err]).toEqual([
     64,

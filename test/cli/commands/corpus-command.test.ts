@@ -51,15 +51,17 @@ beforeAll(() => {
 afterAll(() => command.remove())
 
 const files = () =>
-  readdirSync(join(command.folder, 'corpus'), { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.json'),
+  readdirSync(join(command.folder, 'corpus'), { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.json'),
   )
 
 describe('the corpus', () => {
   it('saves, shrinks and replays a failure, keeps it after the fix, and prunes it once obsolete', async () => {
     const first = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(first.code).toBe(1)
-    expect(first.out).toMatch(/Saved as corpus\/lock\/mutual-exclusion-\w{8}\.json, to be replayed first/)
+    expect(first.out).toMatch(
+      /Saved as corpus\/lock\/mutual-exclusion-\w{8}\.json, to be replayed first/,
+    )
     const [long] = files()
 
     const explained = await command.run(['explain', 'lock.ts', '--seed', '1'])
@@ -92,7 +94,9 @@ describe('the corpus', () => {
     command.write('lock.ts', lock(true, 'at most one holder'))
     const unfit = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(unfit.code).toBe(2)
-    expect(unfit.out).toContain("cannot be replayed: Expected lock to have the property 'mutual exclusion'")
+    expect(unfit.out).toContain(
+      "cannot be replayed: Expected lock to have the property 'mutual exclusion'",
+    )
     const dry = await command.run(['corpus', 'prune', '--dry-run'])
     expect(dry.out).toMatch(/would remove corpus\/lock.*\n1 of 1 saved failures would be removed\n/)
     expect(files()).toHaveLength(1)
@@ -127,7 +131,14 @@ describe('the corpus', () => {
     command.write('lock.ts', lock(false))
     await command.run(['run', 'lock.ts', '--seeds', '1', '--corpus', 'two'])
     command.write('lock.ts', loops)
-    const { code, out } = await command.run(['corpus', 'list', '--corpus', 'two', '--stall', '500ms'])
+    const { code, out } = await command.run([
+      'corpus',
+      'list',
+      '--corpus',
+      'two',
+      '--stall',
+      '500ms',
+    ])
     expect(code).toBe(0)
     expect(out).toMatch(/^\? two\/lock.*server has been busy with one event for 0\.5 s/)
   })

@@ -18,7 +18,9 @@ describe('lightcone diff', () => {
   it('shows how the scripts of two seeds differ, and their first divergence', async () => {
     const { code, out } = await command.run(['diff', 'ball.ts', '1', '2', '--context', '2'])
     expect(code).toBe(0)
-    expect(out).toMatch(/^A: seed 1: violates few balls after 1 s, \d+ events, hash \w{16}\nB: seed 2: /)
+    expect(out).toMatch(
+      /^A: seed 1: violates few balls after 1 s, \d+ events, hash \w{16}\nB: seed 2: /,
+    )
     expect(out).toMatch(/Their scripts differ:\n {2}only A {2}the network is [^\n]* seed 1\n/)
     expect(out).toMatch(/\n {2}only A {2}fault#1: at [^\n]+ crash n2 for [^\n]+\n/)
     expect(out).toMatch(/\n {2}only B {2}fault#1: at [^\n]+ crash n2 for [^\n]+\n/)
@@ -85,8 +87,12 @@ describe('lightcone diff', () => {
     const { code, out } = await command.run(['diff', 'ball.ts', '1', token])
     expect(code).toBe(0)
     const differences = /Their scripts differ:\n(.*?)\n\n/s.exec(out)![1]!.split('\n')
-    expect(differences).toEqual([expect.stringMatching(/^ {2}only A {2}fault#1: at .* crash n2 for /)])
-    expect(out).toMatch(/\d shared events, another kind of event: in A comes "✂ crash n2 for [^"]+" at /)
+    expect(differences).toEqual([
+      expect.stringMatching(/^ {2}only A {2}fault#1: at .* crash n2 for /),
+    ])
+    expect(out).toMatch(
+      /\d shared events, another kind of event: in A comes "✂ crash n2 for [^"]+" at /,
+    )
     expect((await command.run(['diff', 'ball.ts', '1', 'failure.json'])).code).toBe(64)
   })
 
@@ -104,7 +110,10 @@ describe('lightcone diff', () => {
   it.each([
     [['diff', 'none.ts', '1', '2'], 'none.ts'],
     [['diff', 'ball.ts', '1', 'lc1_xyz'], 'Expected a whole token'],
-    [['diff', 'ball.ts', '1', '2', '--context', 'some'], 'Expected --context to be a number of lines'],
+    [
+      ['diff', 'ball.ts', '1', '2', '--context', 'some'],
+      'Expected --context to be a number of lines',
+    ],
     [['diff', 'ball.ts', '1'], "missing required argument 'b'"],
   ])('%j prints an error and exits with 64', async (args, message) => {
     const { code, out, err } = await command.run(args)

@@ -82,27 +82,34 @@ describe('lightcone learn', () => {
 
   it('grades again on save and responds to key presses', async () => {
     const typed = new Set<string>()
-    const { code, screen } = await inTerminal(command, ['learn', 'two', ...course, '--folder', 'watched'], {
-      onScreen: (seen, type) => {
-        const once = (sign: string, act: () => void) => {
-          if (!seen.includes(sign) || typed.has(sign)) return
-          typed.add(sign)
-          act()
-        }
-        once('does not hold.', () => type('h'))
-        once('What is the opposite of false?', () =>
-          command.write('watched/light/two.ts', starterCode.replace('false', 'true')),
-        )
-        once('Now one sees more.', () => type(ctrlC))
+    const { code, screen } = await inTerminal(
+      command,
+      ['learn', 'two', ...course, '--folder', 'watched'],
+      {
+        onScreen: (seen, type) => {
+          const once = (sign: string, act: () => void) => {
+            if (!seen.includes(sign) || typed.has(sign)) return
+            typed.add(sign)
+            act()
+          }
+          once('does not hold.', () => type('h'))
+          once('What is the opposite of false?', () =>
+            command.write('watched/light/two.ts', starterCode.replace('false', 'true')),
+          )
+          once('Now one sees more.', () => type(ctrlC))
+        },
       },
-    })
+    )
     expect(code).toBe(130)
     expect(screen).toContain('To continue: npx lightcone learn')
   })
 
   it.each([
     [['tow'], "got 'tow', which is none. Did you mean"],
-    [['--course', 'elsewhere'], 'a folder with a course.md that lists its exercises, got elsewhere'],
+    [
+      ['--course', 'elsewhere'],
+      'a folder with a course.md that lists its exercises, got elsewhere',
+    ],
   ])('rejects %j with a suggestion', async (args, message) => {
     const { code, err } = await command.run(['learn', ...course, ...args])
     expect([code, err]).toEqual([64, expect.stringContaining(message)])
@@ -136,7 +143,9 @@ describe('lightcone grade', () => {
       ['eve', false],
       ['gil', false],
     ])
-    expect(marks[2].found).toContain("It imports 'node:fs': an answer imports 'lightcone', and nothing else.")
+    expect(marks[2].found).toContain(
+      "It imports 'node:fs': an answer imports 'lightcone', and nothing else.",
+    )
     expect(marks[3].found).toContain('line 1')
     const { out: table } = await command.run(['grade', 'class/ben', ...course, '--salt', 'secret'])
     expect(table).toMatch(

@@ -51,7 +51,11 @@ describe('shard result files', () => {
     for (const shard of [1, 2]) await cli(`run small --seeds 10 --shard ${shard}/2`)
     second = `${command.read('part-2.jsonl')}`
   })
-  const refusal = (message: string) => ({ code: 64, out: '', err: expect.stringContaining(message) })
+  const refusal = (message: string) => ({
+    code: 64,
+    out: '',
+    err: expect.stringContaining(message),
+  })
 
   it('are deduplicated, and may be reordered, concatenated or saved with a BOM and CRLF', async () => {
     command.write(
@@ -78,11 +82,14 @@ describe('shard result files', () => {
     expect(await cli('merge p*-2.jsonl')).toEqual(refusal('--shard 1/2'))
     expect(await cli('merge none-*.jsonl')).toEqual(refusal("No file matches 'none-*.jsonl'"))
     await cli('run small --seeds 12 --shard 2/2 --part other.jsonl')
-    expect(await cli('merge part-1.jsonl other.jsonl')).toEqual(refusal('other.jsonl has --seeds 1..12'))
+    expect(await cli('merge part-1.jsonl other.jsonl')).toEqual(
+      refusal('other.jsonl has --seeds 1..12'),
+    )
   })
 
   it('merge in any folder with the same code, ignoring comments, but not with other code', async () => {
-    const merge = () => command.run(['merge', '../part-1.jsonl', '../part-2.jsonl'], { from: 'elsewhere' })
+    const merge = () =>
+      command.run(['merge', '../part-1.jsonl', '../part-2.jsonl'], { from: 'elsewhere' })
     command.write('elsewhere/scenarios/small.ts', `// A comment.\n${restarts(99)}`)
     expect((await merge()).code).toBe(0)
     command.write('elsewhere/scenarios/small.ts', restarts(98))

@@ -156,7 +156,12 @@ describe('lightcone mutate', () => {
     ],
     [['--sample', '0'], /^Expected --sample to be a number of mutants, 1 or more, got '0'/],
   ])('exits 64 for %j', async (extraArgs, message) => {
-    const { code, err } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...extraArgs])
+    const { code, err } = await command.run([
+      'mutate',
+      'counting/two-count.ts',
+      ...quick,
+      ...extraArgs,
+    ])
     expect(err).toMatch(message)
     expect(code).toBe(64)
   })

@@ -15,7 +15,9 @@ describe('lightcone new', () => {
   it('creates a protocol whose bug the printed commands find', async () => {
     const { code, out } = await project.run(['new', 'two-leaders'])
     expect(code).toBe(0)
-    const commands = [...out.matchAll(/^ {2}npx lightcone (.*)$/gm)].map(([, words]) => words!.split(' '))
+    const commands = [...out.matchAll(/^ {2}npx lightcone (.*)$/gm)].map(([, words]) =>
+      words!.split(' '),
+    )
     expect(commands.map(([name]) => name)).toEqual(['run', 'explain'])
     for (const words of commands) {
       const told = await project.run([...words, '--no-corpus'])
@@ -31,7 +33,9 @@ describe('lightcone new', () => {
     project.write('node_modules/vitest/package.json', '{}')
     project.write('src/main.ts', '')
     const { out } = await project.run(['new', 'lease'], { from: 'src' })
-    expect(project.read('scenarios/lease.test.ts').toString()).toContain("import lock from './lease.ts'\n")
+    expect(project.read('scenarios/lease.test.ts').toString()).toContain(
+      "import lock from './lease.ts'\n",
+    )
     expect(out).toMatch(
       / {2}cd \.\.\n {2}npm install --save-dev lightcone\n {2}npx vitest run scenarios\/lease\.test\.ts\n$/,
     )

@@ -75,7 +75,9 @@ describe('lightcone replay', () => {
       const { code, out } = await command.run(['replay', ...args])
       expect(code).toBe(3)
       expect(out).toContain(`This is not the run that was saved (hash ${parseToken(token).hash}`)
-      expect(out).toContain('The runs diverge at event #8: now it is "20.1 ms ✂ over: crash n2 for 100 µs".')
+      expect(out).toContain(
+        'The runs diverge at event #8: now it is "20.1 ms ✂ over: crash n2 for 100 µs".',
+      )
     }
   })
 
@@ -133,7 +135,9 @@ describe('lightcone replay --until', () => {
   it('rejects an event that never occurs', async () => {
     const { code, err } = await command.run(['replay', token, '--until', 'n3 crashes'])
     expect(code).toBe(64)
-    expect(err).toContain("Expected an event of the run to read 'n3 crashes', but none does; it has")
+    expect(err).toContain(
+      "Expected an event of the run to read 'n3 crashes', but none does; it has",
+    )
   })
 })
 
@@ -141,15 +145,28 @@ describe('lightcone replay with a modified plan', () => {
   it('--without reports that the property now holds, and where the runs diverge', async () => {
     const { code, out } = await command.run(['replay', token, '--without', 'fault#1'])
     expect(code).toBe(0)
-    expect(out).toMatch(/^What if: without fault#1\n\n✓ balls are counted holds then\.\npassed after /)
+    expect(out).toMatch(
+      /^What if: without fault#1\n\n✓ balls are counted holds then\.\npassed after /,
+    )
     expect(out).toContain(
       'After 5 shared events, another kind of event: in the old run comes "✂ crash n2 for 100 µs" at 20 ms, in the new ',
     )
-    expect(out).toMatch(/\n {6}#5 .*\nold {3}#6 +20 ms {2}✂ crash n2 for 100 µs\n(old.*\n)+new {3}#6 /)
+    expect(out).toMatch(
+      /\n {6}#5 .*\nold {3}#6 +20 ms {2}✂ crash n2 for 100 µs\n(old.*\n)+new {3}#6 /,
+    )
   })
 
   it('--inject prints the token of a run that still fails', async () => {
-    const args = ['replay', token, '--at', '15ms', '--inject', 'crash n2 for 1 ms', '--without', 'fault#1']
+    const args = [
+      'replay',
+      token,
+      '--at',
+      '15ms',
+      '--inject',
+      'crash n2 for 1 ms',
+      '--without',
+      'fault#1',
+    ]
     const { code, out } = await command.run(args)
     expect(code).toBe(1)
     expect(out).toContain('What if: without fault#1, at 15 ms crash n2 for 1 ms')
@@ -203,7 +220,10 @@ describe('lightcone replay --expect-pass', () => {
 
   it('exits with 125 if the result cannot be determined', async () => {
     command.write('broken.ts', 'export default scenario({ title: \n')
-    command.write('lost.ts', createScenarioSource(10).replace('balls are counted', 'every ball is counted'))
+    command.write(
+      'lost.ts',
+      createScenarioSource(10).replace('balls are counted', 'every ball is counted'),
+    )
     command.write(
       'other.ts',
       createScenarioSource(10)
@@ -228,7 +248,9 @@ describe('lightcone replay --expect-pass', () => {
     expect((await expectPass(token.slice(0, -3))).code).toBe(125)
   })
 
-  it('lets git find the commit that broke it, past one that does not load', { tags: 'long' }, async () => {
+  it('lets git find the commit that broke it, past one that does not load', {
+    tags: 'long',
+  }, async () => {
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...args], {
         cwd: join(command.folder, 'repository'),
@@ -269,6 +291,9 @@ describe('lightcone explain', () => {
   it('reports a failure that no longer occurs', async () => {
     command.write('mended.ts', createScenarioSource(10, 'count'))
     const { code, out } = await command.run(['explain', token, 'mended.ts'])
-    expect([code, out]).toEqual([0, 'balls are counted holds now: the failure of mended is gone.\n'])
+    expect([code, out]).toEqual([
+      0,
+      'balls are counted holds now: the failure of mended is gone.\n',
+    ])
   })
 })

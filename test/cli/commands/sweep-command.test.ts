@@ -38,14 +38,37 @@ export default scenario({ nodes: 1 }, () => ({ title: 'Nothing is measured', nod
 afterAll(() => command.remove())
 
 it('prints, charts and reports the metrics for each value', async () => {
-  const args = ['sweep', 'dice.ts', '--vary', 'dice=1..3', '--seeds', '50', '--measure', 'sum', '--json']
-  const { code, out, err } = await command.run([...args, '--export', 'sums.svg', '--report', 'sums.html'])
+  const args = [
+    'sweep',
+    'dice.ts',
+    '--vary',
+    'dice=1..3',
+    '--seeds',
+    '50',
+    '--measure',
+    'sum',
+    '--json',
+  ]
+  const { code, out, err } = await command.run([
+    ...args,
+    '--export',
+    'sums.svg',
+    '--report',
+    'sums.html',
+  ])
   expect(code).toBe(0)
   const points = out
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line) as { parameters: object; measures: Record<string, { mean: object }> })
-  expect(points.map(({ parameters }) => parameters)).toEqual([{ dice: 1 }, { dice: 2 }, { dice: 3 }])
+    .map(
+      (line) =>
+        JSON.parse(line) as { parameters: object; measures: Record<string, { mean: object }> },
+    )
+  expect(points.map(({ parameters }) => parameters)).toEqual([
+    { dice: 1 },
+    { dice: 2 },
+    { dice: 3 },
+  ])
   expect(points[2]!.measures.dice!.mean).toEqual({ mean: 3, error: 0, seeds: 50 })
   expect(err).toMatch(/^sum\ndice +mean +median +90 % +99 %\n1 +3\.\d+ ± 0\.\d+ /)
   expect(String(command.read('sums.svg'))).toMatch(/^<svg .*<\/svg>$/s)
@@ -53,7 +76,14 @@ it('prints, charts and reports the metrics for each value', async () => {
 })
 
 it('exits with 1 if a property is violated at some value', async () => {
-  const { code, out } = await command.run(['sweep', 'dice.ts', '--vary', 'dice=5,40', '--seeds', '5'])
+  const { code, out } = await command.run([
+    'sweep',
+    'dice.ts',
+    '--vary',
+    'dice=5,40',
+    '--seeds',
+    '5',
+  ])
   expect([code, out]).toEqual([
     1,
     expect.stringContaining('With dice=40, no more than 30 does not hold in seed 1'),
@@ -61,11 +91,23 @@ it('exits with 1 if a property is violated at some value', async () => {
 })
 
 it.each([
-  [['dice.ts'], 'Expected --vary with a parameter and values for it, such as --vary dice=1..20, got none.'],
+  [
+    ['dice.ts'],
+    'Expected --vary with a parameter and values for it, such as --vary dice=1..20, got none.',
+  ],
   [['dice.ts', '--vary', 'dise=1..3'], "got 'dise'. Did you mean 'dice'?"],
-  [['dice.ts', '--vary', 'dice=1', '--vary', 'dice=2'], 'Expected each parameter to be varied once'],
-  [['dice.ts', '--vary', 'dice=1', '--measure', 'sun'], "(dice, sum), got 'sun'. Did you mean 'sum'?"],
-  [['dice.ts', '--vary', 'dice=1', '--figure', 'p95'], 'Expected --figure to be one of all, mean, median'],
+  [
+    ['dice.ts', '--vary', 'dice=1', '--vary', 'dice=2'],
+    'Expected each parameter to be varied once',
+  ],
+  [
+    ['dice.ts', '--vary', 'dice=1', '--measure', 'sun'],
+    "(dice, sum), got 'sun'. Did you mean 'sum'?",
+  ],
+  [
+    ['dice.ts', '--vary', 'dice=1', '--figure', 'p95'],
+    'Expected --figure to be one of all, mean, median',
+  ],
   [['dice.ts', '--vary', 'dice=1', '--export', 'x.png'], 'Expected --export to name an SVG file'],
   [
     ['dice.ts', '--vary', 'dice=1', '--export', 'no/x.svg'],

@@ -117,7 +117,12 @@ describe('lightcone verify', () => {
       reductions: ['unheard', 'idle'],
       unchanged: 0,
       violations: [
-        { property: 'below 2', depth: 4, replays: true, plan: { timers: expect.any(Array) as unknown } },
+        {
+          property: 'below 2',
+          depth: 4,
+          replays: true,
+          plan: { timers: expect.any(Array) as unknown },
+        },
       ],
       token: expect.stringMatching(/^lc1_/) as unknown,
     })
@@ -151,13 +156,27 @@ describe('lightcone verify', () => {
       const { code, out } = await command.run(['verify', 'counters/stay-low', '--order', order])
       expect([out, code]).toEqual([expect.stringMatching(/✓ counters\/stay-low {2}verified/), 0])
     }
-    const walked = await command.run(['verify', 'counters/stay-low', '--order', 'random', '--walks', '20'])
+    const walked = await command.run([
+      'verify',
+      'counters/stay-low',
+      '--order',
+      'random',
+      '--walks',
+      '20',
+    ])
     expect(walked.out).toMatch(
       /\? counters\/stay-low {2}undecided: random walks cover only part of the state space/,
     )
     expect(walked.out).toMatch(/ 20 walks: \d+ states, /)
     expect(walked.code).toBe(2)
-    const broken = await command.run(['verify', 'odd/endless.ts', '--order', 'random', '--time', '300ms'])
+    const broken = await command.run([
+      'verify',
+      'odd/endless.ts',
+      '--order',
+      'random',
+      '--time',
+      '300ms',
+    ])
     expect(broken.out).toMatch(/undecided: the bound on time ran out/)
     expect(broken.code).toBe(2)
   })
@@ -201,26 +220,51 @@ describe('lightcone verify', () => {
     const runs: number[] = []
     for (const jobs of ['1', '3']) {
       // The checkpoint records the scenario.
-      const rest = await command.run(['verify', '--resume', 'search.kept', ...quick, '--jobs', jobs])
+      const rest = await command.run([
+        'verify',
+        '--resume',
+        'search.kept',
+        ...quick,
+        '--jobs',
+        jobs,
+      ])
       expect(stableFields(rest.out)).toEqual(stableFields(uninterrupted.out))
       runs.push((JSON.parse(rest.out) as { handlerRuns: number }).handlerRuns)
     }
     // Every thread runs the handlers that it needs.
     expect(runs[1]).toBeGreaterThan(runs[0]!)
-    const same = await command.run(['verify', '--resume', 'search.kept', ...quick, '--states', '110000'])
+    const same = await command.run([
+      'verify',
+      '--resume',
+      'search.kept',
+      ...quick,
+      '--states',
+      '110000',
+    ])
     expect(stableFields(same.out)).toEqual(stableFields(part.out))
   })
 
   it('keeps the previous checkpoint and reports the error if the disk is full', {
     tags: 'long',
   }, async () => {
-    const partialArgs = ['verify', 'odd/large.ts', ...quick, '--jobs', '1', '--checkpoint', 'room.kept']
+    const partialArgs = [
+      'verify',
+      'odd/large.ts',
+      ...quick,
+      '--jobs',
+      '1',
+      '--checkpoint',
+      'room.kept',
+    ]
     await command.run([...partialArgs, '--states', '1000'])
     const kept = command.read('room.kept')
     // The search itself still finishes.
-    const further = await command.run([...partialArgs, '--resume', 'room.kept', '--states', '50000'], {
-      maxFileBlocks: 2 * Math.ceil(kept.length / 512),
-    })
+    const further = await command.run(
+      [...partialArgs, '--resume', 'room.kept', '--states', '50000'],
+      {
+        maxFileBlocks: 2 * Math.ceil(kept.length / 512),
+      },
+    )
     expect(stableFields(further.out)).toMatchObject({ verdict: 'undecided', exhausted: 'states' })
     expect(further.code).toBe(2)
     expect(further.err).toMatch(
@@ -231,16 +275,21 @@ describe('lightcone verify', () => {
     expect(again.err).toMatch(/^To resume: /)
     expect(stableFields(again.out)).toEqual(stableFields(further.out))
     const nowhere = await command.run(['verify', 'odd/large.ts', '--checkpoint', 'odd'])
-    expect(nowhere.err).toMatch(/Expected --checkpoint to name a file, got 'odd', which is a folder/)
+    expect(nowhere.err).toMatch(
+      /Expected --checkpoint to name a file, got 'odd', which is a folder/,
+    )
     expect(nowhere.code).toBe(64)
   })
 
   it('checkpoints on Ctrl-C, and refuses to resume if the code has changed', {
     tags: 'long',
   }, async () => {
-    const stopped = await command.run(['verify', 'odd/telling.ts', '--checkpoint', 'endless.kept'], {
-      onStderr: (kill) => setTimeout(() => kill('SIGINT'), 500),
-    })
+    const stopped = await command.run(
+      ['verify', 'odd/telling.ts', '--checkpoint', 'endless.kept'],
+      {
+        onStderr: (kill) => setTimeout(() => kill('SIGINT'), 500),
+      },
+    )
     expect(stopped.code).toBe(130)
     const further = await command.run(['verify', '--resume', 'endless.kept', '--time', '100ms'])
     expect(further.out).toMatch(/\? odd\/telling {2}undecided: the bound on time ran out/)
@@ -253,7 +302,14 @@ describe('lightcone verify', () => {
   })
 
   it('names the node whose handler hangs in a shard worker', { tags: 'long' }, async () => {
-    const { code, err } = await command.run(['verify', 'odd/loops-late.ts', '--stall', '1s', '--jobs', '3'])
+    const { code, err } = await command.run([
+      'verify',
+      'odd/loops-late.ts',
+      '--stall',
+      '1s',
+      '--jobs',
+      '3',
+    ])
     expect(err).toMatch(/Expected the run to finish, but n[12] has been busy/)
     expect(code).toBe(64)
   })
@@ -296,20 +352,33 @@ describe('lightcone verify', () => {
 
   it('refuses a scenario without bounds, and mistyped bounds', async () => {
     const bare = await command.run(['verify', 'counters/without-bounds'])
-    expect(bare.err).toMatch(/to say within what bounds it is to be verified, such as verify: \{ crashes: 1/)
+    expect(bare.err).toMatch(
+      /to say within what bounds it is to be verified, such as verify: \{ crashes: 1/,
+    )
     expect(bare.code).toBe(64)
     const mistyped = await command.run(['verify', 'odd/broken.ts', '--states', 'many'])
     expect(mistyped.err).toMatch(/Expected --states to be a whole number/)
     expect(mistyped.code).toBe(64)
     const alone = await command.run(['verify', 'odd/broken.ts', '--order', 'depth', '--jobs', '2'])
-    expect(alone.err).toMatch(/Expected --jobs with --order breadth alone, got 2 with --order depth/)
+    expect(alone.err).toMatch(
+      /Expected --jobs with --order breadth alone, got 2 with --order depth/,
+    )
     expect(alone.code).toBe(64)
     for (const [options, message] of [
-      [['odd/broken.ts', '--order', 'depth', '--checkpoint', 'c'], /--resume with --order breadth alone/],
-      [['odd/broken.ts', 'odd/large.ts', '--checkpoint', 'c'], /Expected one scenario with --checkpoint/],
+      [
+        ['odd/broken.ts', '--order', 'depth', '--checkpoint', 'c'],
+        /--resume with --order breadth alone/,
+      ],
+      [
+        ['odd/broken.ts', 'odd/large.ts', '--checkpoint', 'c'],
+        /Expected one scenario with --checkpoint/,
+      ],
       [['odd/waiting.ts', '--checkpoint', 'c'], /with a liveness property/],
       [['odd/broken.ts', '--step', '--checkpoint', 'c'], /no --checkpoint or --resume with --step/],
-      [['odd/broken.ts', '--resume', 'odd/broken.ts'], /to be a checkpoint that --checkpoint has written/],
+      [
+        ['odd/broken.ts', '--resume', 'odd/broken.ts'],
+        /to be a checkpoint that --checkpoint has written/,
+      ],
     ] as const) {
       const refused = await command.run(['verify', ...options])
       expect(refused.err).toMatch(message)
@@ -321,7 +390,9 @@ describe('lightcone verify', () => {
     )
     expect(disordered.code).toBe(64)
     const standing = await command.run(['verify', 'odd/broken.ts', '--walks', '9'])
-    expect(standing.err).toMatch(/Expected --walks with --order random alone, got it with --order breadth/)
+    expect(standing.err).toMatch(
+      /Expected --walks with --order random alone, got it with --order breadth/,
+    )
     expect(standing.code).toBe(64)
   })
 })

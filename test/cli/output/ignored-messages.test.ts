@@ -16,7 +16,10 @@ const sender = defineNode<Record<never, never>, Message>('sender', {
 })
 
 const misspelt = { pign() {}, news() {} }
-const receiver = defineNode<Record<never, never>, Message>('receiver', { initial: () => ({}), on: misspelt })
+const receiver = defineNode<Record<never, never>, Message>('receiver', {
+  initial: () => ({}),
+  on: misspelt,
+})
 const sleeper = defineProgram<Record<never, never>, Message>('sleeper', {
   initial: () => ({}),
   *run(_state, ctx) {

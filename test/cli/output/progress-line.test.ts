@@ -37,7 +37,9 @@ describe('in a terminal, a long run', () => {
     expect(code).toBe(130)
     const lines = getProgressLines(screen)
     const counts = lines.slice(0, 4).map((line) => {
-      expect(line).toMatch(/^\d+\/100000000 runs, \d+\/s, 0 failed, \d+ faults fired, .* left: ball$/)
+      expect(line).toMatch(
+        /^\d+\/100000000 runs, \d+\/s, 0 failed, \d+ faults fired, .* left: ball$/,
+      )
       return Number.parseInt(line, 10)
     })
     expect(counts).toEqual([...counts].sort((a, b) => a - b))

@@ -14,7 +14,14 @@ function getExplainCommand(seeds: number) {
   }))
   const batch = { ...emptyBatch(countedBoots), seeds, failed: 3, failures }
   const file = { name: 'boots', path: 'boots.ts' }
-  const outcome = { file, scenario: countedBoots, batch, trouble: null, complete: true, novelty: null }
+  const outcome = {
+    file,
+    scenario: countedBoots,
+    batch,
+    trouble: null,
+    complete: true,
+    novelty: null,
+  }
   return formatFailureReport([outcome], []).at(-1)
 }
 

@@ -60,7 +60,14 @@ describe('--report', () => {
   })
 
   it('run shows the first failing seed, shrunk and explained', async () => {
-    const { out } = await command.run(['run', '--seeds', '30', '--no-corpus', '--report', 'run.html'])
+    const { out } = await command.run([
+      'run',
+      '--seeds',
+      '30',
+      '--no-corpus',
+      '--report',
+      'run.html',
+    ])
     const [, seed] = /seed (\d+): few ticks does not hold/.exec(out)!
     expect(out).toMatch(/HTML report: file:.*run\.html$/m)
     expect(readOrigin('run.html')).toMatchObject({
@@ -68,7 +75,9 @@ describe('--report', () => {
       commands: [`npx lightcone replay clock/it-ticks --seed ${seed}`],
       notLive: null,
       told: {
-        story: expect.arrayContaining([{ entry: expect.any(Number), text: expect.stringContaining('✗') }]),
+        story: expect.arrayContaining([
+          { entry: expect.any(Number), text: expect.stringContaining('✗') },
+        ]),
       },
     })
   })

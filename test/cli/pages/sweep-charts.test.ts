@@ -12,16 +12,23 @@ const summary = (mean: number) => ({
   p99: 2 * mean,
   max: 0,
 })
-const overview = (mean: number) => aggregateMetric({ unit: 'µs', runs: [{ seed: '1', ...summary(mean) }] })
+const overview = (mean: number) =>
+  aggregateMetric({ unit: 'µs', runs: [{ seed: '1', ...summary(mean) }] })
 const createPoints = (texts: readonly string[]): SweepPoint[] =>
   cartesianProduct(texts.map(parseSweepParameter)).map((parameters) => ({
     parameters,
     measures: { latency: overview(10 * Number(parameters.load)), stay: overview(1) },
   }))
-const getCurves = (texts: readonly string[], measures: readonly string[], statistic: 'all' | 'mean') =>
+const getCurves = (
+  texts: readonly string[],
+  measures: readonly string[],
+  statistic: 'all' | 'mean',
+) =>
   createSweepCharts(createPoints(texts), texts.map(parseSweepParameter), measures, statistic).map(
     ({ curves }) =>
-      Object.fromEntries(curves.map(({ name, points }) => [name, points.map(({ x, y }) => [x, y])])),
+      Object.fromEntries(
+        curves.map(({ name, points }) => [name, points.map(({ x, y }) => [x, y])]),
+      ),
   )
 
 it('plots several statistics of one metric', () => {

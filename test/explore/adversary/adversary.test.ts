@@ -20,11 +20,14 @@ function findFirstFailure(adversary: Adversary, runsMax: number) {
 
 it('finds a bug that many seeds miss, and returns an ordinary plan', () => {
   const testScenario = plainRaft('compares-length-before-term')
-  for (let seed = 1; seed <= 100; seed++) expect(simulate(testScenario, { seed }).violations).toEqual([])
+  for (let seed = 1; seed <= 100; seed++)
+    expect(simulate(testScenario, { seed }).violations).toEqual([])
   const adversary = new Adversary(testScenario)
   const { number, failingRun } = findFirstFailure(adversary, 400)
   const { plan, violations } = failingRun
-  expect(simulate(testScenario, { plan: JSON.parse(JSON.stringify(plan)) }).violations).toEqual(violations)
+  expect(simulate(testScenario, { plan: JSON.parse(JSON.stringify(plan)) }).violations).toEqual(
+    violations,
+  )
   expect(new Adversary(testScenario).run(number).failingRun?.hash).toBe(failingRun.hash)
 })
 
@@ -34,8 +37,14 @@ it('finds no violation in a correct system', () => {
 })
 
 it('injects only faults that the scenario can generate, and keeps its explicit ones', () => {
-  const faults = [explicitFault, crashes({ every: ms(500), downFor: [ms(1), ms(100)], nodes: ['n1', 'n2'] })]
-  const { plan } = findFirstFailure(new Adversary(plainRaft('forgets-its-vote', faults)), 4_000).failingRun
+  const faults = [
+    explicitFault,
+    crashes({ every: ms(500), downFor: [ms(1), ms(100)], nodes: ['n1', 'n2'] }),
+  ]
+  const { plan } = findFirstFailure(
+    new Adversary(plainRaft('forgets-its-vote', faults)),
+    4_000,
+  ).failingRun
   expect(plan.faults).toContain(explicitFault)
   const others = plan.faults.filter((fault) => fault !== explicitFault)
   expect(others.length).toBeGreaterThan(0)

@@ -1,4 +1,14 @@
-import { always, chaos, crashes, defineNode, lateMessages, ms, scenario, seconds, simulate } from 'lightcone'
+import {
+  always,
+  chaos,
+  crashes,
+  defineNode,
+  lateMessages,
+  ms,
+  scenario,
+  seconds,
+  simulate,
+} from 'lightcone'
 import { expect, test } from 'vitest'
 import { Adversary } from '../../../src/explore/adversary/adversary.ts'
 

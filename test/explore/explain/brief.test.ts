@@ -10,21 +10,24 @@ import { planOf } from '../../../src/simulation/scenario/plan.ts'
 
 type Message = { type: 'rumour'; known: string[] }
 
-const gossiper = defineNode<{ known: string[] }, Message, Record<never, never>, 'talk'>('gossiper', {
-  initial: (_options, self) => ({ known: [self] }),
-  boot: (_state, ctx) => ctx.after(ctx.random.int(ms(1), ms(10)), 'talk'),
-  on: {
-    rumour(state, { known }) {
-      for (const name of known) if (!state.known.includes(name)) state.known.push(name)
+const gossiper = defineNode<{ known: string[] }, Message, Record<never, never>, 'talk'>(
+  'gossiper',
+  {
+    initial: (_options, self) => ({ known: [self] }),
+    boot: (_state, ctx) => ctx.after(ctx.random.int(ms(1), ms(10)), 'talk'),
+    on: {
+      rumour(state, { known }) {
+        for (const name of known) if (!state.known.includes(name)) state.known.push(name)
+      },
+    },
+    timeout: {
+      talk(state, ctx) {
+        ctx.send(ctx.random.pick(ctx.nodes), { type: 'rumour', known: [...state.known] })
+        ctx.after(ms(10), 'talk')
+      },
     },
   },
-  timeout: {
-    talk(state, ctx) {
-      ctx.send(ctx.random.pick(ctx.nodes), { type: 'rumour', known: [...state.known] })
-      ctx.after(ms(10), 'talk')
-    },
-  },
-})
+)
 
 const secret = always('nobody knows everybody', gossiper, (all) =>
   all.every(({ known }) => known.length < 20),
@@ -52,33 +55,37 @@ it('a failure among twenty gossiping nodes fits on one screen, unless full outpu
 
 type Beat = { type: 'heartbeat' }
 
-const watcher = defineNode<{ heard: number; suspects: boolean }, Beat, Record<never, never>, 'beat' | 'look'>(
-  'watcher',
-  {
-    initial: () => ({ heard: 0, suspects: false }),
-    boot(_state, ctx) {
-      ctx.after(ms(10), 'beat')
-      ctx.after(ms(400), 'look')
-    },
-    on: {
-      heartbeat(state, _message, ctx) {
-        state.heard = ctx.now
-      },
-    },
-    timeout: {
-      beat(_state, ctx) {
-        ctx.broadcast({ type: 'heartbeat' })
-        ctx.after(ms(10), 'beat')
-      },
-      look(state, ctx) {
-        state.suspects = ctx.now - state.heard > ms(300)
-      },
+const watcher = defineNode<
+  { heard: number; suspects: boolean },
+  Beat,
+  Record<never, never>,
+  'beat' | 'look'
+>('watcher', {
+  initial: () => ({ heard: 0, suspects: false }),
+  boot(_state, ctx) {
+    ctx.after(ms(10), 'beat')
+    ctx.after(ms(400), 'look')
+  },
+  on: {
+    heartbeat(state, _message, ctx) {
+      state.heard = ctx.now
     },
   },
-)
+  timeout: {
+    beat(_state, ctx) {
+      ctx.broadcast({ type: 'heartbeat' })
+      ctx.after(ms(10), 'beat')
+    },
+    look(state, ctx) {
+      state.suspects = ctx.now - state.heard > ms(300)
+    },
+  },
+})
 
 it('repeated message losses are collapsed into one line', () => {
-  const trust = always('nobody is suspected', watcher, (all) => all.every(({ suspects }) => !suspects))
+  const trust = always('nobody is suspected', watcher, (all) =>
+    all.every(({ suspects }) => !suspects),
+  )
   const silence = scenario({
     title: 'Two watch each other',
     nodes: cluster(2, watcher()),

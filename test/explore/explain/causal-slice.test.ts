@@ -30,22 +30,25 @@ const source = defineNode<{ value: number }, Message>('source', {
     ask: (state, _message, ctx) => ctx.reply({ type: 'value', value: state.value }),
   },
 })
-const reader = defineNode<{ read: number }, Message, Record<never, never>, 'set' | 'ask'>('reader', {
-  initial: () => ({ read: 0 }),
-  boot(_state, ctx) {
-    for (const time of [10, 20, 30]) ctx.after(ms(time), 'set', String(time))
-    ctx.after(ms(40), 'ask')
-  },
-  on: {
-    value(state, { value }) {
-      state.read = value
+const reader = defineNode<{ read: number }, Message, Record<never, never>, 'set' | 'ask'>(
+  'reader',
+  {
+    initial: () => ({ read: 0 }),
+    boot(_state, ctx) {
+      for (const time of [10, 20, 30]) ctx.after(ms(time), 'set', String(time))
+      ctx.after(ms(40), 'ask')
+    },
+    on: {
+      value(state, { value }) {
+        state.read = value
+      },
+    },
+    timeout: {
+      set: (_state, ctx, key) => ctx.send('source', { type: 'set', value: Number(key) }),
+      ask: (_state, ctx) => ctx.send('source', { type: 'ask' }),
     },
   },
-  timeout: {
-    set: (_state, ctx, key) => ctx.send('source', { type: 'set', value: Number(key) }),
-    ask: (_state, ctx) => ctx.send('source', { type: 'ask' }),
-  },
-})
+)
 const small = always('small', reader, (all) => all.every(({ read }) => read < 5))
 const forwarding = scenario({
   title: 'What is read was written by somebody else',
@@ -70,22 +73,25 @@ describe('the causal slice of a failure', () => {
   it('contains the writes that handlers read, and the events that triggered them', () => {
     const { restricted, plan, events, violation } = failing(forwarding, 'small')
     const needed = computeCausalSlice(restricted, plan, events, violation)!
-    expect([...needed].map((index) => `${events[index]!.kind} ${events[index]!.at / 1000}`)).toEqual([
-      'timeout 30',
-      'deliver 31',
-      'timeout 40',
-      'deliver 41',
-      'deliver 42',
-    ])
+    expect(
+      [...needed].map((index) => `${events[index]!.kind} ${events[index]!.at / 1000}`),
+    ).toEqual(['timeout 30', 'deliver 31', 'timeout 40', 'deliver 41', 'deliver 42'])
   })
 
   it.each([
     ['a value that is handed on', failing(forwarding, 'small')],
     [
       'two leaders',
-      failing(forgetfulVoters, leaders, shrink(forgetfulVoters, planOf(forgetfulVoters, 11), leaders).plan),
+      failing(
+        forgetfulVoters,
+        leaders,
+        shrink(forgetfulVoters, planOf(forgetfulVoters, 11), leaders).plan,
+      ),
     ],
-    ['a lock that is lent twice', failing(lock, mutualExclusion.name, { ...planOf(lock, 1), faults })],
+    [
+      'a lock that is lent twice',
+      failing(lock, mutualExclusion.name, { ...planOf(lock, 1), faults }),
+    ],
   ])('is sufficient and minimal: %s', (_name, { restricted, plan, events, violation }) => {
     const needed = computeCausalSlice(restricted, plan, events, violation)!
     const names = listSuppressibleEvents(restricted, events).flatMap(({ index, name }) =>

@@ -17,7 +17,9 @@ describe('explain', () => {
   it('shows in a dozen lines that a voter granted its vote, crashed, forgot it and granted it again', () => {
     const { story } = explanation
     expect(story.length).toBeLessThan(16)
-    const firstGrant = story.findIndex((line) => /n3: timeout candidacy.*votedFor: .* → "n3"/.test(line))
+    const firstGrant = story.findIndex((line) =>
+      /n3: timeout candidacy.*votedFor: .* → "n3"/.test(line),
+    )
     const forgets = story.findIndex((line) => /n3 crashes: votedFor: "n3" → null/.test(line))
     const secondGrant = story.findIndex((line) => /n3 gets ask .*votedFor: null → "n2"/.test(line))
     expect(firstGrant).toBeGreaterThanOrEqual(0)
@@ -45,7 +47,9 @@ describe('explain', () => {
     const text = explanationText(explanation)
     expect(text).toContain('\n  ! fault#2: at 350 ms crash n3 for 100 µs\n')
     expect(text).toContain('\n    every message takes 1 ms\n')
-    expect(text).toMatch(/\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! without/)
+    expect(text).toMatch(
+      /\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! without/,
+    )
   })
 
   it('marks no entry that it had no time to test', () => {
@@ -73,7 +77,9 @@ describe('explain', () => {
 })
 
 it('a liveness violation in an idle run is reported at its end', () => {
-  const idle = defineNode<{ done: number }, { type: 'none' }>('idle', { initial: () => ({ done: 0 }) })
+  const idle = defineNode<{ done: number }, { type: 'none' }>('idle', {
+    initial: () => ({ done: 0 }),
+  })
   const served = eventually('all served', idle, (all) => all.every(({ done }) => done === 2))
   const quiet = scenario({
     title: 'Nobody is served',
@@ -113,7 +119,11 @@ describe('a causal trace', () => {
       },
     },
   })
-  const exclusion = always('exclusion', client, (all) => all.filter(({ holds }) => holds).length <= 1)
+  const exclusion = always(
+    'exclusion',
+    client,
+    (all) => all.filter(({ holds }) => holds).length <= 1,
+  )
   const testScenario = scenario({
     title: 'A lock is forgotten',
     nodes: { server: server(), ...cluster(2, client(), 'c') },

@@ -15,25 +15,32 @@ interface Worker {
 }
 
 /** Works for a while, some time after it starts. */
-const worker = defineNode<Worker, { type: 'none' }, Record<never, never>, 'begin' | 'end'>('worker', {
-  initial: () => ({ boots: 0, isBusy: false }),
-  persistent: ['boots'],
-  boot(state, ctx) {
-    state.boots++
-    ctx.after([ms(1), ms(100)], 'begin')
-  },
-  timeout: {
-    begin(state, ctx) {
-      state.isBusy = true
-      ctx.after(ms(5), 'end')
+const worker = defineNode<Worker, { type: 'none' }, Record<never, never>, 'begin' | 'end'>(
+  'worker',
+  {
+    initial: () => ({ boots: 0, isBusy: false }),
+    persistent: ['boots'],
+    boot(state, ctx) {
+      state.boots++
+      ctx.after([ms(1), ms(100)], 'begin')
     },
-    end(state) {
-      state.isBusy = false
+    timeout: {
+      begin(state, ctx) {
+        state.isBusy = true
+        ctx.after(ms(5), 'end')
+      },
+      end(state) {
+        state.isBusy = false
+      },
     },
   },
-})
+)
 
-const oneAtATime = always('one at a time', worker, (all) => all.filter(({ isBusy }) => isBusy).length < 2)
+const oneAtATime = always(
+  'one at a time',
+  worker,
+  (all) => all.filter(({ isBusy }) => isBusy).length < 2,
+)
 const noneWorksAgain = always('none works again', worker, (all) =>
   all.every(({ boots, isBusy }) => boots < 2 || !isBusy),
 )

@@ -6,7 +6,9 @@ import { cluster, defineNode } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 
-const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', { initial: () => ({ ready: false }) })
+const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', {
+  initial: () => ({ ready: false }),
+})
 const testScenario = scenario({
   title: 'A world',
   nodes: cluster(3, node()),

@@ -12,7 +12,9 @@ const { steps } = recordRun(rumourWorld, plan)
 function getStatesAfter(count: number): unknown {
   const simulation = new Simulation(rumourWorld, { plan })
   for (let step = 0; step < count; step++) simulation.step()
-  return JSON.parse(JSON.stringify(simulation.hosts.map(({ id, up, state }) => ({ id, up, state }))))
+  return JSON.parse(
+    JSON.stringify(simulation.hosts.map(({ id, up, state }) => ({ id, up, state }))),
+  )
 }
 
 it('returns the states after any step, in any order of requests', () => {

@@ -57,6 +57,8 @@ describe('runTo advances', () => {
     expect(() => runTo(simulation, { text: 'no such thing' })).toThrow(
       /Expected an event of the run to read 'no such thing', but none does; it has \d+ events/,
     )
-    expect(() => runUpTo({ event: 1_000_000 })).toThrow(/to come to event #1000000, but it has \d+ events/)
+    expect(() => runUpTo({ event: 1_000_000 })).toThrow(
+      /to come to event #1000000, but it has \d+ events/,
+    )
   })
 })

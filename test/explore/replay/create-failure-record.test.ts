@@ -17,13 +17,19 @@ describe('createFailureRecord', () => {
     )
     expect(record).toMatchObject({ format: failureFormat, ...names, property: 'one leader a term' })
     expect(record.message).toMatch(/lead in term/)
-    expect(replay(forgetfulVoters, parseFailure(JSON.stringify(record), 'x.json')).outcome).toBe('reproduced')
+    expect(replay(forgetfulVoters, parseFailure(JSON.stringify(record), 'x.json')).outcome).toBe(
+      'reproduced',
+    )
   })
 
   it('rejects a plan that violates nothing', () => {
-    const faultFree = { ...planOf(forgetfulVoters, 11), faults: [], network: { latency: 1_000, pins: [] } }
-    expect(() => createFailureRecord(forgetfulVoters, faultFree, 'one leader a term', names)).toThrow(
-      /the property holds in its run/,
-    )
+    const faultFree = {
+      ...planOf(forgetfulVoters, 11),
+      faults: [],
+      network: { latency: 1_000, pins: [] },
+    }
+    expect(() =>
+      createFailureRecord(forgetfulVoters, faultFree, 'one leader a term', names),
+    ).toThrow(/the property holds in its run/)
   })
 })

@@ -46,7 +46,11 @@ function pingPong({ pause = ms(10), rallies = 5, most: ballsMax = 4, twice = fal
     network: { latency: constant(ms(1)) },
     until: seconds(1),
     holds: [
-      always('few balls', player, (all) => all.every(({ balls }) => balls <= ballsMax) || 'too many balls'),
+      always(
+        'few balls',
+        player,
+        (all) => all.every(({ balls }) => balls <= ballsMax) || 'too many balls',
+      ),
     ],
   })
 }
@@ -54,7 +58,10 @@ function pingPong({ pause = ms(10), rallies = 5, most: ballsMax = 4, twice = fal
 function createRecord(testScenario: Scenario): FailureRecord {
   const property = 'few balls'
   const plan = planOf(testScenario, 1)
-  const { hash, trace } = simulate(restrictToProperty(testScenario, property), { plan, record: true })
+  const { hash, trace } = simulate(restrictToProperty(testScenario, property), {
+    plan,
+    record: true,
+  })
   const trail = createSavedTrail(trace!.events)
   return { format: failureFormat, engine: '0.1.0', scenario: 'game', property, plan, hash, trail }
 }
@@ -83,7 +90,12 @@ describe('a replay after a code change', () => {
       'The runs diverge at event #14: it was "41 ms n2 ← n1 ping {count: 4}", now the run ends.',
     )
     const trail = saved.trail!
-    const shorter = { events: 3, every: 1, hashes: trail.hashes.slice(0, 9), told: trail.told!.slice(0, 3) }
+    const shorter = {
+      events: 3,
+      every: 1,
+      hashes: trail.hashes.slice(0, 9),
+      told: trail.told!.slice(0, 3),
+    }
     expect(drift(pingPong({ pause: ms(15) }), { ...saved, trail: shorter })?.sentence).toBe(
       'The runs diverge at event #4: the saved run had ended, now it is "10 ms n2 timeout serve".',
     )
@@ -96,7 +108,10 @@ describe('a replay after a code change', () => {
       'The runs diverge at event #13: now it is "45 ms n1 timeout serve".',
     )
     const { trail, ...older } = saved
-    expect(replay(testScenario, older, { record: true })).toMatchObject({ outcome: 'drifted', drift: null })
+    expect(replay(testScenario, older, { record: true })).toMatchObject({
+      outcome: 'drifted',
+      drift: null,
+    })
   })
 
   it("locates the divergence as closely as a token's hashes allow", () => {
@@ -114,7 +129,8 @@ describe('a replay after a code change', () => {
 
 it('a record stores the events of a short run, but only the hashes of a long one', () => {
   expect(saved.trail!.told).toHaveLength(saved.trail!.events)
-  const { events, told } = createRecord(pingPong({ rallies: 1_000, pause: ms(1), most: 900 })).trail!
+  const { events, told } = createRecord(pingPong({ rallies: 1_000, pause: ms(1), most: 900 }))
+    .trail!
   expect(events).toBeGreaterThan(500)
   expect(told).toBeUndefined()
 })
@@ -128,7 +144,10 @@ describe('a replay', () => {
   })
 
   it('that is truncated reports no drift', () => {
-    const { drift: early } = replay(pingPong({ pause: ms(15) }), saved, { record: true, until: ms(20) })
+    const { drift: early } = replay(pingPong({ pause: ms(15) }), saved, {
+      record: true,
+      until: ms(20),
+    })
     expect(early).toBeNull()
   })
 

@@ -27,8 +27,14 @@ describe('parseFailure', () => {
       JSON.stringify({ ...record, plan: { ...record.plan, faults: [{ at: 0.5, fault: {} }] } }),
       /plan\.faults/,
     ],
-    [JSON.stringify({ ...record, plan: { ...record.plan, conditions: ['a'] } }), /plan\.conditions/],
-    [JSON.stringify({ ...record, plan: { ...record.plan, operations: { c1: 1 } } }), /plan\.operations/],
+    [
+      JSON.stringify({ ...record, plan: { ...record.plan, conditions: ['a'] } }),
+      /plan\.conditions/,
+    ],
+    [
+      JSON.stringify({ ...record, plan: { ...record.plan, operations: { c1: 1 } } }),
+      /plan\.operations/,
+    ],
     [JSON.stringify({ ...record, plan: { ...record.plan, nodes: 'n1' } }), /plan\.nodes/],
     [JSON.stringify({ ...record, plan: { ...record.plan, network: {} } }), /plan\.network/],
   ])('rejects %s with an error that names the file', (text, pattern) => {

@@ -1,6 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { computeTrail, downsampleTrail, findDivergence, isTrail } from '../../../src/explore/replay/prefix-hashes.ts'
+import {
+  computeTrail,
+  downsampleTrail,
+  findDivergence,
+  isTrail,
+} from '../../../src/explore/replay/prefix-hashes.ts'
 import { Journal } from '../../../src/trace/journal.ts'
 
 /** Creates a journal with one note per label. */
@@ -44,8 +49,14 @@ describe('prefix hashes', () => {
 
   it('locate the point where only one run continues', () => {
     const trail = computeTrail(createJournal([1, 2, 3]))
-    expect(findDivergence(trail, createJournal([1, 2]))).toEqual({ sharedEvents: 2, rangeLength: 1 })
-    expect(findDivergence(trail, createJournal([1, 2, 3, 4]))).toEqual({ sharedEvents: 3, rangeLength: 1 })
+    expect(findDivergence(trail, createJournal([1, 2]))).toEqual({
+      sharedEvents: 2,
+      rangeLength: 1,
+    })
+    expect(findDivergence(trail, createJournal([1, 2, 3, 4]))).toEqual({
+      sharedEvents: 3,
+      rangeLength: 1,
+    })
   })
 
   it.each([

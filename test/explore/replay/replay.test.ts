@@ -6,7 +6,11 @@ import { cluster } from '../../../src/node/define-node.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { forgetfulVoters, voter } from '../shrink/forgetful-voters.ts'
 
-const { plan, run, property } = shrink(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term')
+const { plan, run, property } = shrink(
+  forgetfulVoters,
+  planOf(forgetfulVoters, 11),
+  'one leader a term',
+)
 const failure = {
   format: failureFormat,
   engine: '0.1.0',
@@ -27,7 +31,9 @@ describe('replay', () => {
   })
 
   it('reports a pass if the property holds', () => {
-    expect(replay(forgetfulVoters, { ...failure, plan: { ...plan, faults: [] } }).outcome).toBe('passes')
+    expect(replay(forgetfulVoters, { ...failure, plan: { ...plan, faults: [] } }).outcome).toBe(
+      'passes',
+    )
   })
 
   it('does not report a pass if a handler throws', () => {
@@ -35,8 +41,10 @@ describe('replay', () => {
       ...forgetfulVoters,
       nodes: {
         ...forgetfulVoters.nodes,
-        n2: cluster(2, { ...voter(), definition: { ...voter().definition, boot: () => fail('the boot') } })
-          .n2,
+        n2: cluster(2, {
+          ...voter(),
+          definition: { ...voter().definition, boot: () => fail('the boot') },
+        }).n2,
       },
     }
     const { outcome, run: ended } = replay(breaks, failure)

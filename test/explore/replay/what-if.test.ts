@@ -35,7 +35,8 @@ const plan: Plan = {
     ],
   },
 }
-const change = (without: string[], from = plan) => applyWhatIf(forgetfulVoters, from, { without, inject: [] })
+const change = (without: string[], from = plan) =>
+  applyWhatIf(forgetfulVoters, from, { without, inject: [] })
 
 describe('removing entries from a plan', () => {
   it("uses the script's numbering: faults by time, operations and pins by position", () => {
@@ -87,7 +88,9 @@ describe('removing entries from a plan', () => {
     [degrade({ loss: 1 }, { to: ['n2', 'n3'] }), degrade({ loss: 1 }, { to: ['n2'] })],
   ])('reduces %j without n3 to %j', (fault, rest) => {
     const faults = [{ at: 0, fault }]
-    expect(change(['n3'], { ...plan, faults }).faults).toEqual(rest === null ? [] : [{ at: 0, fault: rest }])
+    expect(change(['n3'], { ...plan, faults }).faults).toEqual(
+      rest === null ? [] : [{ at: 0, fault: rest }],
+    )
   })
 
   it.each([
@@ -106,9 +109,9 @@ describe('removing entries from a plan', () => {
 describe('an injected fault', () => {
   it('is sorted among the other faults by time', () => {
     const inject = [{ at: ms(15), fault: heal() }]
-    expect(applyWhatIf(forgetfulVoters, plan, { without: [], inject }).faults.map(({ at }) => at)).toEqual(
-      [10, 15, 20, 30].map(ms),
-    )
+    expect(
+      applyWhatIf(forgetfulVoters, plan, { without: [], inject }).faults.map(({ at }) => at),
+    ).toEqual([10, 15, 20, 30].map(ms))
   })
 
   it('must be valid for the scenario and the remaining nodes', () => {

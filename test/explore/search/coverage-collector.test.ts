@@ -30,10 +30,14 @@ describe('the abstract states of a run', () => {
 
   it("follow the scenario's abstract function if it has one", () => {
     const collector = new CoverageCollector()
-    const isLeader = (state: unknown) => (state as { role: { type: string } }).role.type === 'leader'
+    const isLeader = (state: unknown) =>
+      (state as { role: { type: string } }).role.type === 'leader'
     const abstract = ({ n1, n2, n3 }: Record<string, unknown>) =>
       [n1, n2, n3].some(isLeader) ? 'led' : 'leaderless'
-    const run = simulate(fullScenario, { seed: 1, watch: collector.watch({ ...fullScenario, abstract }) })
+    const run = simulate(fullScenario, {
+      seed: 1,
+      watch: collector.watch({ ...fullScenario, abstract }),
+    })
     const { notes } = run.stats
     const { situations: reached } = collector.toRunCoverage(1, run)
     expect(reached).toEqual(['leaderless', 'led', ...Object.keys(notes)].map(hashText))

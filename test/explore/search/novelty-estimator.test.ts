@@ -10,7 +10,13 @@ function createEstimator(runs: readonly (readonly number[])[]): NoveltyEstimator
 
 describe('the probability of new coverage', () => {
   it('is the fraction of runs with a unique state (Good 1953)', () => {
-    const { runs, stateCount, nextRunProbability } = createEstimator([[1, 2], [1, 3], [1], [2, 3, 4], [4]])
+    const { runs, stateCount, nextRunProbability } = createEstimator([
+      [1, 2],
+      [1, 3],
+      [1],
+      [2, 3, 4],
+      [4],
+    ])
     expect({ runs, situations: stateCount }).toEqual({ runs: 5, situations: 4 })
     expect(nextRunProbability).toBe(1 / 7)
     expect(
@@ -29,7 +35,9 @@ describe('the probability of new coverage', () => {
 
   it('is one half before the first run, and never zero', () => {
     expect(createEstimator([]).nextRunProbability).toBe(1 / 2)
-    expect(createEstimator(Array.from({ length: 998 }, () => [1])).nextRunProbability).toBe(1 / 1_000)
+    expect(createEstimator(Array.from({ length: 998 }, () => [1])).nextRunProbability).toBe(
+      1 / 1_000,
+    )
   })
 
   it('for several runs assumes a constant rate', () => {

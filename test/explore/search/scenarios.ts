@@ -29,7 +29,10 @@ export const fullScenario = scenario({
   faults: [
     at(ms(400), isolate('n1', { lasts: ms(100) })),
     chaos({ include: ['clockJump', 'full'], every: ms(150), lastFor: [ms(1), ms(500)], atMost: 1 }),
-    { when: ({ n1 }) => n1.role.type === 'leader', fault: diskFault('n2', 'full', { lasts: ms(10) }) },
+    {
+      when: ({ n1 }) => n1.role.type === 'leader',
+      fault: diskFault('n2', 'full', { lasts: ms(10) }),
+    },
     { when: ({ n2 }) => n2.currentTerm > 3, fault: restart('n2') },
   ],
   healAt: seconds(2),

@@ -43,7 +43,11 @@ describe('an abstract state', () => {
   it.each<[string, Partial<State>, Partial<State>]>([
     ['what is in a list', { entries: [1, 2, 3] }, { entries: [4, 5, 6] }],
     ['what users write', { mode: 'client 17' }, { mode: 'client 18' }],
-    ['the rest of a union', { role: { type: 'busy', since: 5 } }, { role: { type: 'busy', since: 6 } }],
+    [
+      'the rest of a union',
+      { role: { type: 'busy', since: 5 } },
+      { role: { type: 'busy', since: 6 } },
+    ],
     ['times', { epoch: 123_456 }, { epoch: 654_321 }],
   ])('ignores %s', (_what, one, other) => {
     expect(abstract(one, {})).toBe(abstract(other, {}))

@@ -17,39 +17,42 @@ interface Voter {
 }
 
 /** Elects by majority, but forgets its vote in a crash, so one term can get two leaders. */
-export const voter = defineNode<Voter, Message, Record<never, never>, 'candidacy' | 'chatter'>('voter', {
-  initial: () => ({ term: 0, votedFor: null, votes: [], leads: 0 }),
-  persistent: ['term'],
-  boot(_state, ctx) {
-    ctx.after(ctx.random.int(ms(150), ms(300)), 'candidacy')
-    ctx.after(ms(20), 'chatter')
-  },
-  on: {
-    ask(state, { term }, ctx) {
-      if (term > state.term) Object.assign(state, { term, votedFor: null, votes: [], leads: 0 })
-      if (term < state.term || (state.votedFor ?? ctx.from) !== ctx.from) return
-      state.votedFor = ctx.from
-      ctx.reply({ type: 'grant', term })
+export const voter = defineNode<Voter, Message, Record<never, never>, 'candidacy' | 'chatter'>(
+  'voter',
+  {
+    initial: () => ({ term: 0, votedFor: null, votes: [], leads: 0 }),
+    persistent: ['term'],
+    boot(_state, ctx) {
       ctx.after(ctx.random.int(ms(150), ms(300)), 'candidacy')
-    },
-    grant(state, { term }, ctx) {
-      if (term !== state.term || state.votes.includes(ctx.from)) return
-      state.votes.push(ctx.from)
-      if (state.votes.length >= 2) state.leads = term
-    },
-  },
-  timeout: {
-    candidacy(state, ctx) {
-      Object.assign(state, { term: state.term + 1, votedFor: ctx.self, votes: [ctx.self] })
-      ctx.broadcast({ type: 'ask', term: state.term })
-      ctx.after(ctx.random.int(ms(150), ms(300)), 'candidacy')
-    },
-    chatter(_state, ctx) {
-      ctx.broadcast({ type: 'ping' })
       ctx.after(ms(20), 'chatter')
     },
+    on: {
+      ask(state, { term }, ctx) {
+        if (term > state.term) Object.assign(state, { term, votedFor: null, votes: [], leads: 0 })
+        if (term < state.term || (state.votedFor ?? ctx.from) !== ctx.from) return
+        state.votedFor = ctx.from
+        ctx.reply({ type: 'grant', term })
+        ctx.after(ctx.random.int(ms(150), ms(300)), 'candidacy')
+      },
+      grant(state, { term }, ctx) {
+        if (term !== state.term || state.votes.includes(ctx.from)) return
+        state.votes.push(ctx.from)
+        if (state.votes.length >= 2) state.leads = term
+      },
+    },
+    timeout: {
+      candidacy(state, ctx) {
+        Object.assign(state, { term: state.term + 1, votedFor: ctx.self, votes: [ctx.self] })
+        ctx.broadcast({ type: 'ask', term: state.term })
+        ctx.after(ctx.random.int(ms(150), ms(300)), 'candidacy')
+      },
+      chatter(_state, ctx) {
+        ctx.broadcast({ type: 'ping' })
+        ctx.after(ms(20), 'chatter')
+      },
+    },
   },
-})
+)
 
 export const oneLeaderATerm = alwaysWithMemory(
   'one leader a term',

@@ -20,13 +20,17 @@ describe('minimise', () => {
 
   it('returns a 1-minimal result even if the predicate is not monotonic', () => {
     fc.assert(
-      fc.property(fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 30 }), (items) => {
-        const fails = (subset: readonly number[]) => subset.reduce((sum, item) => sum + item, 0) % 3 === 1
-        if (!fails(items)) return
-        const kept = minimise(items, fails, never)
-        expect(fails(kept)).toBe(true)
-        for (const index of kept.keys()) expect(fails(kept.toSpliced(index, 1))).toBe(false)
-      }),
+      fc.property(
+        fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 30 }),
+        (items) => {
+          const fails = (subset: readonly number[]) =>
+            subset.reduce((sum, item) => sum + item, 0) % 3 === 1
+          if (!fails(items)) return
+          const kept = minimise(items, fails, never)
+          expect(fails(kept)).toBe(true)
+          for (const index of kept.keys()) expect(fails(kept.toSpliced(index, 1))).toBe(false)
+        },
+      ),
     )
   })
 

@@ -4,7 +4,9 @@ import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { forgetfulVoters } from './forgetful-voters.ts'
 
 function createSession(stop = () => false) {
-  return new ShrinkSession(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', { stop })
+  return new ShrinkSession(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', {
+    stop,
+  })
 }
 
 it('gives the same result and trial count with and without interruptions', () => {

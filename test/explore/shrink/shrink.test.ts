@@ -79,17 +79,22 @@ describe('shrink', () => {
   })
 
   it('never makes the network slower than the original', () => {
-    const client = defineNode<{ answered: boolean }, { type: 'ask' } | { type: 'answer' }>('client', {
-      initial: () => ({ answered: false }),
-      boot: (_state, ctx) => ctx.self === 'c1' && ctx.send('server', { type: 'ask' }),
-      on: {
-        ask: (_state, _message, ctx) => ctx.reply({ type: 'answer' }),
-        answer(state) {
-          state.answered = true
+    const client = defineNode<{ answered: boolean }, { type: 'ask' } | { type: 'answer' }>(
+      'client',
+      {
+        initial: () => ({ answered: false }),
+        boot: (_state, ctx) => ctx.self === 'c1' && ctx.send('server', { type: 'ask' }),
+        on: {
+          ask: (_state, _message, ctx) => ctx.reply({ type: 'answer' }),
+          answer(state) {
+            state.answered = true
+          },
         },
       },
-    })
-    const answers = eventually('an answer', client, (clients) => clients.some(({ answered }) => answered))
+    )
+    const answers = eventually('an answer', client, (clients) =>
+      clients.some(({ answered }) => answered),
+    )
     const world = scenario({
       title: 'An answer within 40 ms',
       nodes: { server: client(), c1: client() },
@@ -114,21 +119,23 @@ describe('shrink', () => {
   })
 
   it("keeps a handler's original error rather than one caused by removing nodes", () => {
-    const caller = defineNode<Record<never, never>, { type: 'ring' }, Record<never, never>, 'tired'>(
-      'caller',
-      {
-        initial: () => ({}),
-        boot(_state, ctx) {
-          ctx.send('callee', { type: 'ring' })
-          ctx.after(ms(5), 'tired')
-        },
-        timeout: {
-          tired() {
-            throw new Error('too tired')
-          },
+    const caller = defineNode<
+      Record<never, never>,
+      { type: 'ring' },
+      Record<never, never>,
+      'tired'
+    >('caller', {
+      initial: () => ({}),
+      boot(_state, ctx) {
+        ctx.send('callee', { type: 'ring' })
+        ctx.after(ms(5), 'tired')
+      },
+      timeout: {
+        tired() {
+          throw new Error('too tired')
         },
       },
-    )
+    })
     const callee = defineNode<Record<never, never>, { type: 'ring' }>('callee', {
       initial: () => ({}),
       on: { ring() {} },

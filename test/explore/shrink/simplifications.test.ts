@@ -35,7 +35,9 @@ describe('simplerTimes', () => {
 describe('simplerFaults', () => {
   it('offers later messages to replay', () => {
     const variants = simplerFaults({ at: 0, fault: replayMessage({ from: 'n1', back: 8 }) })
-    const backs = [undefined, 1, 4, 7].map((back) => replayMessage({ from: 'n1', ...(back && { back }) }))
+    const backs = [undefined, 1, 4, 7].map((back) =>
+      replayMessage({ from: 'n1', ...(back && { back }) }),
+    )
     expect(variants.map(({ fault }) => fault)).toEqual(backs)
   })
 
@@ -59,7 +61,10 @@ describe('simplerFaults', () => {
 
 describe('simplerOperations', () => {
   it('shortens the pause before an operation that has one', () => {
-    expect(simplerOperations({ after: ms(17), input: 'x' })).toContainEqual({ after: 0, input: 'x' })
+    expect(simplerOperations({ after: ms(17), input: 'x' })).toContainEqual({
+      after: 0,
+      input: 'x',
+    })
     const afters = simplerOperations({ after: 4_987_654, input: 'x' }).map(
       (one) => (one as { after: number }).after,
     )
@@ -71,7 +76,13 @@ describe('simplerOperations', () => {
 
 describe('simplerPins', () => {
   it('offers no corruption, fewer copies and rounder delays', () => {
-    const pin = { from: 'n1', to: 'n2', nth: 3, arrivals: [12_345, 99_999], damage: 'detected' as const }
+    const pin = {
+      from: 'n1',
+      to: 'n2',
+      nth: 3,
+      arrivals: [12_345, 99_999],
+      damage: 'detected' as const,
+    }
     const variants = simplerPins(pin)
     expect(variants).toContainEqual({ from: 'n1', to: 'n2', nth: 3, arrivals: [12_345, 99_999] })
     expect(variants).toContainEqual({ ...pin, arrivals: [12_345] })

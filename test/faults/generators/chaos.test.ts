@@ -17,14 +17,19 @@ import { countMaxDown } from './count-down-nodes.ts'
 const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 const until = seconds(10)
 
-function schedules(options: ChaosOptions = {}, nodes: readonly string[] = five, count = 200): TimedFault[][] {
+function schedules(
+  options: ChaosOptions = {},
+  nodes: readonly string[] = five,
+  count = 200,
+): TimedFault[][] {
   const generator = chaos(options)
   return Array.from({ length: count }, (_, seed) =>
     generator.generate(new Random(`${seed}/faults/0`), { nodes, until }),
   )
 }
 
-const getTypes = (schedule: readonly TimedFault[]) => new Set(schedule.map(({ fault }) => fault.type))
+const getTypes = (schedule: readonly TimedFault[]) =>
+  new Set(schedule.map(({ fault }) => fault.type))
 
 /** The fraction of time in which some running node has two-way links to a running majority. */
 function shareWithMajority(schedule: readonly TimedFault[], nodes: readonly string[]): number {
@@ -36,12 +41,16 @@ function shareWithMajority(schedule: readonly TimedFault[], nodes: readonly stri
     const down = lasting.flatMap(({ fault }) =>
       fault.type === 'crash' || fault.type === 'pause' ? fault.node : [],
     )
-    const cut = lasting.flatMap(({ fault }) => (fault.type === 'partition' ? cutPairs(fault.cut, nodes) : []))
+    const cut = lasting.flatMap(({ fault }) =>
+      fault.type === 'partition' ? cutPairs(fault.cut, nodes) : [],
+    )
     const apart = new Set(cut.map(([from, to]) => `${from}>${to}`))
     const running = nodes.filter((node) => !down.includes(node))
     return running.some(
       (node) =>
-        running.filter((peer) => !apart.has(`${node}>${peer}`) && !apart.has(`${peer}>${node}`)).length * 2 >
+        running.filter((peer) => !apart.has(`${node}>${peer}`) && !apart.has(`${peer}>${node}`))
+          .length *
+          2 >
         nodes.length,
     )
   })
@@ -113,7 +122,9 @@ describe('chaos', () => {
   })
 
   it('generates no optional fault by default', () => {
-    const labels = new Set(schedules().flatMap((schedule) => schedule.map(({ fault }) => faultLabel(fault))))
+    const labels = new Set(
+      schedules().flatMap((schedule) => schedule.map(({ fault }) => faultLabel(fault))),
+    )
     expect([...labels].sort()).toEqual([
       ...[
         'clog',
@@ -170,7 +181,11 @@ describe('chaos', () => {
   it('keeps its budget with any included faults', () => {
     const include = ['wipe', 'upgrade', ...diskFaultKinds] as const
     for (const countPartitions of [false, true])
-      for (const schedule of schedules({ include, upgradeTo: 'v2', atMost: 1, countPartitions }, five, 60)) {
+      for (const schedule of schedules(
+        { include, upgradeTo: 'v2', atMost: 1, countPartitions },
+        five,
+        60,
+      )) {
         expect(countMaxDown(schedule)).toBeLessThanOrEqual(1)
         expect(filterByBudget(schedule, five, { atMost: 1, countPartitions })).toEqual(schedule)
       }
@@ -192,7 +207,9 @@ describe('chaos', () => {
           fault.type === 'crash' &&
           schedule.some(
             (other) =>
-              other.fault.type === 'partition' && other.at <= at && at < other.at + (other.fault.lasts ?? 0),
+              other.fault.type === 'partition' &&
+              other.at <= at &&
+              at < other.at + (other.fault.lasts ?? 0),
           ),
       ),
     )
@@ -201,14 +218,17 @@ describe('chaos', () => {
 
   it('spares some nodes in some seeds, and none in others', () => {
     const victims = schedules({ exclude: ['partition', 'clog', 'degrade'] }).map(
-      (schedule) => new Set(schedule.flatMap(({ fault }) => ('node' in fault ? fault.node : []))).size,
+      (schedule) =>
+        new Set(schedule.flatMap(({ fault }) => ('node' in fault ? fault.node : []))).size,
     )
     expect(new Set(victims)).toEqual(new Set([1, 2, 3, 4, 5]))
   })
 
   it('omits excluded faults', () => {
     const types = new Set(
-      schedules({ exclude: ['crash', 'slow'], include: ['torn-write'] }).flatMap((s) => [...getTypes(s)]),
+      schedules({ exclude: ['crash', 'slow'], include: ['torn-write'] }).flatMap((s) => [
+        ...getTypes(s),
+      ]),
     )
     expect([...types].sort()).toEqual(['clog', 'degrade', 'disk', 'partition', 'pause'])
   })
@@ -219,9 +239,9 @@ describe('chaos', () => {
     expect(hour.length).toBeGreaterThan(90)
     expect(Math.max(...longest)).toBeLessThanOrEqual(seconds(10))
     const told = schedules({ every: ms(100), lastFor: [ms(1), ms(2)] }, five, 20).flat()
-    expect(Math.max(...told.map(({ fault }) => ('lasts' in fault ? fault.lasts! : 0)))).toBeLessThanOrEqual(
-      ms(2),
-    )
+    expect(
+      Math.max(...told.map(({ fault }) => ('lasts' in fault ? fault.lasts! : 0))),
+    ).toBeLessThanOrEqual(ms(2))
   })
 
   it.each<[unknown, string]>([

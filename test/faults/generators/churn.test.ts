@@ -12,7 +12,9 @@ const changes = (options: Partial<ChurnOptions>, seed: number) =>
     .generate(new Random(`${seed}`), context)
     .map(({ at, fault }) => {
       expect(at).toBeLessThan(context.until)
-      return 'node' in fault ? `${fault.type === 'add' ? '+' : '−'}${fault.node}` : expect.unreachable()
+      return 'node' in fault
+        ? `${fault.type === 'add' ? '+' : '−'}${fault.node}`
+        : expect.unreachable()
     })
 
 const seeds = Array.from({ length: 100 }, (_, seed) => seed)
@@ -31,7 +33,8 @@ describe('churn', () => {
         for (const change of drawn) {
           if (change.startsWith('+')) count++
           else expect(--count).toBeGreaterThanOrEqual(atLeast ?? 3)
-          if (change.startsWith('−n4')) expect(drawn.indexOf('+n4')).toBeLessThan(drawn.indexOf(change))
+          if (change.startsWith('−n4'))
+            expect(drawn.indexOf('+n4')).toBeLessThan(drawn.indexOf(change))
         }
       }
     },
@@ -45,6 +48,8 @@ describe('churn', () => {
     expect(() => of({}).generate(new Random('1'), { nodes: ['n1', 'n2'], until: 9 })).toThrow(
       'Expected churn(…) to find nodes that can join, such as nodes: { …, n4: later(…) }, or that can leave, such as churn({ atLeast: 1 }), got neither.',
     )
-    expect(() => of({ atLeast: -1 })).toThrow('churn({ atLeast }) to be a whole number, 0 or more, got -1.')
+    expect(() => of({ atLeast: -1 })).toThrow(
+      'churn({ atLeast }) to be a whole number, 0 or more, got -1.',
+    )
   })
 })

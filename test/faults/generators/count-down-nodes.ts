@@ -14,9 +14,16 @@ export function countMaxDown(schedule: readonly TimedFault[]): number {
       const ending = type === 'pause' ? ['crash', 'wipe', 'upgrade', 'resume'] : ['restart']
       return ending.includes(later.fault.type)
     })
-    return [{ node: fault.node, at, until: Math.min(at + (fault.lasts ?? Infinity), ends?.at ?? Infinity) }]
+    return [
+      {
+        node: fault.node,
+        at,
+        until: Math.min(at + (fault.lasts ?? Infinity), ends?.at ?? Infinity),
+      },
+    ]
   })
   const downAt = (time: number) =>
-    new Set(stops.filter(({ at, until }) => at <= time && time <= until).map(({ node }) => node)).size
+    new Set(stops.filter(({ at, until }) => at <= time && time <= until).map(({ node }) => node))
+      .size
   return Math.max(0, ...stops.map(({ at }) => downAt(at)))
 }

@@ -11,7 +11,10 @@ const options = { every: ms(200), downFor: [ms(1), seconds(2)] } as const
 
 function schedule(more: Partial<CrashOptions> = {}, seed = 1, count = 5) {
   const nodes = Array.from({ length: count }, (_, i) => `n${i + 1}`)
-  return crashes({ ...options, ...more }).generate(new Random(`${seed}`), { nodes, until: seconds(30) })
+  return crashes({ ...options, ...more }).generate(new Random(`${seed}`), {
+    nodes,
+    until: seconds(30),
+  })
 }
 
 describe('crashes', () => {
@@ -44,7 +47,9 @@ describe('crashes', () => {
   })
 
   it('erase the disk with the given probability', () => {
-    const drawn = Array.from({ length: 40 }, (_, seed) => schedule({ wipe: percent(25) }, seed)).flat()
+    const drawn = Array.from({ length: 40 }, (_, seed) =>
+      schedule({ wipe: percent(25) }, seed),
+    ).flat()
     const wiped = drawn.filter(({ fault }) => fault.type === 'wipe').length / drawn.length
     expect(wiped).toBeCloseTo(0.25, 1)
     expect(schedule().some(({ fault }) => fault.type === 'wipe')).toBe(false)

@@ -17,15 +17,20 @@ function drawn(more: Partial<DegradationOptions> = {}) {
     .map(({ fault }) => (fault.type === 'degrade' ? fault : expect.unreachable()))
 }
 
-const changes = (...kinds: DegradationKind[]) => drawn({ changes: kinds }).map(({ change }) => change)
+const changes = (...kinds: DegradationKind[]) =>
+  drawn({ changes: kinds }).map(({ change }) => change)
 
 describe('degradations', () => {
   it('lose, duplicate, delay, reorder and corrupt messages, but not silently by default', () => {
     const all = drawn()
     const fields = new Set(all.flatMap(({ change }) => Object.keys(change)))
-    expect(fields).toEqual(new Set(['loss', 'duplication', 'latency', 'corruption', 'corruptionIs']))
+    expect(fields).toEqual(
+      new Set(['loss', 'duplication', 'latency', 'corruption', 'corruptionIs']),
+    )
     expect(all.every(({ change }) => change.corruptionIs !== 'silent')).toBe(true)
-    expect(changes('silentCorruption').every(({ corruptionIs }) => corruptionIs === 'silent')).toBe(true)
+    expect(changes('silentCorruption').every(({ corruptionIs }) => corruptionIs === 'silent')).toBe(
+      true,
+    )
   })
 
   it('never change whether a link is FIFO', () => {

@@ -6,7 +6,10 @@ import { ms, seconds } from '../../../src/kernel/time.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-function drawn(more: Partial<DiskFaultOptions> & Pick<DiskFaultOptions, 'kinds'>, seed = 1): TimedFault[] {
+function drawn(
+  more: Partial<DiskFaultOptions> & Pick<DiskFaultOptions, 'kinds'>,
+  seed = 1,
+): TimedFault[] {
   const options = { every: ms(300), lastFor: [ms(10), seconds(1)], ...more } as const
   return diskFaults(options).generate(new Random(`${seed}`), { nodes, until: seconds(60) })
 }
@@ -30,12 +33,17 @@ describe('disk faults', () => {
   })
 
   it('crash the node during faults that only a crash reveals, if crashFor is set', () => {
-    const schedule = drawn({ kinds: ['torn-write', 'fsync-lies', 'bit-rot'], crashFor: [ms(1), ms(100)] })
+    const schedule = drawn({
+      kinds: ['torn-write', 'fsync-lies', 'bit-rot'],
+      crashFor: [ms(1), ms(100)],
+    })
     let lasting: readonly TimedFault[] = []
     let crashes = 0
     for (const timed of schedule) {
       const { at, fault } = timed
-      lasting = lasting.filter((other) => other.at + ('lasts' in other.fault ? other.fault.lasts! : 0) >= at)
+      lasting = lasting.filter(
+        (other) => other.at + ('lasts' in other.fault ? other.fault.lasts! : 0) >= at,
+      )
       if (fault.type === 'disk') lasting = [...lasting, timed]
       else if (fault.type === 'crash') {
         crashes++

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { drawNodeWindows, drawWindows, type FaultTiming } from '../../../src/faults/generators/fault-windows.ts'
+import {
+  drawNodeWindows,
+  drawWindows,
+  type FaultTiming,
+} from '../../../src/faults/generators/fault-windows.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 
@@ -18,12 +22,15 @@ describe('fault windows', () => {
     const bands = [10, 20, 40, 80, 160, 320, 640, 1_001]
     const counts = bands
       .slice(1)
-      .map((high, i) => drawn.filter(({ lasts }) => lasts >= ms(bands[i]!) && lasts < ms(high)).length)
+      .map(
+        (high, i) => drawn.filter(({ lasts }) => lasts >= ms(bands[i]!) && lasts < ms(high)).length,
+      )
     for (const count of counts) expect(count / drawn.length).toBeCloseTo(1 / 7, 1.5)
   })
 
   it('start during or just after the previous one a quarter of the time', () => {
-    const following = (how: string) => drawn.filter(({ follows }) => follows === how).length / drawn.length
+    const following = (how: string) =>
+      drawn.filter(({ follows }) => follows === how).length / drawn.length
     expect(following('during')).toBeCloseTo(1 / 8, 1.5)
     expect(following('after')).toBeCloseTo(1 / 8, 1.5)
     for (const [i, { at, follows }] of drawn.slice(1).entries()) {

@@ -35,7 +35,8 @@ function sizes(cut: PartitionShape): string {
     .join('+')
 }
 
-const allSizes = (kind: PartitionKind, count: number) => [...new Set(cuts([kind], count).map(sizes))].sort()
+const allSizes = (kind: PartitionKind, count: number) =>
+  [...new Set(cuts([kind], count).map(sizes))].sort()
 
 describe('partitions', () => {
   it('halves are as equal as can be', () => {
@@ -102,7 +103,9 @@ describe('partitions', () => {
   })
 
   it('of a shape that does not exist are refused', () => {
-    expect(() => partitions({ ...options, shapes: ['isolated' as PartitionKind] })).toThrow(UsageError)
+    expect(() => partitions({ ...options, shapes: ['isolated' as PartitionKind] })).toThrow(
+      UsageError,
+    )
     expect(() => partitions({ ...options, shapes: ['isolated' as PartitionKind] })).toThrow(
       "got 'isolated'. Did you mean 'isolate'?",
     )

@@ -31,7 +31,9 @@ describe('generators together', () => {
     const alone = mixed.flatMap((generator, i) => generator.generate(new Random(`${i}`), context))
     expect(countMaxDown([...alone].sort((a, b) => a.at - b.at))).toBeGreaterThan(2)
     for (let seed = 0; seed < 40; seed++)
-      expect(countMaxDown(together(mixed).generate(new Random(`${seed}`), context))).toBeLessThanOrEqual(2)
+      expect(
+        countMaxDown(together(mixed).generate(new Random(`${seed}`), context)),
+      ).toBeLessThanOrEqual(2)
   })
 
   it('each draw from a stream of their own', () => {

@@ -22,7 +22,10 @@ const seeds = Array.from({ length: 100 }, (_, seed) => seed)
 describe('upgrades', () => {
   it('upgrade each node once, one version after the other', () => {
     for (const seed of seeds) {
-      const { steps } = rollOut({ to: ['v2', 'v3'], every: seconds(2), downFor: [ms(1), ms(5)] }, seed)
+      const { steps } = rollOut(
+        { to: ['v2', 'v3'], every: seconds(2), downFor: [ms(1), ms(5)] },
+        seed,
+      )
       expect(new Set(steps).size).toBe(steps.length)
       const versions = steps.map((step) => step.slice(3))
       expect(versions).toEqual([...versions].sort())
@@ -33,7 +36,9 @@ describe('upgrades', () => {
     const reached = seeds.map((seed) => rollOut({ to: 'v2', every: seconds(5) }, seed).steps.length)
     expect(reached).toContain(5)
     expect(reached.some((count) => count > 0 && count < 5)).toBe(true)
-    expect(new Set(seeds.map((seed) => rollOut({ to: 'v2', every: 1_000_000 }, seed).steps[0])).size).toBe(5)
+    expect(
+      new Set(seeds.map((seed) => rollOut({ to: 'v2', every: 1_000_000 }, seed).steps[0])).size,
+    ).toBe(5)
   })
 
   it('keep within their budget', () => {

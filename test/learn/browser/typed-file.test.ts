@@ -13,9 +13,13 @@ const declared = `
 
 let file: TypedFile
 beforeAll(() => {
-  const language = readdirSync(library).filter((name) => /^lib\.(es|decorators).*\.d\.ts$/.test(name))
+  const language = readdirSync(library).filter((name) =>
+    /^lib\.(es|decorators).*\.d\.ts$/.test(name),
+  )
   file = new TypedFile(ts, {
-    ...Object.fromEntries(language.map((name) => [`/${name}`, readFileSync(`${library}/${name}`, 'utf8')])),
+    ...Object.fromEntries(
+      language.map((name) => [`/${name}`, readFileSync(`${library}/${name}`, 'utf8')]),
+    ),
     '/lightcone/lightcone.d.ts': declared,
   })
 })

@@ -106,7 +106,8 @@ describe('a generator node', () => {
 
   it('never sees a reply twice', () => {
     const a = program(function* (log, ctx) {
-      for (const number of [1, 2, 3]) log(JSON.stringify(yield* ctx.call('b', ask(number), ms(100))))
+      for (const number of [1, 2, 3])
+        log(JSON.stringify(yield* ctx.call('b', ask(number), ms(100))))
       log(JSON.stringify(yield* ctx.receive(ms(100))))
     })
     const { log, stats } = run({ a, b: server({ delay: 0 }) }, [], { duplication: percent(100) })
@@ -181,7 +182,9 @@ describe('a generator node', () => {
     const a = program(function* (log, ctx) {
       log(JSON.stringify(yield* ctx.call('b', ask(ctx.now), ms(200))))
     })
-    const { log } = run({ a, b: server({ delay: ms(50) }) }, [[ms(30), crash('a', { lasts: ms(10) })]])
+    const { log } = run({ a, b: server({ delay: ms(50) }) }, [
+      [ms(30), crash('a', { lasts: ms(10) })],
+    ])
     expect(log('a')).toEqual([`110 {"type":"answer","number":${ms(40)}}`])
   })
 

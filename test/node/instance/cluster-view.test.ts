@@ -32,7 +32,13 @@ const bystander = defineNode('bystander', { initial: () => ({}), on: {} })
 const createScenario = (method: 'randomPeer' | 'pick') =>
   scenario({
     title: 'Who is there',
-    nodes: { a: asking(method), x: bystander(), b: asking(method), y: bystander(), c: asking(method) },
+    nodes: {
+      a: asking(method),
+      x: bystander(),
+      b: asking(method),
+      y: bystander(),
+      c: asking(method),
+    },
     until: seconds(1),
   })
 
@@ -72,7 +78,9 @@ describe('ctx.peers', () => {
   it('are not built eagerly in a large cluster', () => {
     const crowd = scenario({
       title: 'A crowd',
-      nodes: Object.fromEntries(Array.from({ length: 4_000 }, (_, i) => [`n${i}`, bystander()] as const)),
+      nodes: Object.fromEntries(
+        Array.from({ length: 4_000 }, (_, i) => [`n${i}`, bystander()] as const),
+      ),
       until: ms(1),
     })
     const { hosts } = new Simulation(crowd, { seed: 1 })
@@ -84,13 +92,19 @@ describe('ctx.randomPeer()', () => {
   it('equals random.pick(peers), and never returns the node itself', () => {
     for (const seed of [1, 2, 3]) {
       const asked = askers('randomPeer', seed)
-      expect(asked.map(({ picked }) => picked)).toEqual(askers('pick', seed).map(({ picked }) => picked))
+      expect(asked.map(({ picked }) => picked)).toEqual(
+        askers('pick', seed).map(({ picked }) => picked),
+      )
       for (const { peers, picked } of asked) expect(new Set(picked)).toEqual(new Set(peers))
     }
   })
 
   it('throws on a node without peers', () => {
-    const alone = scenario({ title: 'Alone', nodes: { a: asking('randomPeer') }, until: seconds(1) })
+    const alone = scenario({
+      title: 'Alone',
+      nodes: { a: asking('randomPeer') },
+      until: seconds(1),
+    })
     expect(simulate(alone, { seed: 1 }).violations[0]?.message).toContain(
       'Expected ctx.randomPeer() at a node that has peers, got a, the only one of its kind; check ctx.peers.length first.',
     )

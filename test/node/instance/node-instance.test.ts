@@ -58,7 +58,9 @@ const fieldStore = defineNode<Store, Message>('store', {
   },
 })
 
-/** Keeps its values in a write-ahead log of checksummed records, and answers when they are durable. */
+/**
+ * Keeps its values in a write-ahead log of checksummed records, and answers when they are durable.
+ */
 const logStore = defineNode<
   Store & { pending: number[]; end: number },
   Message,
@@ -77,12 +79,15 @@ const logStore = defineNode<
       return
     }
     state.end = bytes.length
-    for (let i = 0; i < bytes.length; i += 2) state.values.push(bytes[i]! * 256 + (bytes[i + 1] ?? 0))
+    for (let i = 0; i < bytes.length; i += 2)
+      state.values.push(bytes[i]! * 256 + (bytes[i + 1] ?? 0))
   },
   on: {
     put(state, { value }, ctx) {
       const { checksums } = ctx.options
-      const record = checksums ? encodeRecord(value) : new Uint8Array([Math.floor(value / 256), value % 256])
+      const record = checksums
+        ? encodeRecord(value)
+        : new Uint8Array([Math.floor(value / 256), value % 256])
       // Overwrite a torn tail, if there is one.
       ctx.disk.write('log', state.end, record)
       state.end += record.length
@@ -105,7 +110,9 @@ const durable = always(
   ({ fieldStore: stores, writer: writers }) => {
     if (!stores.every(({ recovered }) => recovered)) return true
     const values = new Set(stores.flatMap((store) => store.values))
-    const missing = writers.flatMap(({ acknowledged }) => acknowledged).filter((value) => !values.has(value))
+    const missing = writers
+      .flatMap(({ acknowledged }) => acknowledged)
+      .filter((value) => !values.has(value))
     return missing.length === 0 || `${missing} acknowledged and lost`
   },
 )
@@ -136,7 +143,9 @@ function states(simulation: Simulation): { store: Store; writer: Client } {
 
 describe('persistent fields', () => {
   it('are durable before the messages of their handler leave', () => {
-    const simulation = new Simulation(createScenario(fieldStore(), [], { persist: ms(3) }), { seed: 1 })
+    const simulation = new Simulation(createScenario(fieldStore(), [], { persist: ms(3) }), {
+      seed: 1,
+    })
     // Put at 10 ms, there at 11, durable at 14, acknowledged at 15.
     simulation.runUntil(ms(14) - 1)
     expect(restoreSnapshot(simulation.hosts[0]!.durable!)).toEqual({ values: [] })
@@ -149,7 +158,9 @@ describe('persistent fields', () => {
 
   it('and the messages are lost together by a crash in between', () => {
     const simulation = new Simulation(
-      createScenario(fieldStore(), [[ms(13), crash('store', { lasts: ms(1) })]], { persist: ms(3) }),
+      createScenario(fieldStore(), [[ms(13), crash('store', { lasts: ms(1) })]], {
+        persist: ms(3),
+      }),
       { seed: 1 },
     )
     const { verdict, stats } = simulation.run()
@@ -173,17 +184,23 @@ describe('persistent fields', () => {
     expect(stats.faults).toEqual({ 'fsync-lies': 1, 'fsync-lies took effect': 2, crash: 1 })
   })
 
-  it.each(['fsync-fails', 'full'] as const)('that cannot be made durable stop the node: %s', (fault) => {
-    const simulation = new Simulation(createScenario(fieldStore(), [[ms(35), diskFault('store', fault)]]), {
-      seed: 1,
-    })
-    const { verdict, stats } = simulation.run()
-    expect(verdict).toBe('passed')
-    expect(simulation.hosts[0]!.up).toBe(false)
-    expect(states(simulation).store.values).toEqual([1, 2, 3])
-    expect(states(simulation).writer.acknowledged).toEqual([1, 2, 3])
-    expect(stats.dropped).toMatchObject({ 'crashed before sending': 1, 'node down': 16 })
-  })
+  it.each(['fsync-fails', 'full'] as const)(
+    'that cannot be made durable stop the node: %s',
+    (fault) => {
+      const simulation = new Simulation(
+        createScenario(fieldStore(), [[ms(35), diskFault('store', fault)]]),
+        {
+          seed: 1,
+        },
+      )
+      const { verdict, stats } = simulation.run()
+      expect(verdict).toBe('passed')
+      expect(simulation.hosts[0]!.up).toBe(false)
+      expect(states(simulation).store.values).toEqual([1, 2, 3])
+      expect(states(simulation).writer.acknowledged).toEqual([1, 2, 3])
+      expect(stats.dropped).toMatchObject({ 'crashed before sending': 1, 'node down': 16 })
+    },
+  )
 })
 
 describe('entries', () => {
@@ -240,7 +257,9 @@ describe('files', () => {
       disk: { done: (_state, { file, ok }, ctx) => seen.push(`${file} ${ok} ${ctx.now}`) },
     })
     const storage = { write: ms(2), read: ms(1), fsync: ms(7) }
-    simulate(scenario({ title: 'Slow files', nodes: { n: node() }, storage, until: seconds(1) }), { seed: 1 })
+    simulate(scenario({ title: 'Slow files', nodes: { n: node() }, storage, until: seconds(1) }), {
+      seed: 1,
+    })
     expect(seen).toEqual([`next ${ms(5)}`, `log true ${ms(12)}`])
   })
 

@@ -82,7 +82,11 @@ const nobody = { initial: () => ({}) }
 /** Runs three nodes of one kind, to which a client sends messages at the given times in ms. */
 function runWithMessages<State>(
   node: NodeFactory<State, Record<never, never>>,
-  messages: readonly (readonly [time: number, to: string, message: AnyMessage & Record<string, unknown>])[],
+  messages: readonly (readonly [
+    time: number,
+    to: string,
+    message: AnyMessage & Record<string, unknown>,
+  ])[],
   parts: Partial<ScenarioParts<Record<string, NodeSpec>>> = {},
 ) {
   const teller = defineProgram<object, AnyMessage>('teller', {
@@ -127,18 +131,21 @@ const single = part('tally', counter, {
     state.changes++
   },
 })
-const holder = defineNode<Holder, { type: 'go' | 'reckon'; by: number } | { type: 'write' }>('holder', {
-  initial: () => ({ answers: [], changes: 0 }),
-  parts: [single],
-  on: {
-    go(state, { by }, ctx) {
-      single.ask(state, ctx, { type: 'add', by }, { by })
-      state.answers.push('asked')
+const holder = defineNode<Holder, { type: 'go' | 'reckon'; by: number } | { type: 'write' }>(
+  'holder',
+  {
+    initial: () => ({ answers: [], changes: 0 }),
+    parts: [single],
+    on: {
+      go(state, { by }, ctx) {
+        single.ask(state, ctx, { type: 'add', by }, { by })
+        state.answers.push('asked')
+      },
+      write: (state, message, ctx) => single.ask(state, ctx, message),
+      reckon: (state, message, ctx) => single.ask(state, ctx, message, 'mill'),
     },
-    write: (state, message, ctx) => single.ask(state, ctx, message),
-    reckon: (state, message, ctx) => single.ask(state, ctx, message, 'mill'),
   },
-})
+)
 
 it("a nested protocol handles a request after the parent's handler, and replies with its correlation value", () => {
   const { run, states } = runWithMessages(holder, [[10, 'n1', { type: 'go', by: 2 }]])
@@ -179,7 +186,8 @@ const many = parts('tallies', counter, {
   options: (_options: unknown, id: string, given?: { first: number }) => ({
     first: given?.first ?? (id === 'a' ? 1 : 0),
   }),
-  missing: (state: object, id: string, ctx: Context): void => many.add(state, ctx, id, { first: 100 }),
+  missing: (state: object, id: string, ctx: Context): void =>
+    many.add(state, ctx, id, { first: 100 }),
 })
 type ToKeeper =
   | { type: 'make'; id: string }
@@ -358,7 +366,7 @@ it('misuse of nested protocols throws a descriptive error', () => {
   )
   expect(() => defineNode('n', { ...nobody, parts: [single, single] })).toThrow(/'tally' twice/)
   expect(() => single.at({})).toThrow(/defineNode\('…', \{ parts: \[tally\]/)
-  expect(() => many.add({ parts: { tallies: {} } }, { self: 'n1', options: {} } as never, 'a')).toThrow(
-    /'tallies' to be called in a handler/,
-  )
+  expect(() =>
+    many.add({ parts: { tallies: {} } }, { self: 'n1', options: {} } as never, 'a'),
+  ).toThrow(/'tallies' to be called in a handler/)
 })

@@ -43,7 +43,12 @@ function findPromises(ballot: number, { messages }: State) {
 }
 
 /** Whether some quorum of promises lets a value be proposed. */
-function mayPropose({ quorums, acceptors }: Spec, state: State, ballot: number, value: number): boolean {
+function mayPropose(
+  { quorums, acceptors }: Spec,
+  state: State,
+  ballot: number,
+  value: number,
+): boolean {
   const promises = findPromises(ballot, state)
   const subsets = Array.from({ length: 2 ** promises.length }, (_, bits) =>
     promises.filter((_promise, index) => (bits >> index) & 1),
@@ -68,10 +73,17 @@ function* generateSuccessors(spec: Spec, state: State): Generator<State> {
     yield withMessage(state, '1a', ballot)
     const isProposed = [...range(spec.values)].some((value) => isSent(state, '2a', ballot, value))
     for (const value of range(spec.values)) {
-      if (!isProposed && mayPropose(spec, state, ballot, value)) yield withMessage(state, '2a', ballot, value)
+      if (!isProposed && mayPropose(spec, state, ballot, value))
+        yield withMessage(state, '2a', ballot, value)
       for (const [acceptor, [promised]] of state.acceptors.entries())
         if (isSent(state, '2a', ballot, value) && ballot >= promised)
-          yield withMessage(change(acceptor, [ballot, ballot, value]), '2b', acceptor, ballot, value)
+          yield withMessage(
+            change(acceptor, [ballot, ballot, value]),
+            '2b',
+            acceptor,
+            ballot,
+            value,
+          )
     }
     for (const [acceptor, [promised, acceptedIn, accepted]] of state.acceptors.entries())
       if (isSent(state, '1a', ballot) && ballot > promised)
@@ -103,8 +115,11 @@ function hasTwoChosenValues({ quorums, acceptors, values, ballots }: Spec, state
  * Searches breadth-first. Returns the number of states, or the depth at which two values are
  * chosen.
  */
-export function searchStates(spec: Spec): { readonly states: number } | { readonly disagreesAfter: number } {
-  const toKey = ({ acceptors, messages }: State) => `${acceptors.join('|')}#${[...messages].sort().join('|')}`
+export function searchStates(
+  spec: Spec,
+): { readonly states: number } | { readonly disagreesAfter: number } {
+  const toKey = ({ acceptors, messages }: State) =>
+    `${acceptors.join('|')}#${[...messages].sort().join('|')}`
   let level: State[] = [{ acceptors: spec.acceptors.map(() => [-1, -1, -1]), messages: new Set() }]
   const seen = new Set(level.map(toKey))
   for (let depth = 0; level.length > 0; depth++) {

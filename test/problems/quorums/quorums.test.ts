@@ -43,7 +43,10 @@ const nine = ['a1', 'a2', 'a3', 'b1', 'b2', 'b3', 'c1', 'c2', 'c3']
 
 describe('quorums', () => {
   it('of three zones of three need at least four servers, and half of all subsets qualify', () => {
-    const zones = enumerateQuorums(hierarchical([nine.slice(0, 3), nine.slice(3, 6), nine.slice(6)]), 2)
+    const zones = enumerateQuorums(
+      hierarchical([nine.slice(0, 3), nine.slice(3, 6), nine.slice(6)]),
+      2,
+    )
     expect(zones).toMatchObject({ quorums: 256, smallest: 4 })
     expect(zones.minimal).toHaveLength(27)
     const simple = enumerateQuorums(majority(nine), 2)
@@ -90,7 +93,8 @@ describe('quorums', () => {
     for (const phase of [1, 2] as const) {
       const { sets } = enumerateQuorums(quorums, 1)
       const servers = listQuorumServers(quorums)
-      const without = (some: readonly string[]) => servers.filter((server) => !some.includes(server))
+      const without = (some: readonly string[]) =>
+        servers.filter((server) => !some.includes(server))
       const isApart = sets.some(
         (some) => isQuorum(quorums, 1, some) && isQuorum(quorums, phase, without(some)),
       )
@@ -105,13 +109,21 @@ describe('quorums', () => {
   const acceptors = ['a1', 'a2']
   const both = flexible({ servers: acceptors, phase1: 1, phase2: 2 })
   it('give Flexible Paxos the state counts of its specification', () => {
-    expect(searchStates({ quorums: both, acceptors, values: 1, ballots: 2 })).toEqual({ states: 289 })
-    expect(searchStates({ quorums: both, acceptors, values: 2, ballots: 2 })).toEqual({ states: 721 })
+    expect(searchStates({ quorums: both, acceptors, values: 1, ballots: 2 })).toEqual({
+      states: 289,
+    })
+    expect(searchStates({ quorums: both, acceptors, values: 2, ballots: 2 })).toEqual({
+      states: 721,
+    })
   })
 
   it('that do not intersect let Flexible Paxos choose two values in 8 steps', () => {
-    const singleServerQuorums = brokenOnPurpose(flexible({ servers: acceptors, phase1: 1, phase2: 1 }))
-    expect(searchStates({ quorums: singleServerQuorums, acceptors, values: 2, ballots: 2 })).toEqual({
+    const singleServerQuorums = brokenOnPurpose(
+      flexible({ servers: acceptors, phase1: 1, phase2: 1 }),
+    )
+    expect(
+      searchStates({ quorums: singleServerQuorums, acceptors, values: 2, ballots: 2 }),
+    ).toEqual({
       disagreesAfter: 8,
     })
   })

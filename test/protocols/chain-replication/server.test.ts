@@ -22,7 +22,13 @@ import {
   seconds,
   simulate,
 } from '../../../src/index.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../problems/scripted-log-client.ts'
+import {
+  append,
+  getResponses,
+  read,
+  register,
+  scriptedClient,
+} from '../../problems/scripted-log-client.ts'
 
 function createSimulation(
   requests: readonly (readonly [time: number, server: string, request: LogRequest])[],
@@ -142,8 +148,13 @@ it('RP1 is detected immediately even if states are too large to compare after ea
   const machine = { ...keyValueStore, initial: () => ({ ballast: ['x'.repeat(200_000)] }) }
   const heavy = cluster(3, chainServer({ master: 'master', bug: 'sends-nothing-again', machine }))
   const [light] = simulate(forgetful, { seed: 1 }).violations
-  const { violations } = simulate({ ...forgetful, nodes: { ...forgetful.nodes, ...heavy } }, { seed: 1 })
-  expect(violations).toMatchObject([{ at: light!.at, message: expect.stringMatching(/^update \d+ of/) }])
+  const { violations } = simulate(
+    { ...forgetful, nodes: { ...forgetful.nodes, ...heavy } },
+    { seed: 1 },
+  )
+  expect(violations).toMatchObject([
+    { at: light!.at, message: expect.stringMatching(/^update \d+ of/) },
+  ])
 })
 
 it('RP1 breaks the Inprocess Requests Invariant', () => {
@@ -203,10 +214,17 @@ it('stops if all predecessors die before they admit the new tail, which may lack
   expect(responses(run)).toEqual([{ type: 'notLeader', leader: null }])
 })
 
-const silentMaster = at(0, delayMessages({ from: ['master'], to: ['n2'], by: seconds(1), lasts: seconds(1) }))
+const silentMaster = at(
+  0,
+  delayMessages({ from: ['master'], to: ['n2'], by: seconds(1), lasts: seconds(1) }),
+)
 
 it.each([
-  ['whose clock has an offset, even if the master is silent', { n2: { offset: ms(7) } }, [silentMaster]],
+  [
+    'whose clock has an offset, even if the master is silent',
+    { n2: { offset: ms(7) } },
+    [silentMaster],
+  ],
   ['that starts late and hears from the master', {}, [at(ms(1), crash('n2', { lasts: ms(20) }))]],
 ])('asks for no confirmation from a server %s', (_, clocks, faults) => {
   const subject = scenario({
@@ -246,7 +264,10 @@ it('gets Sent again from a predecessor that never heard of its removal', () => {
     storage: { persist: ms(2) },
     faults: [
       at(ms(1), crash('n2', { lasts: ms(550) })),
-      at(ms(100), delayMessages({ to: ['n1'], type: 'configure', by: seconds(5), lasts: ms(1_400) })),
+      at(
+        ms(100),
+        delayMessages({ to: ['n1'], type: 'configure', by: seconds(5), lasts: ms(1_400) }),
+      ),
       at(ms(500), delayMessages({ from: ['n2'], type: 'alive', by: ms(100), lasts: ms(150) })),
       at(ms(1_000), crash('n3')),
     ],

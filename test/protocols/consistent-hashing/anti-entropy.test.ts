@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { crash, ms, seconds } from '../../../src/index.ts'
-import { cell, createStoreSimulation, findHolders, getStore, type Probe } from './store-simulation.ts'
+import {
+  cell,
+  createStoreSimulation,
+  findHolders,
+  getStore,
+  type Probe,
+} from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 

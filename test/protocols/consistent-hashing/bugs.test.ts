@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { consistentHashingBugs, placementBugs } from '../../../src/lightcone.ts'
-import { type ConsistentHashingBug, selectRules } from '../../../src/protocols/consistent-hashing/bugs.ts'
+import {
+  type ConsistentHashingBug,
+  selectRules,
+} from '../../../src/protocols/consistent-hashing/bugs.ts'
 import { storeRules } from '../../../src/protocols/consistent-hashing/rules.ts'
 
 const names = Object.keys(consistentHashingBugs) as ConsistentHashingBug[]
@@ -42,7 +45,11 @@ describe('the rules', () => {
 
   it('make a read write back a value that fewer than W replicas have; Q1 never does', () => {
     const { writesBack } = selectRules('read-without-write-back')
-    expect([1, 2, 3].map((holders) => storeRules.writesBack(holders, 2))).toEqual([true, false, false])
+    expect([1, 2, 3].map((holders) => storeRules.writesBack(holders, 2))).toEqual([
+      true,
+      false,
+      false,
+    ])
     expect([1, 2, 3].map((holders) => writesBack(holders, 2))).toEqual([false, false, false])
   })
 })

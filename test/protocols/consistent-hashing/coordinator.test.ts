@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { crash, ms } from '../../../src/index.ts'
-import { cell, createStoreSimulation, findHolders, getResponses, getStore } from './store-simulation.ts'
+import {
+  cell,
+  createStoreSimulation,
+  findHolders,
+  getResponses,
+  getStore,
+} from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 const started = ms(100)
@@ -49,7 +55,8 @@ describe('a coordinator', () => {
   })
 
   it('reads and writes with one of three replicas down, and with two down does neither', () => {
-    const downs = (count: number) => replicas.slice(0, count).map((id) => ({ at: started, fault: crash(id) }))
+    const downs = (count: number) =>
+      replicas.slice(0, count).map((id) => ({ at: started, fault: crash(id) }))
     const script = [
       { after: started + 1, to: outsider, message: put },
       { to: outsider, message: get },

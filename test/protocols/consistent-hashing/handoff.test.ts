@@ -65,8 +65,15 @@ describe('a handover', () => {
   const changes = [{ after: seconds(1), ...join }]
 
   it('waits for all but min(R, W) − 1 of the previous members: one may be down, two may not', () => {
-    const down = (nodes: readonly string[]) => nodes.map((id) => ({ at: ms(900), fault: crash(id) }))
-    const one = createStoreSimulation({ members, others, script: written, changes, faults: down(['n2']) })
+    const down = (nodes: readonly string[]) =>
+      nodes.map((id) => ({ at: ms(900), fault: crash(id) }))
+    const one = createStoreSimulation({
+      members,
+      others,
+      script: written,
+      changes,
+      faults: down(['n2']),
+    })
     one.runUntil(seconds(3))
     // The crashed node receives nothing in this view, but still has to report that.
     expect(getStore(one, 'n5')).toMatchObject({ transferred: true, received: moving.length })
@@ -92,7 +99,11 @@ describe('a handover', () => {
       faults: [{ at: ms(900), fault: crash('n2') }],
       script: [
         ...written,
-        { after: seconds(2), to: 'n5', message: { type: 'query', operation: 'x', view: 2, key: moved } },
+        {
+          after: seconds(2),
+          to: 'n5',
+          message: { type: 'query', operation: 'x', view: 2, key: moved },
+        },
         {
           to: 'n5',
           message: { type: 'store', operation: 'x', view: 2, key: moved, cell: cell(2) },

@@ -79,7 +79,10 @@ describe('the membership service', () => {
           to: 'membership',
           message: { type: 'change', sequence: 1, change: { leave: 'n4' } },
         },
-        { to: 'membership', message: { type: 'change', sequence: 2, change: { join: { id: 'n4' } } } },
+        {
+          to: 'membership',
+          message: { type: 'change', sequence: 2, change: { join: { id: 'n4' } } },
+        },
         {
           after: ms(500),
           to: 'membership',
@@ -190,7 +193,9 @@ describe('the membership service', () => {
       membership: membershipService({ members: ['n1', 'n2', 'n9'] }),
       ...cluster(3, storeNode({ membership: 'membership' })),
     }
-    const { violations } = simulate(scenario({ title: 'a stranger', nodes, until: seconds(1) }), { seed: 1 })
+    const { violations } = simulate(scenario({ title: 'a stranger', nodes, until: seconds(1) }), {
+      seed: 1,
+    })
     expect(violations[0]).toMatchObject({
       property: 'no-crash',
       message: expect.stringContaining("got 'n9'"),

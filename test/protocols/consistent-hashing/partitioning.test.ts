@@ -19,7 +19,9 @@ describe('a partitioning', () => {
     const one = getPartitioning(planted, list('n1', 'n2', 'n3', 'n4'))
     const other = getPartitioning(planted, list('n4', 'n3', 'n2', 'n1'))
     expect(other.members).toBe(one.members)
-    expect(keys.some((key) => one.preferenceList(key).join() !== other.preferenceList(key).join())).toBe(true)
+    expect(
+      keys.some((key) => one.preferenceList(key).join() !== other.preferenceList(key).join()),
+    ).toBe(true)
   })
 
   it('differs for different settings, even with the same member list', () => {
@@ -41,18 +43,21 @@ describe('a partitioning', () => {
   it('returns the same preference lists after its cache overflows', () => {
     const members = list('n1', 'n2', 'n3', 'n4')
     const placement = hashRing(members, { virtualNodes: 16 })
-    for (let key = 0; key < 2_500; key++) getPartitioning(ring, members).preferenceList(`another ${key}`)
+    for (let key = 0; key < 2_500; key++)
+      getPartitioning(ring, members).preferenceList(`another ${key}`)
     for (const key of keys)
       expect(getPartitioning(ring, members).preferenceList(key)).toEqual(placement.place(key, 3))
   })
 
   it('places keys the same after the partitioning cache overflows', () => {
-    const before = keys.map((key) => getPartitioning(ring, list('n1', 'n2', 'n3')).preferenceList(key))
+    const before = keys.map((key) =>
+      getPartitioning(ring, list('n1', 'n2', 'n3')).preferenceList(key),
+    )
     for (let joiner = 4; joiner < 600; joiner++)
       getPartitioning({ ...ring, virtualNodes: 1 }, list('n1', 'n2', 'n3', `n${joiner}`))
-    expect(keys.map((key) => getPartitioning(ring, list('n1', 'n2', 'n3')).preferenceList(key))).toEqual(
-      before,
-    )
+    expect(
+      keys.map((key) => getPartitioning(ring, list('n1', 'n2', 'n3')).preferenceList(key)),
+    ).toEqual(before)
   })
 })
 
@@ -64,7 +69,8 @@ describe('a change of the partitioning', () => {
     expect(after.getChangeFrom(before)).toBe(change)
     for (const key of keys)
       for (const { id } of list('n1', 'n2', 'n3', 'n4', 'n5')) {
-        const gives = after.preferenceList(key).includes(id) && !before.preferenceList(key).includes(id)
+        const gives =
+          after.preferenceList(key).includes(id) && !before.preferenceList(key).includes(id)
         expect(change.assignsNewKey(id, key)).toBe(gives)
         if (gives) expect(change.mayAssignNewKeys(id)).toBe(true)
       }
@@ -74,7 +80,8 @@ describe('a change of the partitioning', () => {
 
   it('assigns nothing between equal memberships, which only rings can detect', () => {
     const same = getPartitioning(ring, list('n1', 'n2', 'n3'))
-    for (const id of ['n1', 'n2', 'n3']) expect(same.getChangeFrom(same).mayAssignNewKeys(id)).toBe(false)
+    for (const id of ['n1', 'n2', 'n3'])
+      expect(same.getChangeFrom(same).mayAssignNewKeys(id)).toBe(false)
     const jumps = getPartitioning({ ...ring, placement: 'jump' }, list('n1', 'n2', 'n3'))
     expect(jumps.getChangeFrom(jumps).mayAssignNewKeys('n1')).toBe(true)
   })

@@ -1,14 +1,24 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { hashRing, placementOf, preferenceList, type View } from '../../../src/lightcone.ts'
-import { type PlacementName, placements } from '../../../src/protocols/consistent-hashing/partitioning.ts'
-import { mayReceiveKeys, receivesKey } from '../../../src/protocols/consistent-hashing/preference-list.ts'
+import {
+  type PlacementName,
+  placements,
+} from '../../../src/protocols/consistent-hashing/partitioning.ts'
+import {
+  mayReceiveKeys,
+  receivesKey,
+} from '../../../src/protocols/consistent-hashing/preference-list.ts'
 
 const ring = { placement: 'ring', virtualNodes: 16, bug: null, replicas: 3 } as const
 const list = (...ids: string[]) => ids.map((id) => ({ id }))
 const keys = Array.from({ length: 300 }, (_, index) => `key ${index}`)
 
-function pending(base: readonly string[], members: readonly string[], rebuilding: string[] = []): View {
+function pending(
+  base: readonly string[],
+  members: readonly string[],
+  rebuilding: string[] = [],
+): View {
   return { number: 2, members: list(...members), base: list(...base), rebuilding, complete: false }
 }
 
@@ -29,7 +39,9 @@ describe('a preference list', () => {
       expect(preferenceList({ ...ring, virtualNodes: 3 }, members, key)).toEqual(
         hashRing(members, { virtualNodes: 3 }).place(key, 3),
       )
-      expect(preferenceList(ring, heavy, key)).toEqual(hashRing(heavy, { virtualNodes: 16 }).place(key, 3))
+      expect(preferenceList(ring, heavy, key)).toEqual(
+        hashRing(heavy, { virtualNodes: 16 }).place(key, 3),
+      )
     }
   })
 
@@ -70,7 +82,8 @@ describe('what a node receives', () => {
           const settings = { ...ring, placement }
           for (const node of members)
             if (!mayReceiveKeys(settings, view, node))
-              for (const key of keys.slice(0, 60)) expect(receivesKey(settings, view, node, key)).toBe(false)
+              for (const key of keys.slice(0, 60))
+                expect(receivesKey(settings, view, node, key)).toBe(false)
         },
       ),
       { numRuns: 60 },

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { ms } from '../../../src/index.ts'
-import { cell, createStoreSimulation, getResponses, getStore, type Probe } from './store-simulation.ts'
+import {
+  cell,
+  createStoreSimulation,
+  getResponses,
+  getStore,
+  type Probe,
+} from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3']
 const started = ms(100)
@@ -54,7 +60,9 @@ describe('a replica', () => {
   })
 
   it('is silent about keys that it does not hold', () => {
-    const { answers: found } = answers([{ after: started, to: 'n9', message: query() }], { others: ['n9'] })
+    const { answers: found } = answers([{ after: started, to: 'n9', message: query() }], {
+      others: ['n9'],
+    })
     expect(found).toEqual([null])
   })
 })

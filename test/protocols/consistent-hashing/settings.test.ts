@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { consistentHashingBugs, storeNode, UsageError } from '../../../src/lightcone.ts'
-import { resolveStoreOptions, type StoreOptions } from '../../../src/protocols/consistent-hashing/settings.ts'
+import {
+  resolveStoreOptions,
+  type StoreOptions,
+} from '../../../src/protocols/consistent-hashing/settings.ts'
 
 const membership = 'membership'
 
@@ -13,8 +16,14 @@ describe('resolveStoreOptions', () => {
       placement: 'ring',
       bug: null,
     })
-    expect(resolveStoreOptions({ membership, replicas: 5 })).toMatchObject({ readQuorum: 3, writeQuorum: 3 })
-    expect(resolveStoreOptions({ membership, replicas: 1 })).toMatchObject({ readQuorum: 1, writeQuorum: 1 })
+    expect(resolveStoreOptions({ membership, replicas: 5 })).toMatchObject({
+      readQuorum: 3,
+      writeQuorum: 3,
+    })
+    expect(resolveStoreOptions({ membership, replicas: 1 })).toMatchObject({
+      readQuorum: 1,
+      writeQuorum: 1,
+    })
   })
 
   it('refuses quorums that do not overlap, and names the bug that shows why', () => {

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
-import { dirtyBits, StoreChangeDetector } from '../../../src/protocols/consistent-hashing/store-change-detector.ts'
+import {
+  dirtyBits,
+  StoreChangeDetector,
+} from '../../../src/protocols/consistent-hashing/store-change-detector.ts'
 
 const view = { number: 1, members: [{ id: 'n1' }], base: [], rebuilding: [], complete: false }
 const store = { view, incarnation: 7, acknowledged: null }
@@ -34,5 +37,7 @@ test('for the membership service, only view changes count', () => {
   const service = { view, queue: [], transferred: [], admitted: {}, sequences: {} }
   detector.of(service)
   expect(detector.of({ ...service, transferred: ['n1'] })).toBe(0)
-  expect(detector.of({ ...service, view: { ...view, complete: true } })).toBe(dirtyBits.acknowledgements)
+  expect(detector.of({ ...service, view: { ...view, complete: true } })).toBe(
+    dirtyBits.acknowledgements,
+  )
 })

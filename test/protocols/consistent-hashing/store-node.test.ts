@@ -41,7 +41,13 @@ interface Options {
 }
 
 /** Clients read and write during membership changes and faults. */
-function createStressScenario({ store = {}, faults, changes = 5, loss = 0, holds }: Options): Scenario {
+function createStressScenario({
+  store = {},
+  faults,
+  changes = 5,
+  loss = 0,
+  holds,
+}: Options): Scenario {
   return scenario({
     title: 'a storm',
     nodes: {
@@ -73,7 +79,8 @@ function findFailures(subject: Scenario, seeds: number, from = 0): string[] {
   const found: string[] = []
   for (let seed = from; seed < from + cases(seeds); seed++) {
     const { verdict, violations } = simulate(subject, { seed })
-    if (verdict !== 'passed') found.push(`seed ${seed}: ${violations[0]?.property} ${violations[0]?.message}`)
+    if (verdict !== 'passed')
+      found.push(`seed ${seed}: ${violations[0]?.property} ${violations[0]?.message}`)
   }
   return found
 }
@@ -84,9 +91,9 @@ describe('the store without planted bugs', () => {
   })
 
   it('keeps them with message loss and disks lost one at a time', () => {
-    expect(findFailures(createStressScenario({ faults: disksLostOneByOne(servers), loss: 5 }), 30)).toEqual(
-      [],
-    )
+    expect(
+      findFailures(createStressScenario({ faults: disksLostOneByOne(servers), loss: 5 }), 30),
+    ).toEqual([])
   })
 
   // This exercises each step of the argument in handoff.ts: a handoff that waits for one response
@@ -132,7 +139,12 @@ describe('the store without planted bugs', () => {
   })
 
   it('stays safe by stopping if more disks are lost at once than it tolerates', () => {
-    const faults = crashes({ every: ms(500), downFor: [ms(1), ms(300)], wipe: 1_000_000, atMost: 3 })
+    const faults = crashes({
+      every: ms(500),
+      downFor: [ms(1), ms(300)],
+      wipe: 1_000_000,
+      atMost: 3,
+    })
     const holds = storeSafety.filter((property) => property !== noAcknowledgedStoreWriteLost)
     const wiped = {
       ...faults,
@@ -149,12 +161,16 @@ describe('the store without planted bugs', () => {
     ['two replicas, both written', { replicas: 2 }],
     ['rendezvous hashing', { placement: 'rendezvous' }],
   ])('keeps them with %s', (_what, store) => {
-    expect(findFailures(createStressScenario({ store, faults: chaos({ atMost: 1 }) }), 25)).toEqual([])
+    expect(findFailures(createStressScenario({ store, faults: chaos({ atMost: 1 }) }), 25)).toEqual(
+      [],
+    )
   })
 
   it('is linearizable with any placement, even one that moves more keys than necessary', () => {
     for (const placement of ['jump', 'maglev', 'modulo'] as const) {
-      const holds = storeSafety.filter(({ name }) => name !== 'bounded movement' && name !== 'load spread')
+      const holds = storeSafety.filter(
+        ({ name }) => name !== 'bounded movement' && name !== 'load spread',
+      )
       expect(
         findFailures(createStressScenario({ store: { placement }, faults: chaos(), holds }), 20),
       ).toEqual([])

@@ -24,7 +24,10 @@ function run(property: Property, store: Partial<StoreOptions> = {}): Run {
   const nodes = {
     membership: membershipService({ members: ['n1', 'n2', 'n3', 'n4'] }),
     ...Object.fromEntries(
-      ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => [id, storeNode({ membership: 'membership', ...store })]),
+      ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => [
+        id,
+        storeNode({ membership: 'membership', ...store }),
+      ]),
     ),
     administrator: administrator({
       membership: 'membership',
@@ -101,7 +104,9 @@ describe('the properties of the store', () => {
       until: ms(1) / 10,
       holds: [allReachTheLastView()],
     })
-    expect(getFirstMessage(simulate(soon, { seed: 1 }))).toMatch(/n1, n2, n3 have not reached view 1/)
+    expect(getFirstMessage(simulate(soon, { seed: 1 }))).toMatch(
+      /n1, n2, n3 have not reached view 1/,
+    )
   })
 
   it("check load spread against each placement's published bound", () => {

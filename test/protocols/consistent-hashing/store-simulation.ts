@@ -36,16 +36,19 @@ export interface ProbeState {
 }
 
 /** A client that sends scripted requests to the store and records the responses. */
-export const probe = defineProgram<ProbeState, StoreMessage, { readonly script: readonly Probe[] }>('probe', {
-  client: true,
-  initial: () => ({ answers: [] }),
-  *run(state, ctx) {
-    for (const { after = 0, to, message } of ctx.options.script) {
-      yield* ctx.sleep(after)
-      state.answers.push(yield* ctx.call(to, message, 100_000))
-    }
+export const probe = defineProgram<ProbeState, StoreMessage, { readonly script: readonly Probe[] }>(
+  'probe',
+  {
+    client: true,
+    initial: () => ({ answers: [] }),
+    *run(state, ctx) {
+      for (const { after = 0, to, message } of ctx.options.script) {
+        yield* ctx.sleep(after)
+        state.answers.push(yield* ctx.call(to, message, 100_000))
+      }
+    },
   },
-})
+)
 
 export interface StoreSimulationOptions {
   readonly members: readonly NodeId[]

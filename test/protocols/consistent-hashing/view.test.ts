@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { isMember, isNewer, listInvolvedNodes } from '../../../src/protocols/consistent-hashing/view.ts'
+import {
+  isMember,
+  isNewer,
+  listInvolvedNodes,
+} from '../../../src/protocols/consistent-hashing/view.ts'
 
 describe('views', () => {
   it('are ordered by number, and for equal numbers the complete one is newer', () => {

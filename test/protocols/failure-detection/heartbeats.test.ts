@@ -26,7 +26,10 @@ it('detects a failure one timeout after the last heartbeat, among a hundred memb
 it('at phi = 1, about one in ten verdicts is a false positive', () => {
   const subject = scenario({
     title: 'Heartbeats come irregularly',
-    nodes: cluster(10, heartbeats({ threshold: 1, lookEvery: ms(2), deviationMin: ms(1), period: ms(200) })),
+    nodes: cluster(
+      10,
+      heartbeats({ threshold: 1, lookEvery: ms(2), deviationMin: ms(1), period: ms(200) }),
+    ),
     network: { latency: uniform(ms(1), ms(60)) },
     until: seconds(20),
   })
@@ -37,6 +40,13 @@ it('at phi = 1, about one in ten verdicts is a false positive', () => {
 })
 
 it('refuses invalid options', () => {
-  for (const options of [{ period: 0 }, { threshold: 8, timeout: ms(5) }, { window: 1 }, { bug: 'none' }])
-    expect(() => heartbeats(options as never)).toThrow(expect.objectContaining({ code: 'invalid-value' }))
+  for (const options of [
+    { period: 0 },
+    { threshold: 8, timeout: ms(5) },
+    { window: 1 },
+    { bug: 'none' },
+  ])
+    expect(() => heartbeats(options as never)).toThrow(
+      expect.objectContaining({ code: 'invalid-value' }),
+    )
 })

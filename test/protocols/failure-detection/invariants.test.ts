@@ -39,11 +39,14 @@ it('duplicate nacks do not lower the local health multiplier after a failed prob
     'a failed probe does not lower self-doubt',
     swim,
     ({ doubt, probes, probe }: Swim) => ({ doubt, probes, isOpen: probe !== null }),
-    (before, after) => !(before.isOpen && after.probes > before.probes) || after.doubt >= before.doubt,
+    (before, after) =>
+      !(before.isOpen && after.probes > before.probes) || after.doubt >= before.doubt,
   )
   const doubtful = { ...member, definition: { ...member.definition } }
   doubtful.definition.initial = (...given) => ({ ...member.definition.initial(...given), doubt: 5 })
-  const run = simulate(withDeadMember({ ...cluster(4, member), n2: doubtful }, [doubtStays]), { seed: 1 })
+  const run = simulate(withDeadMember({ ...cluster(4, member), n2: doubtful }, [doubtStays]), {
+    seed: 1,
+  })
   expect(run.stats.messages.nack.sent).toBeGreaterThan(0)
   expect(run.violations).toEqual([])
 })

@@ -17,7 +17,9 @@ it.each([
 )
 
 it('only grows, and is finite after any silence', () => {
-  const levels = [0, 900, 1_000, 1_500, 2_000, 10_000, 1e9].map((elapsed) => phi(elapsed, 1_000, 100))
+  const levels = [0, 900, 1_000, 1_500, 2_000, 10_000, 1e9].map((elapsed) =>
+    phi(elapsed, 1_000, 100),
+  )
   expect(levels).toEqual(levels.toSorted((a, b) => a - b))
   expect(levels.every(Number.isFinite)).toBe(true)
 })

@@ -33,8 +33,8 @@ function trial(size: number, victims: number, until: number): Scenario {
 
 it('first probes a crashed member after e/(e − 1) periods on average, among a thousand members (§3.1)', () => {
   const periods = [1, 2].flatMap((seed) =>
-    [...simulate(trial(1_000, 50, seconds(9)), { seed }).measures['time to suspicion']!.values].map((time) =>
-      Math.round(time / seconds(1)),
+    [...simulate(trial(1_000, 50, seconds(9)), { seed }).measures['time to suspicion']!.values].map(
+      (time) => Math.round(time / seconds(1)),
     ),
   )
   const mean = periods.reduce((sum, one) => sum + one, 0) / periods.length
@@ -66,7 +66,11 @@ it('probes fail with probability (1 − p²)(1 − p⁴)^k under message loss (�
 
 it('runs as a nested protocol', () => {
   const members = part('members', swim, { options: () => ({ period: ms(100) }) })
-  const server = defineNode<object, never>('server', { initial: () => ({}), parts: [members], on: {} })
+  const server = defineNode<object, never>('server', {
+    initial: () => ({}),
+    parts: [members],
+    on: {},
+  })
   const subject = scenario({
     title: 'Servers know which of them has gone',
     nodes: cluster(5, server()),

@@ -10,17 +10,21 @@ const scenarios = await Promise.all(
   }),
 )
 
-it.each(scenarios)('%s is found within 60 seeds as a violation of %s', (_name, violates, scenario) => {
-  for (let seed = 1; seed <= 60; seed++) {
-    const { violations } = simulate(scenario, { seed })
-    if (violations.some(({ property }) => property === violates)) return
-  }
-  expect.unreachable('no seed shows it')
-})
+it.each(scenarios)(
+  '%s is found within 60 seeds as a violation of %s',
+  (_name, violates, scenario) => {
+    for (let seed = 1; seed <= 60; seed++) {
+      const { violations } = simulate(scenario, { seed })
+      if (violations.some(({ property }) => property === violates)) return
+    }
+    expect.unreachable('no seed shows it')
+  },
+)
 
 it.each(scenarios)('the correct twin of %s is clean', (_name, _violates, scenario) => {
   for (const { options, definition } of Object.values(scenario.nodes))
     if (!definition.client) expect(options).toMatchObject({ bug: _name })
   const twin = correctTwin(scenario)
-  for (let seed = 1; seed <= cases(100); seed++) expect(simulate(twin, { seed }).violations).toEqual([])
+  for (let seed = 1; seed <= cases(100); seed++)
+    expect(simulate(twin, { seed }).violations).toEqual([])
 })

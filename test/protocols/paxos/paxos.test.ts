@@ -25,24 +25,30 @@ import {
 const ballot = (round: number, name: string) => ({ round, proposer: name })
 
 /** Returns a1's responses to messages sent 10 ms apart. */
-function collectResponses(messages: readonly PaxosMessage[], faults: Scenario['faults'] = []): unknown[] {
+function collectResponses(
+  messages: readonly PaxosMessage[],
+  faults: Scenario['faults'] = [],
+): unknown[] {
   const responses: unknown[] = []
-  const asker = defineNode<Record<never, never>, PaxosMessage, Record<never, never>, 'ask'>('asker', {
-    initial: () => ({}),
-    boot(_state, ctx) {
-      for (const index of messages.keys()) ctx.after(ms(10 * (index + 1)), 'ask', String(index))
-    },
-    timeout: {
-      ask(_state, ctx, index) {
-        ctx.send('a1', messages[Number(index)]!)
+  const asker = defineNode<Record<never, never>, PaxosMessage, Record<never, never>, 'ask'>(
+    'asker',
+    {
+      initial: () => ({}),
+      boot(_state, ctx) {
+        for (const index of messages.keys()) ctx.after(ms(10 * (index + 1)), 'ask', String(index))
+      },
+      timeout: {
+        ask(_state, ctx, index) {
+          ctx.send('a1', messages[Number(index)]!)
+        },
+      },
+      on: {
+        promise: (_state, message) => responses.push(message) as never,
+        rejected: (_state, message) => responses.push(message) as never,
+        accepted: (_state, message) => responses.push(message) as never,
       },
     },
-    on: {
-      promise: (_state, message) => responses.push(message) as never,
-      rejected: (_state, message) => responses.push(message) as never,
-      accepted: (_state, message) => responses.push(message) as never,
-    },
-  })
+  )
   const createScenario = scenario({
     title: 'One acceptor is asked',
     nodes: { a1: acceptor({ learners: ['asker'] }), asker: asker() },
@@ -97,7 +103,11 @@ describe('an acceptor (Paxos Made Simple, §2.2)', () => {
 
   it('remembers both through a crash (§2.5)', () => {
     const responses = collectResponses(
-      [{ type: 'accept', ...apples }, { type: 'prepare', ballot: ballot(0, 'p1') }, { type: 'inquire' }],
+      [
+        { type: 'accept', ...apples },
+        { type: 'prepare', ballot: ballot(0, 'p1') },
+        { type: 'inquire' },
+      ],
       [at(ms(15), crash('a1', { lasts: ms(1) }))],
     )
     expect(responses).toEqual([
@@ -145,13 +155,17 @@ describe('three nodes that play all roles', () => {
     const one = new Simulation(createScenario({}, [at(0, crash('n3'))]), { seed: 1 })
     one.runUntil(seconds(2))
     expect(decisions(one)).toEqual(['n1', 'n1', null])
-    const two = new Simulation(createScenario({}, [at(0, crash('n3')), at(0, crash('n2'))]), { seed: 1 })
+    const two = new Simulation(createScenario({}, [at(0, crash('n3')), at(0, crash('n2'))]), {
+      seed: 1,
+    })
     two.runUntil(seconds(2))
     expect(decisions(two)).toEqual([null, null, null])
   })
 
   it('inform a partitioned node of the decision when it inquires (§2.3)', () => {
-    const run = new Simulation(createScenario({}, [at(0, isolate('n3', { lasts: ms(500) }))]), { seed: 1 })
+    const run = new Simulation(createScenario({}, [at(0, isolate('n3', { lasts: ms(500) }))]), {
+      seed: 1,
+    })
     run.runUntil(ms(499))
     expect(decisions(run)[2]).toBeNull()
     run.runUntil(ms(800))

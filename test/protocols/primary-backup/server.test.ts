@@ -18,7 +18,13 @@ import {
   scenario,
   seconds,
 } from '../../../src/index.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../problems/scripted-log-client.ts'
+import {
+  append,
+  getResponses,
+  read,
+  register,
+  scriptedClient,
+} from '../../problems/scripted-log-client.ts'
 
 it('responds once all backups have an operation, and fails over to a backup with every acknowledged one', () => {
   const run = new Simulation(
@@ -91,33 +97,39 @@ it('finishes a change of primary that a crash of the master has interrupted', ()
 it.each([
   [5, 'the primary', 'n1', [ms(402.5), 'n2', read], { type: 'result', output: [] }],
   [1, 'a backup', 'n3', [ms(200), 'n1', register], { type: 'registered', session: 's1' }],
-] as const)('serves %i message delays after %s is found dead (§4)', (delays, _, dead, request, answer) => {
-  const nodes = {
-    ...cluster(3, primaryBackup({ master: 'master' })),
-    master: primaryBackupMaster({ servers: ['n1', 'n2', 'n3'] }),
-    asker: scriptedClient({ requests: [request] }),
-  }
-  const world = scenario({
-    title: 'An outage',
-    nodes,
-    network: { latency: constant(ms(1)) },
-    faults: [at(ms(190), crash(dead))],
-    until: seconds(1),
-  })
-  const run = new Simulation(world, { seed: 1 })
-  // It is found dead at 400 ms, and the answer takes a delay of its own.
-  run.runUntil(ms(401 + delays) - 1)
-  expect(getResponses(run.states.asker)).toEqual([])
-  run.runUntil(ms(401 + delays))
-  expect(getResponses(run.states.asker)).toEqual([answer])
-})
+] as const)(
+  'serves %i message delays after %s is found dead (§4)',
+  (delays, _, dead, request, answer) => {
+    const nodes = {
+      ...cluster(3, primaryBackup({ master: 'master' })),
+      master: primaryBackupMaster({ servers: ['n1', 'n2', 'n3'] }),
+      asker: scriptedClient({ requests: [request] }),
+    }
+    const world = scenario({
+      title: 'An outage',
+      nodes,
+      network: { latency: constant(ms(1)) },
+      faults: [at(ms(190), crash(dead))],
+      until: seconds(1),
+    })
+    const run = new Simulation(world, { seed: 1 })
+    // It is found dead at 400 ms, and the answer takes a delay of its own.
+    run.runUntil(ms(401 + delays) - 1)
+    expect(getResponses(run.states.asker)).toEqual([])
+    run.runUntil(ms(401 + delays))
+    expect(getResponses(run.states.asker)).toEqual([answer])
+  },
+)
 
 it.each([
   ['restarts', crash('n2', { lasts: ms(10) })],
   ['dies for good', crash('n2')],
 ])('reinstates a primary whose only backup %s during the takeover', (_, fault) => {
   // The master suspends n2 at 400 ms.
-  const { master, n1 } = runPair(at(ms(190), isolate('n1', { lasts: ms(300) })), at(ms(400.5), fault))
+  const { master, n1 } = runPair(
+    at(ms(190), isolate('n1', { lasts: ms(300) })),
+    at(ms(400.5), fault),
+  )
   expect(master).toMatchObject({ roles: { primary: 'n1' }, suspended: null })
   expect((n1 as PrimaryBackupServer).reign).toBeGreaterThan(1)
 })
@@ -127,9 +139,15 @@ it('does not promote a backup based on a response from its next incarnation', ()
   const states = runPair(
     at(ms(190), isolate('n1', { lasts: ms(300) })),
     at(ms(380), crash('n2', { lasts: ms(10) })),
-    at(ms(385), degrade({ latency: constant(ms(100)) }, { from: ['n2'], to: ['master'], lasts: ms(10) })),
+    at(
+      ms(385),
+      degrade({ latency: constant(ms(100)) }, { from: ['n2'], to: ['master'], lasts: ms(10) }),
+    ),
   )
-  expect((states.master as PrimaryBackupMaster).roles).toMatchObject({ primary: 'n1', backups: ['n2'] })
+  expect((states.master as PrimaryBackupMaster).roles).toMatchObject({
+    primary: 'n1',
+    backups: ['n2'],
+  })
   expect(getResponses(states.asker)).toContainEqual({ type: 'registered', session: 's1' })
 })
 
@@ -139,7 +157,10 @@ it('gains no time from a lease that was granted to its previous incarnation', ()
   const withoutRestart = runPair(...crashes).n1 as PrimaryBackupServer
   const { n1 } = runPair(
     ...crashes,
-    at(ms(100), degrade({ latency: constant(seconds(1)) }, { from: ['master'], to: ['n1'], lasts: ms(10) })),
+    at(
+      ms(100),
+      degrade({ latency: constant(seconds(1)) }, { from: ['master'], to: ['n1'], lasts: ms(10) }),
+    ),
     at(ms(120), crash('n1', { lasts: ms(500) })),
   )
   expect(n1).toMatchObject({ starts: 2, leaseUntil: withoutRestart.leaseUntil })

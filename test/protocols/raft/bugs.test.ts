@@ -53,7 +53,8 @@ for (const [name, scenario] of Object.entries(scenarios)) {
 
   test(`${id} ${name}: without the bug, seeds are clean`, () => {
     const twin = correctTwin(scenario, rules)
-    for (let seed = 1; seed <= cases(20); seed++) expect(simulate(twin, { seed }).violations).toEqual([])
+    for (let seed = 1; seed <= cases(20); seed++)
+      expect(simulate(twin, { seed }).violations).toEqual([])
   })
 }
 

@@ -45,16 +45,17 @@ function startLoadedCluster(options: RaftOptions) {
   return { simulation, read: (id: string) => simulation.states[id] as RaftServer }
 }
 
-test.each([{ snapshotThreshold: 10 }, { snapshotThreshold: 1 }, { snapshotThreshold: 10, batch: 1 }])(
-  'a follower catches up although a transfer outlasts the snapshot threshold: %j',
-  (options) => {
-    const { simulation, read } = startLoadedCluster(options)
-    simulation.runUntil(seconds(1.5))
-    expect(read('n1').commitIndex).toBeGreaterThan(250)
-    expect(read('n3').commitIndex).toBeGreaterThan(read('n1').commitIndex - 5)
-    expect(read('n1').log.length).toBeLessThan(15)
-  },
-)
+test.each([
+  { snapshotThreshold: 10 },
+  { snapshotThreshold: 1 },
+  { snapshotThreshold: 10, batch: 1 },
+])('a follower catches up although a transfer outlasts the snapshot threshold: %j', (options) => {
+  const { simulation, read } = startLoadedCluster(options)
+  simulation.runUntil(seconds(1.5))
+  expect(read('n1').commitIndex).toBeGreaterThan(250)
+  expect(read('n3').commitIndex).toBeGreaterThan(read('n1').commitIndex - 5)
+  expect(read('n1').log.length).toBeLessThan(15)
+})
 
 test('compaction resumes if the follower dies during the transfer', () => {
   const { simulation, read } = startLoadedCluster({ snapshotThreshold: 10 })

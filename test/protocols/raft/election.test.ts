@@ -17,9 +17,10 @@ import {
 } from '../../../src/lightcone.ts'
 import { cases } from '../../cases.ts'
 
-// Ongaro & Ousterhout 2014, §9.3 and Figure 16: five servers, a broadcast time of about 15 ms, the leader crashed
-// uniformly within its heartbeat interval (half the least election timeout) after a heartbeat, logs of different
-// lengths so that two of the four others can't win. No pre-vote, and no check-quorum.
+// Ongaro & Ousterhout 2014, §9.3 and Figure 16: five servers, a broadcast time of about 15 ms, the
+// leader crashed uniformly within its heartbeat interval (half the least election timeout) after a
+// heartbeat, logs of different lengths so that two of the four others can't win. No pre-vote, and
+// no check-quorum.
 function downtimes(
   electionTimeout: readonly [min: Micros, max: Micros],
   trials = cases(1_000, 300),
@@ -42,13 +43,18 @@ function downtimes(
   ).sort((a, b) => a - b)
 }
 
-/** From the crash of the leader until another is elected, in milliseconds; at most until the end of the run. */
+/**
+ * From the crash of the leader until another is elected, in milliseconds; at most until the end of
+ * the run.
+ */
 function downtime(simulation: Simulation, heartbeat: Micros): number {
   const { leader, ...others } = simulation.states as Record<string, RaftServer>
   const roundOf = ({ role }: RaftServer) => (role.type === 'leader' ? role.round : 0)
   while (roundOf(leader!) < 10 && simulation.step());
   expect(roundOf(leader!)).toBe(10)
-  simulation.runUntil(simulation.now + new Random(`crash/${simulation.plan.seed}`).int(0, heartbeat))
+  simulation.runUntil(
+    simulation.now + new Random(`crash/${simulation.plan.seed}`).int(0, heartbeat),
+  )
   const crashedAt = simulation.now
   simulation.inject({ type: 'crash', node: 'leader' })
   const followers = Object.values(others)
@@ -108,9 +114,12 @@ test.each([
   [40, 170 + 4 * 40],
   // Round trips longer than the least election timeout: the first votes are often split.
   [80, 800],
-])('with messages that take %i ms, the median time to a first leader is about %i ms', (latency, expected) => {
-  expectAbout(median(firstElections(ms(latency))), expected)
-})
+])(
+  'with messages that take %i ms, the median time to a first leader is about %i ms',
+  (latency, expected) => {
+    expectAbout(median(firstElections(ms(latency))), expected)
+  },
+)
 
 test('a server that has granted a vote waits for an election timeout before it campaigns (Figure 2)', () => {
   const subject = scenario({
@@ -142,7 +151,8 @@ test('a server removed by an uncommitted configuration is elected if no other se
   // Only n1 and n2 have that configuration, and so the longest logs.
   const simulation = new Simulation(joint, { seed: 5_063 })
   const { n1, n2 } = simulation.states as Record<string, RaftServer>
-  const leads = () => [n1!, n2!].some(({ role, currentTerm }) => role.type === 'leader' && currentTerm > 1)
+  const leads = () =>
+    [n1!, n2!].some(({ role, currentTerm }) => role.type === 'leader' && currentTerm > 1)
   while (!leads() && simulation.step());
   expect(leads()).toBe(true)
   expect(simulation.run().violations).toEqual([])

@@ -26,7 +26,8 @@ interface Peer {
 const peer = defineProgram<Peer, Message, { says: readonly Message[] }>('peer', {
   initial: () => ({ answers: [] }),
   *run(state, ctx) {
-    for (const message of ctx.options.says) state.answers.push(yield* ctx.call('n1', message, ms(20)))
+    for (const message of ctx.options.says)
+      state.answers.push(yield* ctx.call('n1', message, ms(20)))
   },
 })
 
@@ -56,10 +57,16 @@ function deliver(
   return { answers: n2.answers, server: n1 }
 }
 
-const isHeartbeat = (message: Message) => message.type === 'appendEntries' && message.entries.length === 0
+const isHeartbeat = (message: Message) =>
+  message.type === 'appendEntries' && message.entries.length === 0
 const noOps = (...terms: number[]): Entry[] => terms.map((term) => ({ term, type: 'noOp' }))
 const round = { round: 1, sentAt: 0 }
-const requestVote = (term: number, lastLogIndex = 0, lastLogTerm = 0, isTransfer = false): Message => ({
+const requestVote = (
+  term: number,
+  lastLogIndex = 0,
+  lastLogTerm = 0,
+  isTransfer = false,
+): Message => ({
   type: 'requestVote',
   term,
   lastLogIndex,
@@ -71,8 +78,20 @@ const appendEntries = (
   [prevLogIndex, prevLogTerm]: readonly [number, number],
   entries: readonly Entry[] = [],
   leaderCommit = 0,
-): Message => ({ type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit, ...round })
-const vote = (term: number, voteGranted: boolean) => ({ type: 'requestVoteResponse', term, voteGranted })
+): Message => ({
+  type: 'appendEntries',
+  term,
+  prevLogIndex,
+  prevLogTerm,
+  entries,
+  leaderCommit,
+  ...round,
+})
+const vote = (term: number, voteGranted: boolean) => ({
+  type: 'requestVoteResponse',
+  term,
+  voteGranted,
+})
 const accepted = (term: number, matchIndex: number) => ({
   type: 'appendEntriesResponse',
   term,
@@ -80,7 +99,12 @@ const accepted = (term: number, matchIndex: number) => ({
   matchIndex,
   ...round,
 })
-const refused = (term: number, prevLogIndex: number, conflictTerm: number | null, conflictIndex: number) => ({
+const refused = (
+  term: number,
+  prevLogIndex: number,
+  conflictTerm: number | null,
+  conflictIndex: number,
+) => ({
   type: 'appendEntriesResponse',
   term,
   success: false,
@@ -89,7 +113,12 @@ const refused = (term: number, prevLogIndex: number, conflictTerm: number | null
   conflictIndex,
   ...round,
 })
-const chunk = (lastIncludedIndex: number, offset: number, data: string, done: boolean): Message => ({
+const chunk = (
+  lastIncludedIndex: number,
+  offset: number,
+  data: string,
+  done: boolean,
+): Message => ({
   type: 'installSnapshot',
   term: 3,
   lastIncludedIndex,
@@ -114,12 +143,19 @@ describe('votes', () => {
   test('a request of an older term is refused with the current term (§5.1)', () => {
     const before = { currentTerm: 5 }
     expect(deliver(before, [requestVote(4)]).answers).toEqual([vote(5, false)])
-    expect(deliver(before, [appendEntries(4, [0, 0])]).answers).toMatchObject([{ term: 5, success: false }])
+    expect(deliver(before, [appendEntries(4, [0, 0])]).answers).toMatchObject([
+      { term: 5, success: false },
+    ])
   })
 
   test('a server has one vote in a term, and gives it to the same candidate again (§5.2)', () => {
-    expect(deliver({ currentTerm: 1, votedFor: 'n3' }, [requestVote(1)]).answers).toEqual([vote(1, false)])
-    expect(deliver({}, [requestVote(1), requestVote(1)]).answers).toEqual([vote(1, true), vote(1, true)])
+    expect(deliver({ currentTerm: 1, votedFor: 'n3' }, [requestVote(1)]).answers).toEqual([
+      vote(1, false),
+    ])
+    expect(deliver({}, [requestVote(1), requestVote(1)]).answers).toEqual([
+      vote(1, true),
+      vote(1, true),
+    ])
   })
 
   test('no vote for a log that is less up-to-date: first by the last term, then by length (§5.4.1)', () => {
@@ -135,8 +171,13 @@ describe('votes', () => {
     const { answers, server } = deliver({}, [heard, requestVote(2)])
     expect(answers).toEqual([accepted(1, 0), null])
     expect(server.currentTerm).toBe(1)
-    expect(deliver({}, [heard, requestVote(2, 0, 0, true)]).answers).toEqual([accepted(1, 0), vote(2, true)])
-    expect(deliver({}, [heard, requestVote(2)], { checkQuorum: false }).answers[1]).toEqual(vote(2, true))
+    expect(deliver({}, [heard, requestVote(2, 0, 0, true)]).answers).toEqual([
+      accepted(1, 0),
+      vote(2, true),
+    ])
+    expect(deliver({}, [heard, requestVote(2)], { checkQuorum: false }).answers[1]).toEqual(
+      vote(2, true),
+    )
   })
 
   test('a pre-vote changes neither term nor vote (dissertation §9.6)', () => {
@@ -144,14 +185,19 @@ describe('votes', () => {
     const { answers, server } = deliver({ currentTerm: 3 }, [preVoteRequest])
     expect(answers).toEqual([{ type: 'preVoteResponse', term: 3, forTerm: 4, voteGranted: true }])
     expect(server).toMatchObject({ currentTerm: 3, votedFor: null })
-    expect(deliver({ log: noOps(1) }, [preVoteRequest]).answers).toMatchObject([{ voteGranted: false }])
+    expect(deliver({ log: noOps(1) }, [preVoteRequest]).answers).toMatchObject([
+      { voteGranted: false },
+    ])
     expect(deliver({}, [appendEntries(3, [0, 0]), preVoteRequest]).answers[1]).toMatchObject({
       voteGranted: false,
     })
   })
 
   test('a candidate that hears from a leader of its term follows it (§5.2)', () => {
-    const before: Partial<RaftServer> = { currentTerm: 2, role: { type: 'candidate', votes: ['n1'] } }
+    const before: Partial<RaftServer> = {
+      currentTerm: 2,
+      role: { type: 'candidate', votes: ['n1'] },
+    }
     expect(deliver(before, [appendEntries(2, [0, 0])]).server.role).toEqual({
       type: 'follower',
       leader: 'n2',
@@ -167,13 +213,17 @@ describe('entries', () => {
   })
 
   test('an entry that conflicts is deleted with all that follow it (§5.3)', () => {
-    const { answers, server } = deliver({ log: noOps(1, 2, 2, 2) }, [appendEntries(3, [1, 1], noOps(3))])
+    const { answers, server } = deliver({ log: noOps(1, 2, 2, 2) }, [
+      appendEntries(3, [1, 1], noOps(3)),
+    ])
     expect(answers).toEqual([accepted(3, 2)])
     expect(server.log).toEqual(noOps(1, 3))
   })
 
   test('a request that was delayed deletes nothing that matches it (Figure 2)', () => {
-    const { answers, server } = deliver({ log: noOps(1, 1, 1) }, [appendEntries(1, [0, 0], noOps(1))])
+    const { answers, server } = deliver({ log: noOps(1, 1, 1) }, [
+      appendEntries(1, [0, 0], noOps(1)),
+    ])
     expect(answers).toEqual([accepted(1, 1)])
     expect(server.log).toEqual(noOps(1, 1, 1))
   })
@@ -184,19 +234,29 @@ describe('entries', () => {
   })
 
   test('a leader begins its term with a no-op, and steps down when no majority answers (§8; dissertation §6.2)', () => {
-    const before: Partial<RaftServer> = { currentTerm: 1, role: { type: 'candidate', votes: ['n1'] } }
+    const before: Partial<RaftServer> = {
+      currentTerm: 1,
+      role: { type: 'candidate', votes: ['n1'] },
+    }
     const wins: Message = { type: 'requestVoteResponse', term: 1, voteGranted: true }
     const electionTimeout = [ms(20), ms(30)] as const
     const { server } = deliver(before, [wins], { electionTimeout })
     expect(server.log).toEqual(noOps(1))
     expect(server.role.type).not.toBe('leader')
-    expect(deliver(before, [wins], { electionTimeout, checkQuorum: false }).server.role.type).toBe('leader')
+    expect(deliver(before, [wins], { electionTimeout, checkQuorum: false }).server.role.type).toBe(
+      'leader',
+    )
   })
 
   test('sending entries postpones the next heartbeat (§5.2)', () => {
     const heartbeats = (operations: number) => {
       const servers = ['n1', 'n2', 'n3']
-      const writer = logClient({ servers, operations, thinkTime: [ms(5), ms(15)], reads: 'command' })
+      const writer = logClient({
+        servers,
+        operations,
+        thinkTime: [ms(5), ms(15)],
+        reads: 'command',
+      })
       const subject = scenario({
         title: 'A client that writes all the time',
         nodes: { ...cluster(3, raft()), writer },
@@ -204,7 +264,8 @@ describe('entries', () => {
         until: ms(1_500),
       })
       const { sent } = simulate(subject, { seed: 1, recordSent: true })
-      return sent!.filter(({ at, message }) => at > seconds(1) && isHeartbeat(message as Message)).length
+      return sent!.filter(({ at, message }) => at > seconds(1) && isHeartbeat(message as Message))
+        .length
     }
     expect(heartbeats(0)).toBe(20)
     expect(heartbeats(100)).toBe(0)
@@ -238,7 +299,9 @@ describe('snapshots', () => {
   })
 
   test('entries that follow the last one of a snapshot are retained, those of another log discarded (Figure 13)', () => {
-    expect(deliver({ log: noOps(2, 2, 2) }, [chunk(2, 0, whole, true)]).server.log).toEqual(noOps(2))
+    expect(deliver({ log: noOps(2, 2, 2) }, [chunk(2, 0, whole, true)]).server.log).toEqual(
+      noOps(2),
+    )
     expect(deliver({ log: noOps(1, 1, 1) }, [chunk(2, 0, whole, true)]).server.log).toEqual([])
   })
 
@@ -308,7 +371,8 @@ describe('options', () => {
     [() => raftAdministrator({} as never), 'missing-option'],
     [() => raftAdministrator({ servers: ['n1'], draw: 2 } as never), 'unknown-option'],
     [
-      () => raftAdministrator({ servers: ['n1'], steps: [{ at: 0, request: { type: 'x' } }] } as never),
+      () =>
+        raftAdministrator({ servers: ['n1'], steps: [{ at: 0, request: { type: 'x' } }] } as never),
       'invalid-value',
     ],
   ])('%s is refused', (create, code) => {

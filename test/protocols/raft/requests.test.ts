@@ -22,7 +22,8 @@ const four = [...three, 'n4']
 
 const change = (at: number, members: string[]) =>
   ({ at, request: { type: 'changeMembership', members } }) as const
-const transfer = (at: number, to: string) => ({ at, request: { type: 'transferLeadership', to } }) as const
+const transfer = (at: number, to: string) =>
+  ({ at, request: { type: 'transferLeadership', to } }) as const
 
 /** n1 wins the first election. */
 function run(administrator, faults, options = {}) {
@@ -62,7 +63,11 @@ test('a late numbered request does not undo a later change', () => {
 })
 
 test('a late request does not get its own retry refused', () => {
-  const admin = raftAdministrator({ servers: ['n1'], steps: [change(ms(300), four)], timeout: ms(200) })
+  const admin = raftAdministrator({
+    servers: ['n1'],
+    steps: [change(ms(300), four)],
+    timeout: ms(200),
+  })
   const faults = [
     at(0, delayMessages({ type: 'changeMembership', count: 1, by: ms(250) })),
     at(0, delayMessages({ from: ['n4'], count: 1, by: ms(100) })),

@@ -10,7 +10,10 @@ it('the invariants fail if a new registration keeps the attempts of the old one'
     delete state.scheduler.workers[ctx.from]
     register(state, message, ctx)
   })
-  const nodes = { ...chaotic.nodes, master: { ...master, definition: { ...master.definition, on } } }
+  const nodes = {
+    ...chaotic.nodes,
+    master: { ...master, definition: { ...master.definition, on } },
+  }
   const violated = Array.from({ length: 10 }, (_, seed) =>
     simulate({ ...chaotic, nodes, holds: schedulingInvariants }, { seed }),
   ).flatMap(({ violations }) => violations.map(({ property }) => property))

@@ -19,14 +19,28 @@ function run(options: ResourceManagerOptions, cpus: number) {
 }
 
 const long = (counts: number[], late = 0) =>
-  counts.map((tasks, index) => ({ name: 'abcd'[index]!, tasks, duration: seconds(60), at: index * late }))
+  counts.map((tasks, index) => ({
+    name: 'abcd'[index]!,
+    tasks,
+    duration: seconds(60),
+    at: index * late,
+  }))
 
 it.each<[string, ResourceManagerOptions, number, number[]]>([
   ['FIFO serves the oldest job first', { jobs: long([30, 30, 30]) }, 40, [30, 10, 0]],
-  ['unused shares are redistributed', { policy: 'fair', jobs: long([100, 50, 11, 3]) }, 40, [13, 13, 11, 3]],
+  [
+    'unused shares are redistributed',
+    { policy: 'fair', jobs: long([100, 50, 11, 3]) },
+    40,
+    [13, 13, 11, 3],
+  ],
   [
     'weights count',
-    { policy: 'fair', users: { a: { weight: 2 }, d: { weight: 0.5 } }, jobs: long([50, 50, 50, 50]) },
+    {
+      policy: 'fair',
+      users: { a: { weight: 2 }, d: { weight: 0.5 } },
+      jobs: long([50, 50, 50, 50]),
+    },
     45,
     [20, 10, 10, 5],
   ],
@@ -50,14 +64,20 @@ it.each<[string, ResourceManagerOptions, number, number[]]>([
     [4, 4, 2],
   ],
 ])('%s', (_, options, cpus, running) => {
-  expect(Object.values(run(options, cpus).scheduler.sets).map(({ counts }) => counts.inProgress)).toEqual(
-    running,
-  )
+  expect(
+    Object.values(run(options, cpus).scheduler.sets).map(({ counts }) => counts.inProgress),
+  ).toEqual(running)
 })
 
 it('small tasks do not starve one that needs a whole worker', () => {
   const small = { name: 'small', tasks: 200, duration: [ms(100), ms(500)] } as const
-  const large = { name: 'large', tasks: 1, duration: ms(100), demand: { cpus: 4, memory: 4 }, at: seconds(1) }
+  const large = {
+    name: 'large',
+    tasks: 1,
+    duration: ms(100),
+    demand: { cpus: 4, memory: 4 },
+    at: seconds(1),
+  }
   expect(run({ policy: 'fair', jobs: [small, large] }, 4).took.large).toBeLessThan(seconds(1))
 })
 

@@ -1,5 +1,10 @@
 import fc from 'fast-check'
-import { type Claim, dominantResourceShares, fairShares, type Resources } from 'lightcone/scheduling'
+import {
+  type Claim,
+  dominantResourceShares,
+  fairShares,
+  type Resources,
+} from 'lightcone/scheduling'
 import { expect, it } from 'vitest'
 
 it.each<[number, Claim<number>[], number[]]>([
@@ -27,7 +32,9 @@ it('DRF divides 9 CPUs and 18 GB into three tasks of ⟨1, 4⟩ and two of ⟨3,
     { cpus: 3, memory: 1 },
   ]
   expect(
-    computeShares({ cpus: 9, memory: 18 }, tasks).map((share, user) => countTasks(share, tasks[user]!)),
+    computeShares({ cpus: 9, memory: 18 }, tasks).map((share, user) =>
+      countTasks(share, tasks[user]!),
+    ),
   ).toEqual([expect.closeTo(3), expect.closeTo(2)])
 })
 

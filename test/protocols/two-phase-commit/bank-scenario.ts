@@ -24,7 +24,11 @@ export function createBankScenario(bug?: TwoPhaseCommitBug) {
       north: bank('n'),
       south: bank('s'),
       west: bank('w'),
-      ...cluster(3, transactionClient({ coordinators: ['c1', 'c2'], workload, operations: 25 }), 'client'),
+      ...cluster(
+        3,
+        transactionClient({ coordinators: ['c1', 'c2'], workload, operations: 25 }),
+        'client',
+      ),
     },
     network: { duplication: percent(2), loss: percent(1) },
     faults: [chaos({ atMost: 3, every: ms(500), lastFor: [ms(1), seconds(1)] })],

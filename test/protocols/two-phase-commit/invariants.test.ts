@@ -70,18 +70,32 @@ describe('the time to decide', () => {
   it('is given as { within } or as a number', () => {
     const verdict = (deadline: Parameters<typeof nonBlocking>[0]) => {
       const holds = [allDecideAfterRepair(deadline), nonBlocking(deadline)]
-      return simulate(scenario({ title: 'commit', nodes: nodesWith({}), until: seconds(10), holds }), {
-        seed: 1,
-      }).verdict
+      return simulate(
+        scenario({ title: 'commit', nodes: nodesWith({}), until: seconds(10), holds }),
+        {
+          seed: 1,
+        },
+      ).verdict
     }
-    expect([{ within: seconds(5) }, seconds(5), {}, undefined].map(verdict)).toEqual(Array(4).fill('passed'))
+    expect([{ within: seconds(5) }, seconds(5), {}, undefined].map(verdict)).toEqual(
+      Array(4).fill('passed'),
+    )
     expect([{ within: 1 }, 1].map(verdict)).toEqual(['violated', 'violated'])
   })
 
-  it.each([{ timeout: 5 }, { within: '5s' }, '5s', Number.NaN, -1, null])('cannot be %o', (deadline) => {
-    for (const property of [allDecideAfterRepair, nonBlocking, threePhaseCommitProperties.nonBlocking])
-      expect(() => property(deadline as never)).toThrow(expect.objectContaining({ name: 'UsageError' }))
-  })
+  it.each([{ timeout: 5 }, { within: '5s' }, '5s', Number.NaN, -1, null])(
+    'cannot be %o',
+    (deadline) => {
+      for (const property of [
+        allDecideAfterRepair,
+        nonBlocking,
+        threePhaseCommitProperties.nonBlocking,
+      ])
+        expect(() => property(deadline as never)).toThrow(
+          expect.objectContaining({ name: 'UsageError' }),
+        )
+    },
+  )
 
   it('starts again when a crash loses an unforced abort record', () => {
     const subject = scenario({

@@ -17,7 +17,13 @@ import {
   seconds,
   UsageError,
 } from '../../../src/index.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../problems/scripted-log-client.ts'
+import {
+  append,
+  getResponses,
+  read,
+  register,
+  scriptedClient,
+} from '../../problems/scripted-log-client.ts'
 
 /** n1 is the primary of view 0. */
 function createSimulation(
@@ -81,7 +87,11 @@ describe('viewstamped replication (Liskov & Cowling 2012)', () => {
     for (let sequence = 1; sequence <= 10; sequence++)
       requests.push([ms(10 + 10 * sequence), 'n1', append(sequence)])
     for (const checkpointEvery of [100, 4]) {
-      const run = createSimulation(requests, [at(ms(150), crash('n3', { lasts: ms(10) }))], checkpointEvery)
+      const run = createSimulation(
+        requests,
+        [at(ms(150), crash('n3', { lasts: ms(10) }))],
+        checkpointEvery,
+      )
       run.runUntil(ms(160))
       expect(replica(run, 'n3')).toMatchObject({ commitNumber: 0, status: { type: 'recovering' } })
       run.runUntil(ms(162))
@@ -95,7 +105,10 @@ describe('viewstamped replication (Liskov & Cowling 2012)', () => {
     const faults = ['n2', 'n3'].map((id) => at(ms(100), crash(id, { lasts: ms(10) })))
     const run = createSimulation([[ms(1_000), 'n1', register]], faults)
     run.runUntil(seconds(4))
-    expect(['n2', 'n3'].map((id) => replica(run, id).status.type)).toEqual(['recovering', 'recovering'])
+    expect(['n2', 'n3'].map((id) => replica(run, id).status.type)).toEqual([
+      'recovering',
+      'recovering',
+    ])
     expect(responses(run)).toEqual([])
   })
 

@@ -4,7 +4,9 @@ import { CoverageSketch } from '../../../src/runner/campaign-log/coverage-sketch
 const upTo = (length: number) => Array.from({ length }, (_, index) => index)
 
 it('counts a few coverage points exactly, ignoring duplicates', () => {
-  expect(new CoverageSketch([{ situations: upTo(3_000) }, { situations: upTo(4_000) }]).size).toBe(4_000)
+  expect(new CoverageSketch([{ situations: upTo(3_000) }, { situations: upTo(4_000) }]).size).toBe(
+    4_000,
+  )
 })
 
 it('estimates many points within three standard errors while storing under a tenth', () => {

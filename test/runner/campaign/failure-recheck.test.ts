@@ -76,7 +76,12 @@ it('a reproducible failure gets no warning', async () => {
 })
 
 it('--check-determinism compares the states of nodes, and names the first that differs', async () => {
-  const { code, out } = await command.run(['run', 'outlives.ts', '--check-determinism', '--no-corpus'])
+  const { code, out } = await command.run([
+    'run',
+    'outlives.ts',
+    '--check-determinism',
+    '--no-corpus',
+  ])
   expect(code).toBe(3)
   expect(out).toMatch(
     /seed 1 is nondeterministic: server differs in its state \(puts: 1 in one run, 0 in the other\), after event \d+, deliver at server from client/,

@@ -20,7 +20,10 @@ export default scenario({
 })
 `
 
-/** Three nodes that count how many of them are down; with a bug that shows when two are down at once. */
+/**
+ * Three nodes that count how many of them are down; with a bug that shows when two are down at
+ * once.
+ */
 const lamps = (most: number) => `
 import { always, crashes, cluster, defineNode, ms, scenario, seconds } from 'lightcone'
 const lamp = defineNode<{ blinks: number; seen: number }, { type: 'blink' }, Record<never, never>, 'blink'>('lamp', {

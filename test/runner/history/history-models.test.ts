@@ -1,11 +1,21 @@
 import { describe, expect, it } from 'vitest'
 import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
-import { createHistoryChecker, type HistoryCheckOptions } from '../../../src/runner/history/history-models.ts'
+import {
+  createHistoryChecker,
+  type HistoryCheckOptions,
+} from '../../../src/runner/history/history-models.ts'
 
 /** Runs `check-history` on an EDN history with one event per line. */
-function checkHistory(model: string, lines: readonly string[], options: Partial<HistoryCheckOptions> = {}) {
+function checkHistory(
+  model: string,
+  lines: readonly string[],
+  options: Partial<HistoryCheckOptions> = {},
+) {
   const judge = createHistoryChecker({ model, failures: 'ignored', ...options })
-  return judge(readHistory(lines.join('\n')), { stop: () => false, onEarlyVerdict: () => undefined })
+  return judge(readHistory(lines.join('\n')), {
+    stop: () => false,
+    onEarlyVerdict: () => undefined,
+  })
 }
 
 const operation = (f: string, invoked: string, returned = invoked, key = '') => [
@@ -54,11 +64,16 @@ it('accepts the operation names of Porcupine, course labs and Knossos', () => {
   ).toBe('invalid')
   const written = operation('txn', '[[:write :x 1]]')
   expect(
-    checkHistory('multi-register', [...written, ...operation('txn', '[[:read :x nil]]', '[[:read :x 1]]')])
-      .verdict,
+    checkHistory('multi-register', [
+      ...written,
+      ...operation('txn', '[[:read :x nil]]', '[[:read :x 1]]'),
+    ]).verdict,
   ).toBe('valid')
   expect(
-    checkHistory('multi-register', [...written, ...operation('txn', '[[:r :x nil]]', '[[:r :x 2]]')]).verdict,
+    checkHistory('multi-register', [
+      ...written,
+      ...operation('txn', '[[:r :x nil]]', '[[:r :x 2]]'),
+    ]).verdict,
   ).toBe('invalid')
   expect(() => checkHistory('multi-register', operation('txn', '[[:append :x 1]]'))).toThrow(
     '(r, w), got append by process 0',
@@ -76,12 +91,17 @@ describe('system contracts', () => {
       /^duplicate: .* \(1 time\)\.\n"a" stands in 0 at 5, 6\.$/,
     )
     expect(checkHistory('kafka', twice, { assume: 'duplicate' }).verdict).toBe('valid')
-    expect(checkHistory('kafka', [...sent, ...polled('')], { assume: 'drained' }).verdict).toBe('invalid')
-    expect(() => checkHistory('kafka', [], { assume: 'duplicates' })).toThrow("Did you mean 'duplicate'?")
+    expect(checkHistory('kafka', [...sent, ...polled('')], { assume: 'drained' }).verdict).toBe(
+      'invalid',
+    )
+    expect(() => checkHistory('kafka', [], { assume: 'duplicates' })).toThrow(
+      "Did you mean 'duplicate'?",
+    )
   })
 
   it('checks ZooKeeper histories from a given initial value', () => {
-    const read = (value: string) => operation('get', 'nil', `{:zxid 3 :value ${value}}`, ':key "/a",')
+    const read = (value: string) =>
+      operation('get', 'nil', `{:zxid 3 :value ${value}}`, ':key "/a",')
     expect(checkHistory('zookeeper', read('7'), { initial: '7' }).verdict).toBe('valid')
     expect(checkHistory('zookeeper', read('7')).verdict).toBe('invalid')
   })
@@ -98,14 +118,18 @@ describe('system contracts', () => {
 
 it('a drain takes the elements of a queue in their order', () => {
   const enqueued = [...operation('enqueue', '1'), ...operation('enqueue', '2')]
-  expect(checkHistory('queue', [...enqueued, ...operation('drain', 'nil', '[1 2]')]).verdict).toBe('valid')
-  expect(checkHistory('queue', [...enqueued, ...operation('drain', 'nil', '[2 1]')]).verdict).toBe('invalid')
+  expect(checkHistory('queue', [...enqueued, ...operation('drain', 'nil', '[1 2]')]).verdict).toBe(
+    'valid',
+  )
+  expect(checkHistory('queue', [...enqueued, ...operation('drain', 'nil', '[2 1]')]).verdict).toBe(
+    'invalid',
+  )
 })
 
 it('a history without completed operations is unknown', () => {
-  expect(checkHistory('register', ['{:process 0, :type :invoke, :f :write, :value 4}']).verdict).toBe(
-    'unknown',
-  )
+  expect(
+    checkHistory('register', ['{:process 0, :type :invoke, :f :write, :value 4}']).verdict,
+  ).toBe('unknown')
 })
 
 it('--assume is rejected for other models and for unknown names', () => {
@@ -122,11 +146,18 @@ describe("the workloads of Jepsen's own tests", () => {
     const writes = [...operation('txn', '[[:w 0 1]]'), ...operation('txn', '[[:w 1 1]]')]
     const first = operation('txn', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 1] [:r 1 nil]]')
     const second = (reads: string) => operation('txn', '[[:r 1 nil] [:r 0 nil]]', reads)
-    expect(checkHistory('long-fork', [...writes, ...first, ...second('[[:r 1 1] [:r 0 1]]')]).verdict).toBe(
-      'valid',
-    )
-    const forked = checkHistory('long-fork', [...writes, ...first, ...second('[[:r 1 1] [:r 0 nil]]')])
-    expect(forked).toMatchObject({ verdict: 'invalid', details: { counts: { 'G-nonadjacent': 1 } } })
+    expect(
+      checkHistory('long-fork', [...writes, ...first, ...second('[[:r 1 1] [:r 0 1]]')]).verdict,
+    ).toBe('valid')
+    const forked = checkHistory('long-fork', [
+      ...writes,
+      ...first,
+      ...second('[[:r 1 1] [:r 0 nil]]'),
+    ])
+    expect(forked).toMatchObject({
+      verdict: 'invalid',
+      details: { counts: { 'G-nonadjacent': 1 } },
+    })
   })
 
   it('bank: uses the initial total and the negative-balances assumption', () => {
@@ -144,7 +175,9 @@ describe("the workloads of Jepsen's own tests", () => {
       ...operation('read', 'nil', '[7]'),
     ]
     expect(checkHistory('set-full', events).verdict).toBe('valid')
-    expect(checkHistory('set-full', events, { consistency: 'linearizable' }).verdict).toBe('invalid')
+    expect(checkHistory('set-full', events, { consistency: 'linearizable' }).verdict).toBe(
+      'invalid',
+    )
   })
 })
 

@@ -8,6 +8,8 @@ it("the essentials are identical to lightcone's exports of the same names", () =
 })
 
 it("the essentials cover the starter protocol's imports", () => {
-  const [, names] = /import \{([^}]+)\} from 'lightcone'/.exec(readFileSync('templates/lock.ts', 'utf8'))!
+  const [, names] = /import \{([^}]+)\} from 'lightcone'/.exec(
+    readFileSync('templates/lock.ts', 'utf8'),
+  )!
   expect(Object.keys(essentials)).toEqual(expect.arrayContaining(names!.match(/\w+/g)!))
 })

@@ -34,7 +34,9 @@ it('changes with each file that a scenario or its programs may run', async () =>
     'app/plugins/one.cjs': 'console.log(2)',
     'node_modules/installed/index.js': 'console.log(22)',
     'lib/size.ts': 'export class Size { value = 2 }',
-    'tsconfig.json': { compilerOptions: { paths: { '@/*': ['./lib/*'] }, useDefineForClassFields: false } },
+    'tsconfig.json': {
+      compilerOptions: { paths: { '@/*': ['./lib/*'] }, useDefineForClassFields: false },
+    },
   }
   const digests = new Set([await digest(folder)])
   for (const [name, content] of Object.entries(edits)) {
@@ -67,7 +69,12 @@ it('covers the files that a scenario loads through createRequire', async () => {
     'slack/package.json': {},
     'slack/index.js': 'module.exports = 1',
   }
-  const edits: Files[] = [{}, {}, { 'limits.json': { until: 2 } }, { 'slack/index.js': 'module.exports = 2' }]
+  const edits: Files[] = [
+    {},
+    {},
+    { 'limits.json': { until: 2 } },
+    { 'slack/index.js': 'module.exports = 2' },
+  ]
   const digests = []
   for (const edit of edits) digests.push(await digest(writeProject({ ...project, ...edit })))
   expect(digests[1]).toBe(digests[0])

@@ -32,7 +32,9 @@ it('removes statements, but not ctx.note calls', () => {
 })
 
 it('does not mutate types or top-level code', () => {
-  expect(listMutations('const quorum = 2 + 1; type Vote = true; function f(vote: true) {}')).toEqual([])
+  expect(
+    listMutations('const quorum = 2 + 1; type Vote = true; function f(vote: true) {}'),
+  ).toEqual([])
 })
 
 it('instrumented code behaves like the original except for the enabled mutant', () => {

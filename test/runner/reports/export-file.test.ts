@@ -108,7 +108,14 @@ export default scenario({ title: 'Somebody throws a die', nodes: { p: player() }
 
 describe('replay --export', () => {
   it('writes the same file as run does', async () => {
-    const { out } = await command.run(['replay', 'ball.ts', '--seed', '7', '--export', 'again.jsonl'])
+    const { out } = await command.run([
+      'replay',
+      'ball.ts',
+      '--seed',
+      '7',
+      '--export',
+      'again.jsonl',
+    ])
     expect(out).toMatch(/\nExported the run \(\d+ events\) as jsonl: again\.jsonl\n/)
     expect(read('again.jsonl')).toBe(await exported('run.jsonl'))
   })
@@ -116,8 +123,14 @@ describe('replay --export', () => {
 
 describe('a file that cannot be written', () => {
   it.each([
-    [['--export', 'run.trc'], 'Expected --export to name a file that ends in .jsonl (jsonl), .log (shiviz)'],
-    [['--export', 'run.log', '--format', 'png'], 'Expected --format to be one of jsonl, shiviz, chrome'],
+    [
+      ['--export', 'run.trc'],
+      'Expected --export to name a file that ends in .jsonl (jsonl), .log (shiviz)',
+    ],
+    [
+      ['--export', 'run.log', '--format', 'png'],
+      'Expected --format to be one of jsonl, shiviz, chrome',
+    ],
     [['--export', 'folder.json'], "Expected --export to name a file, got the folder 'folder.json'"],
     [['--export', 'none/run.log'], "got 'none/run.log'; make the folder 'none' first"],
     [['--export', 'ball.ts/run.log'], 'run.log'],
@@ -130,7 +143,14 @@ describe('a file that cannot be written', () => {
   })
 
   it('an SVG export without metrics is a usage error', async () => {
-    const { code, err } = await command.run(['replay', 'ball.ts', '--seed', '1', '--export', 'run.svg'])
+    const { code, err } = await command.run([
+      'replay',
+      'ball.ts',
+      '--seed',
+      '1',
+      '--export',
+      'run.svg',
+    ])
     expect([code, err]).toEqual([
       64,
       expect.stringContaining('Expected the run to measure something to draw'),

@@ -14,7 +14,9 @@ async function getBundleError(code: string): Promise<string | null> {
 }
 
 it('bundles every protocol and system for the browser', async () => {
-  const lines = Object.keys(browserModules).map((id, index) => `export * as entry${index} from '${id}'`)
+  const lines = Object.keys(browserModules).map(
+    (id, index) => `export * as entry${index} from '${id}'`,
+  )
   expect(await getBundleError(lines.join('\n'))).toBeNull()
 })
 

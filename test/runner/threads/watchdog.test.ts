@@ -34,7 +34,12 @@ describe('a run that did not finish is never green', () => {
     ['in a handler', ticking(exit), '1', 1],
     ['in a handler in a worker thread', ticking(exit), '2', 1],
     ['while the file loads', ticking('', '', exit), '1', 64],
-    ['while a worker thread loads the file', ticking('', '', `if (!isMainThread) ${exit}`), '2', 64],
+    [
+      'while a worker thread loads the file',
+      ticking('', '', `if (!isMainThread) ${exit}`),
+      '2',
+      64,
+    ],
     ['through a saved reference', ticking('quit(0)', '', 'const quit = process.exit'), '1', 64],
   ])('with process.exit %s', async (_where, text, jobs, code) => {
     command.write('exit.ts', text)
@@ -54,9 +59,15 @@ describe('a run that did not finish is never green', () => {
 
   it('with a saved failure that still fails, though all seeds pass', async () => {
     const unlucky = "holds: [always('lucky', clock, ([{ luck }]) => luck !== 1)]"
-    command.write('rare.ts', ticking('if (state.ticks === 1) state.luck = ctx.random.int(1, 4)', unlucky))
-    const run = (...args: string[]) => command.run(['run', 'rare.ts', '--strategy', 'random', ...args])
-    const failing = (await run('--seeds', '20', '--json')).out.match(/(?<="seed":)\d+/g)!.map(Number)
+    command.write(
+      'rare.ts',
+      ticking('if (state.ticks === 1) state.luck = ctx.random.int(1, 4)', unlucky),
+    )
+    const run = (...args: string[]) =>
+      command.run(['run', 'rare.ts', '--strategy', 'random', ...args])
+    const failing = (await run('--seeds', '20', '--json')).out
+      .match(/(?<="seed":)\d+/g)!
+      .map(Number)
     const passing = `${[1, 2, 3, 4, 5, 6].find((seed) => !failing.includes(seed))}`
     const { code, out } = await run('--seed', passing)
     expect(out).toMatch(/^✗ rare +1 seeds +1 saved failure does not pass\n\n0 of 1 scenarios/)
@@ -65,7 +76,8 @@ describe('a run that did not finish is never green', () => {
   })
 
   it('with a message storm', { tags: 'long' }, async () => {
-    const echo = "on: { echo(_state, message, ctx) { for (let i = 0; i < 9; i++) ctx.send('n1', message) } },"
+    const echo =
+      "on: { echo(_state, message, ctx) { for (let i = 0; i < 9; i++) ctx.send('n1', message) } },"
     const text = ticking("ctx.send('n2', { type: 'echo' })").replace('boot:', `${echo} boot:`)
     command.write('storm.ts', text.replace('n1: clock()', 'n1: clock(), n2: clock()'))
     const { code, out } = await command.runInNewProcess(['run', 'storm.ts', '--seed', '1'])
@@ -75,7 +87,17 @@ describe('a run that did not finish is never green', () => {
 })
 
 describe('the watchdog', () => {
-  const watched = ['--seeds', '2', '--jobs', '2', '--stall', '500ms', '--strategy', 'random', '--no-corpus']
+  const watched = [
+    '--seeds',
+    '2',
+    '--jobs',
+    '2',
+    '--stall',
+    '500ms',
+    '--strategy',
+    'random',
+    '--no-corpus',
+  ]
 
   it("does not count lightcone's own work after an event", async () => {
     const watchdogBuffer = createWatchdogBuffer()
@@ -96,7 +118,8 @@ describe('the watchdog', () => {
 
   it.each(['run', 'explain'])('survives suspending %s', { tags: 'long' }, async (name) => {
     // The handler is in the middle of one event before, during and after the suspension.
-    const pause = "if (!isMainThread && !hasPaused) { hasPaused = true; writeSync(2, '.'); block(3_900) }"
+    const pause =
+      "if (!isMainThread && !hasPaused) { hasPaused = true; writeSync(2, '.'); block(3_900) }"
     command.write('pauses.ts', ticking(pause, '', 'let hasPaused = false'))
     const options = name === 'run' ? watched : ['--seed', '1']
     let isFirst = true

@@ -52,7 +52,10 @@ const state: SearchState = {
         {
           // Values that JSON cannot represent.
           definitions: [
-            { numbers: [2], values: [{ bytes: new Uint8Array([1, 2]), none: undefined, least: -0 }] },
+            {
+              numbers: [2],
+              values: [{ bytes: new Uint8Array([1, 2]), none: undefined, least: -0 }],
+            },
             { numbers: [], values: [] },
           ],
           current: ints(),
@@ -106,7 +109,9 @@ describe('checkpoints', () => {
     )
     expect(() => readCheckpointHeader(newer)).toThrow(/to be of layout 2 \([LB]E\), got 9/)
     const none = changed(() => Buffer.from('export default 1\n'))
-    expect(() => readCheckpointHeader(none)).toThrow(/to be a checkpoint that --checkpoint has written/)
+    expect(() => readCheckpointHeader(none)).toThrow(
+      /to be a checkpoint that --checkpoint has written/,
+    )
     expect(() => readCheckpointHeader(join(folder, 'gone'))).toThrow(/which is not there/)
     expect(() => readCheckpointHeader(folder)).toThrow(/which is a folder/)
   })

@@ -1,10 +1,15 @@
 import { expect, it } from 'vitest'
 import { willExceedLimit } from '../../../src/runner/verify/main-thread-attempt.ts'
 
-const progressAfter = (levels: number[]) => ({ levels, states: levels.reduce((sum, size) => sum + size) })
+const progressAfter = (levels: number[]) => ({
+  levels,
+  states: levels.reduce((sum, size) => sum + size),
+})
 /** The first `depth` levels of a bell-shaped state space with 40 levels. */
 const bell = (depth: number) =>
-  progressAfter(Array.from({ length: depth }, (_, at) => Math.ceil(1e5 * Math.exp(-((at - 20) ** 2) / 50))))
+  progressAfter(
+    Array.from({ length: depth }, (_, at) => Math.ceil(1e5 * Math.exp(-((at - 20) ** 2) / 50))),
+  )
 
 it('a search is abandoned if most of the state space remains', () => {
   expect(willExceedLimit(bell(12), 200, 1_000)).toBe(true)

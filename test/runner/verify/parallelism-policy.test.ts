@@ -20,7 +20,10 @@ describe('by default, a search runs in parallel', () => {
   })
 
   it('after 1.5 s if the state space cannot be estimated', () => {
-    expect([1_000, 1_500].map((elapsedMs) => isParallel(100_000, growing, elapsedMs))).toEqual([false, true])
+    expect([1_000, 1_500].map((elapsedMs) => isParallel(100_000, growing, elapsedMs))).toEqual([
+      false,
+      true,
+    ])
   })
 
   it('not during warm-up or while few states are queued', () => {

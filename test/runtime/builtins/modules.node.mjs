@@ -39,7 +39,11 @@ await each({
     ]
   },
   'web streams': () =>
-    text(Readable.fromWeb(Readable.toWeb(Readable.from(['a', 'b'])).pipeThrough(new TransformStream()))),
+    text(
+      Readable.fromWeb(
+        Readable.toWeb(Readable.from(['a', 'b'])).pipeThrough(new TransformStream()),
+      ),
+    ),
   async 'lines of standard input'(see) {
     for await (const line of createInterface({ input: process.stdin })) see(line)
   },

@@ -14,7 +14,13 @@ await each({
     await files.copyFile('a', 'b')
     await files.truncate('b', 2)
     await files.writeFile('c', ['x', 'y'])
-    return [read('a'), await promisify(fs.readFile)('b'), read('c'), fs.existsSync('a'), fs.existsSync('a/z')]
+    return [
+      read('a'),
+      await promisify(fs.readFile)('b'),
+      read('c'),
+      fs.existsSync('a'),
+      fs.existsSync('a/z'),
+    ]
   },
   async 'positions and gaps'(see) {
     const fd = fs.openSync('p', 'w+')
@@ -97,7 +103,11 @@ await each({
       ['stat', undefined],
       ['access', ''],
     ])
-      see(call, await failure(() => fs[`${call}Sync`](...given)), await failure(() => files[call](...given)))
+      see(
+        call,
+        await failure(() => fs[`${call}Sync`](...given)),
+        await failure(() => files[call](...given)),
+      )
     const { message, errno, syscall, path } = await files.open('none').catch((error) => error)
     return [message, errno, syscall, path, await failure(() => fs.writeSync(fs.openSync('a'), 'x'))]
   },

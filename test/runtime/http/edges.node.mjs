@@ -101,9 +101,10 @@ await each({
     return [first.socket === third.socket, agent.totalSocketCount]
   },
   'a lookup of its own': () =>
-    body({ host: 'localhost', lookup: (_, __, found) => setImmediate(found, new Error('asked')) }).catch(
-      String,
-    ),
+    body({
+      host: 'localhost',
+      lookup: (_, __, found) => setImmediate(found, new Error('asked')),
+    }).catch(String),
   'a method that is not a token': () => failure(() => body({ method: 'A B' })),
   async 'fetch is aborted within a body'() {
     const port = await listening(http.createServer((_, response) => response.write('a')))

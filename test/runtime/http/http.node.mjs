@@ -53,7 +53,9 @@ await each({
   nonsense: () => raw('nonsense\r\n\r\n'),
   async 'the bytes of a request, and a body that ends with its connection'() {
     const port = await listening(
-      net.createServer((far) => far.once('data', (bytes) => far.end(`HTTP/1.1 200 OK\r\n\r\n${bytes}`))),
+      net.createServer((far) =>
+        far.once('data', (bytes) => far.end(`HTTP/1.1 200 OK\r\n\r\n${bytes}`)),
+      ),
     )
     const request = http.request({
       host,
@@ -79,7 +81,9 @@ await each({
     }
   },
   async 'the events of a request'(see) {
-    const request = http.get(url('/whole'), (response) => response.resume().on('end', () => see('end')))
+    const request = http.get(url('/whole'), (response) =>
+      response.resume().on('end', () => see('end')),
+    )
     for (const name of ['socket', 'finish', 'response', 'close']) request.on(name, () => see(name))
     await event(request, 'close')
     return [request.reusedSocket, await failure(() => request.setHeader('a', 1))]
@@ -87,7 +91,9 @@ await each({
   async 'requests wait for the only socket'() {
     const agent = new http.Agent({ maxSockets: 1 })
     const sockets = await Promise.all(
-      [1, 2, 3].map(async () => (await answer(http.get(url('/whole'), { agent }))).resume().req.socket),
+      [1, 2, 3].map(
+        async () => (await answer(http.get(url('/whole'), { agent }))).resume().req.socket,
+      ),
     )
     return new Set(sockets).size
   },
@@ -97,7 +103,10 @@ await each({
     return (await text(await answer(request))).length
   },
   async 'expect: 100-continue'() {
-    const request = http.request(url('/told'), { method: 'POST', headers: { expect: '100-continue' } })
+    const request = http.request(url('/told'), {
+      method: 'POST',
+      headers: { expect: '100-continue' },
+    })
     await event(request, 'continue')
     return text(await answer(request.end('late')))
   },

@@ -91,7 +91,12 @@ each({
         see(a, b)
         continue outer
       }
-    return [-(await 1) + (await 2) * 3, `é😀${await 'x'}`, new (await Array)(2).length, typeof (await a)]
+    return [
+      -(await 1) + (await 2) * 3,
+      `é😀${await 'x'}`,
+      new (await Array)(2).length,
+      typeof (await a),
+    ]
   },
   async globals() {
     globalThis.own = 1

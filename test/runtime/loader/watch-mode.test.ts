@@ -32,7 +32,10 @@ it.each(["'forks'", 'warmThreads'])(
     project.write('word.js', "export const word = 'one'")
 
     const args = [resolve('node_modules/vitest/vitest.mjs'), '--watch']
-    const vitest = spawn(process.execPath, args, { cwd: project.folder, env: { PATH: process.env.PATH } })
+    const vitest = spawn(process.execPath, args, {
+      cwd: project.folder,
+      env: { PATH: process.env.PATH },
+    })
     onTestFinished(() => {
       vitest.kill()
       project.remove()

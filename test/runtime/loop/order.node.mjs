@@ -1,5 +1,9 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
-import { setInterval as beats, setImmediate as breathe, setTimeout as sleep } from 'node:timers/promises'
+import {
+  setInterval as beats,
+  setImmediate as breathe,
+  setTimeout as sleep,
+} from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { each, event, failure } from '../cases.mjs'
 

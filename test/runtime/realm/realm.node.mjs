@@ -30,7 +30,10 @@ await each({
     (1234.5).toLocaleString('de'),
     Intl.Collator() instanceof Intl.Collator,
   ],
-  'the module stream is the class of all streams': () => [Stream === Stream.Stream, 'read' in new Stream()],
+  'the module stream is the class of all streams': () => [
+    Stream === Stream.Stream,
+    'read' in new Stream(),
+  ],
   'streams of zlib': () => text(Readable.from(['a', 'b']).pipe(createGzip()).pipe(createGunzip())),
   'a listener of an aborted signal': () =>
     new Promise((resolve) => addAbortListener(AbortSignal.abort(), () => resolve('called'))),
@@ -39,7 +42,9 @@ await each({
     new EventEmitter().on('__proto__', () => {}).eventNames(),
   ],
   'rejections of listeners'() {
-    const emitter = new EventEmitter({ captureRejections: true }).on('a', () => Promise.reject('caught'))
+    const emitter = new EventEmitter({ captureRejections: true }).on('a', () =>
+      Promise.reject('caught'),
+    )
     emitter.emit('a')
     return event(emitter, 'error')
   },

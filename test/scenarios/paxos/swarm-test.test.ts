@@ -7,5 +7,9 @@ itPassesScenarios('paxos', { 'swarm-test': 60, 'single-decree-swarm-test': 60 })
 
 test('the swarm finds leader-learns-from-a-late-catch-up', { tags: 'long' }, () => {
   const property = 'a leader learns only its own proposals'
-  expect(findPlantedBug(swarm, 'leader-learns-from-a-late-catch-up')).toEqual([property, property, property])
+  expect(findPlantedBug(swarm, 'leader-learns-from-a-late-catch-up')).toEqual([
+    property,
+    property,
+    property,
+  ])
 })

@@ -9,17 +9,30 @@ const seeds = cases(150, 30)
 function countEvents(runs: readonly Run[], of: 'notes' | 'faults'): Map<string, number> {
   const sums = new Map<string, number>()
   for (const { stats } of runs)
-    for (const [label, count] of Object.entries(stats[of])) sums.set(label, (sums.get(label) ?? 0) + count)
+    for (const [label, count] of Object.entries(stats[of]))
+      sums.set(label, (sums.get(label) ?? 0) + count)
   return sums
 }
 
 test(`${seeds} seeds of everything at once: Figure 3, linearizability and liveness after healing`, () => {
-  const runs = Array.from({ length: seeds }, (_, seed) => simulate(everythingAtOnce, { seed: seed + 1 }))
-  expect(runs.filter(({ verdict }) => verdict !== 'passed').map(({ violations }) => violations)).toEqual([])
+  const runs = Array.from({ length: seeds }, (_, seed) =>
+    simulate(everythingAtOnce, { seed: seed + 1 }),
+  )
+  expect(
+    runs.filter(({ verdict }) => verdict !== 'passed').map(({ violations }) => violations),
+  ).toEqual([])
   const notes = countEvents(runs, 'notes')
   for (const { name } of everythingAtOnce.reaches) expect(notes.get(name), name).toBeGreaterThan(0)
   const faults = countEvents(runs, 'faults')
-  for (const kind of ['crash', 'pause', 'partition', 'clog', 'clockJump', 'clockDrift', 'fsync-fails'])
+  for (const kind of [
+    'crash',
+    'pause',
+    'partition',
+    'clog',
+    'clockJump',
+    'clockDrift',
+    'fsync-fails',
+  ])
     expect(faults.get(kind), kind).toBeGreaterThan(0)
 })
 
@@ -29,7 +42,9 @@ test('regression seeds: a server stops redirecting clients to a leader that it n
 })
 
 test("the hash of a seed's run is stable, including states and messages", () => {
-  expect([1, 2, 3].map((seed) => simulate(everythingAtOnce, { seed, deepHash: true }).hash)).toEqual([
+  expect(
+    [1, 2, 3].map((seed) => simulate(everythingAtOnce, { seed, deepHash: true }).hash),
+  ).toEqual([
     // Changed when servers that are being removed were allowed to campaign if no other could win
     // (seed 5063 of joint-configuration-needs-both-majorities), which happens here.
     'b0e925bf4b16555f',
@@ -41,7 +56,9 @@ test("the hash of a seed's run is stable, including states and messages", () => 
 test('plain, immutable and recorded runs have the same hash', () => {
   for (const seed of [1, 2, 3]) {
     const plain = simulate(everythingAtOnce, { seed, deepHash: true })
-    expect(simulate(everythingAtOnce, { seed, deepHash: true, states: 'immutable' }).hash).toBe(plain.hash)
+    expect(simulate(everythingAtOnce, { seed, deepHash: true, states: 'immutable' }).hash).toBe(
+      plain.hash,
+    )
     expect(simulate(everythingAtOnce, { seed, deepHash: true, record: true }).hash).toBe(plain.hash)
   }
 })

@@ -9,7 +9,8 @@ async function loadScenario(name: string): Promise<Scenario> {
   return ((await import(/* @vite-ignore */ url.href)) as { default: Scenario }).default
 }
 
-// The number of steps of a shortest counterexample; published for other models of R2 and R6: 8 and 10.
+// The number of steps of a shortest counterexample; published for other models of R2 and R6: 8 and
+// 10.
 const bugs = [
   ['R2', 'counts-votes-of-older-terms', 'election safety', 7],
   ['R3', 'forgets-its-vote', 'election safety', 8],
@@ -45,13 +46,18 @@ describe('small clusters of Raft', () => {
     async (name, property, depth) => {
       const scenario = await loadScenario(name)
       expect(verify(scenario).violations).toMatchObject([{ property, depth, replays: true }])
-      expect(verify(correctTwin(scenario, rules), { bounds: { depth: depth + 2 } }).violations).toEqual([])
+      expect(
+        verify(correctTwin(scenario, rules), { bounds: { depth: depth + 2 } }).violations,
+      ).toEqual([])
     },
   )
 
   it('without a bug breaks none of the properties of Figure 3 in two elections and one command', async () => {
     const scenario = await loadScenario('three-servers-two-terms-two-commands')
     const timeouts = { n1: 1, n2: 1, client: 1 }
-    expect(verify(scenario, { bounds: { timeouts } })).toMatchObject({ verdict: 'verified', states: 29_730 })
+    expect(verify(scenario, { bounds: { timeouts } })).toMatchObject({
+      verdict: 'verified',
+      states: 29_730,
+    })
   })
 })

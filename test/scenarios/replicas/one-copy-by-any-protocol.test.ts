@@ -33,5 +33,7 @@ describe.each([
 })
 
 it('read outages are shorter if any server can serve reads', () => {
-  expect(measureOutage('craq', 'read', 2)).toBeLessThan(measureOutage('chain-replication', 'read', 2) / 2)
+  expect(measureOutage('craq', 'read', 2)).toBeLessThan(
+    measureOutage('chain-replication', 'read', 2) / 2,
+  )
 })

@@ -19,14 +19,19 @@ const bugs = [
 ] as const
 
 describe('the bugs of two-phase commit', () => {
-  it.each(bugs)('%s %s violates AC1 after %i steps, and not without the bug', async (_, name, depth) => {
-    const url = new URL(`../../../scenarios/two-phase-commit/bugs/${name}.ts`, import.meta.url)
-    const { default: subject } = (await import(/* @vite-ignore */ url.href)) as { default: Scenario }
-    const { verdict, violations } = verify(subject)
-    expect(verdict).toBe('shown')
-    expect(violations).toMatchObject([{ property: 'AC1 agreement', depth, replays: true }])
-    expect(verify(correctTwin(subject)).verdict).toBe('verified')
-  })
+  it.each(bugs)(
+    '%s %s violates AC1 after %i steps, and not without the bug',
+    async (_, name, depth) => {
+      const url = new URL(`../../../scenarios/two-phase-commit/bugs/${name}.ts`, import.meta.url)
+      const { default: subject } = (await import(/* @vite-ignore */ url.href)) as {
+        default: Scenario
+      }
+      const { verdict, violations } = verify(subject)
+      expect(verdict).toBe('shown')
+      expect(violations).toMatchObject([{ property: 'AC1 agreement', depth, replays: true }])
+      expect(verify(correctTwin(subject)).verdict).toBe('verified')
+    },
+  )
 })
 
 describe('two-phase commit without a bug', () => {

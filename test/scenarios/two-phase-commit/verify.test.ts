@@ -6,9 +6,15 @@ import decides from '../../../scenarios/two-phase-commit/verify/decides-if-who-c
 
 describe('two-phase commit of two participants', () => {
   it('eventually decides if no node fails, or if crashed nodes recover', () => {
-    expect(verify(decides, { bounds: { crashes: 0 } })).toMatchObject({ verdict: 'verified', states: 237 })
+    expect(verify(decides, { bounds: { crashes: 0 } })).toMatchObject({
+      verdict: 'verified',
+      states: 237,
+    })
     expect(verify(decides)).toMatchObject({ verdict: 'verified', states: 1_700 })
-    expect(verify(decides, { bounds: { crashes: 2 } })).toMatchObject({ verdict: 'verified', states: 6_024 })
+    expect(verify(decides, { bounds: { crashes: 2 } })).toMatchObject({
+      verdict: 'verified',
+      states: 6_024,
+    })
   })
 
   it('T4: blocks if the coordinator fails permanently, with the participants asking each other forever', () => {

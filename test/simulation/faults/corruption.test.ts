@@ -49,7 +49,8 @@ describe('silent corruption', () => {
     const sent = { type: 'put', a: 1, b: 2, c: 'x' }
     expect(corruptedCopy(sent, 5)).toEqual(corruptedCopy(sent, 5))
     expect(
-      new Set(Array.from({ length: 50 }, (_, bits) => JSON.stringify(corruptedCopy(sent, bits)))).size,
+      new Set(Array.from({ length: 50 }, (_, bits) => JSON.stringify(corruptedCopy(sent, bits))))
+        .size,
     ).toBeGreaterThan(3)
     expect(corruptedCopy({ type: 'ping' }, 5)).toEqual({ type: 'ping' })
   })

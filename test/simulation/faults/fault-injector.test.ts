@@ -196,10 +196,13 @@ describe('a slow node', () => {
   })
 
   it('continues after an unhandled message', () => {
-    const deaf = defineNode<{ heard: number[] }, { type: 'note' | 'other'; number: number }>('deaf', {
-      initial: () => ({ heard: [] }),
-      on: { note: (state, { number }, ctx) => state.heard.push(number * 1_000_000 + ctx.now) },
-    })
+    const deaf = defineNode<{ heard: number[] }, { type: 'note' | 'other'; number: number }>(
+      'deaf',
+      {
+        initial: () => ({ heard: [] }),
+        on: { note: (state, { number }, ctx) => state.heard.push(number * 1_000_000 + ctx.now) },
+      },
+    )
     const talker = defineNode<object, { type: 'note' | 'other'; number: number }>('talker', {
       initial: () => ({}),
       boot(_state, ctx) {
@@ -220,9 +223,13 @@ describe('a wipe', () => {
   })
 
   it('also erases it when persisting takes time', () => {
-    const { of } = run({ a: sender([1]), b: recorder() }, [[ms(30), wipe('b', { lasts: ms(10) })]], {
-      storage: { persist: 100 },
-    })
+    const { of } = run(
+      { a: sender([1]), b: recorder() },
+      [[ms(30), wipe('b', { lasts: ms(10) })]],
+      {
+        storage: { persist: 100 },
+      },
+    )
     expect(of('b')).toEqual({ log: ['40000 boot'], kept: [], boots: 1 })
   })
 })
@@ -236,15 +243,22 @@ describe('an upgrade', () => {
     },
   })
 
-  it.each([0, 100])('runs another version over the disk that was kept (storage takes %i µs)', (persist) => {
-    const { of, stats } = run({ a: sender([1]), b: recorder() }, [[ms(30), upgrade('b', 'second')]], {
-      versions: { second: second() },
-      storage: { persist },
-    })
-    // `boots` is kept no more, and `log` was never kept by the first version.
-    expect(of('b')).toEqual({ kept: [1], boots: 100, log: 5 })
-    expect(stats.faults).toEqual({ upgrade: 1 })
-  })
+  it.each([0, 100])(
+    'runs another version over the disk that was kept (storage takes %i µs)',
+    (persist) => {
+      const { of, stats } = run(
+        { a: sender([1]), b: recorder() },
+        [[ms(30), upgrade('b', 'second')]],
+        {
+          versions: { second: second() },
+          storage: { persist },
+        },
+      )
+      // `boots` is kept no more, and `log` was never kept by the first version.
+      expect(of('b')).toEqual({ kept: [1], boots: 100, log: 5 })
+      expect(stats.faults).toEqual({ upgrade: 1 })
+    },
+  )
 
   it('lasts for the given downtime', () => {
     const { of } = run({ a: recorder() }, [[ms(30), upgrade('a', 'same', { lasts: ms(20) })]], {
@@ -256,17 +270,22 @@ describe('an upgrade', () => {
 
 describe('faults that overlap on one node end one by one', () => {
   it('slowness', () => {
-    const { of } = run({ a: recorder({ timers: [ms(10), ms(30), ms(50)], reportsTo: 'b' }), b: recorder() }, [
-      [ms(1), slow('b', 10, { lasts: ms(60) })],
-      [ms(2), slow('b', 50, { lasts: ms(30) })],
-    ])
+    const { of } = run(
+      { a: recorder({ timers: [ms(10), ms(30), ms(50)], reportsTo: 'b' }), b: recorder() },
+      [
+        [ms(1), slow('b', 10, { lasts: ms(60) })],
+        [ms(2), slow('b', 50, { lasts: ms(30) })],
+      ],
+    )
     const simulation = of('b').log
     expect(simulation).toEqual(['0 boot', '20000 a: 10000', '40000 a: 30000', '60000 a: 50000'])
   })
 
   it('drift', () => {
     const clock = (faults: readonly Timed[]) =>
-      run({ a: recorder({ timers: [ms(900)] }) }, faults, { clocks: { a: { drift: 1_000 } } }).of('a').log[1]
+      run({ a: recorder({ timers: [ms(900)] }) }, faults, { clocks: { a: { drift: 1_000 } } }).of(
+        'a',
+      ).log[1]
     expect(clock([])).toBe('900000 alarm 900000')
     const drifts: [time: number, fault: Fault<'a'>][] = [
       [ms(100), clockDrift('a', 500_000, { lasts: ms(300) })],
@@ -456,7 +475,10 @@ describe('the monotonic clock', () => {
       `byDay ${ms(1_020)}`,
       `steadily ${ms(1_100)}`,
     ])
-    expect(statesAfter(-seconds(1), waiting()).n1!.rang).toEqual([`steadily ${-ms(900)}`, `byDay ${ms(100)}`])
+    expect(statesAfter(-seconds(1), waiting()).n1!.rang).toEqual([
+      `steadily ${-ms(900)}`,
+      `byDay ${ms(100)}`,
+    ])
   })
 
   it('ignores jumps, and has a different origin on each machine', () => {
@@ -486,7 +508,11 @@ describe('the monotonic clock', () => {
 
   it('drives the steady timers of a nested protocol', () => {
     const waits = part('waits', waiting)
-    const holder = defineNode<object, never>('holder', { initial: () => ({}), on: {}, parts: [waits] })
+    const holder = defineNode<object, never>('holder', {
+      initial: () => ({}),
+      on: {},
+      parts: [waits],
+    })
     const { n1 } = statesAfter(seconds(1), holder())
     expect(waits.at(n1!).rang).toEqual([`byDay ${ms(1_020)}`, `steadily ${ms(1_100)}`])
   })

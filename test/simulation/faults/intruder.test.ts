@@ -74,7 +74,11 @@ const createScenario = (
     ...parts,
   })
 
-function received(connects: boolean, faults: readonly { at: number; fault: Fault }[], parts: Parts = {}) {
+function received(
+  connects: boolean,
+  faults: readonly { at: number; fault: Fault }[],
+  parts: Parts = {},
+) {
   const run = simulate(createScenario(connects, faults, parts), { seed: 1, record: true })
   expect(run.violations).toEqual([])
   const { pay } = run.stats.messages
@@ -91,7 +95,10 @@ describe.each([
   ['over a connection', true],
 ])('a message %s', (_how, connects) => {
   it('is delivered again by a replay of the last or an older message', () => {
-    const faults = [at(ms(25), replayMessage(from)), at(ms(45), replayMessage({ from: 'alice', back: 3 }))]
+    const faults = [
+      at(ms(25), replayMessage(from)),
+      at(ms(45), replayMessage({ from: 'alice', back: 3 })),
+    ]
     expect(received(connects, faults)).toMatchObject({
       numbers: [1, 2, 2, 3, 4, 1, 5],
       struck: { replay: 2 },
@@ -126,10 +133,16 @@ describe.each([
 it('an attack has no effect without observed messages, on a cut link or within a machine', () => {
   expect(received(false, [at(ms(5), replayMessage())]).struck).toEqual({})
   expect(received(false, [at(ms(25), replayMessage({ from: 'bank' }))]).struck).toEqual({})
-  const forged = forgeMessage({ type: 'pay', number: 9, to: 'bob' }, { from: 'mallory', to: 'bank' })
+  const forged = forgeMessage(
+    { type: 'pay', number: 9, to: 'bob' },
+    { from: 'mallory', to: 'bank' },
+  )
   expect(received(false, [at(ms(25), forged)]).struck).toEqual({})
   const machines: Parts['machines'] = { m1: { nodes: ['alice', 'bank'] } }
-  const faults = [at(ms(25), replayMessage(from)), at(ms(25), alterMessage({ to: 'mallory' }, from))]
+  const faults = [
+    at(ms(25), replayMessage(from)),
+    at(ms(25), alterMessage({ to: 'mallory' }, from)),
+  ]
   expect(received(false, faults, { machines })).toMatchObject({
     numbers: [1, 2, 3, 4, 5],
     struck: {},
@@ -173,7 +186,9 @@ it('attacks are drawn from the seed, and the run is the same in every simulation
 it('a bank that checks sequence numbers pays once under any attack', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const { violations, properties } = simulate(orderComesAgain, { seed })
-    expect(violations.map(({ property }) => property)).toEqual(['careless bank accepts each message once'])
+    expect(violations.map(({ property }) => property)).toEqual([
+      'careless bank accepts each message once',
+    ])
     expect(properties.every(({ exercised }) => exercised > 0)).toBe(true)
   }
 })

@@ -103,7 +103,10 @@ describe('delayMessages', () => {
   })
 
   test('refuses a predicate that a saved plan would lose', () => {
-    const plan = { ...planOf(build([]), 1), faults: [at(0, delayMessages({ where: () => true, by }))] }
+    const plan = {
+      ...planOf(build([]), 1),
+      faults: [at(0, delayMessages({ where: () => true, by }))],
+    }
     expect(() => simulate(build([]), { plan })).toThrow(/a plan cannot store/)
   })
 
@@ -117,17 +120,24 @@ describe('delayMessages', () => {
 })
 
 describe('lateMessages', () => {
-  const inOrder = always('in order', receiver, ([{ pings }]) => `${pings}` === `${pings.toSorted()}`)
+  const inOrder = always(
+    'in order',
+    receiver,
+    ([{ pings }]) => `${pings}` === `${pings.toSorted()}`,
+  )
   const world = build([lateMessages({ every: ms(20), by: [ms(20), ms(50)] })], { holds: [inOrder] })
 
   test('reorders messages, and the failure shrinks to one delay', () => {
     const plans = Array.from({ length: 20 }, (_, seed) => planOf(world, seed))
     const plan = plans.find((plan) => simulate(world, { plan }).verdict === 'violated')
-    expect(explain(world, plan, 'in order').plan.faults).toMatchObject([{ fault: { type: 'delay' } }])
+    expect(explain(world, plan, 'in order').plan.faults).toMatchObject([
+      { fault: { type: 'delay' } },
+    ])
   })
 
   test('draws no duplicates where they are not allowed', () => {
-    const draw = (duplicates) => planOf(build([lateMessages({ every: ms(5), duplicates })]), 1).faults
+    const draw = (duplicates) =>
+      planOf(build([lateMessages({ every: ms(5), duplicates })]), 1).faults
     expect(draw(true).some(({ fault }) => fault.duplicate)).toBe(true)
     expect(draw(false).some(({ fault }) => fault.duplicate)).toBe(false)
   })

@@ -47,17 +47,37 @@ function observe(faults) {
 const lasting = (fault, time) => fault('s', { lasts: ms(time) })
 
 test.each([
-  ['a longer crash extends a crash', lasting(crash, 30), lasting(crash, 50), { ticksAt: 71, starts: 2 }],
-  ['a shorter crash does not end a crash', lasting(crash, 50), lasting(crash, 5), { ticksAt: 61, starts: 2 }],
+  [
+    'a longer crash extends a crash',
+    lasting(crash, 30),
+    lasting(crash, 50),
+    { ticksAt: 71, starts: 2 },
+  ],
+  [
+    'a shorter crash does not end a crash',
+    lasting(crash, 50),
+    lasting(crash, 5),
+    { ticksAt: 61, starts: 2 },
+  ],
   ['a crash without an end is permanent', lasting(crash, 30), crash('s'), { ticksAt: 'never' }],
-  ['a short crash does not end a permanent one', crash('s'), lasting(crash, 5), { ticksAt: 'never' }],
+  [
+    'a short crash does not end a permanent one',
+    crash('s'),
+    lasting(crash, 5),
+    { ticksAt: 'never' },
+  ],
   [
     'a short wipe erases the disk of a node that is down',
     lasting(crash, 50),
     lasting(wipe, 5),
     { ticksAt: 61, starts: 1 },
   ],
-  ['a long wipe also extends the outage', lasting(crash, 30), lasting(wipe, 50), { ticksAt: 71, starts: 1 }],
+  [
+    'a long wipe also extends the outage',
+    lasting(crash, 30),
+    lasting(wipe, 50),
+    { ticksAt: 71, starts: 1 },
+  ],
   [
     'an upgrade applies to a node that is down',
     lasting(crash, 50),

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { at, clockDrift, clockJump, diskFault, type Fault, isolate } from '../../../src/faults/fault.ts'
+import {
+  at,
+  clockDrift,
+  clockJump,
+  diskFault,
+  type Fault,
+  isolate,
+} from '../../../src/faults/fault.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { percent } from '../../../src/kernel/probability.ts'
 import { ms, seconds, us } from '../../../src/kernel/time.ts'
@@ -89,7 +96,10 @@ describe('nodes of one machine', () => {
 describe('node locations', () => {
   it('come from the scenario, or default to no rack or site', () => {
     const { n4 } = getFinalStates({
-      machines: { m1: { nodes: ['n1', 'n2'], rack: 'r1', site: 'east' }, m2: { nodes: ['n3'], rack: 'r2' } },
+      machines: {
+        m1: { nodes: ['n1', 'n2'], rack: 'r1', site: 'east' },
+        m2: { nodes: ['n3'], rack: 'r2' },
+      },
     })
     const shared = { machine: 'm1', rack: 'r1', site: 'east' }
     expect(n4!.places).toEqual([
@@ -119,8 +129,16 @@ describe('node locations', () => {
   })
 
   it("default to the topology's regions", () => {
-    const { n1 } = getFinalStates({ machines: {}, network: { topology: worldWide({ n2: 'sydney' }) } })
-    expect(n1!.places.map(({ site }) => site)).toEqual(['virginia', 'sydney', 'ireland', 'singapore'])
+    const { n1 } = getFinalStates({
+      machines: {},
+      network: { topology: worldWide({ n2: 'sydney' }) },
+    })
+    expect(n1!.places.map(({ site }) => site)).toEqual([
+      'virginia',
+      'sydney',
+      'ireland',
+      'singapore',
+    ])
   })
 
   it('can be queried only for nodes', () => {

@@ -45,7 +45,11 @@ const member = defineNode<Seen, { type: 'hail' }>('member', {
   },
 })
 
-function run(nodes: Nodes, faults: readonly Timed[] = [], parts: Partial<ScenarioParts<Nodes>> = {}) {
+function run(
+  nodes: Nodes,
+  faults: readonly Timed[] = [],
+  parts: Partial<ScenarioParts<Nodes>> = {},
+) {
   const world = scenario({
     title: 'Coming and going',
     nodes,
@@ -73,7 +77,12 @@ describe('a node declared with later', () => {
       [ms(10), addNode('c')],
       [ms(20), crash('b', { lasts: ms(5) })],
     ])
-    expect(of('c')).toMatchObject({ starts: 1, nodes: ['a', 'b', 'c'], peers: ['a', 'b'], hails: ['b'] })
+    expect(of('c')).toMatchObject({
+      starts: 1,
+      nodes: ['a', 'b', 'c'],
+      peers: ['a', 'b'],
+      hails: ['b'],
+    })
     expect(of('a')).toMatchObject({ nodes: ['a', 'b'], hails: ['b', 'c', 'b'] })
     expect(of('b').nodes).toEqual(['a', 'b', 'c'])
     expect(told()).toContain('10 ms  c  is added')
@@ -179,7 +188,9 @@ describe('a node that adds and removes others', () => {
     const slow: Step = (ctx) => ctx.addNode(member, ms(35))
     const { came, told } = scaling([slow, slow, (ctx) => ctx.removeNode('w2')])
     expect(came).toEqual(['w1', 'w2'])
-    expect(told().filter((line) => line.includes('is added'))).toEqual(['35 ms  w1  is added by boss'])
+    expect(told().filter((line) => line.includes('is added'))).toEqual([
+      '35 ms  w1  is added by boss',
+    ])
   })
 
   it('may remove itself after the current event', () => {
@@ -191,7 +202,10 @@ describe('a node that adds and removes others', () => {
       next,
     ])
     expect(came).toEqual(['w1'])
-    expect(told().slice(2, 4)).toEqual(['0 µs  boss  is removed by boss', '0 µs  w1  is added by boss'])
+    expect(told().slice(2, 4)).toEqual([
+      '0 µs  boss  is removed by boss',
+      '0 µs  w1  is added by boss',
+    ])
   })
 
   it('gets errors for invalid arguments', () => {
@@ -248,18 +262,28 @@ describe('properties under membership changes', () => {
     }))
 
   it('see the current members, and are evaluated on removal', () => {
-    const enough = always('two', member, (all, nodes) => all.length >= 2 || nodes.map(({ id }) => id).join())
+    const enough = always(
+      'two',
+      member,
+      (all, nodes) => all.length >= 2 || nodes.map(({ id }) => id).join(),
+    )
     expect(
       judged(enough, [
         [ms(5), addNode('c')],
         [ms(10), removeNode('a')],
       ]),
     ).toEqual([])
-    expect(judged(enough, [[ms(10), removeNode('a')]])).toEqual([{ time: ms(10), node: 'a', message: 'b' }])
+    expect(judged(enough, [[ms(10), removeNode('a')]])).toEqual([
+      { time: ms(10), node: 'a', message: 'b' },
+    ])
   })
 
   it('see them also if they only observe changes', () => {
-    const most = always('most', member, (all) => all.filter(({ starts }) => starts === 1).length < 65)
+    const most = always(
+      'most',
+      member,
+      (all) => all.filter(({ starts }) => starts === 1).length < 65,
+    )
     const many = { ...cluster(64, member()), last: later(member()) }
     expect(
       judged(
@@ -279,13 +303,19 @@ describe('properties under membership changes', () => {
       states.every(({ hails }) => hails.includes('c')),
     )
     expect(judged(all, [[ms(10), addNode('c')]])).toHaveLength(1)
-    const others = eventually('all but c', member, (states) => states.every(({ starts }) => starts > 0))
+    const others = eventually('all but c', member, (states) =>
+      states.every(({ starts }) => starts > 0),
+    )
     expect(judged(others, [])).toEqual([])
   })
 
   it('do not see the nested protocols of removed nodes', () => {
     const log = part('log', member)
-    const holder = defineNode<object, never>('holder', { initial: () => ({}), on: {}, parts: [log] })
+    const holder = defineNode<object, never>('holder', {
+      initial: () => ({}),
+      on: {},
+      parts: [log],
+    })
     const nodes = { a: holder(), b: holder(), c: later(holder()) }
     const enough = always('two', member, (all) => all.length === 2 || `${all.length}`)
     expect(judged(enough, [], nodes)).toEqual([])

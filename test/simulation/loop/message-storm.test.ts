@@ -18,7 +18,10 @@ const storm = { title: 'Storm', nodes: cluster(60, gossip()), until: seconds(10)
 describe('a message storm', () => {
   it('ends with an error that names the multiplying message type', () => {
     expect(() => simulate(scenario(storm), { seed: 1 })).toThrow(
-      expect.objectContaining({ name: 'UsageError', message: expect.stringMatching(/ 'rumour' messages/) }),
+      expect.objectContaining({
+        name: 'UsageError',
+        message: expect.stringMatching(/ 'rumour' messages/),
+      }),
     )
   })
 
@@ -41,7 +44,9 @@ describe('a message storm', () => {
 
   it('of large messages ends when they take too much memory', () => {
     const testScenario = createHeavyStorm(() => new Uint8Array(1_000_000))
-    expect(() => simulate(testScenario, { seed: 1 })).toThrow(/'sync' messages .* the limit is 400 MB/)
+    expect(() => simulate(testScenario, { seed: 1 })).toThrow(
+      /'sync' messages .* the limit is 400 MB/,
+    )
   })
 
   it('counts data that messages share only once', () => {
@@ -68,7 +73,8 @@ it('timers that multiply end a run too', { tags: 'long' }, () => {
     boot: (_state, ctx) => ctx.after(ms(1), 'breed'),
     timeout: {
       breed(state, ctx) {
-        for (let child = 0; child < 20; child++) ctx.after([ms(1), ms(2)], 'breed', `${state.born++}`)
+        for (let child = 0; child < 20; child++)
+          ctx.after([ms(1), ms(2)], 'breed', `${state.born++}`)
       },
     },
   })

@@ -65,8 +65,16 @@ const worker = defineNode<
 })
 
 /** Returns the final state of a single worker. */
-function workerAfter(options: Parameters<typeof worker>[0], faults: readonly TimedFault<'w'>[] = []): Worker {
-  const world = scenario({ title: 'Work', nodes: { w: worker(options) }, faults, until: seconds(1) })
+function workerAfter(
+  options: Parameters<typeof worker>[0],
+  faults: readonly TimedFault<'w'>[] = [],
+): Worker {
+  const world = scenario({
+    title: 'Work',
+    nodes: { w: worker(options) },
+    faults,
+    until: seconds(1),
+  })
   const run = simulate(world, { seed: 1, record: true })
   expect(run.verdict).toBe('passed')
   return rewind(run.trace!, run.endedAt).w as Worker
@@ -86,8 +94,14 @@ describe('work', () => {
   })
 
   it('is refused when the queue is full', () => {
-    expect(workerAfter({ costs: three, pool: { queue: 1 } })).toMatchObject({ done: [10, 20], refused: 1 })
-    expect(workerAfter({ costs: three, pool: { queue: 0 } })).toMatchObject({ done: [10], refused: 2 })
+    expect(workerAfter({ costs: three, pool: { queue: 1 } })).toMatchObject({
+      done: [10, 20],
+      refused: 1,
+    })
+    expect(workerAfter({ costs: three, pool: { queue: 0 } })).toMatchObject({
+      done: [10],
+      refused: 2,
+    })
   })
 
   it('can be cancelled, whether running or queued', () => {
@@ -95,7 +109,8 @@ describe('work', () => {
   })
 
   it('slows down, pauses and resumes with its node', () => {
-    const doneUnder = (fault: Fault<'w'>) => workerAfter({ costs: [ms(10)] }, [at(ms(4), fault)]).done
+    const doneUnder = (fault: Fault<'w'>) =>
+      workerAfter({ costs: [ms(10)] }, [at(ms(4), fault)]).done
     // 4 ms are done, and 6 are left.
     expect(doneUnder(slow('w', 3))).toEqual([4 + 18])
     expect(doneUnder(slow('w', 3, { lasts: ms(9) }))).toEqual([4 + 9 + 3])
@@ -116,9 +131,15 @@ describe('work', () => {
       },
     })
     const nodes = { a: client(), b: client(), w: worker({}) }
-    const run = simulate(scenario({ title: 'Jobs', nodes, until: seconds(1) }), { seed: 1, record: true })
+    const run = simulate(scenario({ title: 'Jobs', nodes, until: seconds(1) }), {
+      seed: 1,
+      record: true,
+    })
     const { a, b } = rewind(run.trace!, run.endedAt) as Record<string, { answers: string[] }>
-    expect([...a!.answers, ...b!.answers].sort()).toEqual(['answer after 10 ms', 'answer after 20 ms'])
+    expect([...a!.answers, ...b!.answers].sort()).toEqual([
+      'answer after 10 ms',
+      'answer after 20 ms',
+    ])
   })
 
   it('blocks generator nodes, which replay identically', () => {
@@ -143,7 +164,11 @@ describe('work', () => {
   })
 
   it('gives the same result with immutable states', () => {
-    const world = scenario({ title: 'Work', nodes: { w: worker({ costs: three }) }, until: seconds(1) })
+    const world = scenario({
+      title: 'Work',
+      nodes: { w: worker({ costs: three }) },
+      until: seconds(1),
+    })
     const [plain, immutable] = (['plain', 'immutable'] as const).map((states) =>
       simulate(world, { seed: 1, states, deepHash: true }),
     )
@@ -153,7 +178,11 @@ describe('work', () => {
 
 describe('cores', () => {
   /** Returns the completion times of the 10 ms jobs of two workers on one machine. */
-  function doneOn(cores: number, pool: Pool, faults: readonly TimedFault<'a' | 'b'>[] = []): number[][] {
+  function doneOn(
+    cores: number,
+    pool: Pool,
+    faults: readonly TimedFault<'a' | 'b'>[] = [],
+  ): number[][] {
     const node = worker({ costs: three, pool })
     const machines = { m: { nodes: ['a', 'b'], cores } } as const
     const world = scenario({
@@ -164,7 +193,9 @@ describe('cores', () => {
       until: seconds(1),
     })
     const run = simulate(world, { seed: 1, record: true })
-    return Object.values(rewind(run.trace!, run.endedAt) as Record<string, Worker>).map(({ done }) => done)
+    return Object.values(rewind(run.trace!, run.endedAt) as Record<string, Worker>).map(
+      ({ done }) => done,
+    )
   }
 
   it('serve the nodes of their machine in submission order', () => {
@@ -192,12 +223,16 @@ describe('cores', () => {
 
 describe('misuse of ctx.work', () => {
   const thrown = (options: Parameters<typeof worker>[0]) =>
-    simulate(scenario({ title: 'Wrong', nodes: { w: worker(options) }, until: seconds(1) }), { seed: 1 })
-      .violations[0]?.message
+    simulate(scenario({ title: 'Wrong', nodes: { w: worker(options) }, until: seconds(1) }), {
+      seed: 1,
+    }).violations[0]?.message
 
   it.each([
     [{ costs: [0.5] }, 'with a time in whole µs, 0 or more (write ms(5)'],
-    [{ costs: [ms(1)], pool: { slots: 0 } }, "Expected pool.slots of the node 'worker' to be a whole number"],
+    [
+      { costs: [ms(1)], pool: { slots: 0 } },
+      "Expected pool.slots of the node 'worker' to be a whole number",
+    ],
     [{ costs: [ms(1)], pool: { queues: 1 } as Pool }, "Did you mean 'queue'?"],
   ])('throws: %j', (options, message) => {
     expect(thrown(options)).toContain(message)

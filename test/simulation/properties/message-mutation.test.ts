@@ -14,24 +14,26 @@ type Offer = { type: 'offer'; list: number[] }
 type Timeout = 'offer' | 'change'
 
 /** Repeatedly sends its own list; a `fickle` one mutates the list while it is in flight. */
-const giver = defineNode<{ mine: number[] }, Offer, { fickle?: boolean; copies?: boolean }, Timeout>(
-  'giver',
-  {
-    initial: () => ({ mine: [2, 1] }),
-    boot: (_state, ctx) => ctx.after(ms(1), 'offer'),
-    timeout: {
-      offer({ mine }, ctx) {
-        ctx.send('taker', { type: 'offer', list: ctx.options.copies ? [...mine] : mine })
-        ctx.after(ms(50), 'offer')
-        if (ctx.options.fickle) ctx.after(ms(1), 'change')
-      },
-      change({ mine }, ctx) {
-        mine.push(3)
-        ctx.cancel('offer')
-      },
+const giver = defineNode<
+  { mine: number[] },
+  Offer,
+  { fickle?: boolean; copies?: boolean },
+  Timeout
+>('giver', {
+  initial: () => ({ mine: [2, 1] }),
+  boot: (_state, ctx) => ctx.after(ms(1), 'offer'),
+  timeout: {
+    offer({ mine }, ctx) {
+      ctx.send('taker', { type: 'offer', list: ctx.options.copies ? [...mine] : mine })
+      ctx.after(ms(50), 'offer')
+      if (ctx.options.fickle) ctx.after(ms(1), 'change')
+    },
+    change({ mine }, ctx) {
+      mine.push(3)
+      ctx.cancel('offer')
     },
   },
-)
+})
 
 type Use = 'reads' | 'changes' | 'keeps' | 'keeps and changes'
 
@@ -65,13 +67,27 @@ function createScenario(
   faults: readonly TimedFault[] = [],
 ) {
   const network = { latency: constant(ms(5)) }
-  return scenario({ title: 'Lists are given away', nodes, network, faults, until: seconds(1), holds })
+  return scenario({
+    title: 'Lists are given away',
+    nodes,
+    network,
+    faults,
+    until: seconds(1),
+    holds,
+  })
 }
 
 describe('a violation caused by mutating a sent message names the node responsible', () => {
   const crashes = [at(ms(20), crash('taker', { lasts: ms(5) }))]
   it.each([
-    ['its receiver', { use: 'changes' }, {}, stays, [], "taker, .* as it handled 'offer' from giver"],
+    [
+      'its receiver',
+      { use: 'changes' },
+      {},
+      stays,
+      [],
+      "taker, .* as it handled 'offer' from giver",
+    ],
     [
       'a receiver that keeps it',
       { use: 'keeps and changes' },
@@ -80,15 +96,35 @@ describe('a violation caused by mutating a sent message names the node responsib
       [],
       "taker, .* in its timeout 'change'",
     ],
-    ['its sender', { use: 'reads' }, { fickle: true }, arrives, [], "giver, .* in its timeout 'change'"],
-    ['a restart, over what was kept', { use: 'keeps' }, {}, stays, crashes, 'taker, .* as it started'],
+    [
+      'its sender',
+      { use: 'reads' },
+      { fickle: true },
+      arrives,
+      [],
+      "giver, .* in its timeout 'change'",
+    ],
+    [
+      'a restart, over what was kept',
+      { use: 'keeps' },
+      {},
+      stays,
+      crashes,
+      'taker, .* as it started',
+    ],
   ] as const)('%s', (_, taking, giving, property, faults, who) => {
-    const shared = createScenario({ giver: giver(giving), taker: taker(taking) }, [property], faults)
+    const shared = createScenario(
+      { giver: giver(giving), taker: taker(taking) },
+      [property],
+      faults,
+    )
     const run = simulate(shared, { seed: 1 })
     const [violation] = run.violations
     expect(violation).toMatchObject({ property: property.name, node: property.kinds[0] })
     expect(violation!.message).toMatch(
-      new RegExp(`\nThis is caused by ${who} \\(changed-messages\\.test\\.ts:\\d+\\): .* Change a copy`),
+      new RegExp(
+        `\nThis is caused by ${who} \\(changed-messages\\.test\\.ts:\\d+\\): .* Change a copy`,
+      ),
     )
     // A recorded run gives the same diagnosis.
     expect(simulate(shared, { seed: 1, record: true })).toMatchObject({
@@ -118,7 +154,10 @@ describe('a harmless message mutation', () => {
   })
 
   it('throws at the mutation if messages are frozen', () => {
-    const [violation] = simulate(createScenario(nodes, [stays]), { seed: 1, freeze: true }).violations
+    const [violation] = simulate(createScenario(nodes, [stays]), {
+      seed: 1,
+      freeze: true,
+    }).violations
     expect(violation).toMatchObject({ property: 'no-crash', node: 'taker', at: ms(6) })
     expect(violation!.message).toContain('messages may be frozen')
     expect(violation!.stack).toContain('changed-messages.test.ts')

@@ -14,17 +14,20 @@ import {
 
 type Message = { type: 'request' | 'served' }
 
-const client = defineNode<Record<never, never>, Message, Record<never, never>, 'arrival'>('client', {
-  initial: () => ({}),
-  sizes: { request: 100 },
-  boot: (_state, ctx) => ctx.after(evenly(100), 'arrival'),
-  timeout: {
-    arrival(_state, ctx) {
-      ctx.after(evenly(100), 'arrival')
-      ctx.send('server', { type: 'request' })
+const client = defineNode<Record<never, never>, Message, Record<never, never>, 'arrival'>(
+  'client',
+  {
+    initial: () => ({}),
+    sizes: { request: 100 },
+    boot: (_state, ctx) => ctx.after(evenly(100), 'arrival'),
+    timeout: {
+      arrival(_state, ctx) {
+        ctx.after(evenly(100), 'arrival')
+        ctx.send('server', { type: 'request' })
+      },
     },
   },
-})
+)
 
 const server = defineNode<Record<never, never>, Message, { cost: number }>('server', {
   initial: () => ({}),
@@ -59,7 +62,9 @@ it('samples each node at every interval', () => {
 })
 
 it('sees a queue grow under overload', () => {
-  const { queue, utilisation } = simulate(createScenario(ms(40), { every: ms(100) }), { seed: 1 }).measures
+  const { queue, utilisation } = simulate(createScenario(ms(40), { every: ms(100) }), {
+    seed: 1,
+  }).measures
   const [first, last] = [queue!.at('server').values[0]!, queue!.at('server').values[9]!]
   // 100 come and 50 go a second.
   expect(last - first).toBeCloseTo(45, 0)
@@ -76,11 +81,17 @@ it('adds no events and does not affect the run', () => {
 
 it('includes metrics in the trace hash', () => {
   const measuring = (value: number, name = 'value') => {
-    const node = defineNode('node', { initial: () => ({}), boot: (_state, ctx) => ctx.measure(name, value) })
-    return simulate(scenario({ title: 'One value', nodes: { n: node() }, until: 1 }), { seed: 1 }).hash
+    const node = defineNode('node', {
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.measure(name, value),
+    })
+    return simulate(scenario({ title: 'One value', nodes: { n: node() }, until: 1 }), { seed: 1 })
+      .hash
   }
   expect(measuring(0.1)).toBe(measuring(0.1))
-  expect(new Set([measuring(0.1), measuring(0.2), measuring(-0.1), measuring(0.1, 'other')]).size).toBe(4)
+  expect(
+    new Set([measuring(0.1), measuring(0.2), measuring(-0.1), measuring(0.1, 'other')]).size,
+  ).toBe(4)
 })
 
 it('keeps the samples of a node that crashes', () => {
@@ -126,11 +137,20 @@ it.each([
 
 it('rejects invalid samples', () => {
   const node = (measure: () => [string, number, string?]) => {
-    const kind = defineNode('node', { initial: () => ({}), boot: (_state, ctx) => ctx.measure(...measure()) })
-    return simulate(scenario({ title: 'Values', nodes: { a: kind(), b: kind() }, until: 1 }), { seed: 1 })
+    const kind = defineNode('node', {
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.measure(...measure()),
+    })
+    return simulate(scenario({ title: 'Values', nodes: { a: kind(), b: kind() }, until: 1 }), {
+      seed: 1,
+    })
   }
   const units = ['µs', 'ms'].values()
-  expect(node(() => ['x', Number.NaN]).violations[0]!.message).toContain('with a finite number, got NaN')
-  expect(node(() => ['x', 1, units.next().value!]).violations[0]!.message).toContain('measured in one unit')
+  expect(node(() => ['x', Number.NaN]).violations[0]!.message).toContain(
+    'with a finite number, got NaN',
+  )
+  expect(node(() => ['x', 1, units.next().value!]).violations[0]!.message).toContain(
+    'measured in one unit',
+  )
   expect(node(() => ['', 1]).violations[0]!.message).toContain("with a name such as 'latency'")
 })

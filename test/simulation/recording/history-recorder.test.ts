@@ -14,7 +14,15 @@ describe('a history', () => {
     recorder.end(first, 'ok', undefined, 30)
     expect(third).toBe(2)
     expect(recorder.getHistory()).toEqual([
-      { process: 'a', input: 'x', outcome: 'ok', invoked: 0, returned: 4, invokedAt: 10, returnedAt: 30 },
+      {
+        process: 'a',
+        input: 'x',
+        outcome: 'ok',
+        invoked: 0,
+        returned: 4,
+        invokedAt: 10,
+        returnedAt: 30,
+      },
       {
         process: 'b',
         input: 'y',
@@ -25,7 +33,14 @@ describe('a history', () => {
         invokedAt: 10,
         returnedAt: 30,
       },
-      { process: 'c', input: 'z', outcome: 'indeterminate', invoked: 2, returned: null, invokedAt: 20 },
+      {
+        process: 'c',
+        input: 'z',
+        outcome: 'indeterminate',
+        invoked: 2,
+        returned: null,
+        invokedAt: 20,
+      },
     ])
   })
 

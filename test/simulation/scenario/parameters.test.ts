@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest'
-import { cluster, defineNode, type Parameters, scenario, withParameters } from '../../../src/index.ts'
+import {
+  cluster,
+  defineNode,
+  type Parameters,
+  scenario,
+  withParameters,
+} from '../../../src/index.ts'
 
 const node = defineNode('node', { initial: () => ({}) })
 const varied = scenario({ servers: 3, name: 'n' }, ({ servers }) => ({

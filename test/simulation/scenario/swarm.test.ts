@@ -66,7 +66,9 @@ describe('a scenario with a swarm', () => {
   })
 
   test('draws only the parameters that are not fixed', () => {
-    expect(planOf(withParameters(greeters, { size: 4 }), 1).parameters).toEqual({ limit: expect.any(Number) })
+    expect(planOf(withParameters(greeters, { size: 4 }), 1).parameters).toEqual({
+      limit: expect.any(Number),
+    })
   })
 
   test('is model-checked with its defaults', () => {
@@ -79,7 +81,12 @@ describe('a scenario with a swarm', () => {
     [{ size: [] }, /a list of 1 or more/],
   ])('refuses the swarm %j', (swarm, message) => {
     const build = () =>
-      scenario({ size: 2 }, ({ size }) => ({ title: 'T', swarm, nodes: cluster(size, greeter()), until: 1 }))
+      scenario({ size: 2 }, ({ size }) => ({
+        title: 'T',
+        swarm,
+        nodes: cluster(size, greeter()),
+        until: 1,
+      }))
     expect(build).toThrow(message)
   })
 

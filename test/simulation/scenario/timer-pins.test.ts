@@ -35,7 +35,10 @@ const clock = defineNode<Fired, { type: 'none' }, Record<never, never>, 'beat' |
   },
 })
 
-function fired(timers: readonly TimerPin[], faults: Plan['faults'] = []): { timer: string; at: number }[] {
+function fired(
+  timers: readonly TimerPin[],
+  faults: Plan['faults'] = [],
+): { timer: string; at: number }[] {
   let last: Fired['at'] = []
   const told = scenario({
     title: 'A clock',
@@ -65,16 +68,23 @@ describe("a plan's pinned timers", () => {
   })
 
   it('are distinguished by key, and override the drawn delay', () => {
-    expect(times(fired([{ node: 'n1', timer: 'alarm', key: 'a', nth: 1, after: 5 }]), 'alarm a')).toEqual([5])
+    expect(
+      times(fired([{ node: 'n1', timer: 'alarm', key: 'a', nth: 1, after: 5 }]), 'alarm a'),
+    ).toEqual([5])
     const [drawn] = times(fired([{ node: 'n1', timer: 'alarm', nth: 1, after: 5 }]), 'alarm a')
     expect(drawn).toBeGreaterThanOrEqual(ms(40))
   })
 
   it('are counted across crashes', () => {
-    const faults: { at: number; fault: Fault }[] = [{ at: ms(15), fault: crash('n1', { lasts: ms(1) }) }]
+    const faults: { at: number; fault: Fault }[] = [
+      { at: ms(15), fault: crash('n1', { lasts: ms(1) }) },
+    ]
     // Set at 0 and 10 ms, and for the third time as it boots again.
     expect(
-      times(fired([{ node: 'n1', timer: 'beat', nth: 3, after: ms(4) }], faults), 'beat').slice(0, 2),
+      times(fired([{ node: 'n1', timer: 'beat', nth: 3, after: ms(4) }], faults), 'beat').slice(
+        0,
+        2,
+      ),
     ).toEqual([ms(10), ms(20)])
   })
 

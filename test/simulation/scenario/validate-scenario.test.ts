@@ -14,7 +14,8 @@ import {
 
 const initial = () => ({})
 const server = defineNode('server', { initial, options: ['quorum', 'timeout'] })
-const build = (parts) => scenario({ title: 'One server', nodes: { n1: server() }, until: ms(10), ...parts })
+const build = (parts) =>
+  scenario({ title: 'One server', nodes: { n1: server() }, until: ms(10), ...parts })
 const world = build({ verify: {} })
 
 it.each([

@@ -1,7 +1,9 @@
 import { cluster, defineNode, scenario, seconds, UsageError, type VerifyBounds } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 
-const node = defineNode<{ value: number }, { type: 'go' }>('node', { initial: () => ({ value: 0 }) })
+const node = defineNode<{ value: number }, { type: 'go' }>('node', {
+  initial: () => ({ value: 0 }),
+})
 
 const bounded = (verify: object) => () =>
   scenario({
@@ -25,13 +27,22 @@ describe("a scenario's bounds for verify", () => {
 
   it.each([
     [{ crash: 1 }, /Unknown option 'crash' .* Did you mean 'crashes'/],
-    [{ crashes: -1 }, /verify.crashes of the scenario 'Two nodes' to be a whole number, 0 or more, got -1/],
+    [
+      { crashes: -1 },
+      /verify.crashes of the scenario 'Two nodes' to be a whole number, 0 or more, got -1/,
+    ],
     [{ drops: 0.5 }, /drops of .* to be a whole number/],
     [{ network: 'unorderd' }, /network of .* to be one of .* Did you mean 'unordered'/],
-    [{ network: 'set', drops: 1 }, /as good as lost there; leave drops out, or write network: 'duplicating'/],
+    [
+      { network: 'set', drops: 1 },
+      /as good as lost there; leave drops out, or write network: 'duplicating'/,
+    ],
     [{ network: 'duplicating', duplicates: 1 }, /everything may be delivered again anyway/],
     [{ synchronous: 1 }, /synchronous of .* to be true or false, got 1/],
-    [{ network: 'set', synchronous: true }, /no timer would fire; write network: 'unordered' or 'ordered'/],
+    [
+      { network: 'set', synchronous: true },
+      /no timer would fire; write network: 'unordered' or 'ordered'/,
+    ],
     [{ within: true }, /within of .* to be a function, got true/],
     [{ mayCrash: ['n3'] }, /mayCrash.* the name of a node \(n1, n2\), got 'n3'/],
     [{ timeouts: { n3: 1 } }, /timeouts.* the name of a node \(n1, n2\), got 'n3'/],

@@ -102,7 +102,10 @@ const talk = ({ alice = {}, network = {}, faults = [], handling = 0 }: Setup) =>
 function statesAfter(setup: Setup, seed = 1): { alice: Talker; bob: Talker; run: Run } {
   const run = simulate(talk(setup), { seed, record: true })
   expect(run.violations).toEqual([])
-  const { alice, bob } = rewind(run.trace!, run.endedAt) as unknown as { alice: Talker; bob: Talker }
+  const { alice, bob } = rewind(run.trace!, run.endedAt) as unknown as {
+    alice: Talker
+    bob: Talker
+  }
   return { alice, bob, run }
 }
 
@@ -114,7 +117,12 @@ describe('a connection', () => {
     const { alice, bob, run } = statesAfter({ alice: { words: 60 }, network })
     expect(bob.heard).toEqual({ 'alice~bob#1': upTo(60) })
     expect(alice.toldAt).toBeNull()
-    expect(run.stats.messages.word).toMatchObject({ sent: 60, delivered: 60, dropped: 0, inFlight: 0 })
+    expect(run.stats.messages.word).toMatchObject({
+      sent: 60,
+      delivered: 60,
+      dropped: 0,
+      inFlight: 0,
+    })
   })
 
   it('delivers earlier messages after a close, then notifies only the other end', () => {
@@ -144,14 +152,18 @@ describe('a connection', () => {
   it('ends on one side first if only acknowledgements are lost', () => {
     const { alice, bob } = statesAfter({
       alice: { every: ms(100) },
-      faults: [{ at: ms(1_500), fault: partitionOneWay(['bob'], ['alice'], { lasts: seconds(3) }) }],
+      faults: [
+        { at: ms(1_500), fault: partitionOneWay(['bob'], ['alice'], { lasts: seconds(3) }) },
+      ],
     })
     expect(alice.heard['alice~bob#1']).toEqual(['timed out'])
     expect(bob.toldAt).toBeGreaterThan(alice.toldAt!)
   })
 
   it('is reset by a peer that has restarted, and times out when it stays down', () => {
-    const restarted = statesAfter({ faults: [{ at: seconds(1), fault: crash('bob', { lasts: ms(50) }) }] })
+    const restarted = statesAfter({
+      faults: [{ at: seconds(1), fault: crash('bob', { lasts: ms(50) }) }],
+    })
     expect(restarted.alice.heard['alice~bob#1']).toEqual(['reset'])
     expect(restarted.alice.toldAt).toBeLessThan(1_300)
     const down = statesAfter({ faults: [{ at: seconds(1), fault: crash('bob') }] })
@@ -183,7 +195,8 @@ describe('a connection', () => {
         expect(word!.sent).toBe(word!.delivered + word!.dropped + word!.inFlight)
         const order = [...run.trace!.events]
           .filter(
-            ({ kind, node, detail }) => kind === 'deliver' && node === 'bob' && 'word' in (detail as object),
+            ({ kind, node, detail }) =>
+              kind === 'deliver' && node === 'bob' && 'word' in (detail as object),
           )
           .map(({ detail }) => Number((detail as { connection: string }).connection.split('#')[1]))
         expect(order).toEqual([...order].sort((a, b) => a - b))
@@ -274,7 +287,10 @@ describe('a reply after asynchronous work', () => {
 
   it('uses the connection of the request', () => {
     const nodes = { client: node({ asks: true }), server: node() }
-    const run = simulate(scenario({ title: 'Work', nodes, until: seconds(1) }), { seed: 1, record: true })
+    const run = simulate(scenario({ title: 'Work', nodes, until: seconds(1) }), {
+      seed: 1,
+      record: true,
+    })
     const { client } = rewind(run.trace!, run.endedAt) as { client: { over: string[] } }
     expect(client.over).toEqual(['client~server#1'])
   })
@@ -315,7 +331,9 @@ describe('a connection through bandwidth-limited interfaces', () => {
     expect(run.violations).toEqual([])
     const { block } = run.stats.messages
     expect(block!.sent).toBe(block!.delivered + block!.dropped + block!.inFlight)
-    return (rewind(run.trace!, run.endedAt) as unknown as { reader: { at: number[]; ends: string[] } }).reader
+    return (
+      rewind(run.trace!, run.endedAt) as unknown as { reader: { at: number[]; ends: string[] } }
+    ).reader
   }
 
   it('shares them with others', () => {
@@ -325,7 +343,9 @@ describe('a connection through bandwidth-limited interfaces', () => {
   })
 
   it('resumes after a short partition, and ends in a long one', () => {
-    const cut = (lasts: number) => ({ faults: [{ at: ms(102), fault: isolate('alice', { lasts }) }] })
+    const cut = (lasts: number) => ({
+      faults: [{ at: ms(102), fault: isolate('alice', { lasts }) }],
+    })
     const [bob, alice] = arrivals(cut(ms(300))).at
     expect(bob).toBe(153)
     // Half of the block was through; the next attempt is 200 + 400 ms after the first.
@@ -394,7 +414,10 @@ describe('a nested protocol', () => {
       until: seconds(4),
     })
     const run = simulate(setup, { seed: 1, record: true })
-    const { n1, server } = rewind(run.trace!, run.endedAt) as unknown as { n1: object; server: Told }
+    const { n1, server } = rewind(run.trace!, run.endedAt) as unknown as {
+      n1: object
+      server: Told
+    }
     expect((links.at(n1, 'a') as Told).told).toEqual(['n1~server#1 timed out'])
     expect(server.told).toEqual(['n1~server#1 timed out'])
   })

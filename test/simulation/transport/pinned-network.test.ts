@@ -3,9 +3,9 @@ import { UsageError } from '../../../src/kernel/errors.ts'
 import { ms, seconds, us } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
-import { type Pin, toPin } from '../../../src/simulation/transport/pinned-network.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
+import { type Pin, toPin } from '../../../src/simulation/transport/pinned-network.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 describe('a pinned network', () => {
@@ -35,37 +35,45 @@ describe('a pinned network', () => {
 
   it('rejects a pin that names an unknown node', () => {
     const pins = [{ from: 'n1', to: 'n9', nth: 1, arrivals: [] }]
-    expect(() => simulate(rumourWorld, { plan: { ...planOf(rumourWorld, 1), pins } })).toThrow(UsageError)
+    expect(() => simulate(rumourWorld, { plan: { ...planOf(rumourWorld, 1), pins } })).toThrow(
+      UsageError,
+    )
   })
 
   type Count = { type: 'count'; number: number }
-  const counting = defineNode<{ heard: string[] }, Count, Record<never, never>, 'tick'>('counting', {
-    initial: () => ({ heard: [] }),
-    boot(_state, ctx) {
-      if (ctx.self === 'n1') ctx.after(ms(10), 'tick')
-    },
-    on: {
-      count(state, { number }, ctx) {
-        state.heard.push(`${number} at ${ctx.now}`)
+  const counting = defineNode<{ heard: string[] }, Count, Record<never, never>, 'tick'>(
+    'counting',
+    {
+      initial: () => ({ heard: [] }),
+      boot(_state, ctx) {
+        if (ctx.self === 'n1') ctx.after(ms(10), 'tick')
+      },
+      on: {
+        count(state, { number }, ctx) {
+          state.heard.push(`${number} at ${ctx.now}`)
+        },
+      },
+      corrupted(state, ctx) {
+        state.heard.push(`damage at ${ctx.now}`)
+      },
+      timeout: {
+        tick(_state, ctx) {
+          for (const number of [1, 2, 3, 4]) ctx.send('n2', { type: 'count', number })
+          ctx.send('n1', { type: 'count', number: 5 })
+        },
       },
     },
-    corrupted(state, ctx) {
-      state.heard.push(`damage at ${ctx.now}`)
-    },
-    timeout: {
-      tick(_state, ctx) {
-        for (const number of [1, 2, 3, 4]) ctx.send('n2', { type: 'count', number })
-        ctx.send('n1', { type: 'count', number: 5 })
-      },
-    },
-  })
+  )
   const world = scenario({ title: 'Counting', nodes: cluster(2, counting()), until: seconds(1) })
   const heard = (pins: Pin[]) => {
     const plan = { ...planOf(world, 1), network: { latency: ms(2), pins } }
     const run = simulate(world, { plan, record: true })
-    const deliveries = [...run.trace!.events].filter(({ kind }) => kind === 'deliver' || kind === 'corrupted')
+    const deliveries = [...run.trace!.events].filter(
+      ({ kind }) => kind === 'deliver' || kind === 'corrupted',
+    )
     return deliveries.map(
-      ({ kind, node, at, detail }) => `${node} ${kind} ${(detail as Count).number} at ${at / us(1)}`,
+      ({ kind, node, at, detail }) =>
+        `${node} ${kind} ${(detail as Count).number} at ${at / us(1)}`,
     )
   }
 

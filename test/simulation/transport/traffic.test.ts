@@ -29,29 +29,31 @@ type Message = { type: 'data'; name: string; size: number; path: readonly string
 type PlannedSend = readonly [at: number, name: string, size: number, ...path: string[]]
 
 /** Records arrival times, and forwards messages that have not reached the end of their route. */
-const node = defineNode<{ got: Record<string, number> }, Message, { sends?: readonly PlannedSend[] }, 'send'>(
-  'node',
-  {
-    initial: () => ({ got: {} }),
-    sizes: { data: ({ size }) => size },
-    boot(_state, ctx) {
-      for (const [index, [time]] of (ctx.options.sends ?? []).entries())
-        ctx.after(ms(time), 'send', `${index}`)
-    },
-    on: {
-      data(state, { path: [next, ...path], ...data }, ctx) {
-        state.got[data.name] = ctx.now
-        if (next !== undefined) ctx.send(next, { ...data, path })
-      },
-    },
-    timeout: {
-      send(_state, ctx, key) {
-        const [, name, size, to, ...path] = ctx.options.sends![Number(key)]!
-        ctx.send(to!, { type: 'data', name, size, path })
-      },
+const node = defineNode<
+  { got: Record<string, number> },
+  Message,
+  { sends?: readonly PlannedSend[] },
+  'send'
+>('node', {
+  initial: () => ({ got: {} }),
+  sizes: { data: ({ size }) => size },
+  boot(_state, ctx) {
+    for (const [index, [time]] of (ctx.options.sends ?? []).entries())
+      ctx.after(ms(time), 'send', `${index}`)
+  },
+  on: {
+    data(state, { path: [next, ...path], ...data }, ctx) {
+      state.got[data.name] = ctx.now
+      if (next !== undefined) ctx.send(next, { ...data, path })
     },
   },
-)
+  timeout: {
+    send(_state, ctx, key) {
+      const [, name, size, to, ...path] = ctx.options.sends![Number(key)]!
+      ctx.send(to!, { type: 'data', name, size, path })
+    },
+  },
+})
 
 const latency: Micros = ms(1)
 const names = ['a', 'b', 'c', 'd', 'e'] as const
@@ -62,7 +64,10 @@ interface Setup {
   readonly faults?: readonly TimedFault<(typeof names)[number]>[]
 }
 
-function createScenario(sends: Partial<Record<string, readonly PlannedSend[]>>, setup: Setup = {}): Scenario {
+function createScenario(
+  sends: Partial<Record<string, readonly PlannedSend[]>>,
+  setup: Setup = {},
+): Scenario {
   const nodes = Object.fromEntries(names.map((name) => [name, node({ sends: sends[name] ?? [] })]))
   return scenario({
     title: 'Flows',
@@ -135,7 +140,11 @@ describe('a network card', () => {
   it("gives a flow's unusable share to the others", () => {
     // Ten times as fast as the others' cards, it is used at a tenth by each.
     const machines = { fast: { nodes: ['a'], card: gigabits(10) } } as const
-    const sends = { b: [[0, 'x', block, 'a']], c: [[0, 'y', block, 'a']], a: [[0, 'z', block, 'd']] } as const
+    const sends = {
+      b: [[0, 'x', block, 'a']],
+      c: [[0, 'y', block, 'a']],
+      a: [[0, 'z', block, 'd']],
+    } as const
     expect(arrivals(sends, { machines })).toEqual({ x: one, y: one, z: one })
   })
 
@@ -149,12 +158,19 @@ describe('a network card', () => {
       b: [[0, 'z', block, 'd']],
     } as const
     // What doesn't cross the network takes 5 µs, and not its latency.
-    expect(arrivals(sends, { machines })).toEqual({ x: (us(5) - latency) / ms(1), y: 2 * one, z: 2 * one })
+    expect(arrivals(sends, { machines })).toEqual({
+      x: (us(5) - latency) / ms(1),
+      y: 2 * one,
+      z: 2 * one,
+    })
   })
 
   it('sends small messages back to back without losing time to rounding', () => {
     // 1,500 bytes take 1.2 µs at ten gigabits a second.
-    const sends = Array.from({ length: 1_000 }, (_, index): PlannedSend => [0, `${index}`, 1_500, 'b'])
+    const sends = Array.from(
+      { length: 1_000 },
+      (_, index): PlannedSend => [0, `${index}`, 1_500, 'b'],
+    )
     expect(arrivals({ a: sends }, { hardware: { card: gigabits(10) } })['999']).toBe(1.2)
   })
 })
@@ -189,9 +205,11 @@ describe('three copies', () => {
     ).flat()
 
   it('take three times as long as one in a star, and little longer than one in a pipeline', () => {
-    const last = (sends: readonly PlannedSend[]) => Math.max(...Object.values(arrivals({ a: sends })))
+    const last = (sends: readonly PlannedSend[]) =>
+      Math.max(...Object.values(arrivals({ a: sends })))
     expect(last(packets(64, megabytes(1), ['b'], ['c'], ['d']))).toBe(3 * one)
-    // The last packet takes 8 ms again from the first node to the second, and from there to the third.
+    // The last packet takes 8 ms again from the first node to the second, and from there to the
+    // third.
     expect(last(packets(64, megabytes(1), ['b', 'c', 'd']))).toBe(one + 2 * (8 + latency / ms(1)))
   })
 
@@ -235,17 +253,21 @@ it('declared sizes apply to link bandwidth as well', () => {
 })
 
 describe('a disk', () => {
-  const writer = defineNode<{ written: number[] }, { type: 'written' }, { bytes: number }>('writer', {
-    initial: () => ({ written: [] }),
-    boot(_state, ctx) {
-      for (let block = 0; block < 2; block++) ctx.work({ disk: ctx.options.bytes }, { type: 'written' })
-    },
-    on: {
-      written(state, _message, ctx) {
-        state.written.push(ctx.now)
+  const writer = defineNode<{ written: number[] }, { type: 'written' }, { bytes: number }>(
+    'writer',
+    {
+      initial: () => ({ written: [] }),
+      boot(_state, ctx) {
+        for (let block = 0; block < 2; block++)
+          ctx.work({ disk: ctx.options.bytes }, { type: 'written' })
+      },
+      on: {
+        written(state, _message, ctx) {
+          state.written.push(ctx.now)
+        },
       },
     },
-  })
+  )
 
   it('serves the nodes of its machine one request at a time', () => {
     const setup = scenario({
@@ -265,23 +287,32 @@ describe('a disk', () => {
 })
 
 it('an fsync waits for the disk to write what it covers', () => {
-  const logger = defineNode<{ synced: number[] }, never, Record<never, never>, never, 'done'>('logger', {
-    initial: () => ({ synced: [] }),
-    boot(_state, ctx) {
-      for (const file of ['a', 'b', 'b']) {
-        ctx.disk.append(file, new Uint8Array(1_000))
-        ctx.disk.fsync(file, 'done')
-      }
-    },
-    disk: {
-      done(state, _synced, ctx) {
-        state.synced.push(ctx.now)
+  const logger = defineNode<{ synced: number[] }, never, Record<never, never>, never, 'done'>(
+    'logger',
+    {
+      initial: () => ({ synced: [] }),
+      boot(_state, ctx) {
+        for (const file of ['a', 'b', 'b']) {
+          ctx.disk.append(file, new Uint8Array(1_000))
+          ctx.disk.fsync(file, 'done')
+        }
+      },
+      disk: {
+        done(state, _synced, ctx) {
+          state.synced.push(ctx.now)
+        },
       },
     },
-  })
+  )
   const storage = { fsync: ms(1) }
   const syncedWith = (hardware: Hardware) => {
-    const setup = scenario({ title: 'Logs', nodes: { n: logger() }, storage, hardware, until: seconds(1) })
+    const setup = scenario({
+      title: 'Logs',
+      nodes: { n: logger() },
+      storage,
+      hardware,
+      until: seconds(1),
+    })
     const run = simulate(setup, { seed: 1, record: true })
     return (rewind(run.trace!, run.endedAt).n as { synced: number[] }).synced
   }
@@ -296,7 +327,10 @@ describe('invalid sizes and hardware', () => {
       { card: 0 },
       "hardware.card of the scenario 'Flows' to be a number of bytes a second above 0 (write gigabits(1), megabytes(100), …), got 0.",
     ],
-    [{ cores: 1.5 }, "hardware.cores of the scenario 'Flows' to be a whole number, 1 or more, got 1.5."],
+    [
+      { cores: 1.5 },
+      "hardware.cores of the scenario 'Flows' to be a whole number, 1 or more, got 1.5.",
+    ],
     [
       { cart: 1 } as Hardware,
       "Unknown option 'cart' in hardware of the scenario 'Flows'. Did you mean 'card'?",
@@ -307,13 +341,18 @@ describe('invalid sizes and hardware', () => {
 
   it('include a size that is not a number', () => {
     const { violations } = simulate(createScenario({ a: [[0, 'x', Number.NaN, 'b']] }), { seed: 1 })
-    expect(violations[0]?.message).toContain("Expected sizes.data of the node 'node' to be a number of bytes")
+    expect(violations[0]?.message).toContain(
+      "Expected sizes.data of the node 'node' to be a number of bytes",
+    )
   })
 })
 
 describe('a run with flows', () => {
   it('resumes identically from a checkpoint', () => {
-    const sends = Array.from({ length: 2_000 }, (_, index): PlannedSend => [0, `${index}`, 12_500, 'b'])
+    const sends = Array.from(
+      { length: 2_000 },
+      (_, index): PlannedSend => [0, `${index}`, 12_500, 'b'],
+    )
     const setup = createScenario({ a: sends, c: [[0, 'x', block, 'b']] })
     const { trace } = simulate(setup, { seed: 1, record: true })
     expect(trace!.checkpoints.findLatest(({ now }) => now < ms(100))).not.toBeNull()
@@ -347,9 +386,12 @@ it('counts cross-rack bytes as they are sent, including those of lost messages',
     [100, 'far', 1_000_001, 'c'],
     [200, 'lost', megabytes(100), 'c'],
   ]
-  const simulation = new Simulation(createScenario({ a }, { machines, faults: [at(ms(216), crash('a'))] }), {
-    seed: 1,
-  })
+  const simulation = new Simulation(
+    createScenario({ a }, { machines, faults: [at(ms(216), crash('a'))] }),
+    {
+      seed: 1,
+    },
+  )
   const counted = [50, 104, 150, 300].map((time) => {
     simulation.runUntil(ms(time))
     return simulation.uplinkBytes

@@ -106,7 +106,11 @@ export function randomMapReduce(seed: number): Scenario {
       }),
     }),
   )
-  const hadoop = mapReduceCluster({ ...randomCluster(random), slowStart: random.pick([0, 0.5, 1]), jobs })
+  const hadoop = mapReduceCluster({
+    ...randomCluster(random),
+    slowStart: random.pick([0, 0.5, 1]),
+    jobs,
+  })
   return createScenario(random, hadoop, [...mapReduceSafety(hadoop), everyJobSucceeds])
 }
 

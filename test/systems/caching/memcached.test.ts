@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { type CachingMessage, type MemcachedOptions, memcached } from '../../../src/entries/caching.ts'
+import {
+  type CachingMessage,
+  type MemcachedOptions,
+  memcached,
+} from '../../../src/entries/caching.ts'
 import { defineProgram, minutes, ms, scenario, seconds, simulate } from '../../../src/index.ts'
 
 /**
@@ -21,7 +25,11 @@ function collectResponses(options: MemcachedOptions, keys: string, fills = true)
     },
   })
   simulate(
-    scenario({ title: 'A cache', nodes: { client: client(), cache: memcached(options) }, until: minutes(1) }),
+    scenario({
+      title: 'A cache',
+      nodes: { client: client(), cache: memcached(options) },
+      until: minutes(1),
+    }),
     { seed: 1 },
   )
   return types
@@ -33,13 +41,15 @@ test.each([
   [4, 8],
   [5, 5],
 ])("with capacity %i, Belady's sequence misses %i times", (capacity, misses) => {
-  expect(collectResponses({ capacity }, 'abcdabeabcde').filter((type) => type === 'lease')).toHaveLength(
-    misses,
-  )
+  expect(
+    collectResponses({ capacity }, 'abcdabeabcde').filter((type) => type === 'lease'),
+  ).toHaveLength(misses)
 })
 
 test('a token whose holder has died blocks its key for ten seconds', () => {
-  expect(collectResponses({}, 'a'.repeat(12), false).join(' ')).toBe(`lease ${'wait '.repeat(9)}lease wait`)
+  expect(collectResponses({}, 'a'.repeat(12), false).join(' ')).toBe(
+    `lease ${'wait '.repeat(9)}lease wait`,
+  )
 })
 
 test("hits do not extend an item's lifetime", () => {
@@ -47,5 +57,7 @@ test("hits do not extend an item's lifetime", () => {
 })
 
 test('a bug of another kind of node is rejected', () => {
-  expect(() => memcached({ bug: 'deletes-before-writing' })).toThrow('memcached.bug to be one of stores-')
+  expect(() => memcached({ bug: 'deletes-before-writing' })).toThrow(
+    'memcached.bug to be one of stores-',
+  )
 })

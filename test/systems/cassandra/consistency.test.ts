@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest'
-import { type Consistency, isMet, requiredAcks } from '../../../src/systems/cassandra/consistency.ts'
+import {
+  type Consistency,
+  isMet,
+  requiredAcks,
+} from '../../../src/systems/cassandra/consistency.ts'
 import { resolveCassandraOptions } from '../../../src/systems/cassandra/options.ts'
-import { createInitialRing, type LocateNode, ReplicaLayout } from '../../../src/systems/cassandra/ring.ts'
+import {
+  createInitialRing,
+  type LocateNode,
+  ReplicaLayout,
+} from '../../../src/systems/cassandra/ring.ts'
 
 const hour = 3_600_000_000
 
@@ -20,7 +28,9 @@ it.each<[Consistency, readonly number[]]>([
   ['QUORUM', [1, 2, 2, 3, 3]],
   ['ALL', [1, 2, 3, 4, 5]],
 ])('%s requires the expected number of 1 to 5 replicas', (consistency, counts) => {
-  const needs = [1, 2, 3, 4, 5].map((replicas) => requiredAcks(consistency, new Map([['', replicas]]), ''))
+  const needs = [1, 2, 3, 4, 5].map((replicas) =>
+    requiredAcks(consistency, new Map([['', replicas]]), ''),
+  )
   expect(needs).toEqual(counts.map((count) => [{ site: null, count }]))
 })
 
@@ -41,13 +51,20 @@ it('counts replicas per site at the LOCAL and EACH levels', () => {
 
 it("spreads a site's replicas over different racks while unused racks remain", () => {
   const members = ['a1', 'a2', 'a3', 'b1', 'b2', 'c1', 'x1', 'x2']
-  const locate: LocateNode = (node) => ({ site: node.startsWith('x') ? 'west' : 'east', rack: node[0]! })
+  const locate: LocateNode = (node) => ({
+    site: node.startsWith('x') ? 'west' : 'east',
+    rack: node[0]!,
+  })
   const placeKeys = (replication: Readonly<Record<string, number>>) => {
-    const layout = new ReplicaLayout(createInitialRing(members), locate, { replication, virtualNodes: 16 })
+    const layout = new ReplicaLayout(createInitialRing(members), locate, {
+      replication,
+      virtualNodes: 16,
+    })
     return Array.from({ length: 50 }, (_, key) => layout.replicasOf(`k${key}`).natural)
   }
   const racksOf = (nodes: readonly string[]) => nodes.map((node) => node[0]!).sort()
-  for (const nodes of placeKeys({ east: 3, west: 1 })) expect(racksOf(nodes)).toEqual(['a', 'b', 'c', 'x'])
+  for (const nodes of placeKeys({ east: 3, west: 1 }))
+    expect(racksOf(nodes)).toEqual(['a', 'b', 'c', 'x'])
   for (const nodes of placeKeys({ east: 4 })) {
     expect(new Set(nodes).size).toBe(4)
     expect(new Set(racksOf(nodes))).toEqual(new Set(['a', 'b', 'c']))

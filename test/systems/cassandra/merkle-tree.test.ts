@@ -7,7 +7,9 @@ import {
 } from '../../../src/systems/cassandra/merkle-tree.ts'
 import { cases } from '../../cases.ts'
 
-const digests = fc.dictionary(fc.string({ maxLength: 2 }), fc.integer({ min: 1, max: 3 }), { maxKeys: 20 })
+const digests = fc.dictionary(fc.string({ maxLength: 2 }), fc.integer({ min: 1, max: 3 }), {
+  maxKeys: 20,
+})
 
 it('finds the leaves of the rows that differ, and no others', () => {
   fc.assert(

@@ -14,7 +14,9 @@ const time = fc.integer({ min: 1, max: 4 })
 const update = fc
   .record({ columns: fc.dictionary(fc.constantFrom('a', 'b'), fc.constantFrom(1, 2, null)), time })
   .map(({ columns, time }) => createUpdate(columns, time, time))
-const deletion = time.map((timestamp): Row => ({ deletion: { timestamp, deletedAt: timestamp }, cells: {} }))
+const deletion = time.map(
+  (timestamp): Row => ({ deletion: { timestamp, deletedAt: timestamp }, cells: {} }),
+)
 const writes = fc.array(fc.oneof(update, deletion), { maxLength: 6 })
 
 const all = (rows: readonly Row[]) => rows.reduce(mergeRows, emptyRow)
@@ -42,8 +44,12 @@ it('the last write wins in each column, and a deletion wins a tie', () => {
     createUpdate({ a: null }, 5, 5),
   ])
   expect(liveColumns(row)).toEqual({ b: 2 })
-  expect(liveColumns(mergeRows(row, { deletion: { timestamp: 6, deletedAt: 6 }, cells: {} }))).toEqual({
+  expect(
+    liveColumns(mergeRows(row, { deletion: { timestamp: 6, deletedAt: 6 }, cells: {} })),
+  ).toEqual({
     b: 2,
   })
-  expect(liveColumns(mergeRows(row, { deletion: { timestamp: 7, deletedAt: 7 }, cells: {} }))).toEqual({})
+  expect(
+    liveColumns(mergeRows(row, { deletion: { timestamp: 7, deletedAt: 7 }, cells: {} })),
+  ).toEqual({})
 })

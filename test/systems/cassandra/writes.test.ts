@@ -19,7 +19,12 @@ it.each([true, false])(
   'without a live replica, ANY succeeds only if a hint is stored; hints: %s',
   (hintedHandoff) => {
     const nodes = { ...cluster(2, cassandra({ replication: 1, hintedHandoff })), writer: writer() }
-    const world = scenario({ title: 'One is down', nodes, faults: [at(1, crash('n2'))], until: seconds(3) })
+    const world = scenario({
+      title: 'One is down',
+      nodes,
+      faults: [at(1, crash('n2'))],
+      until: seconds(3),
+    })
     expect('timed out' in simulate(world, { seed: 1 }).stats.notes).toBe(!hintedHandoff)
   },
 )

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { type ChubbyAnswer, chubby, chubbyClient, type FileRequest } from '../../../src/entries/chubby.ts'
+import {
+  type ChubbyAnswer,
+  chubby,
+  chubbyClient,
+  type FileRequest,
+} from '../../../src/entries/chubby.ts'
 import {
   at,
   constant,
@@ -18,7 +23,9 @@ type Script = Record<number, FileRequest>
 const session = part('session', chubbyClient, {
   options: () => ({ cell: ['c1'] }),
   answered({ heard }: { heard: unknown[] }, answer: ChubbyAnswer) {
-    heard.push(answer.type === 'done' ? answer.value : answer.type === 'refused' ? answer.why : answer.type)
+    heard.push(
+      answer.type === 'done' ? answer.value : answer.type === 'refused' ? answer.why : answer.type,
+    )
   },
 })
 
@@ -28,7 +35,9 @@ const user = defineNode<{ heard: unknown[] }, never, { script: Script }, 'ask'>(
   boot(_state, ctx) {
     for (const time of Object.keys(ctx.options.script)) ctx.after(ms(Number(time)), 'ask', time)
   },
-  timeout: { ask: (state, ctx, time) => session.ask(state, ctx, ctx.options.script[Number(time)]!) },
+  timeout: {
+    ask: (state, ctx, time) => session.ask(state, ctx, ctx.options.script[Number(time)]!),
+  },
 })
 
 /** Runs the scripts and returns each client's responses and events. */
@@ -67,7 +76,10 @@ const failOver = at(seconds(2), crash('c1', { lasts: ms(10) }))
 
 describe('a client', () => {
   it('creates a file whose absence it has cached (§2.7)', () => {
-    expect(runScripts({ ann: { 1000: open, 1100: create } }).ann).toEqual([`there is no ${path}`, 2])
+    expect(runScripts({ ann: { 1000: open, 1100: create } }).ann).toEqual([
+      `there is no ${path}`,
+      2,
+    ])
   })
 
   it('cannot write or lock through a read-only handle (§2.4)', () => {
@@ -124,13 +136,21 @@ describe('a client', () => {
         1300: { ...acquire, lockDelay: seconds(61) },
       },
     })
-    expect(ann).toEqual([2, 2, 'a file holds 256 kB at most', 'a lock-delay lasts a minute at most'])
+    expect(ann).toEqual([
+      2,
+      2,
+      'a file holds 256 kB at most',
+      'a lock-delay lasts a minute at most',
+    ])
   })
 })
 
 describe('after a change of master (§2.9)', () => {
   it('clients get a failover event, and events for later changes', () => {
-    const { ann } = runScripts({ ann: { 1000: create }, bob: { 1100: open, 5000: write } }, failOver)
+    const { ann } = runScripts(
+      { ann: { 1000: create }, bob: { 1100: open, 5000: write } },
+      failOver,
+    )
     expect(ann).toEqual([2, 'failOver', 'modified'])
   })
 

@@ -10,11 +10,26 @@ it('an ephemeral file is deleted if its session ended while it was being created
   const database = chubbyDatabase.initial()
   chubbyDatabase.apply(database, { f: 'openSession', client: 'ann' })
   const request = { type: 'open', path: '/ls/local/file', create: { ephemeral: true } } as const
-  const change = { f: 'call', session: 'session1', number: 1, waiting: 1, instance: 0, request } as const
-  const nodes = { c1: { kind: 'chubby', options: resolveCellSettings({}) }, ann: { kind: 'client' } }
+  const change = {
+    f: 'call',
+    session: 'session1',
+    number: 1,
+    waiting: 1,
+    instance: 0,
+    request,
+  } as const
+  const nodes = {
+    c1: { kind: 'chubby', options: resolveCellSettings({}) },
+    ann: { kind: 'client' },
+  }
   const ctx = new RecordingContext('c1', nodes, []) as unknown as Ctx
   const proposed: Change[] = []
-  const cell = { master: createMaster(1), database, ctx, propose: (next: Change) => proposed.push(next) }
+  const cell = {
+    master: createMaster(1),
+    database,
+    ctx,
+    propose: (next: Change) => proposed.push(next),
+  }
   handleCommitted(cell, chubbyDatabase.apply(database, change), {
     type: 'call',
     call: { caller: { node: 'ann', call: 0 }, change },

@@ -17,7 +17,10 @@ const added = (value: number) => ({ f: 'add', value }) as const
 const amount = fc.integer({ min: 0, max: 5 }).map(added)
 const written = fc.constantFrom('a', 'b', 'c').map((value) => ({ f: 'write', value }) as const)
 const element = fc.record({ f: fc.constantFrom('add', 'remove'), value: fc.constantFrom('x', 'y') })
-const types: readonly (readonly [ReplicatedType<unknown, unknown, unknown>, fc.Arbitrary<unknown>])[] = [
+const types: readonly (readonly [
+  ReplicatedType<unknown, unknown, unknown>,
+  fc.Arbitrary<unknown>,
+])[] = [
   [gCounter(), amount],
   [pnCounter(), amount],
   [lwwRegister(), written],
@@ -30,14 +33,16 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
   '%s',
   (_name, type, update) => {
     /** The states of three replicas after random updates and merges. */
-    const states = fc.array(fc.tuple(fc.nat(2), fc.nat(2), update), { maxLength: 12 }).map((steps) => {
-      const all = [type.initial, type.initial, type.initial]
-      for (const [place, from, made] of steps) {
-        const heard = type.merge(all[place], all[from])
-        all[place] = type.merge(heard, type.delta(heard, made, by(`n${place + 1}`, 1)))
-      }
-      return all as [unknown, unknown, unknown]
-    })
+    const states = fc
+      .array(fc.tuple(fc.nat(2), fc.nat(2), update), { maxLength: 12 })
+      .map((steps) => {
+        const all = [type.initial, type.initial, type.initial]
+        for (const [place, from, made] of steps) {
+          const heard = type.merge(all[place], all[from])
+          all[place] = type.merge(heard, type.delta(heard, made, by(`n${place + 1}`, 1)))
+        }
+        return all as [unknown, unknown, unknown]
+      })
     const valueIn = (...merged: unknown[]) => type.value(merged.reduce((a, b) => type.merge(a, b)))
 
     it('matches its specification, evaluated in one batch or incrementally', () => {
@@ -54,7 +59,8 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
               const [own, other] = [replicas[place]!, replicas[from]!]
               const news = other.known.filter((known) => !own.known.includes(known))
               const saw: Record<string, number> = {}
-              for (const { replica } of [...own.known, ...news]) saw[replica] = (saw[replica] ?? 0) + 1
+              for (const { replica } of [...own.known, ...news])
+                saw[replica] = (saw[replica] ?? 0) + 1
               const author = by(`n${place + 1}`, now)
               const heard = type.merge(own.data, other.data)
               own.data = type.merge(heard, type.delta(heard, made, author))

@@ -197,7 +197,8 @@ it('a wiped disk loses the initial files, and only a command ends the safe mode 
     { type: 'delete', path },
   ]
   const after = (steps: HdfsStep[]) =>
-    run({ files: { [path]: blocks(12, 1) } }, steps, { faults, until: minutes(1), holds: [] }).answers
+    run({ files: { [path]: blocks(12, 1) } }, steps, { faults, until: minutes(1), holds: [] })
+      .answers
   expect(after(script)).toEqual([undefined])
   expect(after([{ type: 'leaveSafeMode' }, ...script])).toEqual(['done', 'blockMissing', 'done'])
 })

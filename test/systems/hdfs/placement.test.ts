@@ -26,7 +26,8 @@ it('the first replica is at the writer, the second on another rack, the third be
 })
 
 it('a block that lies on one rack gets its next replica on another', () => {
-  for (const [node] of placements({ count: 1, existing: ['a1', 'a2'] })) expect(node).toMatch(/^[bc]/)
+  for (const [node] of placements({ count: 1, existing: ['a1', 'a2'] }))
+    expect(node).toMatch(/^[bc]/)
 })
 
 it('if only one rack is left, its nodes are used', () => {
@@ -88,6 +89,9 @@ it('blocks of a copyset that has lost a node regain their replicas outside it', 
   expect(fatalSets([at(seconds(8), wipe('d1'))]).size).toBeGreaterThan(6)
 })
 
-it.each([[['d1', 'd6']], [['d1', 'd0']], [['d1', 'd2', 'd2']]])('%j is not a valid copyset', (nodes) => {
-  expect(() => hdfsCluster({ racks, copysets: [nodes] })).toThrow(`got ${JSON.stringify(nodes)}`)
-})
+it.each([[['d1', 'd6']], [['d1', 'd0']], [['d1', 'd2', 'd2']]])(
+  '%j is not a valid copyset',
+  (nodes) => {
+    expect(() => hdfsCluster({ racks, copysets: [nodes] })).toThrow(`got ${JSON.stringify(nodes)}`)
+  },
+)

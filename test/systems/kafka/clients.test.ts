@@ -75,7 +75,10 @@ it.each(['eager', 'cooperative', 'kip-848'] as const)(
 
 it('a consumer that starts at the latest offset gets only later records', () => {
   expect(
-    consumed({ producer, reader: kafkaConsumer({ topics, offsetReset: 'latest', startAt: seconds(1) }) }),
+    consumed({
+      producer,
+      reader: kafkaConsumer({ topics, offsetReset: 'latest', startAt: seconds(1) }),
+    }),
   ).toEqual([1])
 })
 
@@ -122,7 +125,12 @@ const processor = (group: string) => kafkaProcessor({ ...pipeline, group, transa
 
 it('processors of two groups make each result twice, which exactlyOnce finds', () => {
   const { violations } = run(
-    { producer, a: processor('a'), b: processor('b'), reader: kafkaConsumer({ topics: ['invoices'] }) },
+    {
+      producer,
+      a: processor('a'),
+      b: processor('b'),
+      reader: kafkaConsumer({ topics: ['invoices'] }),
+    },
     { holds: [exactlyOnce(pipeline)] },
   )
   expect(violations[0]?.message).toMatch(/came to 200, which was read at \d of invoices-0 and \d/)
@@ -136,9 +144,9 @@ it('unread records are a violation at the end of a run, but not in one that is c
     until: seconds(2),
     violates,
   })
-  expect([1, 2].map((end) => simulate(unread, { seed: 1, until: seconds(end) }).violations.length)).toEqual([
-    0, 2,
-  ])
+  expect(
+    [1, 2].map((end) => simulate(unread, { seed: 1, until: seconds(end) }).violations.length),
+  ).toEqual([0, 2])
 })
 
 it('without a broker, no liveness property holds', () => {
@@ -148,7 +156,11 @@ it('without a broker, no liveness property holds', () => {
     till: kafkaTransactionalProducer({ topic, transactionalId: 'till' }),
     reader: kafkaConsumer({ topics, group: 'billing' }),
   }
-  const { violations } = run(clients, { violates, holds: [intactLogs()], faults: [at(ms(50), crash('b1'))] })
+  const { violations } = run(clients, {
+    violates,
+    holds: [intactLogs()],
+    faults: [at(ms(50), crash('b1'))],
+  })
   expect(violations.map(({ property }) => property)).toEqual(violates.map(({ name }) => name))
 })
 
@@ -174,7 +186,10 @@ it.each<[string, () => unknown]>([
   ],
   ["idempotence to have acks: 'all'", () => kafkaProducer({ topic, acks: 1, idempotence: true })],
   ['to have a group', () => kafkaConsumer({ topics, protocol: 'eager' })],
-  ['either replicas or a leader', () => kafkaAdmin({ commands: [{ at: 0, partition: 'orders-0' }] })],
+  [
+    'either replicas or a leader',
+    () => kafkaAdmin({ commands: [{ at: 0, partition: 'orders-0' }] }),
+  ],
 ])('an invalid option is reported: %s', (message, make) => {
   expect(make).toThrow(message)
 })

@@ -122,7 +122,9 @@ it('a controller that receives no fetches resigns, and another is elected', () =
     reaches: [sometimes('a controller resigns'), sometimes('another controller takes over')],
   })
   expect(
-    simulate(world, { seed: 1 }).properties.filter(({ violated, exercised }) => violated || exercised === 0),
+    simulate(world, { seed: 1 }).properties.filter(
+      ({ violated, exercised }) => violated || exercised === 0,
+    ),
   ).toEqual([])
 })
 
@@ -134,7 +136,11 @@ it.each([
 ])('a replica that a late registration displaced returns to the ELR and leads%s', (_, faults) => {
   const twin = correctTwin(lateRegistration, rules)
   const run = new Simulation(
-    { ...twin, faults: [...twin.faults, ...faults], holds: [...kafkaInvariants, partitionsRecover] },
+    {
+      ...twin,
+      faults: [...twin.faults, ...faults],
+      holds: [...kafkaInvariants, partitionsRecover],
+    },
     { seed: 1 },
   )
   run.runUntil(ms(3_400))
@@ -152,7 +158,12 @@ it('a late registration does not empty the ELR in favour of a last known leader 
     at(ms(1_500), pause('b2', { lasts: seconds(3) })),
     at(ms(2_200), crash('b1', { lasts: ms(100) })),
   ]
-  const world = { ...twin, faults, until: seconds(7), holds: [...kafkaInvariants, partitionsRecover] }
+  const world = {
+    ...twin,
+    faults,
+    until: seconds(7),
+    holds: [...kafkaInvariants, partitionsRecover],
+  }
   const run = new Simulation(world, { seed: 1 })
   run.runUntil(ms(4_400))
   expect(latestImage(run).brokers.b1.isFenced).toBe(false)
@@ -163,8 +174,15 @@ it('a late registration does not empty the ELR in favour of a last known leader 
 it('the last known leader is elected once every eligible replica has proved its restart', () => {
   const world = scenario({
     title: 'All brokers crash',
-    nodes: kafka({ brokers: 2, topics: { orders: { minInsyncReplicas: 2 } }, sessionTimeout: ms(400) }),
-    faults: [at(ms(200), crash('b2', { lasts: seconds(2) })), at(ms(800), crash('b1', { lasts: ms(10) }))],
+    nodes: kafka({
+      brokers: 2,
+      topics: { orders: { minInsyncReplicas: 2 } },
+      sessionTimeout: ms(400),
+    }),
+    faults: [
+      at(ms(200), crash('b2', { lasts: seconds(2) })),
+      at(ms(800), crash('b1', { lasts: ms(10) })),
+    ],
     until: seconds(4),
     holds: [...kafkaInvariants, partitionsRecover],
   })
@@ -178,14 +196,21 @@ it.each([
   ['runs a new command that repeats an earlier one', ['b2', 'b3', 'b2'], 'b2'],
 ])('a new controller %s', (_, leaders, expected) => {
   const times = [ms(200), ms(900), seconds(3)]
-  const commands = leaders.map((leader, index) => ({ at: times[index]!, partition: 'orders-0', leader }))
+  const commands = leaders.map((leader, index) => ({
+    at: times[index]!,
+    partition: 'orders-0',
+    leader,
+  }))
   const world = scenario({
     title: 'A command arrives after its retry, the next command and a restart of the controller',
     nodes: { ...kafka({ topics: { orders: {} } }), operator: kafkaAdmin({ commands }) },
     faults: [
       at(
         ms(190),
-        degrade({ latency: constant(seconds(2)) }, { from: ['operator'], to: ['c1'], lasts: ms(20) }),
+        degrade(
+          { latency: constant(seconds(2)) },
+          { from: ['operator'], to: ['c1'], lasts: ms(20) },
+        ),
       ),
       at(ms(1_500), crash('c1', { lasts: ms(10) })),
     ],

@@ -11,7 +11,10 @@ import { rules } from '../../../src/systems/kafka/rules.ts'
 const owning = (...owned: string[]) => ({ topics: ['t', 'u'], owned, generation: 1 })
 
 it("a group's coordinator partition follows the Java hash code of its name", () => {
-  expect(['test', 'my-group'].map(groupPartition)).toEqual(['__consumer_offsets-48', '__consumer_offsets-12'])
+  expect(['test', 'my-group'].map(groupPartition)).toEqual([
+    '__consumer_offsets-48',
+    '__consumer_offsets-12',
+  ])
 })
 
 it('a sticky assignment moves one of three partitions to a newcomer (AbstractStickyAssignorTest)', () => {
@@ -21,7 +24,8 @@ it('a sticky assignment moves one of three partitions to a newcomer (AbstractSti
   expect(stickyAssignment({ c2: owning('t-2') }, { t: 3 })).toEqual({ c2: ['t-2', 't-0', 't-1'] })
 })
 
-// Kafka goes through topics in the order of a hash set of their ids; here it is that of their declaration.
+// Kafka goes through topics in the order of a hash set of their ids; here it is that of their
+// declaration.
 it('the first assignment of KIP-848 is uniform over two topics (OptimizedUniformAssignmentBuilderTest)', () => {
   const member = { topics: ['t1', 't3'], owned: [] }
   expect(stickyAssignment({ A: member, B: member }, { t3: 2, t1: 3 })).toEqual({
@@ -33,8 +37,16 @@ it('the first assignment of KIP-848 is uniform over two topics (OptimizedUniform
 it('range assignment balances each topic, sticky assignment all topics, and both respect subscriptions', () => {
   const members = { a: owning(), b: owning(), c: { topics: ['v'], owned: [] } }
   const counts = { t: 3, u: 1, v: 1, w: 1 }
-  expect(rangeAssignment(members, counts)).toEqual({ a: ['t-0', 't-1', 'u-0'], b: ['t-2'], c: ['v-0'] })
-  expect(stickyAssignment(members, counts)).toEqual({ a: ['t-0', 't-1'], b: ['t-2', 'u-0'], c: ['v-0'] })
+  expect(rangeAssignment(members, counts)).toEqual({
+    a: ['t-0', 't-1', 'u-0'],
+    b: ['t-2'],
+    c: ['v-0'],
+  })
+  expect(stickyAssignment(members, counts)).toEqual({
+    a: ['t-0', 't-1'],
+    b: ['t-2', 'u-0'],
+    c: ['v-0'],
+  })
 })
 
 it('a member of KIP-848 stays in its epoch until it has revoked (CurrentAssignmentBuilderTest)', () => {
@@ -42,7 +54,10 @@ it('a member of KIP-848 stays in its epoch until it has revoked (CurrentAssignme
   const assigned = [...kept, 't1-1', 't2-4']
   const member = { topics: [], epoch: 10, assigned, revoking: [] }
   const more = [...assigned, 't1-4', 't2-7']
-  expect(reconcileMember(member, assigned, 11, more, () => [])).toMatchObject({ epoch: 11, assigned: more })
+  expect(reconcileMember(member, assigned, 11, more, () => [])).toMatchObject({
+    epoch: 11,
+    assigned: more,
+  })
   const target = [...kept, 't1-4', 't2-7']
   const revoking = reconcileMember(member, assigned, 11, target, () => [])
   expect(revoking).toMatchObject({ epoch: 10, assigned: kept, revoking: ['t1-1', 't2-4'] })

@@ -16,7 +16,11 @@ import {
   setHighWatermark,
   truncateTo,
 } from '../../../src/systems/kafka/log/partition-log.ts'
-import { admission, lastStableOffset, sequenceAfter } from '../../../src/systems/kafka/log/producers.ts'
+import {
+  admission,
+  lastStableOffset,
+  sequenceAfter,
+} from '../../../src/systems/kafka/log/producers.ts'
 
 const stamp = (sequence: number, rest: Partial<ProducerStamp> = {}): ProducerStamp => ({
   producerId: 'p',
@@ -55,17 +59,25 @@ function sixBatches(): PartitionLog {
 }
 
 const held = ({ entries }: PartitionLog) =>
-  entries.filter(({ kind }) => kind === 'data').map(({ offset, key, value }) => `${offset} ${key}=${value}`)
+  entries
+    .filter(({ kind }) => kind === 'data')
+    .map(({ offset, key, value }) => `${offset} ${key}=${value}`)
 
 it.each([
   [{ 5: 11, 6: 12, 7: 13 }, 4, { epoch: 4, offset: 11 }],
   [{ 0: 10, 2: 13, 4: 17 }, 1, { epoch: 0, offset: 13 }],
   [{ 0: 10, 2: 13, 4: 17 }, 3, { epoch: 2, offset: 17 }],
   [{ 2: 100 }, 3, null],
-])('where epochs begin at %j, epoch %i ends at %j (LeaderEpochFileCacheTest)', (starts, asked, end) => {
-  const epochs = Object.entries(starts).map(([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset }))
-  expect(endOfEpoch({ entries: [], epochs, endOffset: 200 }, asked)).toEqual(end)
-})
+])(
+  'where epochs begin at %j, epoch %i ends at %j (LeaderEpochFileCacheTest)',
+  (starts, asked, end) => {
+    const epochs = Object.entries(starts).map(([epoch, startOffset]) => ({
+      epoch: Number(epoch),
+      startOffset,
+    }))
+    expect(endOfEpoch({ entries: [], epochs, endOffset: 200 }, asked)).toEqual(end)
+  },
+)
 
 it('a fetch never ends within a batch', () => {
   const log = createPartitionLog()
@@ -95,7 +107,11 @@ it('a crash loses what was not flushed, and its sequences', () => {
   write(log, { a: 6 }, stamp(6))
   setHighWatermark(log, 7)
   recover(log)
-  expect([log.endOffset, log.highWatermark, admission(log.producers, stamp(6))]).toEqual([6, 6, 'next'])
+  expect([log.endOffset, log.highWatermark, admission(log.producers, stamp(6))]).toEqual([
+    6,
+    6,
+    'next',
+  ])
 })
 
 it('a batch that retention has deleted is still known after a truncation', () => {

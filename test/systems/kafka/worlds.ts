@@ -118,7 +118,14 @@ function group(protocol: GroupProtocol): Scenario {
 function pipeline(protocol: GroupProtocol, flushInterval = 0): Scenario {
   const topics = { from: 'orders', to: 'invoices' }
   const processor = (transactionalId: string) =>
-    kafkaProcessor({ ...topics, group: 'billing', protocol, transactionalId, openFor: ms(100), ...timeouts })
+    kafkaProcessor({
+      ...topics,
+      group: 'billing',
+      protocol,
+      transactionalId,
+      openFor: ms(100),
+      ...timeouts,
+    })
   const clients = {
     producer: kafkaProducer({ ...producer, records: 20 }),
     left: processor('left'),
@@ -174,7 +181,9 @@ export const chaosScenarios: Readonly<Record<string, Scenario>> = {
     {},
     {
       first: withFaults(kafkaTransactionalProducer(transactionalOptions)),
-      second: withFaults(kafkaTransactionalProducer({ ...transactionalOptions, startAt: seconds(2) })),
+      second: withFaults(
+        kafkaTransactionalProducer({ ...transactionalOptions, startAt: seconds(2) }),
+      ),
       other: kafkaTransactionalProducer({ ...transactionalOptions, transactionalId: 'other' }),
       consumer: kafkaConsumer({ ...consumer, isolation: 'read_committed' }),
     },

@@ -36,7 +36,10 @@ test('a leader without a majority renews no lease, even after late refusals from
     nodes: { n1: server(100, 110), n2: server(200, 210), n3: server(100, 1e6), alice: renewer() },
     network: { latency: constant(ms(1)) },
     faults: [
-      at(ms(900), delayMessages({ from: ['n1'], to: ['n3'], duplicate: true, by: ms(900), lasts: ms(100) })),
+      at(
+        ms(900),
+        delayMessages({ from: ['n1'], to: ['n3'], duplicate: true, by: ms(900), lasts: ms(100) }),
+      ),
       at(seconds(1), isolate('n1', { lasts: ms(300) })),
       at(ms(1400), crash('n2')),
       at(cut, partition([['n1'], ['n3']])),
@@ -44,7 +47,9 @@ test('a leader without a majority renews no lease, even after late refusals from
     until: seconds(2.5),
   })
   const renewals = simulate(world, { seed: 1, recordSent: true }).sent!.flatMap(({ message }) =>
-    message.type === 'renewed' ? [(message as Extract<LeaseMessage, { type: 'renewed' }>).sent] : [],
+    message.type === 'renewed'
+      ? [(message as Extract<LeaseMessage, { type: 'renewed' }>).sent]
+      : [],
   )
   expect(renewals.at(-1)).toBe(cut - ms(20))
 })

@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest'
 import { type BackendOptions, backend, traffic } from '../../../src/entries/load-balancing.ts'
-import { constant, evenly, type Micros, ms, scenario, seconds, simulate } from '../../../src/index.ts'
+import {
+  constant,
+  evenly,
+  type Micros,
+  ms,
+  scenario,
+  seconds,
+  simulate,
+} from '../../../src/index.ts'
 
 function measure(options: BackendOptions, rate: number, until: Micros) {
   const nodes = {
@@ -9,13 +17,17 @@ function measure(options: BackendOptions, rate: number, until: Micros) {
     n2: backend({ work: ms(3) }),
     n3: backend({ work: ms(4) }),
   }
-  return simulate(scenario({ title: 'A backend', nodes, network: { latency: constant(0) }, until }), {
-    seed: 1,
-  }).measures
+  return simulate(
+    scenario({ title: 'A backend', nodes, network: { latency: constant(0) }, until }),
+    {
+      seed: 1,
+    },
+  ).measures
 }
 
 test('at twice its capacity a backend that sheds keeps its goodput, and one that queues has none', () => {
-  const goodput = (options: BackendOptions) => measure(options, 200, seconds(2)).goodput!.values.at(-1)
+  const goodput = (options: BackendOptions) =>
+    measure(options, 200, seconds(2)).goodput!.values.at(-1)
   expect([goodput({ queue: 5 }), goodput({ dropsExpired: false })]).toEqual([100, 0])
 })
 

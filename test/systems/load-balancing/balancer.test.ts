@@ -41,10 +41,12 @@ function collectRequests(
         const treatment = treat(ctx.self, ctx.now, ++state.count)
         requests.push({ ...request, server: ctx.self, now: ctx.now })
         if (treatment === 'answers') ctx.reply({ type: 'response', id })
-        if (treatment === 'fails') ctx.reply({ type: 'reject', id, reason: 'error', isFinal: false })
+        if (treatment === 'fails')
+          ctx.reply({ type: 'reject', id, reason: 'error', isFinal: false })
       },
       healthCheck(_state, { round }, ctx) {
-        if (treat(ctx.self, ctx.now, 0) !== 'is silent') ctx.reply({ type: 'healthy', round, load: 0 })
+        if (treat(ctx.self, ctx.now, 0) !== 'is silent')
+          ctx.reply({ type: 'healthy', round, load: 0 })
       },
     },
   })
@@ -54,7 +56,12 @@ function collectRequests(
     ...Object.fromEntries(options.servers.map((id) => [id, server()])),
   }
   const { violations } = simulate(
-    scenario({ title: 'A balancer', nodes, network: { latency: constant(1) }, until: until + ms(1) }),
+    scenario({
+      title: 'A balancer',
+      nodes,
+      network: { latency: constant(1) },
+      until: until + ms(1),
+    }),
     { seed: 1 },
   )
   if (violations.length > 0) throw new Error(violations[0]!.message)
@@ -72,7 +79,9 @@ const usedAfter = (from: Micros, requests: ReturnType<typeof collectRequests>) =
 
 test('weights 5, 1, 1 give the sequence of nginx', () => {
   expect(
-    order(collectRequests({ servers, policy: 'weighted', weights: { a: 5 } }, () => 'answers', ms(140))),
+    order(
+      collectRequests({ servers, policy: 'weighted', weights: { a: 5 } }, () => 'answers', ms(140)),
+    ),
   ).toBe('aabacaaaabacaa')
 })
 
@@ -86,9 +95,14 @@ test('least load fills servers in proportion to their weights', () => {
 })
 
 test('one key fills its server to ⌈1.25 × 10 / 3⌉ and no further', () => {
-  const requests = collectRequests({ servers, policy: 'bounded-hash' }, () => 'is silent', ms(100), {
-    keys: 1,
-  })
+  const requests = collectRequests(
+    { servers, policy: 'bounded-hash' },
+    () => 'is silent',
+    ms(100),
+    {
+      keys: 1,
+    },
+  )
   expect(requests.filter(({ server }) => server === requests[0]!.server)).toHaveLength(5)
 })
 
@@ -153,8 +167,12 @@ test('attempts get the remaining deadline, and none starts after it', () => {
 
 test('an unresponsive server is removed, but if most are unresponsive all are used', () => {
   const options = { servers, healthChecks: { every: ms(50) } }
-  expect(usedAfter(ms(100), collectRequests(options, treatServers('a', 'is silent'), ms(300)))).toBe('bc')
-  expect(usedAfter(ms(100), collectRequests(options, treatServers('ab', 'is silent'), ms(300)))).toBe('abc')
+  expect(
+    usedAfter(ms(100), collectRequests(options, treatServers('a', 'is silent'), ms(300))),
+  ).toBe('bc')
+  expect(
+    usedAfter(ms(100), collectRequests(options, treatServers('ab', 'is silent'), ms(300))),
+  ).toBe('abc')
 })
 
 test('each ejection lasts longer than the last', () => {
@@ -170,12 +188,16 @@ test('each ejection lasts longer than the last', () => {
 
 test('the ejection cap keeps a second outlier in rotation', () => {
   expect(
-    usedAfter(ms(500), collectRequests({ servers, outliers: {} }, treatServers('ab', 'fails'), seconds(1))),
+    usedAfter(
+      ms(500),
+      collectRequests({ servers, outliers: {} }, treatServers('ab', 'fails'), seconds(1)),
+    ),
   ).toBe('bc')
 })
 
 test('a server that fails every other request is ejected by its success rate', () => {
-  const treat: Treatment = (server, _now, nth) => (server === 'a' && nth % 2 === 0 ? 'fails' : 'answers')
+  const treat: Treatment = (server, _now, nth) =>
+    server === 'a' && nth % 2 === 0 ? 'fails' : 'answers'
   const requests = collectRequests(
     { servers: [...'abcde'], outliers: { every: seconds(1), volume: 10 } },
     treat,

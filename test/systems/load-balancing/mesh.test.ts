@@ -11,7 +11,11 @@ import { chaos, evenly, ms, scenario, seconds, simulate } from '../../../src/ind
 import { cases } from '../../cases.ts'
 
 const { nodes, machines } = mesh({
-  services: { web: { instances: 3, calls: ['auth', 'db'] }, auth: { work: ms(1) }, db: { work: ms(2) } },
+  services: {
+    web: { instances: 3, calls: ['auth', 'db'] },
+    auth: { work: ms(1) },
+    db: { work: ms(2) },
+  },
   sidecars: {
     sites: ['east', 'west'],
     timeout: ms(300),
@@ -40,7 +44,13 @@ test('a throttled mesh over two sites recovers from the chaos of whole machines'
     faults: [chaos({ by: 'machine' })],
     healAt: seconds(3),
     until: seconds(7),
-    holds: [onlyUsableServersAreChosen, sharesFollowWeights, retriesStayWithinBudget, goodputRecovers()],
+    holds: [
+      onlyUsableServersAreChosen,
+      sharesFollowWeights,
+      retriesStayWithinBudget,
+      goodputRecovers(),
+    ],
   })
-  for (let seed = 1; seed <= cases(30); seed++) expect(simulate(world, { seed }).violations).toEqual([])
+  for (let seed = 1; seed <= cases(30); seed++)
+    expect(simulate(world, { seed }).violations).toEqual([])
 })

@@ -52,7 +52,9 @@ it("the combiner of Hadoop's tutorial shuffles 6 records, not 8", () => {
 })
 
 it('ten maps of a hundred Halton points make π 3.148', () => {
-  expect(run({ files: haltonFiles('/in', 10, 100), jobs: [haltonPi(paths)] }).output).toEqual([['pi', 3.148]])
+  expect(run({ files: haltonFiles('/in', 10, 100), jobs: [haltonPi(paths)] }).output).toEqual([
+    ['pi', 3.148],
+  ])
 })
 
 it('a sort by four reducers is in order and keeps its check sum', () => {
@@ -66,7 +68,9 @@ it('a sort by four reducers is in order and keeps its check sum', () => {
 
 it('names of Object.prototype members are ordinary keys, and an empty file is a valid input', () => {
   const files = { '/in/1': ['__proto__ constructor __proto__'], '/in/2': [] }
-  expect(run({ files, jobs: [wordCount(paths)] }).output.join(' ')).toBe('__proto__,2 constructor,1')
+  expect(run({ files, jobs: [wordCount(paths)] }).output.join(' ')).toBe(
+    '__proto__,2 constructor,1',
+  )
 })
 
 const parse = mapReduceJob<string, number, null>({
@@ -97,7 +101,9 @@ it('a task that throws four times fails its job, and those that read its output'
 
 it('a master that crashes aborts its jobs (§3.3)', () => {
   const faults = [at(ms(150), crash('master', { lasts: ms(10) }))]
-  expect(run({ files: damaged, jobs: [wordCount(paths)] }, faults).errors).toEqual(['the master has crashed'])
+  expect(run({ files: damaged, jobs: [wordCount(paths)] }, faults).errors).toEqual([
+    'the master has crashed',
+  ])
 })
 
 it('a reducer on the last worker is preempted for the map that it waits for', () => {

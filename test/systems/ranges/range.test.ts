@@ -11,7 +11,13 @@ const applyClientCommand = (range: Range, version: number, sequence: number, inp
 
 const append = (key: string, value: string): DataInput => ({ f: 'append', key, value })
 const read = (range: Range, version: number, key: string) =>
-  machine.read(range, { type: 'client', client: 'c1', version, sequence: 9, input: { f: 'read', key } })
+  machine.read(range, {
+    type: 'client',
+    client: 'c1',
+    version,
+    sequence: 9,
+    input: { f: 'read', key },
+  })
 
 /** A range with the keys a and m, after a split at m. */
 function halves(): [Range, Range] {
@@ -40,7 +46,10 @@ describe('a range', () => {
     const [left] = halves()
     const current = { id: 'r1', start: '', end: 'm', version: 2 }
     expect(read(left, 1, 'm')).toEqual({ type: 'epochNotMatch', current })
-    expect(applyClientCommand(left, 1, 3, append('a', 'z'))).toEqual({ type: 'epochNotMatch', current })
+    expect(applyClientCommand(left, 1, 3, append('a', 'z'))).toEqual({
+      type: 'epochNotMatch',
+      current,
+    })
   })
 
   it('applies a retry once, also after a split and a merge', () => {
@@ -69,9 +78,11 @@ describe('a range', () => {
     const [left, right] = halves()
     machine.apply(right, { type: 'prepareMerge', version: 2, into: 'r1', intoVersion: 2 })
     for (let times = 0; times < 2; times++)
-      expect(machine.apply(left, { type: 'commitMerge', version: 2, source: right })).toMatchObject({
-        isMerged: true,
-      })
+      expect(machine.apply(left, { type: 'commitMerge', version: 2, source: right })).toMatchObject(
+        {
+          isMerged: true,
+        },
+      )
     expect(left.version).toBe(4)
   })
 })

@@ -30,14 +30,21 @@ it('a 10 s lock that took 180 ms to acquire is valid for 9,800 ms, allowing 20 m
   })
   const nodes = { ...cluster(3, redlockInstance()), user: user() }
   const run = new Simulation(
-    scenario({ title: 'One lock', nodes, network: { latency: constant(ms(90)) }, until: seconds(11) }),
+    scenario({
+      title: 'One lock',
+      nodes,
+      network: { latency: constant(ms(90)) },
+      until: seconds(11),
+    }),
     { seed: 1 },
   )
   run.runUntil(seconds(11))
   expect(run.states.user).toMatchObject({ locked: 180, lost: 180 + 9_800 })
 })
 
-/** Sends requests to a client at the given times in ms. Its instance is cut off for the first 40 ms. */
+/**
+ * Sends requests to a client at the given times in ms. Its instance is cut off for the first 40 ms.
+ */
 function runRequests(requests: Record<number, LockRequest>) {
   const lock = part('lock', redlock, {
     options: () => ({ instances: ['n1'], ttl: seconds(1) }),
@@ -68,7 +75,10 @@ function runRequests(requests: Record<number, LockRequest>) {
 const lockA = { type: 'lock', name: 'a' } as const
 
 it('a request that is repeated between two attempts is granted once', () => {
-  expect(runRequests({ 1: lockA, 52: lockA })).toEqual({ answers: ['locked a', 'lost a'], violations: [] })
+  expect(runRequests({ 1: lockA, 52: lockA })).toEqual({
+    answers: ['locked a', 'lost a'],
+    violations: [],
+  })
 })
 
 it('unlocking another name keeps the lock', () => {

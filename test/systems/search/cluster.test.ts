@@ -48,8 +48,9 @@ it.each([
   'over 100 leaves, each slow once in 100, the share of slow searches %s matches the formula',
   (_how, hedge, expected) => {
     const work = bimodal({ usual: constant(ms(1)), tail: constant(ms(100)), rarely: percent(1) })
-    const { values } = run({ shards: 100, work, hedge }, evenly(1), { until: seconds(cases(10_000, 150)) })
-      .measures.latency!
+    const { values } = run({ shards: 100, work, hedge }, evenly(1), {
+      until: seconds(cases(10_000, 150)),
+    }).measures.latency!
     const share = values.filter((latency) => latency > ms(100)).length / values.length
     expect(Math.abs(share - expected)).toBeLessThan(
       3 * Math.sqrt((expected * (1 - expected)) / values.length),
@@ -59,9 +60,13 @@ it.each([
 
 it('tied requests take a third off the time at two busy replicas', () => {
   const latency = (tied: boolean) =>
-    run({ shards: 1, work: exponential({ mean: ms(10) }), deadline: seconds(5), tied }, poisson(140), {
-      until: seconds(15),
-    }).measures.latency!.mean
+    run(
+      { shards: 1, work: exponential({ mean: ms(10) }), deadline: seconds(5), tied },
+      poisson(140),
+      {
+        until: seconds(15),
+      },
+    ).measures.latency!.mean
   expect(latency(true) / latency(false)).toBeLessThan(2 / 3)
 })
 
@@ -74,7 +79,10 @@ it('a slow replica delays three searches before its probation, and none during i
 
 it('a result names the shard that is down, and comes at the deadline', () => {
   const within = (time: number) =>
-    run({ replicas: 1 }, evenly(5), { faults: [at(0, crash('s2r1'))], holds: [answeredWithin(time)] })
+    run({ replicas: 1 }, evenly(5), {
+      faults: [at(0, crash('s2r1'))],
+      holds: [answeredWithin(time)],
+    })
   const { history, verdict } = within(ms(201))
   expect([(history[0]!.output as SearchResult).missing, verdict, within(ms(200)).verdict]).toEqual([
     [2],

@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest'
-import { buildIndex, countCategories, searchIndex } from '../../../src/systems/search/inverted-index.ts'
+import {
+  buildIndex,
+  countCategories,
+  searchIndex,
+} from '../../../src/systems/search/inverted-index.ts'
 
 const index = buildIndex([
   { id: 'a', text: 'Fox, fox & Bär', category: 'wood' },

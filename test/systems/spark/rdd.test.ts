@@ -129,7 +129,8 @@ it('a join shuffles only the sides that lack its partitioner', () => {
     const [a, b] = [left(sc).partitionBy(3), right(sc).partitionBy(3)]
     yield* a.count()
     yield* b.count()
-    for (const joined of [a.join(b), a.join(right(sc)), left(sc).join(right(sc))]) yield* joined.count()
+    for (const joined of [a.join(b), a.join(right(sc)), left(sc).join(right(sc))])
+      yield* joined.count()
   })
   expect(actions.slice(2).map(({ stages }) => stages)).toEqual([1, 2, 3])
 })
@@ -151,7 +152,10 @@ it('PageRank is the same as on MapReduce', () => {
   let records: readonly unknown[] = web
   for (const job of pageRankJobs({ input: '/in', output: '/out', iterations: 4 }))
     records = runSequentially(job, records).output
-  const ranks = run((sc) => pageRank(sc.parallelize(web), 4).collect()).result as Pair<number, number>[]
+  const ranks = run((sc) => pageRank(sc.parallelize(web), 4).collect()).result as Pair<
+    number,
+    number
+  >[]
   expect(records).toEqual(
     ranks.toSorted(([a], [b]) => a - b).map(([page, rank]) => [page, expect.closeTo(rank, 9)]),
   )
@@ -196,7 +200,10 @@ it.each<[string, Program]>([
         .map(() => numbers(sc))
         .count(),
   ],
-  ['map them to pairs first', (sc) => (numbers(sc) as unknown as Rdd<Pair<1, 1>>).groupByKey().count()],
+  [
+    'map them to pairs first',
+    (sc) => (numbers(sc) as unknown as Rdd<Pair<1, 1>>).groupByKey().count(),
+  ],
   [
     'got a Set',
     (sc) =>

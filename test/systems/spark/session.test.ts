@@ -25,5 +25,7 @@ it('a run can be rewound to the middle of a program', () => {
 })
 
 it('a run with immutable states is the same run', () => {
-  expect(simulate(world, { seed: 1, states: 'immutable' }).hash).toBe(simulate(world, { seed: 1 }).hash)
+  expect(simulate(world, { seed: 1, states: 'immutable' }).hash).toBe(
+    simulate(world, { seed: 1 }).hash,
+  )
 })

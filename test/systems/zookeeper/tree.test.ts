@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest'
 import type { WriteRequest } from '../../../src/systems/zookeeper/messages.ts'
-import { applyTransaction, createTree, listChildren, type Tree } from '../../../src/systems/zookeeper/tree.ts'
+import {
+  applyTransaction,
+  createTree,
+  listChildren,
+  type Tree,
+} from '../../../src/systems/zookeeper/tree.ts'
 
 /** Applies requests of session `s1` in order and returns their outcomes. */
 function outcomes(tree: Tree, ...requests: readonly WriteRequest[]): unknown[] {
@@ -67,7 +72,9 @@ it('a multi is atomic', () => {
   const before = structuredClone(tree)
   const operations = [create('/b'), { type: 'setData', path: '/a', data: 'b' }] as const
   const check = { type: 'check', path: '/a', version: 7 } as const
-  expect(outcomes(tree, { type: 'multi', operations: [...operations, check] })).toEqual(['badVersion'])
+  expect(outcomes(tree, { type: 'multi', operations: [...operations, check] })).toEqual([
+    'badVersion',
+  ])
   expect(tree).toEqual(before)
   outcomes(tree, { type: 'multi', operations })
   expect(tree.znodes['/a']).toMatchObject({ data: 'b', stat: { version: 1 } })
@@ -92,7 +99,9 @@ it.each([
   { type: 'delete', path: '/' },
 ] as const)('$type of $path is refused', (request) => {
   const tree = { ...createTree(), sessions: { s: 1 } }
-  expect(applyTransaction(tree, [1, 1], { type: 'request', session: 's', xid: 1, request }).outcome).toEqual({
+  expect(
+    applyTransaction(tree, [1, 1], { type: 'request', session: 's', xid: 1, request }).outcome,
+  ).toEqual({
     refused: 'badArguments',
   })
 })
@@ -100,7 +109,11 @@ it.each([
 it('closing a session deletes exactly the znodes it owns, even after rollbacks and replacements', () => {
   const tree = withSession()
   const ephemeral = { ephemeral: true }
-  const undone = [{ type: 'delete', path: '/a' }, create('/b', ephemeral), create('/no/parent')] as const
+  const undone = [
+    { type: 'delete', path: '/a' },
+    create('/b', ephemeral),
+    create('/no/parent'),
+  ] as const
   outcomes(tree, create('/a', ephemeral), { type: 'multi', operations: undone }, create('/b'))
   outcomes(tree, create('/c', ephemeral), { type: 'delete', path: '/c' }, create('/c'))
   applyTransaction(tree, [3, 1], { type: 'closeSession', session: 's1' })

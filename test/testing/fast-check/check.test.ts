@@ -66,7 +66,9 @@ describe('check', () => {
     const assert = ({ stats }: Run) => {
       if ((stats.faults.crash ?? 0) > 2) throw new Error('too many crashes')
     }
-    const text = messageOf(() => check(persistentLock, { seed: 1, runs: 100, assert, file: 'lock' }))
+    const text = messageOf(() =>
+      check(persistentLock, { seed: 1, runs: 100, assert, file: 'lock' }),
+    )
     expect(withoutTokens(text)).toMatch(
       /^✗ The assertion fails: too many crashes\n\nPlan \d+ of 100 fails[^\n]*\n\nThe script:\n {2}nodes server c1 c2\n[^\n]*\n( {2}fault#\d: at [^\n]* crash server for [^\n]*\n){3}\nTo see it again, event by event, [^\n]*:\n {2}npx lightcone replay lc1_…$/,
     )
@@ -132,7 +134,8 @@ describe('check', () => {
 
 it('names the scenario file that the test imports, or the one in the file option', () => {
   const scenarioOf = (options: CheckOptions) =>
-    parseToken(/replay (lc1_\S+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!).scenario
+    parseToken(/replay (lc1_\S+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!)
+      .scenario
   expect(scenarioOf({})).toBe('test/testing/lock-server')
   expect(scenarioOf({ file: 'lock' })).toBe('lock')
 })
@@ -146,7 +149,9 @@ describe('the corpus', () => {
     const saving = messageOf(() => check(lock, { seed: 1, corpus, file: 'lock', save: true }))
     const [{ path }] = readCorpus(corpus).saved as [SavedFailure]
     expect(saving).toContain(`Saved as ${path}, which is replayed first from now on.`)
-    const again = messageOf(() => check(lock, { runs: 1, corpus, file: 'lock', assert: mutualExclusion }))
+    const again = messageOf(() =>
+      check(lock, { runs: 1, corpus, file: 'lock', assert: mutualExclusion }),
+    )
     expect(again).toContain(`It is a failure that was saved before, as ${path}.`)
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
   })
@@ -159,7 +164,9 @@ describe('the corpus', () => {
   it('refuses to save a failure of a scenario that has no file', () => {
     const unnamed = { ...lock, title: 'In no file' }
     expect(() => check(unnamed, { save: true, corpus })).toThrow(/^Expected the name of a file/)
-    expect(() => check(lock, { save: true, corpus: false })).toThrow(/^Expected a corpus to save failures in/)
+    expect(() => check(lock, { save: true, corpus: false })).toThrow(
+      /^Expected a corpus to save failures in/,
+    )
   })
 })
 
@@ -182,10 +189,18 @@ describe('the default faults find', () => {
     expect(text).toMatch(/^✗ one leader a term is violated/)
   })
 
-  it('that a Raft server which does not persist its vote elects two leaders (§5.2)', { tags: 'long' }, () => {
+  it('that a Raft server which does not persist its vote elects two leaders (§5.2)', {
+    tags: 'long',
+  }, () => {
     const plan = usual(forgetsItsVote)
     const text = messageOf(() =>
-      check(forgetsItsVote, { seed: 14, runs: 300, plan, assert: electionSafety, budget: seconds(1) }),
+      check(forgetsItsVote, {
+        seed: 14,
+        runs: 300,
+        plan,
+        assert: electionSafety,
+        budget: seconds(1),
+      }),
     )
     expect(text).toMatch(
       /^✗ election safety is violated[\s\S]*\n {2}(! | {2})fault#\d+: at \S+ \S+ crash n\d/,

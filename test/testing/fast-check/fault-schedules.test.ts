@@ -32,7 +32,13 @@ it('schedules stay within their budget and their time limit', () => {
 it('every kind of fault is generated, is valid and has a duration in the requested range', () => {
   const drawn = fc.sample(faultSchedules(nodes, { ...all, lastFor: [ms(2), ms(90)] }), 60).flat()
   const labels = new Set(drawn.map(({ fault }) => faultLabel(fault)))
-  const shapes = ['partition', 'partition-oneWay', 'partition-isolate', 'partition-bridge', 'partition-ring']
+  const shapes = [
+    'partition',
+    'partition-oneWay',
+    'partition-isolate',
+    'partition-bridge',
+    'partition-ring',
+  ]
   const expected = ['crash', 'pause', 'slow', 'clog', 'degrade', ...shapes, ...everything]
   expect([...labels].sort()).toEqual(expected.filter((kind) => kind !== 'silentCorruption').sort())
   for (const { fault } of drawn) {
@@ -46,24 +52,36 @@ it('every kind of fault is generated, is valid and has a duration in the request
 
 it('only the victims are targeted', () => {
   const drawn = fc.sample(
-    faultSchedules(nodes, { until: seconds(1), victims: ['b'], exclude: ['partition', 'clog', 'degrade'] }),
+    faultSchedules(nodes, {
+      until: seconds(1),
+      victims: ['b'],
+      exclude: ['partition', 'clog', 'degrade'],
+    }),
   )
   const targets = drawn.flat().map(({ fault }) => ('node' in fault ? fault.node : 'all'))
   expect(new Set(targets)).toEqual(new Set(['b']))
 })
 
 it('some schedules are sparse and some are dense', () => {
-  const lengths = fc.sample(faultSchedules(nodes, { until: seconds(4) }), 100).map(({ length }) => length)
+  const lengths = fc
+    .sample(faultSchedules(nodes, { until: seconds(4) }), 100)
+    .map(({ length }) => length)
   expect(lengths.filter((length) => length <= 8).length).toBeGreaterThan(10)
   expect(lengths.filter((length) => length >= 64).length).toBeGreaterThan(10)
-  const few = fc.sample(faultSchedules(nodes, { until: seconds(4), maxLength: 3, exclude: ['slow'] }), 50)
+  const few = fc.sample(
+    faultSchedules(nodes, { until: seconds(4), maxLength: 3, exclude: ['slow'] }),
+    50,
+  )
   expect(few.every((schedule) => schedule.length <= 3)).toBe(true)
 })
 
 it('a failing schedule shrinks to the one necessary fault, early and short', () => {
   const crashesB = ({ fault }: { fault: Fault }) => fault.type === 'crash' && fault.node === 'b'
   const { counterexample } = fc.check(
-    fc.property(faultSchedules(nodes, { until: seconds(4) }), (schedule) => !schedule.some(crashesB)),
+    fc.property(
+      faultSchedules(nodes, { until: seconds(4) }),
+      (schedule) => !schedule.some(crashesB),
+    ),
     { seed: 3 },
   )
   expect(counterexample).toEqual([[{ at: 0, fault: { type: 'crash', node: 'b', lasts: ms(1) } }]])

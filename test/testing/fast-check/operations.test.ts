@@ -32,9 +32,13 @@ describe("a scenario's own operations", () => {
   })
 
   it('shrink to the necessary operations', () => {
-    const isWrite = (operation: unknown) => (operation as { input: { f: string } }).input.f !== 'read'
+    const isWrite = (operation: unknown) =>
+      (operation as { input: { f: string } }).input.f !== 'read'
     const failing = fc.check(
-      fc.property(drawnOperations(leaderCrashes, clients[0]!), (all) => all.filter(isWrite).length < 2),
+      fc.property(
+        drawnOperations(leaderCrashes, clients[0]!),
+        (all) => all.filter(isWrite).length < 2,
+      ),
       { seed: 1 },
     )
     expect(failing.counterexample![0]).toHaveLength(2)
@@ -43,10 +47,15 @@ describe("a scenario's own operations", () => {
 
 describe('operations', () => {
   it('of key-value clients write each value only once', () => {
-    for (const arbitrary of [keyValueOperations('c1', { keys: 3 }), registerOperations('c1', { keys: 3 })])
+    for (const arbitrary of [
+      keyValueOperations('c1', { keys: 3 }),
+      registerOperations('c1', { keys: 3 }),
+    ])
       fc.assert(
         fc.property(arbitrary, (all) => {
-          const written = all.flatMap(({ input }) => ('value' in input ? [JSON.stringify(input.value)] : []))
+          const written = all.flatMap(({ input }) =>
+            'value' in input ? [JSON.stringify(input.value)] : [],
+          )
           expect(new Set(written).size).toBe(written.length)
           expect(all.every(({ input }) => /^k[123]$/.test(`${input.key}`))).toBe(true)
         }),

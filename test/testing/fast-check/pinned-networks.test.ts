@@ -8,7 +8,10 @@ import { persistentLock } from '../lock-server.ts'
 const nodes = ['server', 'c1', 'c2']
 
 it('drop, delay or duplicate some messages', () => {
-  const networks = fc.sample(pinnedNetworks(nodes, { latencyMax: ms(5), delayMax: ms(50), messages: 9 }), 50)
+  const networks = fc.sample(
+    pinnedNetworks(nodes, { latencyMax: ms(5), delayMax: ms(50), messages: 9 }),
+    50,
+  )
   const pins = networks.flatMap((network) => network.pins)
   expect(new Set(pins.map(({ arrivals }) => arrivals.length))).toEqual(new Set([0, 1, 2]))
   expect(pins.every(({ from, to, nth }) => from !== to && nth >= 1 && nth <= 9)).toBe(true)
@@ -28,7 +31,9 @@ it('make plans run deterministically', () => {
 
 it('shrink to the one necessary message', () => {
   const { counterexample } = fc.check(
-    fc.property(pinnedNetworks(nodes), ({ pins }) => pins.every(({ arrivals }) => arrivals.length > 0)),
+    fc.property(pinnedNetworks(nodes), ({ pins }) =>
+      pins.every(({ arrivals }) => arrivals.length > 0),
+    ),
     { seed: 1 },
   )
   const dropped = { from: expect.any(String), to: expect.any(String), nth: 1, arrivals: [] }

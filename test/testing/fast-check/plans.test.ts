@@ -23,7 +23,9 @@ it('plans run, and the same way each time', () => {
 
 it('print as scripts', () => {
   const [plan] = fc.sample(plans(short, { faults: fc.constant([]) }), { numRuns: 1, seed: 1 })
-  expect(fc.stringify(plan)).toBe(`nodes n1 n2 n3\nthe scenario's random network, with seed ${plan!.seed}`)
+  expect(fc.stringify(plan)).toBe(
+    `nodes n1 n2 n3\nthe scenario's random network, with seed ${plan!.seed}`,
+  )
 })
 
 it('are plain data that survives serialization', () => {
@@ -34,7 +36,9 @@ it('are plain data that survives serialization', () => {
 describe('faults', () => {
   it('are those that the scenario draws, or some of them', () => {
     const drawn = fc.sample(plans(lock), 30).map(({ faults }) => faults)
-    const nodes = new Set(drawn.flat().map(({ fault }) => (fault.type === 'crash' ? fault.node : fault.type)))
+    const nodes = new Set(
+      drawn.flat().map(({ fault }) => (fault.type === 'crash' ? fault.node : fault.type)),
+    )
     expect(nodes).toEqual(new Set(['server']))
     expect(new Set(drawn.map(({ length }) => length)).size).toBeGreaterThan(3)
   })
@@ -55,7 +59,9 @@ describe('faults', () => {
 
   it('can come from a custom arbitrary', () => {
     const faults = faultSchedules(['n1'], { until: ms(5) })
-    const times = fc.sample(plans(short, { faults }), 20).flatMap((plan) => plan.faults.map(({ at }) => at))
+    const times = fc
+      .sample(plans(short, { faults }), 20)
+      .flatMap((plan) => plan.faults.map(({ at }) => at))
     expect(Math.max(...times)).toBeLessThan(ms(5))
   })
 })
@@ -90,7 +96,8 @@ it('the faults of a swarm scenario fit the parameters of their plan', () => {
   const drawn = fc.sample(plans(swarm), 30)
   expect(new Set(drawn.map(({ parameters }) => parameters!.servers))).toEqual(new Set([1, 5]))
   for (const plan of drawn) {
-    for (const { fault } of plan.faults) expect(fault).toEqual(crash(`n${plan.parameters!.servers}`))
+    for (const { fault } of plan.faults)
+      expect(fault).toEqual(crash(`n${plan.parameters!.servers}`))
     expect(simulate(swarm, { plan }).verdict).toBe('passed')
   }
 })

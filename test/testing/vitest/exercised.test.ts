@@ -36,5 +36,7 @@ it('a typo lists the nearest names, with .not as without', () => {
   const nearest =
     /^Expected .*, got 'a client hold the lock'\. The nearest: 'a client holds the lock', 'nobody holds the lock'/
   expect(messageOf(() => expect(run).toHaveExercised('a client hold the lock'))).toMatch(nearest)
-  expect(messageOf(() => expect(run).not.toHaveExercised('a client hold the lock'))).toMatch(nearest)
+  expect(messageOf(() => expect(run).not.toHaveExercised('a client hold the lock'))).toMatch(
+    nearest,
+  )
 })

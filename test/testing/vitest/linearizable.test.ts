@@ -68,7 +68,14 @@ it('a run whose client read what it had overwritten is not, and is explained', a
 })
 
 const history: History<RegisterInput, string | null> = [
-  { process: 'c1', input: { f: 'write', value: 'a' }, outcome: 'ok', output: null, invoked: 0, returned: 1 },
+  {
+    process: 'c1',
+    input: { f: 'write', value: 'a' },
+    outcome: 'ok',
+    output: null,
+    invoked: 0,
+    returned: 1,
+  },
   { process: 'c2', input: { f: 'read' }, outcome: 'ok', output: null, invoked: 2, returned: 3 },
 ]
 
@@ -83,5 +90,7 @@ it('a plain history can be checked', () => {
 })
 
 it('a value that is not a history is refused', () => {
-  expect(messageOf(() => expect('read').toBeLinearizable(register()))).toMatch(/^Expected a run or a history/)
+  expect(messageOf(() => expect('read').toBeLinearizable(register()))).toMatch(
+    /^Expected a run or a history/,
+  )
 })

@@ -22,7 +22,11 @@ const leaky = defineNode<{ count: number }, { type: 'x' }, Record<never, never>,
     },
   },
 })
-const leaking = scenario({ title: 'State leaks from run to run', nodes: cluster(1, leaky()), until: ms(9) })
+const leaking = scenario({
+  title: 'State leaks from run to run',
+  nodes: cluster(1, leaky()),
+  until: ms(9),
+})
 
 it("a run draws its seed from a test's random source, and that seed reproduces it", () => {
   const taken = simulate(lock, { seed: new Random('a test') })
@@ -40,8 +44,12 @@ it('a run replays identically, and so does a scenario with a seed or a plan', ()
 
 it('state that leaks between runs is detected, with the first divergence', () => {
   const text = messageOf(() => expect({ scenario: leaking, seed: 1 }).toReplayIdentically())
-  expect(text).toMatch(/^Expected the same run again, with the hash \w{16} of the first run, got:\n/)
-  expect(text).toMatch(/ plain, which differs\n.* immutable, which differs\n.* recorded, which differs\n/)
+  expect(text).toMatch(
+    /^Expected the same run again, with the hash \w{16} of the first run, got:\n/,
+  )
+  expect(text).toMatch(
+    / plain, which differs\n.* immutable, which differs\n.* recorded, which differs\n/,
+  )
   expect(text).toMatch(/After \d shared events?, another time: .*wake/)
   expect({ scenario: leaking, seed: 1 }).not.toReplayIdentically()
 })

@@ -15,7 +15,9 @@ import { simulate } from '../../../src/simulation/simulate.ts'
 import lock, { client, lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
 import { messageOf, withoutTokens } from './message-of.ts'
 
-const failure = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 20, budget: seconds(60) }))
+const failure = messageOf(() =>
+  expect(lock).toUphold(mutualExclusion, { seeds: 20, budget: seconds(60) }),
+)
 const token = /replay (lc1_\S+)/.exec(failure)![1]!
 
 describe('a scenario', () => {
@@ -30,7 +32,9 @@ describe('a scenario', () => {
 
   it('that is broken does not uphold it', () => {
     expect(lock).not.toUphold(mutualExclusion)
-    expect(messageOf(() => expect(persistentLock).not.toUphold(mutualExclusion, { seeds: 9 }))).toBe(
+    expect(
+      messageOf(() => expect(persistentLock).not.toUphold(mutualExclusion, { seeds: 9 })),
+    ).toBe(
       "Expected some of 9 seeds of 'A lock server that remembers lends the lock once' to violate 'mutual exclusion', but all uphold it.",
     )
   })
@@ -43,7 +47,9 @@ describe('a scenario', () => {
   })
 
   it('does not pass a property that no seed exercised', () => {
-    const idle = defineNode<{ on: boolean }, { type: 'x' }>('idle', { initial: () => ({ on: false }) })
+    const idle = defineNode<{ on: boolean }, { type: 'x' }>('idle', {
+      initial: () => ({ on: false }),
+    })
     const quiet = scenario({ title: 'Nobody comes', nodes: cluster(2, idle()), until: ms(1) })
     const never = { ...mutualExclusion, name: 'never asked', kinds: [] }
     expect(messageOf(() => expect(quiet).toUphold(never, { seeds: 3 }))).toBe(
@@ -59,15 +65,18 @@ describe('a scenario', () => {
   })
 
   it('whose handler throws does not uphold anything', () => {
-    const faulty = defineNode<{ on: boolean }, { type: 'x' }, Record<never, never>, 'wake'>('faulty', {
-      initial: () => ({ on: false }),
-      boot: (_state, ctx) => ctx.after(ms(1), 'wake'),
-      timeout: {
-        wake() {
-          throw new Error('asleep')
+    const faulty = defineNode<{ on: boolean }, { type: 'x' }, Record<never, never>, 'wake'>(
+      'faulty',
+      {
+        initial: () => ({ on: false }),
+        boot: (_state, ctx) => ctx.after(ms(1), 'wake'),
+        timeout: {
+          wake() {
+            throw new Error('asleep')
+          },
         },
       },
-    })
+    )
     const off = always('off', faulty, (nodes) => nodes.every(({ on }) => !on))
     const world = scenario({ title: 'It throws', nodes: cluster(2, faulty()), until: ms(9) })
     expect(messageOf(() => expect(world).toUphold(off, { seeds: 2 }))).toMatch(
@@ -100,7 +109,9 @@ describe('a run', () => {
 
   it('that was cut before its end is undecided', () => {
     const run = simulate(persistentLock, { seed: 1, until: ms(20) })
-    expect(messageOf(() => expect(run).toUphold(mutualExclusion))).toMatch(/^The run could not be decided/)
+    expect(messageOf(() => expect(run).toUphold(mutualExclusion))).toMatch(
+      /^The run could not be decided/,
+    )
   })
 
   it('is explained only when the message is read, because fast-check tries many failing runs', () => {
@@ -132,7 +143,9 @@ describe('a saved failure', () => {
   })
 
   it('that is fixed is reported as such with .not', () => {
-    expect(messageOf(() => expect(persistentLock).not.toUphold('mutual exclusion', { token }))).toBe(
+    expect(
+      messageOf(() => expect(persistentLock).not.toUphold('mutual exclusion', { token })),
+    ).toBe(
       "Expected the saved run to violate 'mutual exclusion' still, but the property holds in it now.",
     )
   })
@@ -156,9 +169,9 @@ describe('the corpus', () => {
   }
 
   it('saves a new failure, shrunk, on request', () => {
-    expect(messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file }))).not.toContain(
-      corpus,
-    )
+    expect(
+      messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file })),
+    ).not.toContain(corpus)
     expect(readCorpus(corpus).saved).toEqual([])
     const text = messageOf(() =>
       expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file, save: true }),
@@ -184,7 +197,8 @@ describe('the corpus', () => {
 
   it('never skips a saved failure silently', () => {
     const fits = readFileSync(path(), 'utf8')
-    const upheld = () => expect(persistentLock).toUphold(mutualExclusion, { seeds: 1, corpus, file })
+    const upheld = () =>
+      expect(persistentLock).toUphold(mutualExclusion, { seeds: 1, corpus, file })
     writeFileSync(path(), fits.replaceAll('"server"', '"waiter"'))
     expect(messageOf(upheld)).toMatch(
       /^The saved failure .* cannot be replayed: Expected .*'waiter'[\s\S]*corpus prune$/,
@@ -198,26 +212,36 @@ describe('the corpus', () => {
   it('refuses to save a failure of a property that the scenario does not declare', () => {
     const other = always('other', client, () => false)
     const saving = () => expect(lock).toUphold(other, { save: true, corpus, file })
-    expect(messageOf(saving)).toMatch(/^Expected a property that 'A lock server .*' lists under holds/)
+    expect(messageOf(saving)).toMatch(
+      /^Expected a property that 'A lock server .*' lists under holds/,
+    )
   })
 
   it('refuses to save a failure of a scenario that has no file', () => {
     const unnamed = { ...lock, title: 'In no file' }
-    expect(messageOf(() => expect(unnamed).toUphold(mutualExclusion, { save: true, corpus }))).toMatch(
-      /^Expected the name of a file that exports 'In no file' by default/,
-    )
+    expect(
+      messageOf(() => expect(unnamed).toUphold(mutualExclusion, { save: true, corpus })),
+    ).toMatch(/^Expected the name of a file that exports 'In no file' by default/)
   })
 })
 
 describe('invalid use', () => {
   it.each([
-    ['a mistyped name', () => expect(lock).toUphold('mutual exlcusion'), /Did you mean 'mutual exclusion'\?/],
+    [
+      'a mistyped name',
+      () => expect(lock).toUphold('mutual exlcusion'),
+      /Did you mean 'mutual exclusion'\?/,
+    ],
     [
       'a sometimes',
       () => expect(lock).toUphold(lockIsHeld),
       /write toHaveExercised\('a client holds the lock'\)/,
     ],
-    ['neither run nor scenario', () => expect(7).toUphold(mutualExclusion), /^Expected a run or a scenario/],
+    [
+      'neither run nor scenario',
+      () => expect(7).toUphold(mutualExclusion),
+      /^Expected a run or a scenario/,
+    ],
     [
       'a copy of a run',
       () => expect({ ...simulate(lock, { seed: 1 }) }).toUphold(mutualExclusion),
@@ -250,7 +274,9 @@ describe('a distribution', () => {
     expect(world).toUphold(mean('near 100', 'value', { near: 100 }), { seeds: 30 })
     expect(world).not.toUphold(mean('below 50', 'value', { below: 50 }), { seeds: 30 })
     expect(
-      messageOf(() => expect(world).toUphold(mean('below 50', 'value', { below: 50 }), { seeds: 30 })),
+      messageOf(() =>
+        expect(world).toUphold(mean('below 50', 'value', { below: 50 }), { seeds: 30 }),
+      ),
     ).toMatch(
       /^Expected 'below 50' to hold over 30 seeds, but the mean of 'value' is \d+\.?\d* ± .*, expected below 50\.$/,
     )

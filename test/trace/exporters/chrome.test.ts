@@ -79,7 +79,12 @@ it.each([3, 600])('with no latency, no arrow of %i hops ends before it starts', 
     timeout: { late: (_state, ctx) => ctx.send('b', { type: 'ping', left: 0 }) },
   })
   const all = { a: node({}), b: node({}), c: node({}) }
-  const instant = scenario({ title: 'No latency', nodes: all, network: { latency: constant(0) }, until: 9 })
+  const instant = scenario({
+    title: 'No latency',
+    nodes: all,
+    network: { latency: constant(0) },
+    until: 9,
+  })
   const { trace: recorded } = simulate(instant, { seed: 1, record: true })
   const entries: Entry[] = JSON.parse(
     [...chromeTrace(recorded!.events, Object.keys(all))].join(''),

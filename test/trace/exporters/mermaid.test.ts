@@ -20,7 +20,9 @@ async function read(lines: Iterable<string>) {
   const nameOf = (type: number) => Object.keys(kinds).find((name) => kinds[name] === type)
   return {
     actors: [...getActors.call(db).values()].map(({ description }) => description),
-    messages: getMessages.call(db).map(({ type, ...message }) => ({ ...message, type: nameOf(type) })),
+    messages: getMessages
+      .call(db)
+      .map(({ type, ...message }) => ({ ...message, type: nameOf(type) })),
   }
 }
 
@@ -48,7 +50,9 @@ it("a run that is too long is reduced to the violation's causes, the faults and 
   const [, shown, all] = /: (\d+) of (\d+) events: /.exec(lines[nodes.length + 1]!)!
   expect([Number(shown), Number(all)]).toEqual([lines.length - nodes.length - 2, events.length])
   const faults = events.filter(({ kind }) => kind === 'fault')
-  expect(lines.filter((line) => line.includes(' ✂ ') && !line.includes('over:'))).toHaveLength(faults.length)
+  expect(lines.filter((line) => line.includes(' ✂ ') && !line.includes('over:'))).toHaveLength(
+    faults.length,
+  )
   expect(lines.at(-1)).toContain(formatTime(events.at(-1)!.at))
 })
 

@@ -1,17 +1,25 @@
 /**
- * What the Trace Event Format asks of each kind of entry that we write ("Trace Event Format", Google, 2016: "Event
- * Descriptions", "Complete Events", "Flow Events", "Metadata Events"; docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU).
+ * What the Trace Event Format asks of each kind of entry that we write ("Trace Event Format",
+ * Google, 2016: "Event Descriptions", "Complete Events", "Flow Events", "Metadata Events";
+ * docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU).
  */
 const string = (value: unknown) => typeof value === 'string'
 const integer = (value: unknown) => Number.isInteger(value)
 /** Microseconds; fractions are allowed there, and not made by us. */
 const time = (value: unknown) => Number.isFinite(value) && (value as number) >= 0
-const object = (value: unknown) => typeof value === 'object' && value !== null && !Array.isArray(value)
+const object = (value: unknown) =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 type Fields = Readonly<Record<string, (value: unknown) => boolean>>
 
 const everywhere: Fields = { ph: string, name: string, pid: integer, tid: integer }
-const metadata = ['process_name', 'process_labels', 'process_sort_index', 'thread_name', 'thread_sort_index']
+const metadata = [
+  'process_name',
+  'process_labels',
+  'process_sort_index',
+  'thread_name',
+  'thread_sort_index',
+]
 
 /** The fields of each phase. All are required except `args`. */
 const phases: Readonly<Record<string, Fields>> = {

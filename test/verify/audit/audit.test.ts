@@ -40,7 +40,9 @@ function expectViolated(subject, options = {}) {
   return verification
 }
 
-/** Collects a key from each sender in the order of arrival, and then calls `close` in a later step. */
+/**
+ * Collects a key from each sender in the order of arrival, and then calls `close` in a later step.
+ */
 const collector = (count, close = () => {}, add = (state, from) => (state.seen[from] = true)) =>
   defineNode('collector', {
     initial: () => ({ seen: {}, count: 0, result: null }),
@@ -95,7 +97,9 @@ describe('a search in which the order of keys matters', () => {
     it.each(['breadth', 'depth', 'deepening'])('in the order %s', (order) => {
       const kind = collector(2, (state) => (state.result = Object.keys(state.seen)[0]))
       const holds = [always('not first', kind, ([{ result }]) => result !== first)]
-      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds }), { order })
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds }), {
+        order,
+      })
     })
 
     const isFine = ({ seen, count }) => count < 2 || Object.keys(seen)[0] !== first
@@ -114,7 +118,9 @@ describe('a search in which the order of keys matters', () => {
       ],
     ])('where only a property made by %s reads the order', (_name, property) => {
       const kind = collector(2)
-      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds: [property(kind)] }))
+      expectViolated(
+        createScenario({ nodes: { ...offers(2), collector: kind() }, holds: [property(kind)] }),
+      )
     })
 
     it('where the order travels in a message', () => {
@@ -127,7 +133,9 @@ describe('a search in which the order of keys matters', () => {
         on: { list: (state, { seen }) => (state.result = Object.keys(seen)[0]) },
       })
       const holds = [always('not first', judge, ([{ result }]) => result !== first)]
-      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }))
+      expectViolated(
+        createScenario({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }),
+      )
     })
 
     it.each([
@@ -135,29 +143,39 @@ describe('a search in which the order of keys matters', () => {
       ['in an array', (seen) => [seen], ([seen]) => seen],
       ['in a Map', (seen) => new Map([[1, seen]]), (map) => map.get(1)],
       ['in a Set', (seen) => new Set([seen]), ([seen]) => seen],
-    ])('where the sender passes on the record %s without listing its keys', (_how, pack, unpack) => {
-      const kind = collector(2, (state, _message, ctx) => {
-        ctx.send('judge', { type: 'list', content: pack(state.seen) })
-        state.seen = {}
-      })
-      const judge = defineNode('judge', {
-        initial: () => ({ result: null }),
-        on: { list: (state, { content }) => (state.result = Object.keys(unpack(content))[0]) },
-      })
-      const holds = [always('not first', judge, ([{ result }]) => result !== first)]
-      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }))
-    })
+    ])(
+      'where the sender passes on the record %s without listing its keys',
+      (_how, pack, unpack) => {
+        const kind = collector(2, (state, _message, ctx) => {
+          ctx.send('judge', { type: 'list', content: pack(state.seen) })
+          state.seen = {}
+        })
+        const judge = defineNode('judge', {
+          initial: () => ({ result: null }),
+          on: { list: (state, { content }) => (state.result = Object.keys(unpack(content))[0]) },
+        })
+        const holds = [always('not first', judge, ([{ result }]) => result !== first)]
+        expectViolated(
+          createScenario({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }),
+        )
+      },
+    )
 
     it('where only a guard reads the order in a message', () => {
       const kind = collector(2, (state, _message, ctx) => {
         ctx.send('judge', { type: 'list', seen: state.seen })
         state.seen = {}
       })
-      const judge = defineNode('judge', { initial: () => ({ got: 0 }), on: { list: (state) => state.got++ } })
+      const judge = defineNode('judge', {
+        initial: () => ({ got: 0 }),
+        on: { list: (state) => state.got++ },
+      })
       const holds = [always('nothing admitted', judge, ([{ got }]) => got === 0)]
       const receives = { judge: (_state, { seen }) => Object.keys(seen)[0] === first }
       const nodes = { ...offers(2), collector: kind(), judge: judge() }
-      expect(verify(createScenario({ nodes, holds, verify: { receives } })).verdict).toBe('violated')
+      expect(verify(createScenario({ nodes, holds, verify: { receives } })).verdict).toBe(
+        'violated',
+      )
     })
 
     it.each([2, 3])(
@@ -168,7 +186,10 @@ describe('a search in which the order of keys matters', () => {
         const order = (first === 'n1' ? ids : ids.toReversed()).join()
         const holds = [always('not that order', kind, ([{ result }]) => result !== order)]
         const subject = createScenario({ nodes: { ...offers(depth), collector: kind() }, holds })
-        expect(resume(subject, depth)).toMatchObject({ verdict: 'violated', violations: [{ replays: true }] })
+        expect(resume(subject, depth)).toMatchObject({
+          verdict: 'violated',
+          violations: [{ replays: true }],
+        })
       },
     )
   })
@@ -179,32 +200,37 @@ describe('a search in which the order of keys matters', () => {
       const kind = collector(5, (state) => (state.result = Object.keys(state.seen)[position]))
       for (const key of ['n1', 'n5']) {
         const holds = [always('not there', kind, ([{ result }]) => result !== key)]
-        expect(verify(createScenario({ nodes: { ...offers(5), collector: kind() }, holds })).verdict).toBe(
-          'violated',
-        )
+        expect(
+          verify(createScenario({ nodes: { ...offers(5), collector: kind() }, holds })).verdict,
+        ).toBe('violated')
       }
     },
   )
 
-  it.each(['n4,n3,n2,n1', 'n3,n1,n4,n2'])('finds %s if only one of two threads lists keys', (order) => {
-    const kind = collector(4, (state) => (state.result = Object.keys(state.seen).join()))
-    const holds = [always('not that order', kind, ([{ result }]) => result !== order)]
-    const shards = new Shards(
-      2,
-      createScenario({ nodes: { ...offers(4), collector: kind() }, holds }),
-      {},
-      {},
-      [],
-    )
-    shards.levels.statesPerRound = 1
-    shards.run(shards.levels.rounds())
-    expect(shards.conclude().verdict).toBe('violated')
-  })
+  it.each(['n4,n3,n2,n1', 'n3,n1,n4,n2'])(
+    'finds %s if only one of two threads lists keys',
+    (order) => {
+      const kind = collector(4, (state) => (state.result = Object.keys(state.seen).join()))
+      const holds = [always('not that order', kind, ([{ result }]) => result !== order)]
+      const shards = new Shards(
+        2,
+        createScenario({ nodes: { ...offers(4), collector: kind() }, holds }),
+        {},
+        {},
+        [],
+      )
+      shards.levels.statesPerRound = 1
+      shards.run(shards.levels.rounds())
+      expect(shards.conclude().verdict).toBe('violated')
+    },
+  )
 
   it.each(['n2,n4,n1,n5,n3', 'n4,n5,n2,n3,n1'])('finds the one order %s among 120', (order) => {
     const kind = collector(5, (state) => (state.result = Object.keys(state.seen).join()))
     const holds = [always('another order', kind, ([{ result }]) => result !== order)]
-    expect(verify(createScenario({ nodes: { ...offers(5), collector: kind() }, holds }))).toMatchObject({
+    expect(
+      verify(createScenario({ nodes: { ...offers(5), collector: kind() }, holds })),
+    ).toMatchObject({
       verdict: 'violated',
       violations: [{ replays: true }],
     })
@@ -256,7 +282,9 @@ describe('a search in which the order of keys matters', () => {
   it('states its assumption if a large search was resumed', { tags: 'long' }, () => {
     const kind = collector(14, undefined, () => {})
     const holds = [always('few', kind, ([{ count }]) => count <= 14)]
-    expect(resume(createScenario({ nodes: { ...offers(14), collector: kind() }, holds }), 2)).toMatchObject({
+    expect(
+      resume(createScenario({ nodes: { ...offers(14), collector: kind() }, holds }), 2),
+    ).toMatchObject({
       verdict: 'verified',
       assumptions: [expect.stringContaining('before the checkpoint')],
     })
@@ -273,7 +301,10 @@ describe('a search in which the order of keys matters', () => {
       expect(shards.sizes.filter((size) => size > 0).length).toBeGreaterThan(1)
       return shards.conclude()
     }
-    expect(search((keys) => keys[1])).toMatchObject({ verdict: 'violated', violations: [{ replays: true }] })
+    expect(search((keys) => keys[1])).toMatchObject({
+      verdict: 'violated',
+      violations: [{ replays: true }],
+    })
     expect(search((keys) => keys.sort()[1])).toMatchObject({ verdict: 'verified', states: 17 })
   })
 
@@ -294,7 +325,9 @@ describe('a search in which the order of keys matters', () => {
     }
     // Once in the search and once under the probe; a few more for samples and for sharing.
     expect(runsPerStep(() => {})).toBeLessThan(2.5)
-    expect(runsPerStep((state) => (state.result = Object.keys(state.seen).length))).toBeGreaterThan(3)
+    expect(runsPerStep((state) => (state.result = Object.keys(state.seen).length))).toBeGreaterThan(
+      3,
+    )
   })
 
   it('distinguishes an undefined field from an absent one', () => {
@@ -311,7 +344,9 @@ describe('a search in which the order of keys matters', () => {
 
   it('verifies a protocol that is correct in every order, and says that it searched twice', () => {
     const kind = collector(2, (state) => (state.result = Object.keys(state.seen)[0]))
-    const holds = [always('an offer wins', kind, ([{ result, seen }]) => result === null || result in seen)]
+    const holds = [
+      always('an offer wins', kind, ([{ result, seen }]) => result === null || result in seen),
+    ]
     const { verdict, repeated } = verify(
       createScenario({ nodes: { ...offers(2), collector: kind() }, holds }),
     )
@@ -321,8 +356,12 @@ describe('a search in which the order of keys matters', () => {
 
   it('merges the orders where nothing depends on them', () => {
     const kind = collector(3, (state) => (state.result = Object.keys(state.seen).sort()[0]))
-    const holds = [always('the least wins', kind, ([{ result }]) => result === null || result === 'n1')]
-    const verification = verify(createScenario({ nodes: { ...offers(3), collector: kind() }, holds }))
+    const holds = [
+      always('the least wins', kind, ([{ result }]) => result === null || result === 'n1'),
+    ]
+    const verification = verify(
+      createScenario({ nodes: { ...offers(3), collector: kind() }, holds }),
+    )
     // One state for each subset of the offers, and one after `close`.
     expect(verification).toMatchObject({ verdict: 'verified', states: 9 })
     expect(verification.repeated).toBeUndefined()
@@ -331,7 +370,9 @@ describe('a search in which the order of keys matters', () => {
 
 describe('the layout of a value', () => {
   it('says which record has an undefined field', () => {
-    expect(describeLayout({ a: { b: undefined } })).not.toBe(describeLayout({ a: {}, b: undefined }))
+    expect(describeLayout({ a: { b: undefined } })).not.toBe(
+      describeLayout({ a: {}, b: undefined }),
+    )
   })
 })
 
@@ -363,7 +404,9 @@ describe('a search in which objects are shared', () => {
     timeout: { append: (state, ctx) => state.list.push(ctx.self) },
   })
   const source = (boot) => defineNode('source', { initial: () => ({ list: [] }), boot })()
-  const ownOnly = always('own entries only', appender, (all) => all.every(({ list }) => list.length <= 1))
+  const ownOnly = always('own entries only', appender, (all) =>
+    all.every(({ list }) => list.length <= 1),
+  )
 
   it.each([
     ['is broadcast', (_state, ctx) => ctx.broadcast({ type: 'list', list: [] }, ['n1', 'n2'])],
@@ -378,7 +421,10 @@ describe('a search in which objects are shared', () => {
 
   it('accepts that a node mutates a list that was made for it, unless that can arrive twice', () => {
     const boot = (_state, ctx) => ctx.send('n1', { type: 'list', list: [] })
-    const subject = createScenario({ nodes: { source: source(boot), n1: appender() }, holds: [ownOnly] })
+    const subject = createScenario({
+      nodes: { source: source(boot), n1: appender() },
+      holds: [ownOnly],
+    })
     expect(verify(subject).verdict).toBe('verified')
     expect(() => verify(subject, { bounds: { duplicates: 1 } })).toThrow(/which is shared/)
   })
@@ -410,7 +456,9 @@ describe('a search in which objects are shared', () => {
       },
       timeout: { append: (state, ctx) => state.list.push(ctx.self) },
     })
-    const holds = [always('own entries only', kind, (all) => all.every(({ list }) => !(list?.length > 1)))]
+    const holds = [
+      always('own entries only', kind, (all) => all.every(({ list }) => !(list?.length > 1))),
+    ]
     expect(() => verify(createScenario({ nodes: cluster(2, kind({ list: [] })), holds }))).toThrow(
       /which is shared/,
     )
@@ -429,7 +477,9 @@ describe('a search in which objects are shared', () => {
       },
     })
     const holds = [always('one holder', kind, (all) => all.filter((one) => one.holds).length <= 1)]
-    expect(() => verify(createScenario({ nodes: cluster(2, kind()), holds }))).toThrow(/module variable/)
+    expect(() => verify(createScenario({ nodes: cluster(2, kind()), holds }))).toThrow(
+      /module variable/,
+    )
   })
 
   const idle = { name: 'idle' }
@@ -470,7 +520,10 @@ it('with healAt 0, requires a goal only once, as a run does', () => {
   const kind = collector(1, (state) => state.count++)
   const holds = [eventually('in passing', kind, ([{ count }]) => count === 1)]
   const subject = createScenario({ nodes: { ...offers(1), collector: kind() }, healAt: 0, holds })
-  expect([simulate(subject, { seed: 1 }).verdict, verify(subject).verdict]).toEqual(['passed', 'verified'])
+  expect([simulate(subject, { seed: 1 }).verdict, verify(subject).verdict]).toEqual([
+    'passed',
+    'verified',
+  ])
 })
 
 it('reports the assumption if it drops a third copy of a self-addressed message', () => {
@@ -520,7 +573,10 @@ describe.each(['c1', 'c2'])('a search under a symmetry that singles out %s', (id
   const isFine = ({ isGranted }, node) => !isGranted || node.id !== id
 
   it.each([
-    ['always', always('fine', client, (states, nodes) => states.every((one, at) => isFine(one, nodes[at])))],
+    [
+      'always',
+      always('fine', client, (states, nodes) => states.every((one, at) => isFine(one, nodes[at]))),
+    ],
     [
       'alwaysStep',
       alwaysStep(

@@ -82,7 +82,12 @@ interface Door {
 const door = defineNode<
   Door,
   { readonly type: 'go' },
-  { readonly tells?: string; readonly opens?: true; readonly spins?: true; readonly repeats?: true },
+  {
+    readonly tells?: string
+    readonly opens?: true
+    readonly spins?: true
+    readonly repeats?: true
+  },
   'open' | 'spin' | 'tell'
 >('door', {
   initial: () => ({ isOpen: false, hasGone: false }),
@@ -188,15 +193,26 @@ function findLasso(
   })
   const [{ steps, cycle, replays, depth }] = verify(model).violations as [Counterexample]
   expect(replays).toBe(true)
-  const names = steps.filter(({ type }) => type !== 'begin').map(({ timer }) => timer!.replace('go\n', ''))
-  return { stem: names.slice(0, cycle! - steps.length), cycle: names.slice(cycle! - steps.length), depth }
+  const names = steps
+    .filter(({ type }) => type !== 'begin')
+    .map(({ timer }) => timer!.replace('go\n', ''))
+  return {
+    stem: names.slice(0, cycle! - steps.length),
+    cycle: names.slice(cycle! - steps.length),
+    depth,
+  }
 }
 
 type DoorOptions = Parameters<typeof door>[0]
 
 type DoorBounds = VerifyBounds<'n1' | 'n2', { readonly n1: Door; readonly n2: Door }>
 
-function doors(n1: DoorOptions, n2: DoorOptions, bounds: DoorBounds = {}, parts: { healAt?: number } = {}) {
+function doors(
+  n1: DoorOptions,
+  n2: DoorOptions,
+  bounds: DoorBounds = {},
+  parts: { healAt?: number } = {},
+) {
   return scenario({
     title: 'Doors',
     nodes: { n1: door(n1), n2: door(n2) },
@@ -231,8 +247,9 @@ describe('a liveness property', () => {
     // The plan runs the cycle three times.
     const { stats } = simulate(model, { plan: violation!.plan })
     expect(stats.timeouts).toBe(
-      [...steps, ...steps.slice(cycle!), ...steps.slice(cycle!)].filter(({ type }) => type === 'timeout')
-        .length,
+      [...steps, ...steps.slice(cycle!), ...steps.slice(cycle!)].filter(
+        ({ type }) => type === 'timeout',
+      ).length,
     )
   })
 
@@ -262,7 +279,9 @@ describe('a liveness property', () => {
     expect(verdict).toBe('violated')
     expect(violations).toMatchObject([{ depth: 2, cycle: null, replays: true }])
     // A message that stays in the network is delivered again when it is needed.
-    expect(verify(doors({ tells: 'n2' }, { opens: true }, { network: 'set' })).verdict).toBe('verified')
+    expect(verify(doors({ tells: 'n2' }, { opens: true }, { network: 'set' })).verdict).toBe(
+      'verified',
+    )
   })
 
   it('is violated if the message is lost or reaches a crashed node', () => {
@@ -304,7 +323,9 @@ describe('a liveness property', () => {
 
   it('is decided if a bound blocks only steps that need not happen', () => {
     // n2 receives the message even if n1 stops spinning.
-    expect(verify(doors({ tells: 'n2', spins: true }, {}, { timeouts: 1 })).verdict).toBe('verified')
+    expect(verify(doors({ tells: 'n2', spins: true }, {}, { timeouts: 1 })).verdict).toBe(
+      'verified',
+    )
   })
 
   it('may hold only before the last fault, unless the scenario heals', () => {
@@ -329,12 +350,24 @@ describe('a liveness property', () => {
     const model = tokenRing({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] })
     const declared: Scenario = { ...model, holds: [], violates: model.holds }
     expect(verify(declared)).toMatchObject({ verdict: 'shown', notShown: [] })
-    const never: Scenario = { ...tokenRing({ n1: ['n2'], n2: ['n1'] }), holds: [], violates: model.holds }
-    expect(verify(never)).toMatchObject({ verdict: 'violated', notShown: ['everyone has had the token'] })
+    const never: Scenario = {
+      ...tokenRing({ n1: ['n2'], n2: ['n1'] }),
+      holds: [],
+      violates: model.holds,
+    }
+    expect(verify(never)).toMatchObject({
+      verdict: 'violated',
+      notShown: ['everyone has had the token'],
+    })
   })
 
   it('is violated if it fails from just one initial state', () => {
-    const lamp = defineNode<{ broken: boolean; lit: boolean }, never, Record<never, never>, 'light'>('lamp', {
+    const lamp = defineNode<
+      { broken: boolean; lit: boolean },
+      never,
+      Record<never, never>,
+      'light'
+    >('lamp', {
       initial: () => ({ broken: false, lit: false }),
       boot: (_state, ctx) => ctx.after(ms(1), 'light'),
       timeout: {
@@ -396,7 +429,8 @@ describe('a liveness property', () => {
           // It may hold at the start and, in a scenario that heals, anywhere before the cycle.
           if (heals ? index >= (cycle ?? steps.length) : !isInitialStretch)
             expect(isReached(walk, sum)).toBe(false)
-          if (cycle !== null && index >= cycle!) along.push({ ...glance(walk), taken: formatStep(step) })
+          if (cycle !== null && index >= cycle!)
+            along.push({ ...glance(walk), taken: formatStep(step) })
           const choice = walk.choices.findIndex((one) => formatStep(one) === formatStep(step))
           expect(walk.take(choice)).toBe(true)
         }
@@ -433,7 +467,16 @@ describe('a liveness property', () => {
   })
 
   it("has the shortest cycle, even if the cycle from the component's entry is longer", () => {
-    const ways = { a: ['b'], b: ['c', 'f'], c: ['b', 'd'], d: ['e'], e: ['a'], f: ['g'], g: ['h'], h: ['b'] }
+    const ways = {
+      a: ['b'],
+      b: ['c', 'f'],
+      c: ['b', 'd'],
+      d: ['e'],
+      e: ['a'],
+      f: ['g'],
+      g: ['h'],
+      h: ['b'],
+    }
     expect(findLasso(ways)).toEqual({ stem: ['b'], cycle: ['c', 'b'], depth: 3 })
     // Of two lassos of equal length, the one with the shorter cycle wins.
     const square = { a: ['b'], b: ['c'], c: ['d'], d: ['a', 'c'] }
@@ -461,7 +504,9 @@ describe('a liveness property', () => {
     const isHome = eventually('comes home', walker, ([one]) => one!.at === 'home')
     // Between two messages it can go.
     const telling = door({ tells: 'n2', repeats: true })
-    expect(model(telling, walker({ ways: { a: ['home'], home: [] } }), isHome).verdict).toBe('verified')
+    expect(model(telling, walker({ ways: { a: ['home'], home: [] } }), isHome).verdict).toBe(
+      'verified',
+    )
     const isOpen = eventually('all are open', door, (all) => all.every((one) => one.isOpen))
     expect(model(door({ spins: true }), door({ opens: true }), isOpen)).toMatchObject({
       verdict: 'undecided',
@@ -492,12 +537,21 @@ describe('a liveness property', () => {
           fc.pre(depth <= 5)
           const length = { steps: depth, cycle: cycle === null ? 0 : steps.length - cycle! }
           expect(length).toEqual(shortest(depth))
-          seen.add(`${type === 'reach' ? '' : 'lasting '}${length.steps - length.cycle} and ${length.cycle}`)
+          seen.add(
+            `${type === 'reach' ? '' : 'lasting '}${length.steps - length.cycle} and ${length.cycle}`,
+          )
         },
       ),
       { numRuns: cases(900, 250) },
     )
-    const lengths = ['0 and 0', '3 and 0', 'lasting 3 and 0', '1 and 2', '2 and 2', 'lasting 2 and 2']
+    const lengths = [
+      '0 and 0',
+      '3 and 0',
+      'lasting 3 and 0',
+      '1 and 2',
+      '2 and 2',
+      'lasting 2 and 2',
+    ]
     // The last two are rare.
     for (const length of lengths.slice(0, cases(6, 4))) expect(seen).toContain(length)
   })
@@ -507,8 +561,14 @@ describe('a liveness property', () => {
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
         const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
         const [broad, ...others] = (['breadth', 'depth', 'deepening'] as const).map((order) => {
-          const { verdict, exhausted, violations } = verify(model, { order, bounds: { states: 500 } })
-          const lengths = violations.map(({ depth, steps, cycle }) => [depth, steps.length - (cycle ?? 0)])
+          const { verdict, exhausted, violations } = verify(model, {
+            order,
+            bounds: { states: 500 },
+          })
+          const lengths = violations.map(({ depth, steps, cycle }) => [
+            depth,
+            steps.length - (cycle ?? 0),
+          ])
           return { verdict, exhausted, lengths }
         })
         fc.pre(broad!.exhausted === null)

@@ -81,7 +81,9 @@ describe('the search orders', () => {
         const { verdict, violations } = search('breadth')
         fc.pre(verdict === 'violated')
         const [shortest] = violations
-        expect(search('deepening').violations).toMatchObject([{ depth: shortest!.depth, replays: true }])
+        expect(search('deepening').violations).toMatchObject([
+          { depth: shortest!.depth, replays: true },
+        ])
         const deep = search('depth')
         expect(deep).toMatchObject({ verdict: 'violated', violations: [{ replays: true }] })
         expect(deep.violations[0]!.depth).toBeGreaterThanOrEqual(shortest!.depth)
@@ -95,17 +97,24 @@ describe('the search orders', () => {
 
   it('shorten a depth-first trace under a depth bound, and report the shorter length', () => {
     fc.assert(
-      fc.property(randomProtocol, fc.nat(3), fc.integer({ min: 1, max: 9 }), (protocol, sum, depth) => {
-        const model = createScenario(protocol, { holds: [modesOtherThan(sum)] })
-        const breadthFirst = verify(model, { bounds: { depth } })
-        const deep = verify(model, { bounds: { depth }, order: 'depth' })
-        expect(deep.verdict).toBe(breadthFirst.verdict)
-        for (const violation of deep.violations) {
-          expect(violation.depth).toBeLessThanOrEqual(depth)
-          expect(violation.depth).toBe(violation.steps.filter(({ type }) => type !== 'begin').length)
-          expect(violation.replays).toBe(true)
-        }
-      }),
+      fc.property(
+        randomProtocol,
+        fc.nat(3),
+        fc.integer({ min: 1, max: 9 }),
+        (protocol, sum, depth) => {
+          const model = createScenario(protocol, { holds: [modesOtherThan(sum)] })
+          const breadthFirst = verify(model, { bounds: { depth } })
+          const deep = verify(model, { bounds: { depth }, order: 'depth' })
+          expect(deep.verdict).toBe(breadthFirst.verdict)
+          for (const violation of deep.violations) {
+            expect(violation.depth).toBeLessThanOrEqual(depth)
+            expect(violation.depth).toBe(
+              violation.steps.filter(({ type }) => type !== 'begin').length,
+            )
+            expect(violation.replays).toBe(true)
+          }
+        },
+      ),
       { numRuns: cases(100) },
     )
   })
@@ -148,11 +157,17 @@ describe('random walks', () => {
 
   it('never return verified, even after visiting every state', () => {
     const walked = verify(commit(), { order: 'random' })
-    expect(walked).toMatchObject({ verdict: 'undecided', exhausted: 'walks', states: 34, walks: 1_000 })
+    expect(walked).toMatchObject({
+      verdict: 'undecided',
+      exhausted: 'walks',
+      states: 34,
+      walks: 1_000,
+    })
   })
 
   it('are drawn from the seed, and bounded in number and length', () => {
-    const walk = (seed: number) => verify(commit(), { order: 'random', seed, walks: 3, bounds: { depth: 4 } })
+    const walk = (seed: number) =>
+      verify(commit(), { order: 'random', seed, walks: 3, bounds: { depth: 4 } })
     expect(walk(1)).toEqual(walk(1))
     expect(walk(1).generated).not.toBe(walk(2).generated)
     for (const seed of [1, 2, 3, 4]) {
@@ -163,8 +178,10 @@ describe('random walks', () => {
 
   it('reach situations, and find expected violations', () => {
     const modes = modesOtherThan(0)
-    const allCommitted = sometimes('all have committed', transactionCommit({ managers: [] }), ([state]) =>
-      Object.values(state!.managers).every((manager) => manager === 'committed'),
+    const allCommitted = sometimes(
+      'all have committed',
+      transactionCommit({ managers: [] }),
+      ([state]) => Object.values(state!.managers).every((manager) => manager === 'committed'),
     )
     const walked = verify(commit({ reaches: [allCommitted] }), { order: 'random' })
     expect(walked.reached['all have committed']).toBeGreaterThanOrEqual(6)
@@ -179,7 +196,9 @@ describe('random walks', () => {
   })
 
   it('reject an invalid walk count or an unknown order', () => {
-    expect(() => verify(commit(), { walks: 0 })).toThrow(/walks \}\) to be a whole number, 1 or more/)
+    expect(() => verify(commit(), { walks: 0 })).toThrow(
+      /walks \}\) to be a whole number, 1 or more/,
+    )
     const order = 'dept' as 'depth'
     expect(() => verify(commit(), { order })).toThrow(UsageError)
     expect(() => verify(commit(), { order })).toThrow(

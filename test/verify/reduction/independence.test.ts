@@ -103,11 +103,17 @@ describe('steps classified as independent', () => {
           fc.boolean(),
           fc.nat(3),
           (protocol: RandomProtocol, picks, idle, restarts) => {
-            const collector = new SuccessorCollector(createScenario(protocol, { holds }), idle, restarts)
+            const collector = new SuccessorCollector(
+              createScenario(protocol, { holds }),
+              idle,
+              restarts,
+            )
             let current = collector.begin()
             for (const pick of picks) {
               const nexts = collector.from(current)
-              const pairs = nexts.flatMap((_a, a) => nexts.slice(0, a).map((_b, b) => [b, a] as const))
+              const pairs = nexts.flatMap((_a, a) =>
+                nexts.slice(0, a).map((_b, b) => [b, a] as const),
+              )
               const independent = pairs.filter(([a, b]) => {
                 const says = collector.taken.commute(a, b)
                 expect(collector.kept.commute(a, b)).toBe(says)
@@ -130,9 +136,17 @@ describe('steps classified as independent', () => {
         ),
         { numRuns: cases(400, holds.length === 0 ? 250 : 100) },
       )
-      const failures = ['deliver drop', 'crash deliver', 'deliver restart', 'drop timeout', 'deliver timeout']
+      const failures = [
+        'deliver drop',
+        'crash deliver',
+        'deliver restart',
+        'drop timeout',
+        'deliver timeout',
+      ]
       const kinds =
-        holds.length === 0 ? [...failures, 'drop drop', 'crash crash', 'duplicate duplicate'] : failures
+        holds.length === 0
+          ? [...failures, 'drop drop', 'crash crash', 'duplicate duplicate']
+          : failures
       for (const kind of ['deliver deliver', 'timeout timeout', ...kinds])
         expect(counts[kind], kind).toBeGreaterThan(0)
     },

@@ -1,5 +1,11 @@
 import fc from 'fast-check'
-import { type Reductions, type Scenario, type Verification, type VerifyOptions, verify } from 'lightcone'
+import {
+  type Reductions,
+  type Scenario,
+  type Verification,
+  type VerifyOptions,
+  verify,
+} from 'lightcone'
 import { expect } from 'vitest'
 
 interface SearchResult {

@@ -1,5 +1,12 @@
 import fc from 'fast-check'
-import { always, alwaysStep, linearizable, type Property, registerModel, sometimes } from 'lightcone'
+import {
+  always,
+  alwaysStep,
+  linearizable,
+  type Property,
+  registerModel,
+  sometimes,
+} from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { createMemoryProperty } from '../../../src/checkers/property.ts'
 import { Stepper } from '../../../src/verify/stepper.ts'
@@ -18,9 +25,11 @@ import { twoPhase } from '../two-phase.ts'
 import { countSavedSteps as saved } from './sleep-set-savings.ts'
 
 const table = tableNode({ rows: [], fuel: 0 })
-const sumOfModes = (states: readonly TableState[]) => states.reduce((all, { mode }) => all + mode, 0)
+const sumOfModes = (states: readonly TableState[]) =>
+  states.reduce((all, { mode }) => all + mode, 0)
 
-const modes = (sum: number) => always('not these modes', table, (states) => sumOfModes(states) !== sum)
+const modes = (sum: number) =>
+  always('not these modes', table, (states) => sumOfModes(states) !== sum)
 
 const leaves = (from: number) =>
   alwaysStep(
@@ -58,7 +67,9 @@ describe('sleep sets', () => {
       let savedInAll = 0
       fc.assert(
         fc.property(protocols, fc.nat(4), reduction, (protocol, sum, reductions) => {
-          const reaches = [sometimes('mode 2', table, (states) => states.some(({ mode }) => mode === 2))]
+          const reaches = [
+            sometimes('mode 2', table, (states) => states.some(({ mode }) => mode === 2)),
+          ]
           // An unreached target counts as a violation.
           const model = createScenario(protocol, {
             holds: properties(sum),
@@ -88,7 +99,9 @@ describe('sleep sets', () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
         const symmetry = [protocol.tables.map((_, index) => `n${index + 1}`)]
-        savedInAll += saved(createScenario(protocol, { holds: [modes(sum + 2)] }), reductions, { symmetry })
+        savedInAll += saved(createScenario(protocol, { holds: [modes(sum + 2)] }), reductions, {
+          symmetry,
+        })
       }),
       { numRuns: cases(150, 40) },
     )
@@ -100,7 +113,9 @@ describe('sleep sets', () => {
       fc.property(randomProtocol, fc.nat(4), (protocol, sum) => {
         const within = (states: Readonly<Record<string, unknown>>) =>
           sumOfModes(Object.values(states) as TableState[]) !== sum + 1
-        const initial = Object.values(new Stepper(createScenario(protocol)).states).map(({ state }) => state)
+        const initial = Object.values(new Stepper(createScenario(protocol)).states).map(
+          ({ state }) => state,
+        )
         fc.pre(sumOfModes(initial as TableState[]) !== sum + 1)
         expect(saved(createScenario(protocol), {}, { within })).toBe(0)
       }),

@@ -1,5 +1,13 @@
 import fc from 'fast-check'
-import { always, cluster, defineNode, scenario, seconds, type VisitedState, verify } from 'lightcone'
+import {
+  always,
+  cluster,
+  defineNode,
+  scenario,
+  seconds,
+  type VisitedState,
+  verify,
+} from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { cases } from '../../cases.ts'
 import { createScenario, symmetricProtocol, tableNode } from '../random-protocol.ts'
@@ -15,7 +23,10 @@ describe('symmetry', () => {
           (states) => states.reduce((all, { mode }) => all + mode, 0) !== sum + 2,
         )
         const model = createScenario(
-          { ...protocol, bounds: { ...protocol.bounds, timeouts: Math.min(1, protocol.bounds.timeouts) } },
+          {
+            ...protocol,
+            bounds: { ...protocol.bounds, timeouts: Math.min(1, protocol.bounds.timeouts) },
+          },
           { holds: [modes] },
         )
         const seen = new Set<string>()
@@ -67,7 +78,9 @@ describe('symmetry', () => {
       until: seconds(1),
       verify: { symmetry: [['n1', 'n2']] },
     })
-    expect(() => verify(model)).toThrow(/n1 is node with {"value":1} and n2 is node with {"value":2}/)
+    expect(() => verify(model)).toThrow(
+      /n1 is node with {"value":1} and n2 is node with {"value":2}/,
+    )
   })
 })
 

@@ -6,6 +6,8 @@ describe('text hashes', () => {
     const texts = Array.from({ length: 20_000 }, (_, number) => `0 true 0 [] {"value":${number}}`)
     // Among 20,000 32-bit words, 0.05 equal pairs are expected.
     for (const half of ['high', 'low'] as const)
-      expect(new Set(texts.map((text) => hashText64(text)[half])).size).toBeGreaterThan(texts.length - 3)
+      expect(new Set(texts.map((text) => hashText64(text)[half])).size).toBeGreaterThan(
+        texts.length - 3,
+      )
   })
 })

@@ -1,7 +1,7 @@
 import type { Reductions, Scenario, VerifyBounds } from 'lightcone'
 import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
-import type { Coordination, ShardReply } from '../../../src/verify/shards/protocol.ts'
 import type { LevelCoordinator, SavedLevels } from '../../../src/verify/shards/level-coordinator.ts'
+import type { Coordination, ShardReply } from '../../../src/verify/shards/protocol.ts'
 import type { SearchSnapshot } from '../../../src/verify/shards/search-snapshot.ts'
 import { createShardedSearch, type ShardedSearch } from '../../../src/verify/verify.ts'
 
@@ -22,7 +22,9 @@ export class Shards {
     parts: readonly SearchSnapshot[],
     saved?: SavedLevels,
   ) {
-    this.searches = Array.from({ length: count }, () => createShardedSearch(scenario, { bounds, reductions }))
+    this.searches = Array.from({ length: count }, () =>
+      createShardedSearch(scenario, { bounds, reductions }),
+    )
     this.levels = this.searches[0]!.levels
     const { shard } = this.searches[0]!
     if (saved === undefined) shard.begin()
@@ -40,7 +42,9 @@ export class Shards {
       commands.push(...commands.splice(0, this.rounds++ % commands.length))
       const replies: ShardReply[] = []
       for (const [index, command] of commands)
-        replies[index] = structuredClone(this.searches[index]!.shard.execute(structuredClone(command)))
+        replies[index] = structuredClone(
+          this.searches[index]!.shard.execute(structuredClone(command)),
+        )
       next = routine.next(replies)
     }
     return next.value

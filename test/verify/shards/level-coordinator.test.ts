@@ -12,23 +12,26 @@ describe('breadth-first search', () => {
         const expected = referenceSearch(protocol, 500)
         fc.pre(expected !== null)
         const snapshots: string[] = []
-        const { verdict, states, generated, unchanged, depth, ends } = verify(createScenario(protocol), {
-          reductions: { idle: false, unheard: false },
-          visit({ nodes, messages }) {
-            const names = Object.keys(nodes)
-            snapshots.push(
-              JSON.stringify({
-                nodes: Object.values(nodes).map(({ up, state }) => ({ up, state })),
-                messages: messages
-                  .map(
-                    ({ from, to, message }) =>
-                      `${names.indexOf(from)}>${names.indexOf(to)} ${(message as { type: string }).type}`,
-                  )
-                  .sort(),
-              }),
-            )
+        const { verdict, states, generated, unchanged, depth, ends } = verify(
+          createScenario(protocol),
+          {
+            reductions: { idle: false, unheard: false },
+            visit({ nodes, messages }) {
+              const names = Object.keys(nodes)
+              snapshots.push(
+                JSON.stringify({
+                  nodes: Object.values(nodes).map(({ up, state }) => ({ up, state })),
+                  messages: messages
+                    .map(
+                      ({ from, to, message }) =>
+                        `${names.indexOf(from)}>${names.indexOf(to)} ${(message as { type: string }).type}`,
+                    )
+                    .sort(),
+                }),
+              )
+            },
           },
-        })
+        )
         expect({ verdict, states, generated, unchanged, depth, ends }).toEqual({
           verdict: 'verified',
           states: expected.states,
@@ -66,14 +69,17 @@ describe('breadth-first search', () => {
           fc.pre(all.verdict !== 'undecided')
           const reduced = search(true)
           expect(reduced.verdict).toBe(all.verdict)
-          expect(reduced.violations.map(({ replays }) => replays)).toEqual(all.violations.map(() => true))
+          expect(reduced.violations.map(({ replays }) => replays)).toEqual(
+            all.violations.map(() => true),
+          )
           const [depth, shorter] = [all, reduced].map(({ violations }) => violations[0]?.depth ?? 0)
           // In a queue, removing an unhandled message takes a step.
           if (reduction === 'unheard' && protocol.bounds.network === 'ordered')
             expect(shorter).toBeLessThanOrEqual(depth!)
           else expect(shorter).toBe(depth)
           expect(reduced.states).toBeLessThanOrEqual(all.states)
-          if (all.verdict === 'verified') expect([...reduced.seen].sort()).toEqual([...all.seen].sort())
+          if (all.verdict === 'verified')
+            expect([...reduced.seen].sort()).toEqual([...all.seen].sort())
           if (reduced.states < all.states) cuts++
         }),
         { numRuns: cases(100, 50) },

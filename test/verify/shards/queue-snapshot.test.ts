@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Frontier, frontierHeader } from '../../../src/verify/order/frontier.ts'
-import { VisitedSet } from '../../../src/verify/shards/visited.ts'
 import { exportQueue, importQueues } from '../../../src/verify/shards/queue-snapshot.ts'
+import { VisitedSet } from '../../../src/verify/shards/visited.ts'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
 import { decodeState, type VisitedState } from '../../../src/verify/visited-state.ts'
@@ -46,7 +46,9 @@ it('queued states have the same meaning in a search with different ids', () => {
   fc.assert(
     fc.property(randomProtocol, (protocol) => {
       const model = createScenario(protocol)
-      const [system, other] = [1, 2].map(() => new TransitionSystem(model, model.verify!, {}, model.holds))
+      const [system, other] = [1, 2].map(
+        () => new TransitionSystem(model, model.verify!, {}, model.holds),
+      )
       const current = new FrontierFiller(0)
       system!.visitInitial(current)
       const next = new FrontierFiller(current.frontier.size)
@@ -57,7 +59,13 @@ it('queued states have the same meaning in a search with different ids', () => {
       visited.startLevel(current.frontier.size)
       const beginning = new FrontierFiller(0)
       system!.visitInitial(beginning)
-      const waiting = exportQueue(system!, beginning.frontier.records, next.frontier.records, visited, null)
+      const waiting = exportQueue(
+        system!,
+        beginning.frontier.records,
+        next.frontier.records,
+        visited,
+        null,
+      )
       // Reverse the order, so that their parts get different ids there.
       const { definitions } = waiting
       const turned = definitions.map(({ numbers, values }) => ({
@@ -65,8 +73,16 @@ it('queued states have the same meaning in a search with different ids', () => {
         values: [...values].reverse(),
       }))
       const frontiers = { current: new Frontier(), next: new Frontier() }
-      importQueues([structuredClone({ ...waiting, definitions: turned })], other!, frontiers, visited, null)
-      expect(decodeFrontier(other!, frontiers.current)).toEqual(decodeFrontier(system!, beginning.frontier))
+      importQueues(
+        [structuredClone({ ...waiting, definitions: turned })],
+        other!,
+        frontiers,
+        visited,
+        null,
+      )
+      expect(decodeFrontier(other!, frontiers.current)).toEqual(
+        decodeFrontier(system!, beginning.frontier),
+      )
       expect(decodeFrontier(other!, frontiers.next)).toEqual(decodeFrontier(system!, next.frontier))
     }),
   )

@@ -94,7 +94,8 @@ const tables = tableNode({ rows: [], fuel: 0 })
 function createModel(protocol: RandomProtocol, sum: number): Scenario {
   const modes = always('not these modes', tables, (states) => {
     return (
-      states.reduce((all, { mode }) => all + mode, 0) !== sum + 2 || `modes ${states.map(({ mode }) => mode)}`
+      states.reduce((all, { mode }) => all + mode, 0) !== sum + 2 ||
+      `modes ${states.map(({ mode }) => mode)}`
     )
   })
   const changes = alwaysWithMemory(
@@ -133,9 +134,13 @@ describe('shards', () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), (protocol, half) => {
         const one = createModel(protocol, 2 * half)
-        const bounds = { symmetry: [protocol.tables.map((_, index) => `n${index + 1}`)], states: 2_000 }
+        const bounds = {
+          symmetry: [protocol.tables.map((_, index) => `n${index + 1}`)],
+          states: 2_000,
+        }
         const alone = summarize(verify(one, { bounds }))
-        for (const shards of [2, 3]) expect(summarize(verifyWithShards(shards, one, bounds))).toEqual(alone)
+        for (const shards of [2, 3])
+          expect(summarize(verifyWithShards(shards, one, bounds))).toEqual(alone)
       }),
       { numRuns: cases(25) },
     )
@@ -174,7 +179,10 @@ describe('shards', () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), fc.nat(4), (protocol, half, every) => {
         const one = createModel(protocol, 2 * half)
-        const bounds = { symmetry: [protocol.tables.map((_, index) => `n${index + 1}`)], states: 1_000 }
+        const bounds = {
+          symmetry: [protocol.tables.map((_, index) => `n${index + 1}`)],
+          states: 1_000,
+        }
         const alone = verify(one, { bounds })
         const found = ({ verdict, states, ends, depth, violations, reached }: typeof alone) => {
           const depths = violations.map((violation) => [
@@ -205,7 +213,10 @@ describe('shards', () => {
 
   it("support client histories: Stateright's models have 544 and 16,668 states", () => {
     expect(verifyWithShards(3, abdRegister())).toMatchObject({ verdict: 'verified', states: 544 })
-    expect(verifyWithShards(2, paxosRegister())).toMatchObject({ verdict: 'verified', states: 16_668 })
+    expect(verifyWithShards(2, paxosRegister())).toMatchObject({
+      verdict: 'verified',
+      states: 16_668,
+    })
   })
 })
 

@@ -3,8 +3,8 @@ import { always, sometimes } from 'lightcone'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
 import { LevelFindings } from '../../../src/verify/shards/findings.ts'
-import { StateChecker } from '../../../src/verify/shards/state-checker.ts'
 import { SearchPosition } from '../../../src/verify/shards/position.ts'
+import { StateChecker } from '../../../src/verify/shards/state-checker.ts'
 import { VisitedSet } from '../../../src/verify/shards/visited.ts'
 import { CheckedModel } from '../../../src/verify/states/checked-model.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
@@ -17,7 +17,9 @@ import {
 import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts'
 
 const tables = tableNode({ rows: [], fuel: 0 })
-const modes = always('one mode', tables, (states) => states.every(({ mode }) => mode === states[0]!.mode))
+const modes = always('one mode', tables, (states) =>
+  states.every(({ mode }) => mode === states[0]!.mode),
+)
 const kept = sometimes('all keep', tables, (states) => states.every((state) => state.kept === 1))
 
 it('checking states in a batch gives the same findings as checking them one by one', () => {
@@ -53,9 +55,9 @@ it('checking states in a batch gives the same findings as checking them one by o
       const one = new StateChecker(model, alone, position)
       for (let at = 0; at < end; at += successorStride) {
         position.moveToSuccessor(items[at + successorIdAt]!)
-        expect(one.checkState(next.last, items[at + successorNodeAt]!, items[at + successorVectorAt]!)).toBe(
-          true,
-        )
+        expect(
+          one.checkState(next.last, items[at + successorNodeAt]!, items[at + successorVectorAt]!),
+        ).toBe(true)
       }
       new StateChecker(model, together, position).checkBatch(batch, next.last)
       expect([...together.violations]).toEqual([...alone.violations])

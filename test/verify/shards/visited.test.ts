@@ -92,8 +92,11 @@ it('gives a state that two threads add concurrently to the faster one, with the 
 
 it('finds every state, and no unused id, in a larger table that was rehashed in shares', () => {
   const both = createSharedSets(30_000)
-  const halves = (state: number) => [Math.imul(state, 0x9e3779b1), Math.imul(state, 0x85ebca6b)] as const
-  const numbers = Array.from({ length: 20_000 }, (_, state) => both[state % 2]!.add(...halves(state + 1), 0))
+  const halves = (state: number) =>
+    [Math.imul(state, 0x9e3779b1), Math.imul(state, 0x85ebca6b)] as const
+  const numbers = Array.from({ length: 20_000 }, (_, state) =>
+    both[state % 2]!.add(...halves(state + 1), 0),
+  )
   const [visited] = both
   expect(visited.allocated).toBeGreaterThan(20_002)
   const larger = createTable(100_000, sharedMemory)

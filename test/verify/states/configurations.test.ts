@@ -15,11 +15,19 @@ function setUp(network: 'unordered' | 'ordered' | 'set') {
   const envelope = ([from, number]: Sent) =>
     local.envelopes.intern({ from, to: 0, message: { type: `word${number}` } })
   const all = (sent: readonly Sent[]) => sent.map(envelope)
-  return { local, configurations, envelope, all, empty: configurations.internWith(local.getInitialState(0)) }
+  return {
+    local,
+    configurations,
+    envelope,
+    all,
+    empty: configurations.internWith(local.getInitialState(0)),
+  }
 }
 
 type Sent = readonly [from: number, number: number]
-const messages = fc.array(fc.tuple(fc.constantFrom(1, 2), fc.integer({ min: 0, max: 3 })), { maxLength: 12 })
+const messages = fc.array(fc.tuple(fc.constantFrom(1, 2), fc.integer({ min: 0, max: 3 })), {
+  maxLength: 12,
+})
 
 describe('a node configuration', () => {
   it('has one id regardless of arrival order in an unordered network', () => {
@@ -31,7 +39,10 @@ describe('a node configuration', () => {
         fc.constantFrom('unordered', 'set'),
         ([sent, shuffled], network) => {
           const { configurations, all, envelope, empty } = setUp(network as 'set')
-          const one = sent.reduce((before, each) => configurations.arrive(before, envelope(each)), empty)
+          const one = sent.reduce(
+            (before, each) => configurations.arrive(before, envelope(each)),
+            empty,
+          )
           const other = shuffled.reduce(
             (before, each) => configurations.arrive(before, envelope(each)),
             empty,
@@ -48,7 +59,10 @@ describe('a node configuration', () => {
     fc.assert(
       fc.property(messages, (sent) => {
         const { configurations, all, envelope, empty } = setUp('ordered')
-        const full = sent.reduce((before, each) => configurations.arrive(before, envelope(each)), empty)
+        const full = sent.reduce(
+          (before, each) => configurations.arrive(before, envelope(each)),
+          empty,
+        )
         const expected = [1, 2].flatMap((link) => sent.filter(([from]) => from === link))
         expect([...configurations.getMessages(full)]).toEqual(all(expected))
         let left = full
@@ -62,12 +76,18 @@ describe('a node configuration', () => {
     fc.assert(
       fc.property(messages, fc.constantFrom('unordered', 'set', 'ordered'), (sent, network) => {
         const { local, configurations, all, envelope, empty } = setUp(network as 'set')
-        const one = sent.reduce((before, each) => configurations.arrive(before, envelope(each)), empty)
+        const one = sent.reduce(
+          (before, each) => configurations.arrive(before, envelope(each)),
+          empty,
+        )
         expect(configurations.internWith(local.getInitialState(0), all(sent))).toBe(one)
         const { high, low } = configurations.computeHash(one, local.locals, local.envelopes)
         expect([configurations.high(one), configurations.low(one)]).toEqual([high, low])
         if (!configurations.isAdditive) return
-        const sum = all(sent).reduce((half, each) => (half + local.envelopes.high.items[each]!) | 0, 0)
+        const sum = all(sent).reduce(
+          (half, each) => (half + local.envelopes.high.items[each]!) | 0,
+          0,
+        )
         expect((high - configurations.high(empty)) | 0).toBe(sum)
       }),
     )

@@ -69,7 +69,14 @@ it('predicts the successors and fingerprints of a batch, and the successor count
         const elsewhere = [...successorCounts.subarray(0, count)]
         for (let at = 0; at < unpredicted.length; at += 2) {
           reader.seek(first + unpredicted.items[at + 1]! * stride)
-          system.takeFrom(chunk, reader.start, reader.high, reader.low, unpredicted.items[at]!, noting)
+          system.takeFrom(
+            chunk,
+            reader.start,
+            reader.high,
+            reader.low,
+            unpredicted.items[at]!,
+            noting,
+          )
           for (const { text, high, low } of noting.take().found)
             if (high === reader.high && low === reader.low) stays++
             else foreseen.push(text)

@@ -75,7 +75,10 @@ describe('the states of a scenario', () => {
     ['16,668', 'single-decree Paxos', paxosRegister, 16_668],
   ])('are the %s of %s with two clients (Stateright)', (_count, _name, model, states) => {
     const found = verify(model())
-    expect({ verdict: found.verdict, states: found.states }).toEqual({ verdict: 'verified', states })
+    expect({ verdict: found.verdict, states: found.states }).toEqual({
+      verdict: 'verified',
+      states,
+    })
   })
 })
 
@@ -96,7 +99,12 @@ class SuccessorRecorder implements SuccessorVisitor {
 
   found({ vector, high, low }: NextState): void {
     const { type, node, detail } = this.system.action
-    this.nexts.push({ text: `${type} ${node} ${detail}: ${vector}`, vector: vector.slice(), high, low })
+    this.nexts.push({
+      text: `${type} ${node} ${detail}: ${vector}`,
+      vector: vector.slice(),
+      high,
+      low,
+    })
   }
 
   stayed(steps: number): void {

@@ -39,7 +39,10 @@ it("includes a node's earlier events and the sends of its deliveries in the past
   const selected = timeline.entryKinds.lastIndexOf(delivery)
   const cone = computeCone(timeline, selected)
   for (let entry = 0; entry < selected; entry++)
-    if (timeline.entryNodes[entry] === timeline.entryNodes[selected] && isNodeEvent(timeline.kind(entry)))
+    if (
+      timeline.entryNodes[entry] === timeline.entryNodes[selected] &&
+      isNodeEvent(timeline.kind(entry))
+    )
       expect(cone[entry]).toBe(ConeRelation.past)
   expect(cone[timeline.entryCauses[selected]!]).toBe(ConeRelation.past)
 })

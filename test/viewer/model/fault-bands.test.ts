@@ -25,15 +25,25 @@ import { layOutLanes } from '../../../src/viewer/diagram/lanes.ts'
 import { computeBands } from '../../../src/viewer/model/fault-bands.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
 
-const idleNode = defineNode<{ calm: boolean }, { type: 'nothing' }, Record<never, never>, 'tick'>('still', {
-  initial: () => ({ calm: true }),
-  boot: (_state, ctx) => ctx.after(ms(999), 'tick'),
-  timeout: { tick() {} },
-})
+const idleNode = defineNode<{ calm: boolean }, { type: 'nothing' }, Record<never, never>, 'tick'>(
+  'still',
+  {
+    initial: () => ({ calm: true }),
+    boot: (_state, ctx) => ctx.after(ms(999), 'tick'),
+    timeout: { tick() {} },
+  },
+)
 
 function bands(...faults: TimedFault<'n1' | 'n2' | 'n3'>[]) {
-  const world = scenario({ title: 'Faults', nodes: cluster(3, idleNode()), faults, until: seconds(1) })
-  return computeBands(new Timeline(recordRun(world, planOf(world, 1)))).map(({ entry: _, ...band }) => band)
+  const world = scenario({
+    title: 'Faults',
+    nodes: cluster(3, idleNode()),
+    faults,
+    until: seconds(1),
+  })
+  return computeBands(new Timeline(recordRun(world, planOf(world, 1)))).map(
+    ({ entry: _, ...band }) => band,
+  )
 }
 
 it('shows a node as down from its crash to its restart', () => {
@@ -52,7 +62,9 @@ it('shows a node as down before it is added and after it is removed', () => {
   const recording = recordRun(world, planOf(world, 1))
   expect(recording.nodes.map(({ comes }) => comes)).toEqual([undefined, 'later', 'never'])
   expect(layOutLanes(recording.nodes, 100, { first: [], hidden: new Set() }).order).toEqual([0, 1])
-  expect(computeBands(new Timeline(recording)).filter(({ nodes: [node] }) => node === 1)).toMatchObject([
+  expect(
+    computeBands(new Timeline(recording)).filter(({ nodes: [node] }) => node === 1),
+  ).toMatchObject([
     { kind: 'down', label: 'n2 is not there yet', from: 0, to: ms(100), nodes: [1] },
     { kind: 'down', label: 'n2 has gone', from: ms(300), nodes: [1] },
   ])

@@ -19,7 +19,8 @@ it('marks exactly the lanes of nodes that have the field', () => {
 
 it('gives equal values the same colour at every node', () => {
   const colours = new Map<string, Set<number | undefined>>()
-  for (const { role, colour } of marks.flat()) colours.set(role, (colours.get(role) ?? new Set()).add(colour))
+  for (const { role, colour } of marks.flat())
+    colours.set(role, (colours.get(role) ?? new Set()).add(colour))
   expect(colours.size).toBeGreaterThan(1)
   expect([...colours.values()].every(({ size }) => size === 1)).toBe(true)
 })

@@ -20,7 +20,9 @@ it('finds the same messages as a linear scan', () => {
       expect(index.between(from, to)).toEqual(
         flights.filter(({ sentAt, endedAt }) => sentAt <= to && endedAt >= from),
       )
-      expect(index.at(a)).toEqual(flights.filter(({ sentAt, endedAt }) => sentAt <= a && endedAt > a))
+      expect(index.at(a)).toEqual(
+        flights.filter(({ sentAt, endedAt }) => sentAt <= a && endedAt > a),
+      )
     }),
   )
 })

@@ -135,13 +135,19 @@ it('distinguishes messages over connections, and omits locally generated ones', 
     until: seconds(3),
   })
   const all = reconstructFlights(new Timeline(recordRun(world, planOf(world, 1))))
-  const words = all.filter(({ message, status }) => message.type === 'word' && status === 'delivered')
-  const pings = all.filter(({ message, status }) => message.type === 'ping' && status === 'delivered')
+  const words = all.filter(
+    ({ message, status }) => message.type === 'word' && status === 'delivered',
+  )
+  const pings = all.filter(
+    ({ message, status }) => message.type === 'ping' && status === 'delivered',
+  )
   expect(words.length).toBeGreaterThan(80)
   expect(words.every(({ sent, message }) => sent === -1 && 'word' in message)).toBe(true)
   expect(words.slice(10).every(({ sentAt, endedAt }) => endedAt - sentAt === ms(3))).toBe(true)
   expect(
-    pings.every(({ sent, sentAt, message }) => sent >= 0 && 'count' in message && message.count === sentAt),
+    pings.every(
+      ({ sent, sentAt, message }) => sent >= 0 && 'count' in message && message.count === sentAt,
+    ),
   ).toBe(true)
   expect(all.some(({ message }) => message.type === 'disconnected')).toBe(false)
 })

@@ -3,8 +3,8 @@ import cutWorld from '../../../scenarios/raft/old-leader-answers-reads.ts'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { Axis } from '../../../src/viewer/model/axis.ts'
-import { type Folding, foldFlights } from '../../../src/viewer/model/folds.ts'
 import { reconstructFlights } from '../../../src/viewer/model/flights.ts'
+import { type Folding, foldFlights } from '../../../src/viewer/model/folds.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
 
 const timeline = new Timeline(recordRun(cutWorld, planOf(cutWorld, 4)))

@@ -66,9 +66,9 @@ it("marks use the fields that a node's definition names", () => {
   const world = scenario({ title: 'A lamp', nodes: { n1: lamp() }, until: ms(35) })
   const lit = liveScenario(world, null)
   const shown = createShownRun('original', lit.record(planOf(world, 1)), lit)
-  const seen = computeLaneMarks(shown, ({ lane }, state) => getStatusFromFields(lane!, state))[0]!.map(
-    ({ from, role, epoch }) => [from, role, epoch],
-  )
+  const seen = computeLaneMarks(shown, ({ lane }, state) =>
+    getStatusFromFields(lane!, state),
+  )[0]!.map(({ from, role, epoch }) => [from, role, epoch])
   expect(seen).toEqual([
     [0, 'off', '0'],
     [ms(10), 'on', '1'],

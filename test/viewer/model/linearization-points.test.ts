@@ -48,7 +48,7 @@ it('points end at the operation that cannot be linearized, which is reported wit
   const seen = history(['a', write(1), null, 0, 10], ['b', read, 0, 20, 30])
   const [drawn] = property.depict!(seen)!.linearizations
   expect(drawn!.stuck).toMatchObject({ place: 1, states: ['1'] })
-  expect(computeLinearizationPoints(drawn!, seen, 40).map(({ operationIndex }) => operationIndex)).toEqual([
-    0,
-  ])
+  expect(
+    computeLinearizationPoints(drawn!, seen, 40).map(({ operationIndex }) => operationIndex),
+  ).toEqual([0])
 })

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { describeEvent } from '../../../src/trace/transcript.ts'
 import { searchEntries } from '../../../src/viewer/model/search.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
-import { describeEvent } from '../../../src/trace/transcript.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 4)))

@@ -6,7 +6,15 @@
 
 import type { CycleAnomaly } from '../consistency-model.ts'
 import type { Step } from './cycle.ts'
-import { CONTINUATION, type DependencyGraph, PROCESS, REALTIME, RW, WR, WW } from './dependency-graph.ts'
+import {
+  CONTINUATION,
+  type DependencyGraph,
+  PROCESS,
+  REALTIME,
+  RW,
+  WR,
+  WW,
+} from './dependency-graph.ts'
 import { cyclicComponents, stronglyConnectedComponents } from './strongly-connected-components.ts'
 
 /** The order added to the data dependencies: none (0), session order or real-time order. */
@@ -27,7 +35,9 @@ export interface CycleSearchResult {
   readonly complete: boolean
 }
 
-/** Which anti-dependencies (rw) a cycle has: none; one; several, no two adjacent; two adjacent ones. */
+/**
+ * Which anti-dependencies (rw) a cycle has: none; one; several, no two adjacent; two adjacent ones.
+ */
 type AntiDependencies = 'none' | 'single' | 'nonadjacent' | 'adjacent'
 
 const ANTI_DEPENDENCIES: Readonly<Record<string, AntiDependencies>> = {
@@ -58,35 +68,35 @@ const FLAG_COMBINATIONS = 8
 
 /** Searches one strongly connected component for the smallest cycles of each name. */
 export class CycleSearch {
-  readonly #graph: DependencyGraph
-  readonly #precedes: Precedes
-  readonly #visited: Int32Array
-  readonly #parentState: Int32Array
-  readonly #parentEdge: Int32Array
-  readonly #edgeSource: Int32Array
-  #searchId = 0
-  readonly #components = new Map<number, Int32Array>()
-  readonly #alternatingComponents = new Map<number, Int32Array>()
+  private readonly graph: DependencyGraph
+  private readonly precedes: Precedes
+  private readonly visited: Int32Array
+  private readonly parentState: Int32Array
+  private readonly parentEdge: Int32Array
+  private readonly edgeSource: Int32Array
+  private searchId = 0
+  private readonly components = new Map<number, Int32Array>()
+  private readonly alternatingComponents = new Map<number, Int32Array>()
 
   constructor(graph: DependencyGraph, precedes: Precedes) {
-    this.#graph = graph
-    this.#precedes = precedes
-    this.#visited = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
-    this.#parentState = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
-    this.#parentEdge = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
-    this.#edgeSource = new Int32Array(graph.target.length)
+    this.graph = graph
+    this.precedes = precedes
+    this.visited = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
+    this.parentState = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
+    this.parentEdge = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
+    this.edgeSource = new Int32Array(graph.target.length)
     for (let vertex = 0; vertex < graph.vertices; vertex++) {
-      this.#edgeSource.fill(vertex, graph.start[vertex]!, graph.start[vertex + 1]!)
+      this.edgeSource.fill(vertex, graph.start[vertex]!, graph.start[vertex + 1]!)
     }
   }
 
   /** Finds the smallest cycle of a class, or the best one so far if the budget runs out. */
   findSmallest(base: CycleClass, order: Order, budget: SearchBudget): CycleSearchResult {
-    const { start, target, kind } = this.#graph
+    const { start, target, kind } = this.graph
     let candidates: number[] = []
     const startKind = base === 'G0' ? order || WW : base === 'G1c' ? WR : RW
-    const onCycle = this.#createEdgeFilter(base, order)
-    for (let from = 0; from < this.#graph.transactions; from++) {
+    const onCycle = this.createEdgeFilter(base, order)
+    for (let from = 0; from < this.graph.transactions; from++) {
       for (let edge = start[from]!; edge < start[from + 1]!; edge++) {
         if (kind[edge] === startKind && onCycle(from, target[edge]!)) candidates.push(edge)
       }
@@ -98,7 +108,7 @@ export class CycleSearch {
       for (const edge of candidates) {
         const limit = best === null ? bound : best.length - 1
         if (limit < 2) break
-        const found = this.#closeCycle(edge, base, order, limit, budget)
+        const found = this.closeCycle(edge, base, order, limit, budget)
         if (found === 'beyond') deferred.push(edge)
         else if (found !== 'none') best = found
         if (budget.left <= 0) return { walk: best, complete: false }
@@ -116,18 +126,22 @@ export class CycleSearch {
    */
   findAnyCycle(base: CycleClass, order: Order): readonly Step[] | null {
     const kinds = edgeKindMask(base, order) | (base === 'G-nonadjacent' ? RW : 0)
-    const graph = base === 'G-nonadjacent' ? buildAlternatingGraph(this.#graph, kinds) : this.#graph
+    const graph = base === 'G-nonadjacent' ? buildAlternatingGraph(this.graph, kinds) : this.graph
     const width = base === 'G-nonadjacent' ? 2 : 1
     const component = stronglyConnectedComponents(graph, kinds)
     const members = cyclicComponents(component)[0]
     if (members === undefined) return null
-    const goal = members.find((vertex) => Math.trunc(vertex / width) < this.#graph.transactions)!
+    const goal = members.find((vertex) => Math.trunc(vertex / width) < this.graph.transactions)!
     const parents = new Map<number, readonly [from: number, kind: number]>()
     const queue = [goal]
     for (const vertex of queue) {
       for (let edge = graph.start[vertex]!; edge < graph.start[vertex + 1]!; edge++) {
         const to = graph.target[edge]!
-        if ((graph.kind[edge]! & kinds) === 0 || component[to] !== component[goal] || parents.has(to))
+        if (
+          (graph.kind[edge]! & kinds) === 0 ||
+          component[to] !== component[goal] ||
+          parents.has(to)
+        )
           continue
         parents.set(to, [vertex, graph.kind[edge]!])
         queue.push(to)
@@ -141,28 +155,31 @@ export class CycleSearch {
       edges.push([Math.trunc(from / width), Math.trunc(current / width), kind])
       current = from
     } while (current !== goal)
-    return toSteps(edges.reverse(), this.#graph.transactions)
+    return toSteps(edges.reverse(), this.graph.transactions)
   }
 
   /**
    * Returns a test for whether an edge lies on a closed walk of the class. It ignores the number of
    * anti-dependencies.
    */
-  #createEdgeFilter(base: CycleClass, order: Order): (from: number, to: number) => boolean {
+  private createEdgeFilter(base: CycleClass, order: Order): (from: number, to: number) => boolean {
     const kinds = edgeKindMask(base, order)
     if (base === 'G-single' || base === 'G-nonadjacent') {
-      let component = this.#alternatingComponents.get(order)
+      let component = this.alternatingComponents.get(order)
       if (component === undefined) {
-        component = stronglyConnectedComponents(buildAlternatingGraph(this.#graph, kinds | RW), kinds | RW)
-        this.#alternatingComponents.set(order, component)
+        component = stronglyConnectedComponents(
+          buildAlternatingGraph(this.graph, kinds | RW),
+          kinds | RW,
+        )
+        this.alternatingComponents.set(order, component)
       }
       const known = component
       return (from, to) => known[from * 2] === known[to * 2 + 1]
     }
-    let component = this.#components.get(kinds)
+    let component = this.components.get(kinds)
     if (component === undefined) {
-      component = stronglyConnectedComponents(this.#graph, kinds)
-      this.#components.set(kinds, component)
+      component = stronglyConnectedComponents(this.graph, kinds)
+      this.components.set(kinds, component)
     }
     const known = component
     return (from, to) => known[from] === known[to]
@@ -172,23 +189,23 @@ export class CycleSearch {
    * Finds the shortest cycle that starts with edge `first` and has at most `limit` dependencies.
    * Returns `'beyond'` if a longer one may exist.
    */
-  #closeCycle(
+  private closeCycle(
     first: number,
     base: CycleClass,
     order: Order,
     limit: number,
     budget: SearchBudget,
   ): Step[] | 'none' | 'beyond' {
-    const { start, target, kind, transactions } = this.#graph
+    const { start, target, kind, transactions } = this.graph
     const rule = ANTI_DEPENDENCIES[base]!
     const kinds = edgeKindMask(base, order) | (rule === 'nonadjacent' ? RW : 0)
-    const goal = this.#edgeSource[first]!
-    const searchId = ++this.#searchId
+    const goal = this.edgeSource[first]!
+    const searchId = ++this.searchId
     const enqueue = (level: number[], state: number, from: number, edge: number): void => {
-      if (this.#visited[state] === searchId) return
-      this.#visited[state] = searchId
-      this.#parentState[state] = from
-      this.#parentEdge[state] = edge
+      if (this.visited[state] === searchId) return
+      this.visited[state] = searchId
+      this.parentState[state] = from
+      this.parentEdge[state] = edge
       level.push(state)
     }
     const orderFlag = order === 0 || kind[first] === order ? ORDERED : 0
@@ -204,8 +221,14 @@ export class CycleSearch {
         for (let edge = start[vertex]!; edge < start[vertex + 1]!; edge++) {
           budget.left--
           if (target[edge] !== goal)
-            enqueue(level, target[edge]! * FLAG_COMBINATIONS + (state % FLAG_COMBINATIONS), state, edge)
-          else if (canClose(rule, state % FLAG_COMBINATIONS)) return this.#buildWalk(state, edge, goal)
+            enqueue(
+              level,
+              target[edge]! * FLAG_COMBINATIONS + (state % FLAG_COMBINATIONS),
+              state,
+              edge,
+            )
+          else if (canClose(rule, state % FLAG_COMBINATIONS))
+            return this.buildWalk(state, edge, goal)
         }
       }
       if (budget.left <= 0 || length === limit) return 'beyond'
@@ -224,8 +247,8 @@ export class CycleSearch {
           const isOrderEdge = edgeKind === PROCESS || edgeKind === REALTIME
           // On the last step only the goal matters, and `#precedes` avoids walking the order's
           // waypoints.
-          if (to === goal || (isLastStep && isOrderEdge && this.#precedes(edgeKind, vertex, goal))) {
-            if (canClose(rule, flags)) return this.#buildWalk(state, edge, goal)
+          if (to === goal || (isLastStep && isOrderEdge && this.precedes(edgeKind, vertex, goal))) {
+            if (canClose(rule, flags)) return this.buildWalk(state, edge, goal)
           } else if (isLastStep && (isOrderEdge || to < transactions)) wasCutOff = true
           else enqueue(next, to * FLAG_COMBINATIONS + flags, state, edge)
         }
@@ -236,12 +259,14 @@ export class CycleSearch {
   }
 
   /** Reconstructs the closed walk that returns to `goal` by edge `last`, possibly via waypoints. */
-  #buildWalk(state: number, last: number, goal: number): Step[] {
-    const { target, kind, transactions } = this.#graph
-    const edges: (readonly [number, number, number])[] = [[this.#edgeSource[last]!, goal, kind[last]!]]
-    for (let current = state; current !== -1; current = this.#parentState[current]!) {
-      const edge = this.#parentEdge[current]!
-      edges.push([this.#edgeSource[edge]!, target[edge]!, kind[edge]!])
+  private buildWalk(state: number, last: number, goal: number): Step[] {
+    const { target, kind, transactions } = this.graph
+    const edges: (readonly [number, number, number])[] = [
+      [this.edgeSource[last]!, goal, kind[last]!],
+    ]
+    for (let current = state; current !== -1; current = this.parentState[current]!) {
+      const edge = this.parentEdge[current]!
+      edges.push([this.edgeSource[edge]!, target[edge]!, kind[edge]!])
     }
     return toSteps(edges.reverse(), transactions)
   }
@@ -289,7 +314,9 @@ function buildAlternatingGraph(graph: DependencyGraph, kinds: number): Dependenc
     for (let edge = graph.start[original]!; edge < graph.start[original + 1]!; edge++) {
       const edgeKind = graph.kind[edge]!
       if ((edgeKind & kinds) === 0 || (edgeKind === RW && byRw === 1)) continue
-      target.push(graph.target[edge]! * 2 + (edgeKind === RW ? 1 : edgeKind === CONTINUATION ? byRw : 0))
+      target.push(
+        graph.target[edge]! * 2 + (edgeKind === RW ? 1 : edgeKind === CONTINUATION ? byRw : 0),
+      )
       kind.push(edgeKind)
     }
     start[vertex + 1] = target.length
@@ -304,7 +331,10 @@ function buildAlternatingGraph(graph: DependencyGraph, kinds: number): Dependenc
 }
 
 /** Converts a walk of edges to dependencies between transactions, collapsing the waypoints. */
-function toSteps(edges: readonly (readonly [number, number, number])[], transactions: number): Step[] {
+function toSteps(
+  edges: readonly (readonly [number, number, number])[],
+  transactions: number,
+): Step[] {
   const steps: Step[] = []
   let from = edges[0]![0]
   let kind = CONTINUATION

@@ -29,34 +29,34 @@ export interface DependencyGraph {
 }
 
 export class DependencyGraphBuilder {
-  readonly #transactions: number
-  #vertices: number
-  #count = 0
-  #from = new Int32Array(1024)
-  #to = new Int32Array(1024)
-  #kind = new Uint8Array(1024)
+  private readonly transactions: number
+  private vertices: number
+  private count = 0
+  private from = new Int32Array(1024)
+  private to = new Int32Array(1024)
+  private kind = new Uint8Array(1024)
 
   constructor(transactions: number) {
-    this.#transactions = transactions
-    this.#vertices = transactions
+    this.transactions = transactions
+    this.vertices = transactions
   }
 
   /** The number of edges. */
   get size(): number {
-    return this.#count
+    return this.count
   }
 
   /** Adds an auxiliary vertex and returns its number. */
   addWaypoint(): number {
-    return this.#vertices++
+    return this.vertices++
   }
 
   add(from: number, to: number, kind: number): void {
-    if (this.#count === this.#from.length) this.#grow()
-    this.#from[this.#count] = from
-    this.#to[this.#count] = to
-    this.#kind[this.#count] = kind
-    this.#count++
+    if (this.count === this.from.length) this.grow()
+    this.from[this.count] = from
+    this.to[this.count] = to
+    this.kind[this.count] = kind
+    this.count++
   }
 
   /** Makes every source precede every target other than itself. The targets must be distinct. */
@@ -71,38 +71,41 @@ export class DependencyGraphBuilder {
   }
 
   copy(): DependencyGraphBuilder {
-    const copy = new DependencyGraphBuilder(this.#transactions)
-    copy.#vertices = this.#vertices
-    copy.#count = this.#count
-    copy.#from = this.#from.slice()
-    copy.#to = this.#to.slice()
-    copy.#kind = this.#kind.slice()
+    const copy = new DependencyGraphBuilder(this.transactions)
+    copy.vertices = this.vertices
+    copy.count = this.count
+    copy.from = this.from.slice()
+    copy.to = this.to.slice()
+    copy.kind = this.kind.slice()
     return copy
   }
 
   build(): DependencyGraph {
-    const start = new Int32Array(this.#vertices + 1)
-    for (let edge = 0; edge < this.#count; edge++) start[this.#from[edge]! + 1]!++
-    for (let vertex = 0; vertex < this.#vertices; vertex++) start[vertex + 1]! += start[vertex]!
+    const start = new Int32Array(this.vertices + 1)
+    for (let edge = 0; edge < this.count; edge++) start[this.from[edge]! + 1]!++
+    for (let vertex = 0; vertex < this.vertices; vertex++) start[vertex + 1]! += start[vertex]!
     const next = start.slice()
-    const target = new Int32Array(this.#count)
-    const kind = new Uint8Array(this.#count)
-    for (let edge = 0; edge < this.#count; edge++) {
-      const slot = next[this.#from[edge]!]!++
-      target[slot] = this.#to[edge]!
-      kind[slot] = this.#kind[edge]!
+    const target = new Int32Array(this.count)
+    const kind = new Uint8Array(this.count)
+    for (let edge = 0; edge < this.count; edge++) {
+      const slot = next[this.from[edge]!]!++
+      target[slot] = this.to[edge]!
+      kind[slot] = this.kind[edge]!
     }
-    return { transactions: this.#transactions, vertices: this.#vertices, start, target, kind }
+    return { transactions: this.transactions, vertices: this.vertices, start, target, kind }
   }
 
-  #grow(): void {
-    const copyInto = <Column extends Int32Array | Uint8Array>(column: Column, into: Column): Column => {
+  private grow(): void {
+    const copyInto = <Column extends Int32Array | Uint8Array>(
+      column: Column,
+      into: Column,
+    ): Column => {
       into.set(column)
       return into
     }
-    this.#from = copyInto(this.#from, new Int32Array(this.#from.length * 2))
-    this.#to = copyInto(this.#to, new Int32Array(this.#to.length * 2))
-    this.#kind = copyInto(this.#kind, new Uint8Array(this.#kind.length * 2))
+    this.from = copyInto(this.from, new Int32Array(this.from.length * 2))
+    this.to = copyInto(this.to, new Int32Array(this.to.length * 2))
+    this.kind = copyInto(this.kind, new Uint8Array(this.kind.length * 2))
   }
 }
 
@@ -111,19 +114,19 @@ export class DependencyGraphBuilder {
  * targets with O(log n) edges.
  */
 export class TargetTree {
-  readonly #graph: DependencyGraphBuilder
+  private readonly graph: DependencyGraphBuilder
   /** The tree: the children of node i are 2i and 2i + 1, the leaves are the second half. */
-  readonly #nodes: Int32Array
+  private readonly nodes: Int32Array
 
   constructor(graph: DependencyGraphBuilder, targets: readonly number[]) {
-    this.#graph = graph
-    this.#nodes = new Int32Array(targets.length * 2)
-    this.#nodes.set(targets, targets.length)
+    this.graph = graph
+    this.nodes = new Int32Array(targets.length * 2)
+    this.nodes.set(targets, targets.length)
     for (let node = targets.length - 1; node > 0; node--) {
       const waypoint = graph.addWaypoint()
-      this.#nodes[node] = waypoint
-      graph.add(waypoint, this.#nodes[node * 2]!, CONTINUATION)
-      graph.add(waypoint, this.#nodes[node * 2 + 1]!, CONTINUATION)
+      this.nodes[node] = waypoint
+      graph.add(waypoint, this.nodes[node * 2]!, CONTINUATION)
+      graph.add(waypoint, this.nodes[node * 2 + 1]!, CONTINUATION)
     }
   }
 
@@ -135,19 +138,19 @@ export class TargetTree {
     let from = 0
     for (const index of except) {
       if (index >= count) break
-      this.#addRange(from, index, source, kind)
+      this.addRange(from, index, source, kind)
       from = index + 1
     }
-    this.#addRange(from, count, source, kind)
+    this.addRange(from, count, source, kind)
   }
 
-  #addRange(from: number, to: number, source: number, kind: number): void {
-    const leaves = this.#nodes.length / 2
+  private addRange(from: number, to: number, source: number, kind: number): void {
+    const leaves = this.nodes.length / 2
     let low = from + leaves
     let high = to + leaves
     while (low < high) {
-      if (low % 2 === 1) this.#graph.add(source, this.#nodes[low++]!, kind)
-      if (high % 2 === 1) this.#graph.add(source, this.#nodes[--high]!, kind)
+      if (low % 2 === 1) this.graph.add(source, this.nodes[low++]!, kind)
+      if (high % 2 === 1) this.graph.add(source, this.nodes[--high]!, kind)
       low = Math.trunc(low / 2)
       high = Math.trunc(high / 2)
     }

@@ -24,7 +24,8 @@ export function addRealTimeOrder(graph: DependencyGraphBuilder, history: History
   for (const [transaction, operation] of history.entries()) {
     if (operation.outcome === 'ok') returned.push(transaction)
   }
-  const returnPosition = (transaction: number) => history[transaction]!.returned ?? Number.POSITIVE_INFINITY
+  const returnPosition = (transaction: number) =>
+    history[transaction]!.returned ?? Number.POSITIVE_INFINITY
   returned.sort((a, b) => returnPosition(a) - returnPosition(b))
 
   let next = 0
@@ -36,7 +37,8 @@ export function addRealTimeOrder(graph: DependencyGraphBuilder, history: History
       if (latest !== undefined) graph.add(latest, waypoint, CONTINUATION)
       latest = waypoint
     }
-    if (operation.outcome !== 'failed' && latest !== undefined) graph.add(latest, transaction, CONTINUATION)
+    if (operation.outcome !== 'failed' && latest !== undefined)
+      graph.add(latest, transaction, CONTINUATION)
   }
 }
 

@@ -58,7 +58,10 @@ export function stronglyConnectedComponents(graph: DependencyGraph, kinds: numbe
   return component
 }
 
-/** The components with more than one vertex, each in ascending order, ordered by their first vertices. */
+/**
+ * The components with more than one vertex, each in ascending order, ordered by their first
+ * vertices.
+ */
 export function cyclicComponents(component: Int32Array): readonly (readonly number[])[] {
   const size = new Int32Array(component.length)
   for (const number of component) size[number]!++

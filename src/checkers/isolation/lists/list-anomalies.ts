@@ -1,9 +1,9 @@
+import { describeTransaction, formatItem } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
-import type { ListRead, ListVersions } from './list-versions.ts'
 import { findLostUpdates } from '../lost-update.ts'
 import { READ, type Transactions, toIdentity } from '../transaction.ts'
-import { describeTransaction, formatItem } from '../explanations.ts'
 import { NO_TRANSACTION, type WriteRegistry } from '../write-registry.ts'
+import type { ListRead, ListVersions } from './list-versions.ts'
 
 /** Finds the non-cycle anomalies of a list-append history. */
 export function findListAnomalies(
@@ -16,7 +16,8 @@ export function findListAnomalies(
   findIncompatibleOrders(transactions, versions, findings)
   findDirtyUpdates(transactions, registry, versions, findings)
   findInternalAnomalies(transactions, findings)
-  const toVersionId = ({ prefix, list }: ListRead) => (prefix ? `${list.length}` : String(toIdentity(list)))
+  const toVersionId = ({ prefix, list }: ListRead) =>
+    prefix ? `${list.length}` : String(toIdentity(list))
   findLostUpdates(transactions, 'append', findings, versions.reads.map(toVersionId))
 }
 
@@ -58,7 +59,9 @@ function findInvalidReads(
 
     let aborted: number | undefined
     if (!isCleanPrefix)
-      aborted = list.map((item) => registry.find(key, item)).find((e) => e !== undefined && isAborted(e))
+      aborted = list
+        .map((item) => registry.find(key, item))
+        .find((e) => e !== undefined && isAborted(e))
     else if (firstAborted[key] !== -1 && firstAborted[key]! < list.length)
       aborted = order.elements[firstAborted[key]!]
     if (aborted !== undefined) {
@@ -71,7 +74,11 @@ function findInvalidReads(
     }
 
     const last = list.length === 0 ? undefined : registry.find(key, list.at(-1))
-    if (last !== undefined && registry.isIntermediate(last) && registry.writer(last) !== transaction) {
+    if (
+      last !== undefined &&
+      registry.isIntermediate(last) &&
+      registry.writer(last) !== transaction
+    ) {
       const writer = registry.writer(last)
       findings.add('G1b', () => ({
         transactions: [transaction, writer],
@@ -84,7 +91,9 @@ function findInvalidReads(
     else {
       garbage = list.findIndex((item) => {
         const element = registry.find(key, item)
-        return element === undefined || (isGarbage(element) && indexOf(element) >= initialLengths[key]!)
+        return (
+          element === undefined || (isGarbage(element) && indexOf(element) >= initialLengths[key]!)
+        )
       })
     }
     if (garbage !== -1 && !reportedGarbage.has(key)) {
@@ -97,7 +106,9 @@ function findInvalidReads(
 
     if (!isCleanPrefix && new Set(list.map(toIdentity)).size < list.length) {
       findings.add('duplicate-elements', () => {
-        const repeated = list.find((item, i) => list.findIndex((e) => toIdentity(e) === toIdentity(item)) < i)
+        const repeated = list.find(
+          (item, i) => list.findIndex((e) => toIdentity(e) === toIdentity(item)) < i,
+        )
         return {
           transactions: [transaction],
           explanation: `duplicate-elements: a transaction read one append more than once.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${formatItem(list)}, but ${formatItem(repeated)} was appended only once.`,
@@ -196,7 +207,8 @@ function findInternalAnomalies(transactions: Transactions, findings: Findings): 
       lastReads.set(k, list)
       appended.delete(k)
       // A future read is possible only if the transaction appends to the key later.
-      if (appendsLater(transactions, row, start[transaction + 1]!)) read.set(k, new Set(list.map(toIdentity)))
+      if (appendsLater(transactions, row, start[transaction + 1]!))
+        read.set(k, new Set(list.map(toIdentity)))
     }
   }
 }
@@ -208,5 +220,8 @@ function appendsLater({ f, key }: Transactions, row: number, end: number): boole
 }
 
 function areListsEqual(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((item, i) => item === b[i] || toIdentity(item) === toIdentity(b[i]))
+  return (
+    a.length === b.length &&
+    a.every((item, i) => item === b[i] || toIdentity(item) === toIdentity(b[i]))
+  )
 }

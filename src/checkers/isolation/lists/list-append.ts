@@ -8,13 +8,13 @@ import {
   isolationChecks,
   resolveSettings,
 } from '../check.ts'
-import { DependencyGraphBuilder, RW, WR, WW } from '../graph/dependency-graph.ts'
+import { type EdgeExplainer, formatItem } from '../explanations.ts'
 import type { IsolationResult } from '../findings.ts'
+import { DependencyGraphBuilder, RW, WR, WW } from '../graph/dependency-graph.ts'
+import { parseTransactions, type Transactions, WRITE } from '../transaction.ts'
+import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
 import { findListAnomalies } from './list-anomalies.ts'
 import { inferListVersions, type ListVersions } from './list-versions.ts'
-import { parseTransactions, type Transactions, WRITE } from '../transaction.ts'
-import { type EdgeExplainer, formatItem } from '../explanations.ts'
-import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
 
 const checkOptions = is.options<IsolationOptions>(isolationChecks)
 
@@ -32,7 +32,12 @@ export function checkListAppend(history: History, options: IsolationOptions = {}
   const versions = inferListVersions(transactions, registry)
   findListAnomalies(transactions, registry, versions, settings.findings)
   const graph = buildListGraph(history.length, registry, versions)
-  return checkCycles(transactions, graph, createEdgeExplainer(transactions, registry, versions), settings)
+  return checkCycles(
+    transactions,
+    graph,
+    createEdgeExplainer(transactions, registry, versions),
+    settings,
+  )
 }
 
 /** Builds the graph of ww, wr and rw dependencies. */
@@ -50,7 +55,8 @@ export function buildListGraph(
         graph.add(before, writer, WW)
     }
     const last = writerBefore[elements.length]!
-    if (last !== NO_TRANSACTION) for (const writer of unread) if (writer !== last) graph.add(last, writer, WW)
+    if (last !== NO_TRANSACTION)
+      for (const writer of unread) if (writer !== last) graph.add(last, writer, WW)
   }
   const readersOfLast: Set<number>[] = orders.map(() => new Set())
   for (const read of reads) {
@@ -96,7 +102,8 @@ function createEdgeExplainer(
   }
   function* listAppends(transaction: number) {
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
-      if (f[row] === WRITE) yield { key: key[row]!, element: registry.intern(key[row]!, value[row]) }
+      if (f[row] === WRITE)
+        yield { key: key[row]!, element: registry.intern(key[row]!, value[row]) }
     }
   }
   return (from, to, kind, fromName, toName) => {
@@ -128,7 +135,8 @@ function createEdgeExplainer(
       for (const read of listReads(from)) {
         if (read.key !== append.key || read.version === null) continue
         const next = writerAfter[read.version]!
-        if (next === to ? position < read.version : next !== NO_TRANSACTION || position !== -1) continue
+        if (next === to ? position < read.version : next !== NO_TRANSACTION || position !== -1)
+          continue
         return `${fromName} read ${name} as ${formatItem(read.list)} and so missed ${toName}'s append of ${appended}`
       }
     }

@@ -41,7 +41,10 @@ export interface ListVersions {
  * Infers each list's append order from its longest read (lists are traceable: Kingsbury & Alvaro
  * 2020, §2.1). A failed append installs no version (Adya §3.1), so it is skipped.
  */
-export function inferListVersions(transactions: Transactions, registry: WriteRegistry): ListVersions {
+export function inferListVersions(
+  transactions: Transactions,
+  registry: WriteRegistry,
+): ListVersions {
   const { operations, start, f, key, value, keys } = transactions
   const EMPTY: readonly unknown[] = []
   const rows: number[] = []
@@ -55,7 +58,8 @@ export function inferListVersions(transactions: Transactions, registry: WriteReg
       rows.push(row)
       readers.push(transaction)
       const k = key[row]!
-      if (length(row) > 0 && (longest[k] === -1 || length(row) > length(longest[k]!))) longest[k] = row
+      if (length(row) > 0 && (longest[k] === -1 || length(row) > length(longest[k]!)))
+        longest[k] = row
     }
   }
 
@@ -63,7 +67,9 @@ export function inferListVersions(transactions: Transactions, registry: WriteReg
   const elements = keys.map((_, k) => {
     const row = longest[k]!
     if (row !== -1)
-      return [...new Set((value[row] as readonly unknown[]).map((item) => registry.intern(k, item)))]
+      return [
+        ...new Set((value[row] as readonly unknown[]).map((item) => registry.intern(k, item))),
+      ]
     // With a single append, the order is known without a read (as in Elle's list_append).
     const keyAppends = appends[k]!
     return keyAppends.length === 1 ? [registry.intern(k, value[keyAppends[0]!])] : []
@@ -82,7 +88,8 @@ export function inferListVersions(transactions: Transactions, registry: WriteReg
     return { transaction: readers[i]!, key: k, list, version, prefix: isPrefix(list, longestList) }
   })
   const longestRead: (ListRead | null)[] = keys.map(() => null)
-  for (const [i, row] of rows.entries()) if (longest[key[row]!] === row) longestRead[key[row]!] = reads[i]!
+  for (const [i, row] of rows.entries())
+    if (longest[key[row]!] === row) longestRead[key[row]!] = reads[i]!
 
   const orders = keys.map((_, k): ListOrder => {
     const order = elements[k]!
@@ -101,7 +108,13 @@ export function inferListVersions(transactions: Transactions, registry: WriteReg
       const element = registry.intern(k, value[row])
       if (indexOf(element) === -1) unread.add(registry.writer(element))
     }
-    return { longest: longestRead[k]!, elements: order, writerBefore, writerAfter, unread: [...unread] }
+    return {
+      longest: longestRead[k]!,
+      elements: order,
+      writerBefore,
+      writerAfter,
+      unread: [...unread],
+    }
   })
   return { reads, orders, indexOf }
 }
@@ -127,7 +140,8 @@ function groupAppendsByKey({
 function isPrefix(list: readonly unknown[], longestList: readonly unknown[]): boolean {
   if (list.length > longestList.length) return false
   for (let i = 0; i < list.length; i++) {
-    if (list[i] !== longestList[i] && toIdentity(list[i]) !== toIdentity(longestList[i])) return false
+    if (list[i] !== longestList[i] && toIdentity(list[i]) !== toIdentity(longestList[i]))
+      return false
   }
   return true
 }

@@ -3,13 +3,20 @@
  * a history is consistent if some total commit order extends the session order and the write-read
  * relation, and satisfies the level's axiom.
  *
- * For read atomic and causal, the axiom forces pairs of the order (`forced-orders.ts`), and an order
- * exists exactly if they form no cycle. Prefix consistency is NP-complete. It is snapshot isolation
- * without the rule against concurrent writers of a key, and uses the same search.
+ * For read atomic and causal, the axiom forces pairs of the order (`forced-orders.ts`), and an
+ * order exists exactly if they form no cycle. Prefix consistency is NP-complete. It is snapshot
+ * isolation without the rule against concurrent writers of a key, and uses the same search.
  */
 import { type ConsistencyModel, isAtLeast, type VisibilityAnomaly } from '../consistency-model.ts'
-import type { SearchBudget } from '../graph/cycle-search.ts'
+import {
+  describeCycle,
+  describeTransaction,
+  type EdgeExplainer,
+  formatItem,
+} from '../explanations.ts'
+import type { Finding, Findings } from '../findings.ts'
 import { findCycles } from '../graph/cycle-detection.ts'
+import type { SearchBudget } from '../graph/cycle-search.ts'
 import {
   CONTINUATION,
   type DependencyGraph,
@@ -19,16 +26,14 @@ import {
   WR,
   WW,
 } from '../graph/dependency-graph.ts'
-import type { Finding, Findings } from '../findings.ts'
+import { createPrecedenceTest } from '../graph/session-order.ts'
+import { stronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
+import { searchVersions } from '../solver/version-search.ts'
+import type { Transactions } from '../transaction.ts'
+import { NO_TRANSACTION } from '../write-registry.ts'
 import { type ForcedOrder, forceCausal, forceReadAtomic } from './forced-orders.ts'
 import type { KeyVersions } from './key-versions.ts'
 import type { Observations } from './observations.ts'
-import { createPrecedenceTest } from '../graph/session-order.ts'
-import { stronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
-import type { Transactions } from '../transaction.ts'
-import { searchVersions } from '../solver/version-search.ts'
-import { describeCycle, describeTransaction, type EdgeExplainer, formatItem } from '../explanations.ts'
-import { NO_TRANSACTION } from '../write-registry.ts'
 
 /** A register history that has passed read atomic's other checks, such as for aborted reads. */
 export interface CommitOrderInput {
@@ -79,11 +84,16 @@ export function checkCommitOrder(
     return true
   if (level !== 'prefix') return level === 'causal' && forced !== null
 
-  const requirement = { base: 'G-nonadjacent', order: PROCESS, allowsConcurrentWriters: true } as const
+  const requirement = {
+    base: 'G-nonadjacent',
+    order: PROCESS,
+    allowsConcurrentWriters: true,
+  } as const
   const { status, culprits } = searchVersions(transactions.operations, keys, certain, requirement, {
     ...budget,
   })
-  if (status === 'impossible') report('prefix-violation', explainPrefixViolation(transactions, culprits))
+  if (status === 'impossible')
+    report('prefix-violation', explainPrefixViolation(transactions, culprits))
   return status !== 'unknown'
 }
 
@@ -112,16 +122,26 @@ function findConflict(
   })
   const [shortest] = [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)
   if (shortest === undefined) return null
-  return describeCycle(transactions, name, shortest.cycle, (from, to, edgeKind, fromName, toName) => {
-    const pair = edgeKind === WW && forced.find(({ writer, read }) => writer === from && read.source === to)
-    if (!pair) return input.reason(from, to, edgeKind, fromName, toName)
-    const key = formatItem(transactions.keys[pair.read.key])
-    const reader = `operation ${pair.read.reader}`
-    return `both wrote ${key}, and ${reader} read ${toName}'s value although it had seen ${fromName} (${describeChain(input, pair)})`
-  })
+  return describeCycle(
+    transactions,
+    name,
+    shortest.cycle,
+    (from, to, edgeKind, fromName, toName) => {
+      const pair =
+        edgeKind === WW && forced.find(({ writer, read }) => writer === from && read.source === to)
+      if (!pair) return input.reason(from, to, edgeKind, fromName, toName)
+      const key = formatItem(transactions.keys[pair.read.key])
+      const reader = `operation ${pair.read.reader}`
+      return `both wrote ${key}, and ${reader} read ${toName}'s value although it had seen ${fromName} (${describeChain(input, pair)})`
+    },
+  )
 }
 
-function explainInitialRead(input: CommitOrderInput, pair: ForcedOrder, name: VisibilityAnomaly): Finding {
+function explainInitialRead(
+  input: CommitOrderInput,
+  pair: ForcedOrder,
+  name: VisibilityAnomaly,
+): Finding {
   const { transactions } = input
   const members = [pair.writer, pair.read.reader]
   const key = formatItem(transactions.keys[pair.read.key])
@@ -157,7 +177,10 @@ function describeChain(
   return steps.join('; ')
 }
 
-function explainPrefixViolation(transactions: Transactions, culprits: ReadonlySet<number>): Finding {
+function explainPrefixViolation(
+  transactions: Transactions,
+  culprits: ReadonlySet<number>,
+): Finding {
   const members = [...culprits].sort((a, b) => a - b)
   const lines = [
     'prefix-violation: in no commit order does every transaction read from a prefix of that order.',
@@ -168,5 +191,7 @@ function explainPrefixViolation(transactions: Transactions, culprits: ReadonlySe
 }
 
 function listTransactions(transactions: Transactions, members: readonly number[]): string[] {
-  return members.map((member, index) => `T${index + 1} is ${describeTransaction(transactions, member)}.`)
+  return members.map(
+    (member, index) => `T${index + 1} is ${describeTransaction(transactions, member)}.`,
+  )
 }

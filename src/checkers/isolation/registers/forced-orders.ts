@@ -1,14 +1,15 @@
 /**
- * The read atomic and causal axioms of Biswas and Enea, "On the Complexity of Checking Transactional
- * Consistency" (OOPSLA 2019). Both have one form: if a transaction reads a key from `source`, then
- * every other writer of that key that is visible to the reader commits before `source`.
+ * The read atomic and causal axioms of Biswas and Enea, "On the Complexity of Checking
+ * Transactional Consistency" (OOPSLA 2019). Both have one form: if a transaction reads a key from
+ * `source`, then every other writer of that key that is visible to the reader commits before
+ * `source`.
  *
  * Visibility does not depend on the commit order, so all forced pairs can be listed in one pass.
  * Of the visible writers in one session only the last is listed; session order implies the rest.
  */
 import type { SearchBudget } from '../graph/cycle-search.ts'
-import type { ExternalRead, Observations } from './observations.ts'
 import { NO_TRANSACTION } from '../write-registry.ts'
+import type { ExternalRead, Observations } from './observations.ts'
 
 /** `writer` must commit before the source of `read`. */
 export interface ForcedOrder {
@@ -16,8 +17,14 @@ export interface ForcedOrder {
   readonly read: ExternalRead
 }
 
-/** Read atomic: a transaction sees those that it reads from, and the earlier ones of its session. */
-export function forceReadAtomic({ sessions, readsByReader, writtenKeys }: Observations): ForcedOrder[] {
+/**
+ * Read atomic: a transaction sees those that it reads from, and the earlier ones of its session.
+ */
+export function forceReadAtomic({
+  sessions,
+  readsByReader,
+  writtenKeys,
+}: Observations): ForcedOrder[] {
   const forced: ForcedOrder[] = []
   for (const session of sessions) {
     const lastWriters = new Map<number, number>()
@@ -28,7 +35,8 @@ export function forceReadAtomic({ sessions, readsByReader, writtenKeys }: Observ
           forced.push({ writer, read })
       }
       for (const source of new Set(readsByReader[reader]!.map((read) => read.source)))
-        if (source !== NO_TRANSACTION) for (const key of writtenKeys[source]!) force(source, reads.get(key))
+        if (source !== NO_TRANSACTION)
+          for (const key of writtenKeys[source]!) force(source, reads.get(key))
       for (const read of reads.values()) force(lastWriters.get(read.key), read)
       for (const key of writtenKeys[reader]!) lastWriters.set(key, reader)
     }

@@ -1,7 +1,7 @@
 import type { History } from '../../history.ts'
 import { type DependencyGraphBuilder, RW, WW } from '../graph/dependency-graph.ts'
-import type { KeyAccess } from './register-versions.ts'
 import { NO_TRANSACTION } from '../write-registry.ts'
+import type { KeyAccess } from './register-versions.ts'
 
 /** The versions of one register, each identified by the transaction that installed it. */
 export interface KeyVersions {
@@ -58,7 +58,8 @@ export function addVersionEdges(
       const next = writers[index + 1]
       if (next === undefined) break
       graph.add(writer, next, WW)
-      for (const reader of readers.get(writer) ?? []) if (reader !== next) graph.add(reader, next, RW)
+      for (const reader of readers.get(writer) ?? [])
+        if (reader !== next) graph.add(reader, next, RW)
     }
   }
 }

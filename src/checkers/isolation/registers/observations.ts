@@ -1,7 +1,7 @@
 import type { History } from '../../history.ts'
+import { NO_TRANSACTION } from '../write-registry.ts'
 import type { KeyVersions } from './key-versions.ts'
 import type { KeyAccess } from './register-versions.ts'
-import { NO_TRANSACTION } from '../write-registry.ts'
 
 /** A read of a register that the reader had not written itself. */
 export interface ExternalRead {
@@ -43,7 +43,8 @@ export class Observations {
       ),
     )
     const readsByReader = history.map((): ExternalRead[] => [])
-    for (const reads of this.readsByKey) for (const read of reads) readsByReader[read.reader]!.push(read)
+    for (const reads of this.readsByKey)
+      for (const read of reads) readsByReader[read.reader]!.push(read)
     this.readsByReader = readsByReader
 
     const writtenKeys = history.map((): number[] => [])

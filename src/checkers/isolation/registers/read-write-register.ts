@@ -9,11 +9,25 @@ import {
   isolationChecks,
   resolveSettings,
 } from '../check.ts'
-import { checkCommitOrder } from './commit-order.ts'
-import type { Order } from '../graph/cycle-search.ts'
-import { findSufficientRequirement } from '../requirement.ts'
-import { DependencyGraphBuilder, PROCESS, REALTIME, RW, TargetTree, WR, WW } from '../graph/dependency-graph.ts'
+import { describeCycle, type EdgeExplainer, formatItem } from '../explanations.ts'
 import type { IsolationResult } from '../findings.ts'
+import type { Order } from '../graph/cycle-search.ts'
+import {
+  DependencyGraphBuilder,
+  PROCESS,
+  REALTIME,
+  RW,
+  TargetTree,
+  WR,
+  WW,
+} from '../graph/dependency-graph.ts'
+import { addRealTimeOrder, createPrecedenceTest } from '../graph/session-order.ts'
+import { findSufficientRequirement } from '../requirement.ts'
+import { findUnavoidableCycle } from '../solver/unavoidable-cycle.ts'
+import { searchVersions } from '../solver/version-search.ts'
+import { parseTransactions, type Transactions } from '../transaction.ts'
+import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
+import { checkCommitOrder } from './commit-order.ts'
 import { collectKeyVersions, type VersionOrders } from './key-versions.ts'
 import { Observations } from './observations.ts'
 import { findNullWrite, findRegisterAnomalies, inferInitialVersions } from './register-anomalies.ts'
@@ -24,13 +38,7 @@ import {
   type RealTimeVersions,
   type VersionStep,
 } from './register-versions.ts'
-import { addRealTimeOrder, createPrecedenceTest } from '../graph/session-order.ts'
-import { parseTransactions, type Transactions } from '../transaction.ts'
-import { findUnavoidableCycle } from '../solver/unavoidable-cycle.ts'
 import { evidence, orderVersions, type VersionOrder } from './version-order.ts'
-import { searchVersions } from '../solver/version-search.ts'
-import { describeCycle, type EdgeExplainer, formatItem } from '../explanations.ts'
-import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
 
 /**
  * Assumptions about each individual register. A register read does not reveal earlier versions, so
@@ -70,15 +78,20 @@ const checkOptions = is.options<RegisterOptions>(registerChecks)
  * be written.
  * @throws UsageError if an operation is not such a transaction.
  */
-export function checkReadWriteRegister(history: History, options: RegisterOptions = {}): IsolationResult {
+export function checkReadWriteRegister(
+  history: History,
+  options: RegisterOptions = {},
+): IsolationResult {
   const settings = resolveSettings(checkOptions(options, 'checkReadWriteRegister()'))
   const transactions = parseTransactions(history, 'w')
   const registry = registerWrites(transactions)
   const uncheckableReason = registry.duplicateWrite ?? findNullWrite(transactions)
-  if (uncheckableReason !== null) return createUncheckableResult(history, settings, uncheckableReason)
+  if (uncheckableReason !== null)
+    return createUncheckableResult(history, settings, uncheckableReason)
   const { writesFollowReads, sequentialKeys, linearizableKeys } = options
   const assumptions: Assumption[] = []
-  if (writesFollowReads || sequentialKeys || linearizableKeys) assumptions.push('writes-follow-reads')
+  if (writesFollowReads || sequentialKeys || linearizableKeys)
+    assumptions.push('writes-follow-reads')
   if (sequentialKeys) assumptions.push('sequential-keys')
   if (linearizableKeys) assumptions.push('linearizable-keys')
 
@@ -86,7 +99,15 @@ export function checkReadWriteRegister(history: History, options: RegisterOption
   const byKey = groupAccessesByKey(transactions, registry)
   findRegisterAnomalies(transactions, registry, initialVersions, settings.findings)
   const { budget, findings } = settings
-  const order = orderVersions(transactions, registry, byKey, initialVersions, assumptions, budget, findings)
+  const order = orderVersions(
+    transactions,
+    registry,
+    byKey,
+    initialVersions,
+    assumptions,
+    budget,
+    findings,
+  )
   const users = indexVersionUsers(byKey, registry)
   const graph = buildRegisterGraph(history.length, byKey, initialVersions, order, users)
   const reason = (known: VersionOrder) => createEdgeExplainer(transactions, registry, byKey, known)
@@ -163,7 +184,10 @@ interface VersionUsers {
   readonly readers: ReadonlyMap<number, readonly number[]>
 }
 
-function indexVersionUsers(byKey: readonly (readonly KeyAccess[])[], registry: WriteRegistry): VersionUsers {
+function indexVersionUsers(
+  byKey: readonly (readonly KeyAccess[])[],
+  registry: WriteRegistry,
+): VersionUsers {
   const writer = new Int32Array(registry.values.length).fill(NO_TRANSACTION)
   const readers = new Map<number, number[]>()
   for (const accesses of byKey) {

@@ -1,14 +1,17 @@
+import { describeTransaction, formatItem } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
 import { findLostUpdates } from '../lost-update.ts'
 import { READ, type Transactions, toIdentity } from '../transaction.ts'
-import { describeTransaction, formatItem } from '../explanations.ts'
 import { NO_TRANSACTION, type WriteRegistry } from '../write-registry.ts'
 
 /**
  * Infers each register's initial version. It is `null`, unless reads show exactly one value that no
  * transaction wrote and never show `null`; then it is that value.
  */
-export function inferInitialVersions(transactions: Transactions, registry: WriteRegistry): readonly number[] {
+export function inferInitialVersions(
+  transactions: Transactions,
+  registry: WriteRegistry,
+): readonly number[] {
   const { operations, start, f, key, value, keys } = transactions
   const nullVersions = keys.map((_, k) => registry.intern(k, null))
   const orphans: Set<number>[] = keys.map(() => new Set())
@@ -18,7 +21,8 @@ export function inferInitialVersions(transactions: Transactions, registry: Write
       if (f[row] !== READ) continue
       const version = registry.intern(key[row]!, value[row])
       const written =
-        registry.writer(version) !== NO_TRANSACTION || registry.failedWriter(version) !== NO_TRANSACTION
+        registry.writer(version) !== NO_TRANSACTION ||
+        registry.failedWriter(version) !== NO_TRANSACTION
       if (!written) orphans[key[row]!]!.add(version)
     }
   }
@@ -75,7 +79,11 @@ export function findRegisterAnomalies(
           transactions: [transaction, failed],
           explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${describe(transaction)}.\nT2 is ${describe(failed)}.\nT1 read ${name} = ${valueText}, which T2 wrote, and T2 failed.`,
         }))
-      } else if (writer !== NO_TRANSACTION && writer !== transaction && registry.isIntermediate(version)) {
+      } else if (
+        writer !== NO_TRANSACTION &&
+        writer !== transaction &&
+        registry.isIntermediate(version)
+      ) {
         findings.add('G1b', () => ({
           transactions: [transaction, writer],
           explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${valueText}; T2 wrote that, but then wrote ${name} again.`,
@@ -101,7 +109,14 @@ export function findRegisterAnomalies(
  * Returns a message about the first write of `null`, which is indistinguishable from the initial
  * value, or `null` if there is none.
  */
-export function findNullWrite({ operations, start, f, key, value, keys }: Transactions): string | null {
+export function findNullWrite({
+  operations,
+  start,
+  f,
+  key,
+  value,
+  keys,
+}: Transactions): string | null {
   for (const transaction of operations.keys()) {
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       if (f[row] === READ || toIdentity(value[row]) !== null) continue

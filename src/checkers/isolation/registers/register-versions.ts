@@ -51,7 +51,8 @@ export function groupAccessesByKey(
           f[row] === WRITE ? { read: null, written: version } : { read: version, written: null },
         )
     }
-    for (const [k, { read, written }] of accessed) byKey[k]!.push({ transaction, key: k, read, written })
+    for (const [k, { read, written }] of accessed)
+      byKey[k]!.push({ transaction, key: k, read, written })
   }
   return byKey
 }
@@ -60,12 +61,22 @@ const firstVersion = ({ read, written }: KeyAccess) => (read ?? written)!
 const lastVersion = ({ read, written }: KeyAccess) => (written ?? read)!
 
 /** Assumes that a transaction that reads a key and then writes it installs a later version. */
-export function inferFromWritesFollowReads(byKey: readonly (readonly KeyAccess[])[]): readonly VersionStep[] {
+export function inferFromWritesFollowReads(
+  byKey: readonly (readonly KeyAccess[])[],
+): readonly VersionStep[] {
   return byKey.flatMap((accesses) =>
     accesses.flatMap(({ transaction, key, read, written }): VersionStep[] =>
       read === null || written === null || read === written
         ? []
-        : [{ key, before: read, after: written, source: 'writes-follow-reads', shownBy: [transaction] }],
+        : [
+            {
+              key,
+              before: read,
+              after: written,
+              source: 'writes-follow-reads',
+              shownBy: [transaction],
+            },
+          ],
     ),
   )
 }
@@ -147,7 +158,8 @@ export function orderVersionsByRealTime(
     step(before, after) {
       const returned = earliestReturns.get(before)
       const invoked = latestInvocations.get(after)
-      if (returned === undefined || invoked === undefined || returned.at >= invoked.at) return undefined
+      if (returned === undefined || invoked === undefined || returned.at >= invoked.at)
+        return undefined
       return { key, before, after, source: 'linearizable-keys', shownBy: [returned.by, invoked.by] }
     },
   }

@@ -1,7 +1,20 @@
 import type { History } from '../../history.ts'
-import { CycleSearch, type SearchBudget } from '../graph/cycle-search.ts'
-import { CONTINUATION, DependencyGraphBuilder, subgraph, TargetTree, WW } from '../graph/dependency-graph.ts'
+import { describeTransaction, formatItem } from '../explanations.ts'
 import type { Findings } from '../findings.ts'
+import { CycleSearch, type SearchBudget } from '../graph/cycle-search.ts'
+import {
+  CONTINUATION,
+  DependencyGraphBuilder,
+  subgraph,
+  TargetTree,
+  WW,
+} from '../graph/dependency-graph.ts'
+import {
+  cyclicComponents,
+  stronglyConnectedComponents,
+} from '../graph/strongly-connected-components.ts'
+import type { Transactions } from '../transaction.ts'
+import type { WriteRegistry } from '../write-registry.ts'
 import {
   type Assumption,
   inferFromSequentialKeys,
@@ -11,24 +24,20 @@ import {
   type RealTimeVersions,
   type VersionStep,
 } from './register-versions.ts'
-import { cyclicComponents, stronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
-import type { Transactions } from '../transaction.ts'
-import { describeTransaction, formatItem } from '../explanations.ts'
-import type { WriteRegistry } from '../write-registry.ts'
 
 /** The known partial order of the versions of each key. */
 export class VersionOrder {
   readonly steps: readonly VersionStep[]
   /** By key; `null` unless the key is assumed to be linearizable. */
   readonly realTime: readonly (RealTimeVersions | null)[]
-  readonly #after = new Map<number, VersionStep[]>()
+  private readonly after = new Map<number, VersionStep[]>()
 
   constructor(steps: readonly VersionStep[], realTime: readonly (RealTimeVersions | null)[]) {
     this.steps = steps
     this.realTime = realTime
     for (const step of steps) {
-      const known = this.#after.get(step.before)
-      if (known === undefined) this.#after.set(step.before, [step])
+      const known = this.after.get(step.before)
+      if (known === undefined) this.after.set(step.before, [step])
       else known.push(step)
     }
   }
@@ -40,7 +49,7 @@ export class VersionOrder {
 
   /** Returns the direct evidence that `before` precedes `after`, if any. */
   step(key: number, before: number, after: number): VersionStep | undefined {
-    const known = this.#after.get(before)?.find((step) => step.after === after)
+    const known = this.after.get(before)?.find((step) => step.after === after)
     return known ?? this.realTime[key]?.step(before, after)
   }
 }
@@ -103,7 +112,8 @@ function findCyclicKeys(
     if (versions === null) continue
     const targets = new TargetTree(graph, versions.latestFirst)
     const place = new Map(versions.latestFirst.map((version, i) => [version, i]))
-    for (const [version, own] of place) targets.addToPrefix(versions.countAfter(version), version, WW, [own])
+    for (const [version, own] of place)
+      targets.addToPrefix(versions.countAfter(version), version, WW, [own])
   }
   const built = graph.build()
   const cyclic = new Set<number>()
@@ -131,7 +141,9 @@ function cyclicVersions(
   const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
   const lines = [
     `cyclic-versions: the versions of ${formatItem(transactions.keys[key])} would come before themselves.`,
-    ...members.map((member) => `${names.get(member)} is ${describeTransaction(transactions, member)}.`),
+    ...members.map(
+      (member) => `${names.get(member)} is ${describeTransaction(transactions, member)}.`,
+    ),
     ...steps.map((step, i) => {
       const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
       const named = (transaction: number) => names.get(transaction)!

@@ -48,35 +48,35 @@ const POSSIBLE: SolverResult = { status: 'possible', vertices: new Set() }
 const UNKNOWN: SolverResult = { status: 'unknown', vertices: new Set() }
 
 export class ChoiceSolver {
-  readonly #graph: IncrementalOrder
-  readonly #choices: Choice[] = []
-  readonly #values: number[] = []
-  readonly #preferred: number[] = []
-  readonly #levels: number[] = []
-  readonly #reasons: (Clause | null)[] = []
-  readonly #watches: Clause[][] = []
-  readonly #marked: boolean[] = []
+  private readonly graph: IncrementalOrder
+  private readonly choices: Choice[] = []
+  private readonly values: number[] = []
+  private readonly preferred: number[] = []
+  private readonly levels: number[] = []
+  private readonly reasons: (Clause | null)[] = []
+  private readonly watches: Clause[][] = []
+  private readonly marked: boolean[] = []
   /** The true literals, in assignment order. */
-  readonly #trail: Literal[] = []
+  private readonly trail: Literal[] = []
   /** For each decision level, the index of its first literal in the trail. */
-  readonly #levelStarts: number[] = []
+  private readonly levelStarts: number[] = []
   /** For each literal in the trail, the graph's edge count before its edges were added. */
-  readonly #edgesBefore: number[] = []
+  private readonly edgesBefore: number[] = []
   /**
    * The choices in decision order, which is their topological position when they were added.
    * Conflicting choices tend to be adjacent in this order, which keeps backjumps short.
    */
-  readonly #queue: number[] = []
-  readonly #graphPositions: number[] = []
-  readonly #queueIndices: number[] = []
+  private readonly queue: number[] = []
+  private readonly graphPositions: number[] = []
+  private readonly queueIndices: number[] = []
   /** All choices before this index in `#queue` are assigned. */
-  #cursor = 0
+  private cursor = 0
   /** The number of clauses and literals visited. */
-  #work = 0
-  #propagated = 0
+  private work = 0
+  private propagated = 0
 
   constructor(graph: IncrementalOrder) {
-    this.#graph = graph
+    this.graph = graph
   }
 
   /**
@@ -85,7 +85,7 @@ export class ChoiceSolver {
   solve(checkOrder: () => Refinement | null, budget: SearchBudget): SolverResult {
     let counted = 0
     const isBudgetSpent = () => {
-      const work = this.#graph.work + this.#work
+      const work = this.graph.work + this.work
       budget.left -= work - counted
       counted = work
       return budget.left <= 0
@@ -93,97 +93,103 @@ export class ChoiceSolver {
     for (let forcedCount = 1; forcedCount > 0; ) {
       const refinement = checkOrder()
       if (refinement === null) return POSSIBLE
-      let conflict = this.#refine(refinement)
+      let conflict = this.refine(refinement)
       forcedCount = 0
-      for (let choice = 0; choice < this.#choices.length && conflict === null; choice++) {
-        const forced = this.#values[choice] === UNASSIGNED ? this.#findForcingClause(choice) : null
+      for (let choice = 0; choice < this.choices.length && conflict === null; choice++) {
+        const forced = this.values[choice] === UNASSIGNED ? this.findForcingClause(choice) : null
         if (forced === null) continue
         forcedCount++
-        this.#assign(forced.literals[0]!, forced)
-        conflict = this.#propagate()
+        this.assign(forced.literals[0]!, forced)
+        conflict = this.propagate()
       }
-      if (conflict !== null) return this.#explainConflict(conflict)
+      if (conflict !== null) return this.explainConflict(conflict)
       if (isBudgetSpent()) return UNKNOWN
     }
-    for (let conflict = this.#propagate(); ; ) {
+    for (let conflict = this.propagate(); ; ) {
       if (conflict !== null) {
-        if (!this.#learnFrom(conflict)) return this.#explainConflict(conflict)
+        if (!this.learnFrom(conflict)) return this.explainConflict(conflict)
         if (isBudgetSpent()) return UNKNOWN
-        conflict = this.#propagate()
+        conflict = this.propagate()
         continue
       }
-      const choice = this.#nextUnassigned()
+      const choice = this.nextUnassigned()
       if (choice !== undefined) {
-        this.#levelStarts.push(this.#trail.length)
-        this.#assign(choice * 2 + this.#pickValue(choice), null)
-        conflict = this.#propagate()
+        this.levelStarts.push(this.trail.length)
+        this.assign(choice * 2 + this.pickValue(choice), null)
+        conflict = this.propagate()
         continue
       }
       const refinement = checkOrder()
       if (refinement === null) return POSSIBLE
-      conflict = this.#refine(refinement)
+      conflict = this.refine(refinement)
       if (isBudgetSpent()) return UNKNOWN
     }
   }
 
   /** Adds the new choices. Returns a conflict clause if the assignment contains a forbidden set. */
-  #refine({ choices, forbidden }: Refinement): Clause | null {
-    for (const choice of choices) this.#add(choice)
+  private refine({ choices, forbidden }: Refinement): Clause | null {
+    for (const choice of choices) this.add(choice)
     if (choices.length > 0) {
-      if (this.#levelStarts.length > 0) {
-        this.#backtrack(0)
+      if (this.levelStarts.length > 0) {
+        this.backtrack(0)
         // Abandoned decisions leave vertices far from their natural positions, which causes more
         // and more conflicts, so sort again.
-        this.#graph.sort()
+        this.graph.sort()
       }
-      this.#queue.sort((a, b) => this.#graphPositions[a]! - this.#graphPositions[b]! || a - b)
-      for (const [index, choice] of this.#queue.entries()) this.#queueIndices[choice] = index
-      this.#cursor = 0
+      this.queue.sort((a, b) => this.graphPositions[a]! - this.graphPositions[b]! || a - b)
+      for (const [index, choice] of this.queue.entries()) this.queueIndices[choice] = index
+      this.cursor = 0
     }
-    const found = forbidden.find(({ literals }) => literals.every((literal) => this.#isTrue(literal)))
+    const found = forbidden.find(({ literals }) =>
+      literals.every((literal) => this.isTrue(literal)),
+    )
     if (found === undefined) return null
     const literals = [...new Set(found.literals)].map((literal) => literal ^ 1)
     return { literals, vertices: found.vertices, sources: [] }
   }
 
-  #add(choice: Choice): void {
-    this.#queue.push(this.#choices.length)
-    this.#graphPositions.push(this.#graph.position[choice[0][0]!]!)
-    this.#choices.push(choice)
-    this.#values.push(UNASSIGNED)
-    this.#preferred.push(NO_PREFERENCE)
-    this.#levels.push(0)
-    this.#reasons.push(null)
-    this.#watches.push([], [])
-    this.#marked.push(false)
+  private add(choice: Choice): void {
+    this.queue.push(this.choices.length)
+    this.graphPositions.push(this.graph.position[choice[0][0]!]!)
+    this.choices.push(choice)
+    this.values.push(UNASSIGNED)
+    this.preferred.push(NO_PREFERENCE)
+    this.levels.push(0)
+    this.reasons.push(null)
+    this.watches.push([], [])
+    this.marked.push(false)
   }
 
   /** If one value of the choice would close a cycle, returns a clause that forces the other. */
-  #findForcingClause(choice: number): Clause | null {
+  private findForcingClause(choice: number): Clause | null {
     for (const value of [0, 1]) {
-      const edges = this.#choices[choice]![value]!
+      const edges = this.choices[choice]![value]!
       for (let i = 0; i < edges.length; i += 2) {
-        const cycle = this.#graph.findCycleClosedBy(edges[i]!, edges[i + 1]!)
-        if (cycle !== null) return this.#forbidCycle(cycle, choice * 2 + value)
+        const cycle = this.graph.findCycleClosedBy(edges[i]!, edges[i + 1]!)
+        if (cycle !== null) return this.forbidCycle(cycle, choice * 2 + value)
       }
     }
     return null
   }
 
   /** Builds the clause that forbids a cycle. */
-  #forbidCycle({ reasons, vertices }: ClosedCycle, literal: Literal): Clause {
+  private forbidCycle({ reasons, vertices }: ClosedCycle, literal: Literal): Clause {
     const others = new Set(reasons)
     others.delete(literal)
     others.delete(PERMANENT)
-    return { literals: [literal ^ 1, ...[...others].map((other) => other ^ 1)], vertices, sources: [] }
+    return {
+      literals: [literal ^ 1, ...[...others].map((other) => other ^ 1)],
+      vertices,
+      sources: [],
+    }
   }
 
   /** Picks the last value used (phase saving), or else the one that disturbs the order least. */
-  #pickValue(choice: number): number {
-    const known = this.#preferred[choice]!
+  private pickValue(choice: number): number {
+    const known = this.preferred[choice]!
     if (known !== NO_PREFERENCE) return known
-    const { position } = this.#graph
-    const [first, second] = this.#choices[choice]!.map((edges) => {
+    const { position } = this.graph
+    const [first, second] = this.choices[choice]!.map((edges) => {
       let farthest = 0
       for (let i = 0; i < edges.length; i += 2)
         farthest = Math.max(farthest, position[edges[i]!]! - position[edges[i + 1]!]!)
@@ -192,44 +198,44 @@ export class ChoiceSolver {
     return first! <= second! ? 0 : 1
   }
 
-  #isTrue(literal: Literal): boolean {
-    return this.#values[literal >> 1] === (literal & 1)
+  private isTrue(literal: Literal): boolean {
+    return this.values[literal >> 1] === (literal & 1)
   }
 
-  #isFalse(literal: Literal): boolean {
-    return this.#values[literal >> 1] === 1 - (literal & 1)
+  private isFalse(literal: Literal): boolean {
+    return this.values[literal >> 1] === 1 - (literal & 1)
   }
 
-  #nextUnassigned(): number | undefined {
-    while (this.#cursor < this.#queue.length && this.#values[this.#queue[this.#cursor]!] !== UNASSIGNED)
-      this.#cursor++
-    return this.#queue[this.#cursor]
+  private nextUnassigned(): number | undefined {
+    while (this.cursor < this.queue.length && this.values[this.queue[this.cursor]!] !== UNASSIGNED)
+      this.cursor++
+    return this.queue[this.cursor]
   }
 
-  #assign(literal: Literal, reason: Clause | null): void {
+  private assign(literal: Literal, reason: Clause | null): void {
     const choice = literal >> 1
-    this.#values[choice] = literal & 1
-    this.#levels[choice] = this.#levelStarts.length
-    this.#reasons[choice] = reason
-    this.#trail.push(literal)
+    this.values[choice] = literal & 1
+    this.levels[choice] = this.levelStarts.length
+    this.reasons[choice] = reason
+    this.trail.push(literal)
   }
 
   /** Unit propagation. Returns a conflict clause, or `null`. */
-  #propagate(): Clause | null {
-    while (this.#propagated < this.#trail.length) {
-      const literal = this.#trail[this.#propagated]!
-      this.#edgesBefore[this.#propagated++] = this.#graph.size
-      const conflict = this.#propagateClauses(literal ^ 1) ?? this.#addEdges(literal)
+  private propagate(): Clause | null {
+    while (this.propagated < this.trail.length) {
+      const literal = this.trail[this.propagated]!
+      this.edgesBefore[this.propagated++] = this.graph.size
+      const conflict = this.propagateClauses(literal ^ 1) ?? this.addEdges(literal)
       if (conflict !== null) return conflict
     }
     return null
   }
 
-  #addEdges(literal: Literal): Clause | null {
-    const edges = this.#choices[literal >> 1]![literal & 1]!
+  private addEdges(literal: Literal): Clause | null {
+    const edges = this.choices[literal >> 1]![literal & 1]!
     for (let i = 0; i < edges.length; i += 2) {
-      const cycle = this.#graph.add(edges[i]!, edges[i + 1]!, literal)
-      if (cycle !== null) return this.#forbidCycle(cycle, literal)
+      const cycle = this.graph.add(edges[i]!, edges[i + 1]!, literal)
+      if (cycle !== null) return this.forbidCycle(cycle, literal)
     }
     return null
   }
@@ -237,32 +243,32 @@ export class ChoiceSolver {
   /**
    * Two-watched-literal scheme: a clause needs attention only when a watched literal becomes false.
    */
-  #propagateClauses(falsified: Literal): Clause | null {
-    const watching = this.#watches[falsified]!
-    this.#work += watching.length + 1
+  private propagateClauses(falsified: Literal): Clause | null {
+    const watching = this.watches[falsified]!
+    this.work += watching.length + 1
     let kept = 0
     for (let i = 0; i < watching.length; i++) {
       const clause = watching[i]!
       const { literals } = clause
       if (literals[0] === falsified) [literals[0], literals[1]] = [literals[1]!, falsified]
       const first = literals[0]!
-      const other = this.#isTrue(first)
+      const other = this.isTrue(first)
         ? -1
-        : literals.findIndex((literal, index) => index > 1 && !this.#isFalse(literal))
+        : literals.findIndex((literal, index) => index > 1 && !this.isFalse(literal))
       if (other > 1) {
         literals[1] = literals[other]!
         literals[other] = falsified
-        this.#watches[literals[1]]!.push(clause)
+        this.watches[literals[1]]!.push(clause)
         continue
       }
       watching[kept++] = clause
-      if (this.#isTrue(first)) continue
-      if (this.#isFalse(first)) {
+      if (this.isTrue(first)) continue
+      if (this.isFalse(first)) {
         while (++i < watching.length) watching[kept++] = watching[i]!
         watching.length = kept
         return clause
       }
-      this.#assign(first, clause)
+      this.assign(first, clause)
     }
     watching.length = kept
     return null
@@ -272,14 +278,14 @@ export class ChoiceSolver {
    * Learns the first-UIP (unique implication point) clause and backjumps to the level where it
    * becomes unit. Returns false for a conflict at level 0.
    */
-  #learnFrom(conflict: Clause): boolean {
-    const level = Math.max(0, ...conflict.literals.map((literal) => this.#levels[literal >> 1]!))
+  private learnFrom(conflict: Clause): boolean {
+    const level = Math.max(0, ...conflict.literals.map((literal) => this.levels[literal >> 1]!))
     if (level === 0) return false
-    this.#backtrack(level)
+    this.backtrack(level)
     const learned: Literal[] = []
     const sources: Clause[] = []
     const involved: number[] = []
-    let index = this.#trail.length - 1
+    let index = this.trail.length - 1
     let unresolved = 0
     let reason = conflict
     let implicationPoint: Literal
@@ -287,54 +293,58 @@ export class ChoiceSolver {
       sources.push(reason)
       for (const literal of reason.literals) {
         const choice = literal >> 1
-        if (this.#marked[choice] || this.#levels[choice] === 0) continue
-        this.#marked[choice] = true
+        if (this.marked[choice] || this.levels[choice] === 0) continue
+        this.marked[choice] = true
         involved.push(choice)
-        if (this.#levels[choice] === level) unresolved++
+        if (this.levels[choice] === level) unresolved++
         else learned.push(literal)
       }
-      while (!this.#marked[this.#trail[index]! >> 1]) index--
-      implicationPoint = this.#trail[index--]!
+      while (!this.marked[this.trail[index]! >> 1]) index--
+      implicationPoint = this.trail[index--]!
       if (--unresolved === 0) break
-      reason = this.#reasons[implicationPoint >> 1]!
+      reason = this.reasons[implicationPoint >> 1]!
     }
-    learned.sort((a, b) => this.#levels[b >> 1]! - this.#levels[a >> 1]!)
-    const backjumpLevel = learned.length === 0 ? 0 : this.#levels[learned[0]! >> 1]!
+    learned.sort((a, b) => this.levels[b >> 1]! - this.levels[a >> 1]!)
+    const backjumpLevel = learned.length === 0 ? 0 : this.levels[learned[0]! >> 1]!
     learned.unshift(implicationPoint ^ 1)
     const clause: Clause = { literals: learned, vertices: [], sources }
-    for (const choice of involved) this.#marked[choice] = false
-    this.#backtrack(backjumpLevel)
-    if (learned.length > 1) for (const literal of learned.slice(0, 2)) this.#watches[literal]!.push(clause)
-    this.#assign(learned[0]!, clause)
+    for (const choice of involved) this.marked[choice] = false
+    this.backtrack(backjumpLevel)
+    if (learned.length > 1)
+      for (const literal of learned.slice(0, 2)) this.watches[literal]!.push(clause)
+    this.assign(learned[0]!, clause)
     return true
   }
 
   /** Traces a level-0 conflict back to the cycles that caused it (the unsatisfiable core). */
-  #explainConflict(conflict: Clause): SolverResult {
+  private explainConflict(conflict: Clause): SolverResult {
     const core = new Set([conflict])
     for (const { literals, sources } of core) {
       for (const source of sources) core.add(source)
       for (const literal of literals) {
-        const reason = this.#levels[literal >> 1] === 0 ? this.#reasons[literal >> 1] : null
+        const reason = this.levels[literal >> 1] === 0 ? this.reasons[literal >> 1] : null
         if (reason) core.add(reason)
       }
     }
-    return { status: 'impossible', vertices: new Set([...core].flatMap(({ vertices }) => vertices)) }
+    return {
+      status: 'impossible',
+      vertices: new Set([...core].flatMap(({ vertices }) => vertices)),
+    }
   }
 
   /** Undoes all decision levels above `level`. */
-  #backtrack(level: number): void {
-    const length = this.#levelStarts[level]
+  private backtrack(level: number): void {
+    const length = this.levelStarts[level]
     if (length === undefined) return
-    for (let i = length; i < this.#trail.length; i++) {
-      const literal = this.#trail[i]!
-      this.#preferred[literal >> 1] = literal & 1
-      this.#values[literal >> 1] = UNASSIGNED
-      this.#cursor = Math.min(this.#cursor, this.#queueIndices[literal >> 1]!)
+    for (let i = length; i < this.trail.length; i++) {
+      const literal = this.trail[i]!
+      this.preferred[literal >> 1] = literal & 1
+      this.values[literal >> 1] = UNASSIGNED
+      this.cursor = Math.min(this.cursor, this.queueIndices[literal >> 1]!)
     }
-    if (this.#propagated > length) this.#graph.truncate(this.#edgesBefore[length]!)
-    this.#propagated = Math.min(this.#propagated, length)
-    this.#trail.length = length
-    this.#levelStarts.length = level
+    if (this.propagated > length) this.graph.truncate(this.edgesBefore[length]!)
+    this.propagated = Math.min(this.propagated, length)
+    this.trail.length = length
+    this.levelStarts.length = level
   }
 }

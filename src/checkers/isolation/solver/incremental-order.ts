@@ -26,42 +26,42 @@ export class IncrementalOrder {
   work = 0
   // Edges in parallel arrays. Each vertex heads linked lists of its outgoing and incoming edges,
   // newest first.
-  #from: Int32Array
-  #to: Int32Array
-  #reason: Int32Array
-  #nextOutgoing: Int32Array
-  #nextIncoming: Int32Array
-  readonly #firstOutgoing: Int32Array
-  readonly #firstIncoming: Int32Array
-  readonly #priority: Float64Array
-  readonly #seen: Int32Array
-  readonly #parentEdge: Int32Array
-  #searchId = 0
+  private from: Int32Array
+  private to: Int32Array
+  private reason: Int32Array
+  private nextOutgoing: Int32Array
+  private nextIncoming: Int32Array
+  private readonly firstOutgoing: Int32Array
+  private readonly firstIncoming: Int32Array
+  private readonly priority: Float64Array
+  private readonly seen: Int32Array
+  private readonly parentEdge: Int32Array
+  private searchId = 0
   /** For each vertex, the number of predecessors that the last `sort` left unplaced. */
-  #inDegree = new Int32Array(0)
+  private inDegree = new Int32Array(0)
 
   /**
    * @param edges the expected initial number of edges.
    * @param priority per vertex; lower values come first.
    */
   constructor(vertices: number, edges: number, priority: Float64Array) {
-    this.#priority = priority
+    this.priority = priority
     const column = () => new Int32Array(Math.trunc(edges * 1.25) + 1024)
-    this.#from = column()
-    this.#to = column()
-    this.#reason = column()
-    this.#nextOutgoing = column()
-    this.#nextIncoming = column()
+    this.from = column()
+    this.to = column()
+    this.reason = column()
+    this.nextOutgoing = column()
+    this.nextIncoming = column()
     this.position = Int32Array.from({ length: vertices }, (_, vertex) => vertex)
-    this.#firstOutgoing = new Int32Array(vertices).fill(NONE)
-    this.#firstIncoming = new Int32Array(vertices).fill(NONE)
-    this.#seen = new Int32Array(vertices)
-    this.#parentEdge = new Int32Array(vertices)
+    this.firstOutgoing = new Int32Array(vertices).fill(NONE)
+    this.firstIncoming = new Int32Array(vertices).fill(NONE)
+    this.seen = new Int32Array(vertices)
+    this.parentEdge = new Int32Array(vertices)
   }
 
   /** Adds a permanent edge without updating the order. Call `sort` afterwards. */
   addPermanent(from: number, to: number): void {
-    this.#insert(from, to, PERMANENT)
+    this.insert(from, to, PERMANENT)
   }
 
   /**
@@ -70,20 +70,21 @@ export class IncrementalOrder {
    */
   sort(): boolean {
     const { position } = this
-    const priority = this.#priority
+    const priority = this.priority
     this.work += this.size + position.length
     const inDegree = new Int32Array(position.length)
-    this.#inDegree = inDegree
-    for (let edge = 0; edge < this.size; edge++) inDegree[this.#to[edge]!]!++
+    this.inDegree = inDegree
+    for (let edge = 0; edge < this.size; edge++) inDegree[this.to[edge]!]!++
     const ready = new PriorityQueue<number>(
       (a, b) => priority[a]! < priority[b]! || (priority[a] === priority[b] && a < b),
     )
-    for (let vertex = 0; vertex < position.length; vertex++) if (inDegree[vertex] === 0) ready.push(vertex)
+    for (let vertex = 0; vertex < position.length; vertex++)
+      if (inDegree[vertex] === 0) ready.push(vertex)
     let next = 0
     for (let vertex = ready.pop(); vertex !== undefined; vertex = ready.pop()) {
       position[vertex] = next++
-      for (let edge = this.#firstOutgoing[vertex]!; edge !== NONE; edge = this.#nextOutgoing[edge]!) {
-        const to = this.#to[edge]!
+      for (let edge = this.firstOutgoing[vertex]!; edge !== NONE; edge = this.nextOutgoing[edge]!) {
+        const to = this.to[edge]!
         if (--inDegree[to]! === 0) ready.push(to)
       }
     }
@@ -93,14 +94,14 @@ export class IncrementalOrder {
   /** The vertices of a cycle, after `sort` has returned `false`. */
   findCycle(): number[] {
     // A vertex that `sort` could not place has a predecessor that it could not place either.
-    const isUnplaced = (vertex: number) => this.#inDegree[vertex]! > 0
+    const isUnplaced = (vertex: number) => this.inDegree[vertex]! > 0
     const walk = new Map<number, number>()
-    let vertex = this.#inDegree.findIndex((count) => count > 0)
+    let vertex = this.inDegree.findIndex((count) => count > 0)
     while (!walk.has(vertex)) {
       walk.set(vertex, walk.size)
-      let edge = this.#firstIncoming[vertex]!
-      while (!isUnplaced(this.#from[edge]!)) edge = this.#nextIncoming[edge]!
-      vertex = this.#from[edge]!
+      let edge = this.firstIncoming[vertex]!
+      while (!isUnplaced(this.from[edge]!)) edge = this.nextIncoming[edge]!
+      vertex = this.from[edge]!
     }
     return [...walk.keys()].slice(walk.get(vertex))
   }
@@ -108,8 +109,9 @@ export class IncrementalOrder {
   /** Returns the cycle that this edge would close, or `null`. */
   findCycleClosedBy(from: number, to: number): ClosedCycle | null {
     if (from === to) return { reasons: [], vertices: [from] }
-    if (this.position[from]! < this.position[to]! || this.#searchForward(to, from) !== null) return null
-    return this.#tracePath(to, from)
+    if (this.position[from]! < this.position[to]! || this.searchForward(to, from) !== null)
+      return null
+    return this.tracePath(to, from)
   }
 
   /** Adds an edge. If it would close a cycle, returns that cycle instead. */
@@ -117,14 +119,14 @@ export class IncrementalOrder {
     const { position } = this
     if (from === to) return { reasons: [reason], vertices: [from] }
     if (position[from]! > position[to]!) {
-      const after = this.#searchForward(to, from)
+      const after = this.searchForward(to, from)
       if (after === null) {
-        const { reasons, vertices } = this.#tracePath(to, from)
+        const { reasons, vertices } = this.tracePath(to, from)
         return { reasons: [reason, ...reasons], vertices }
       }
-      this.#reorder(this.#searchBackward(from, position[to]!), after)
+      this.reorder(this.searchBackward(from, position[to]!), after)
     }
-    this.#insert(from, to, reason)
+    this.insert(from, to, reason)
     return null
   }
 
@@ -132,52 +134,52 @@ export class IncrementalOrder {
   truncate(size: number): void {
     while (this.size > size) {
       const edge = --this.size
-      this.#firstOutgoing[this.#from[edge]!] = this.#nextOutgoing[edge]!
-      this.#firstIncoming[this.#to[edge]!] = this.#nextIncoming[edge]!
+      this.firstOutgoing[this.from[edge]!] = this.nextOutgoing[edge]!
+      this.firstIncoming[this.to[edge]!] = this.nextIncoming[edge]!
     }
   }
 
-  #insert(from: number, to: number, reason: number): void {
-    if (this.size === this.#from.length) this.#grow()
+  private insert(from: number, to: number, reason: number): void {
+    if (this.size === this.from.length) this.grow()
     const edge = this.size++
-    this.#from[edge] = from
-    this.#to[edge] = to
-    this.#reason[edge] = reason
-    this.#nextOutgoing[edge] = this.#firstOutgoing[from]!
-    this.#firstOutgoing[from] = edge
-    this.#nextIncoming[edge] = this.#firstIncoming[to]!
-    this.#firstIncoming[to] = edge
+    this.from[edge] = from
+    this.to[edge] = to
+    this.reason[edge] = reason
+    this.nextOutgoing[edge] = this.firstOutgoing[from]!
+    this.firstOutgoing[from] = edge
+    this.nextIncoming[edge] = this.firstIncoming[to]!
+    this.firstIncoming[to] = edge
   }
 
-  #grow(): void {
+  private grow(): void {
     const doubleCapacity = (column: Int32Array) => {
       const into = new Int32Array(column.length * 2)
       into.set(column)
       return into
     }
-    this.#from = doubleCapacity(this.#from)
-    this.#to = doubleCapacity(this.#to)
-    this.#reason = doubleCapacity(this.#reason)
-    this.#nextOutgoing = doubleCapacity(this.#nextOutgoing)
-    this.#nextIncoming = doubleCapacity(this.#nextIncoming)
+    this.from = doubleCapacity(this.from)
+    this.to = doubleCapacity(this.to)
+    this.reason = doubleCapacity(this.reason)
+    this.nextOutgoing = doubleCapacity(this.nextOutgoing)
+    this.nextIncoming = doubleCapacity(this.nextIncoming)
   }
 
   /**
    * Returns the vertices reachable from `start` and positioned before `end`, or `null` if `end` is
    * reachable.
    */
-  #searchForward(start: number, end: number): number[] | null {
-    const searchId = ++this.#searchId
+  private searchForward(start: number, end: number): number[] | null {
+    const searchId = ++this.searchId
     const limit = this.position[end]!
     const found = [start]
-    this.#seen[start] = searchId
+    this.seen[start] = searchId
     for (const vertex of found) {
-      for (let edge = this.#firstOutgoing[vertex]!; edge !== NONE; edge = this.#nextOutgoing[edge]!) {
+      for (let edge = this.firstOutgoing[vertex]!; edge !== NONE; edge = this.nextOutgoing[edge]!) {
         this.work++
-        const to = this.#to[edge]!
-        if (this.#seen[to] === searchId || this.position[to]! > limit) continue
-        this.#seen[to] = searchId
-        this.#parentEdge[to] = edge
+        const to = this.to[edge]!
+        if (this.seen[to] === searchId || this.position[to]! > limit) continue
+        this.seen[to] = searchId
+        this.parentEdge[to] = edge
         if (to === end) return null
         found.push(to)
       }
@@ -186,29 +188,29 @@ export class IncrementalOrder {
   }
 
   /** Reconstructs the path found by the last `#searchForward`. */
-  #tracePath(start: number, end: number): ClosedCycle {
+  private tracePath(start: number, end: number): ClosedCycle {
     const reasons: number[] = []
     const vertices = [end]
     for (let vertex = end; vertex !== start; ) {
-      const edge = this.#parentEdge[vertex]!
-      reasons.push(this.#reason[edge]!)
-      vertex = this.#from[edge]!
+      const edge = this.parentEdge[vertex]!
+      reasons.push(this.reason[edge]!)
+      vertex = this.from[edge]!
       vertices.push(vertex)
     }
     return { reasons, vertices }
   }
 
   /** Returns the vertices that reach `end` and are positioned after `limit`. */
-  #searchBackward(end: number, limit: number): number[] {
-    const searchId = ++this.#searchId
+  private searchBackward(end: number, limit: number): number[] {
+    const searchId = ++this.searchId
     const found = [end]
-    this.#seen[end] = searchId
+    this.seen[end] = searchId
     for (const vertex of found) {
-      for (let edge = this.#firstIncoming[vertex]!; edge !== NONE; edge = this.#nextIncoming[edge]!) {
+      for (let edge = this.firstIncoming[vertex]!; edge !== NONE; edge = this.nextIncoming[edge]!) {
         this.work++
-        const from = this.#from[edge]!
-        if (this.#seen[from] === searchId || this.position[from]! < limit) continue
-        this.#seen[from] = searchId
+        const from = this.from[edge]!
+        if (this.seen[from] === searchId || this.position[from]! < limit) continue
+        this.seen[from] = searchId
         found.push(from)
       }
     }
@@ -216,7 +218,7 @@ export class IncrementalOrder {
   }
 
   /** Reassigns the positions of both sets so that all of `before` precede all of `after`. */
-  #reorder(before: number[], after: number[]): void {
+  private reorder(before: number[], after: number[]): void {
     const { position } = this
     const byPosition = (a: number, b: number) => position[a]! - position[b]!
     const vertices = [...before.sort(byPosition), ...after.sort(byPosition)]

@@ -1,12 +1,12 @@
 import type { History } from '../../history.ts'
-import type { Literal, Refinement } from './choice-solver.ts'
 import type { Cycle } from '../graph/cycle.ts'
-import type { SearchBudget } from '../graph/cycle-search.ts'
 import { findCycles } from '../graph/cycle-detection.ts'
-import { ORDERS, type Requirement } from '../requirement.ts'
+import type { SearchBudget } from '../graph/cycle-search.ts'
 import { type DependencyGraphBuilder, RW, WW } from '../graph/dependency-graph.ts'
-import { addVersionEdges, type KeyVersions, type VersionOrders } from '../registers/key-versions.ts'
 import { createPrecedenceTest } from '../graph/session-order.ts'
+import { addVersionEdges, type KeyVersions, type VersionOrders } from '../registers/key-versions.ts'
+import { ORDERS, type Requirement } from '../requirement.ts'
+import type { Literal, Refinement } from './choice-solver.ts'
 import type { VersionComparisons } from './version-comparisons.ts'
 
 /**
@@ -31,8 +31,15 @@ export function createSingleAntiDependencyCheck(
     addVersionEdges(graph, keys, orders)
     budget.left -= graph.size
     const considered = ORDERS.filter((candidate) => candidate <= order)
-    const { cycles, complete } = findCycles(graph.build(), considered, createPrecedenceTest(history), budget)
-    const positions = orders.map((writers) => new Map(writers.map((writer, position) => [writer, position])))
+    const { cycles, complete } = findCycles(
+      graph.build(),
+      considered,
+      createPrecedenceTest(history),
+      budget,
+    )
+    const positions = orders.map(
+      (writers) => new Map(writers.map((writer, position) => [writer, position])),
+    )
     const isBefore = (key: number, first: number, second: number) => {
       const [one, other] = [positions[key]!.get(first), positions[key]!.get(second)]
       return one !== undefined && other !== undefined && one < other
@@ -40,7 +47,9 @@ export function createSingleAntiDependencyCheck(
     const listCausingLiterals = (cycle: Cycle): Literal[] =>
       cycle.flatMap(({ from, to, kind }) => {
         if (kind === WW)
-          return positions.some((_, key) => isBefore(key, from, to)) ? comparisons.before(from, to) : []
+          return positions.some((_, key) => isBefore(key, from, to))
+            ? comparisons.before(from, to)
+            : []
         const missed =
           kind === RW
             ? readsByReader.get(from)?.find(({ key, writer }) => isBefore(key, writer, to))
@@ -49,7 +58,10 @@ export function createSingleAntiDependencyCheck(
       })
     const forbidden = cycles
       .filter(({ name }) => name.startsWith('G-single'))
-      .map(({ cycle }) => ({ literals: listCausingLiterals(cycle), vertices: cycle.map(({ from }) => from) }))
+      .map(({ cycle }) => ({
+        literals: listCausingLiterals(cycle),
+        vertices: cycle.map(({ from }) => from),
+      }))
     if (forbidden.length === 0 && complete) return null
     if (forbidden.length === 0) budget.left = 0
     return { choices: comparisons.takeFresh(), forbidden }

@@ -1,5 +1,5 @@
-import type { Refinement } from './choice-solver.ts'
 import type { KeyVersions, VersionOrders } from '../registers/key-versions.ts'
+import type { Refinement } from './choice-solver.ts'
 import type { TransactionPoints } from './transaction-points.ts'
 import type { VersionComparisons } from './version-comparisons.ts'
 
@@ -24,7 +24,8 @@ export function createStaleReadCheck(
       for (const [index, writer] of order.entries()) {
         const next = order[index + 1]
         if (next === undefined) break
-        if (position[points.commit(writer)]! > position[points.overwrite(next)]!) compare(writer, next)
+        if (position[points.commit(writer)]! > position[points.overwrite(next)]!)
+          compare(writer, next)
         for (const reader of readers.get(writer) ?? []) {
           const readerStart = position[points.begin(reader)]!
           for (let later = index + 1; later < order.length; later++) {

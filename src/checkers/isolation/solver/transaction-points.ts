@@ -1,8 +1,15 @@
 import type { History } from '../../history.ts'
-import type { Requirement } from '../requirement.ts'
-import { CONTINUATION, type DependencyGraphBuilder, PROCESS, REALTIME, RW, WW } from '../graph/dependency-graph.ts'
-import { IncrementalOrder } from './incremental-order.ts'
+import {
+  CONTINUATION,
+  type DependencyGraphBuilder,
+  PROCESS,
+  REALTIME,
+  RW,
+  WW,
+} from '../graph/dependency-graph.ts'
 import type { KeyVersions } from '../registers/key-versions.ts'
+import type { Requirement } from '../requirement.ts'
+import { IncrementalOrder } from './incremental-order.ts'
 
 /**
  * The solver's graph of transaction begin and commit points. A transaction begins after the commits
@@ -15,10 +22,10 @@ import type { KeyVersions } from '../registers/key-versions.ts'
  */
 export class TransactionPoints {
   readonly order: IncrementalOrder
-  readonly #transactions: number
+  private readonly transactions: number
   /** 1 if begin and commit are separate vertices, else 0. */
-  readonly #apart: 0 | 1
-  readonly #allowsConcurrentWriters: boolean
+  private readonly apart: 0 | 1
+  private readonly allowsConcurrentWriters: boolean
 
   /**
    * @param knownGraph the dependencies that hold under every version order, including session and
@@ -31,58 +38,59 @@ export class TransactionPoints {
     { base, order, allowsConcurrentWriters = false }: Requirement,
   ) {
     const { transactions, vertices, start, target, kind } = certain.build()
-    this.#transactions = transactions
-    this.#allowsConcurrentWriters = allowsConcurrentWriters
-    this.#apart = base === 'G-nonadjacent' ? 1 : 0
+    this.transactions = transactions
+    this.allowsConcurrentWriters = allowsConcurrentWriters
+    this.apart = base === 'G-nonadjacent' ? 1 : 0
     const ignored =
-      (order === 0 ? PROCESS | REALTIME : order === PROCESS ? REALTIME : 0) | (base === 'G-single' ? RW : 0)
-    const urgency = new Float64Array(vertices << this.#apart).fill(-1)
+      (order === 0 ? PROCESS | REALTIME : order === PROCESS ? REALTIME : 0) |
+      (base === 'G-single' ? RW : 0)
+    const urgency = new Float64Array(vertices << this.apart).fill(-1)
     const due = dueTimes(history, keys)
     for (let transaction = 0; transaction < transactions; transaction++) {
       urgency[this.begin(transaction)] = history[transaction]!.invoked
       urgency[this.commit(transaction)] = due[transaction]!
     }
-    const edges = (certain.size << this.#apart) + transactions
-    this.order = new IncrementalOrder(vertices << this.#apart, edges, urgency)
+    const edges = (certain.size << this.apart) + transactions
+    this.order = new IncrementalOrder(vertices << this.apart, edges, urgency)
     for (let from = 0; from < vertices; from++) {
-      if (this.#apart === 1 && from < transactions)
+      if (this.apart === 1 && from < transactions)
         this.order.addPermanent(this.begin(from), this.commit(from))
       for (let edge = start[from]!; edge < start[from + 1]!; edge++)
-        if ((kind[edge]! & ignored) === 0) this.#load(from, target[edge]!, kind[edge]!)
+        if ((kind[edge]! & ignored) === 0) this.load(from, target[edge]!, kind[edge]!)
     }
   }
 
   begin(transaction: number): number {
-    return transaction << this.#apart
+    return transaction << this.apart
   }
 
   commit(transaction: number): number {
-    return (transaction << this.#apart) + this.#apart
+    return (transaction << this.apart) + this.apart
   }
 
   /**
    * Returns the point that must follow the commits of the writers that this transaction overwrites.
    */
   overwrite(transaction: number): number {
-    return this.#allowsConcurrentWriters ? this.commit(transaction) : this.begin(transaction)
+    return this.allowsConcurrentWriters ? this.commit(transaction) : this.begin(transaction)
   }
 
   /** Maps points back to their transactions, skipping waypoints. */
   transactionsOf(points: Iterable<number>): Set<number> {
     const transactions = new Set<number>()
     for (const point of points)
-      if (point >> this.#apart < this.#transactions) transactions.add(point >> this.#apart)
+      if (point >> this.apart < this.transactions) transactions.add(point >> this.apart)
     return transactions
   }
 
-  #load(from: number, to: number, kind: number): void {
+  private load(from: number, to: number, kind: number): void {
     if (kind === RW) this.order.addPermanent(this.begin(from), this.commit(to))
     else if (kind === WW) this.order.addPermanent(this.commit(from), this.overwrite(to))
     else if (kind !== CONTINUATION) this.order.addPermanent(this.commit(from), this.begin(to))
     else {
       // A waypoint has both points, because any kind of dependency may pass through it.
       this.order.addPermanent(this.begin(from), this.begin(to))
-      if (this.#apart === 1) this.order.addPermanent(this.commit(from), this.commit(to))
+      if (this.apart === 1) this.order.addPermanent(this.commit(from), this.commit(to))
     }
   }
 }
@@ -96,7 +104,8 @@ function dueTimes(history: History, keys: readonly KeyVersions[]): Float64Array 
   const due = new Float64Array(history.length)
   for (let transaction = 0; transaction < history.length; transaction++)
     due[transaction] = history[transaction]!.invoked
-  const returnOf = (transaction: number) => history[transaction]!.returned ?? Number.POSITIVE_INFINITY
+  const returnOf = (transaction: number) =>
+    history[transaction]!.returned ?? Number.POSITIVE_INFINITY
   const met = new Uint8Array(history.length)
   for (const { writers, readers } of keys) {
     for (const writer of writers) {

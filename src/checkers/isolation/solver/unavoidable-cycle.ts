@@ -1,12 +1,12 @@
 import type { History } from '../../history.ts'
 import { type ConsistencyModel, forbids } from '../consistency-model.ts'
 import type { Cycle } from '../graph/cycle.ts'
-import { type CycleClass, toAnomalyName } from '../graph/cycle-search.ts'
 import { findCycles, type NamedCycle } from '../graph/cycle-detection.ts'
-import { ORDERS, type Requirement } from '../requirement.ts'
+import { type CycleClass, toAnomalyName } from '../graph/cycle-search.ts'
 import type { DependencyGraphBuilder } from '../graph/dependency-graph.ts'
-import { addVersionEdges, type KeyVersions, type VersionOrders } from '../registers/key-versions.ts'
 import { createPrecedenceTest } from '../graph/session-order.ts'
+import { addVersionEdges, type KeyVersions, type VersionOrders } from '../registers/key-versions.ts'
+import { ORDERS, type Requirement } from '../requirement.ts'
 import { searchVersions, type VersionSearchResult } from './version-search.ts'
 
 /** The cycle classes that depend on the version order, most severe first. */
@@ -27,7 +27,8 @@ export function findUnavoidableCycle(
   { model, base, order }: Requirement & { readonly model: ConsistencyModel },
   { culprits, orders: lastOrders }: VersionSearchResult,
 ): NamedCycle & { readonly versions: VersionOrders } {
-  const filterCulprits = (writers: readonly number[]) => writers.filter((writer) => culprits.has(writer))
+  const filterCulprits = (writers: readonly number[]) =>
+    writers.filter((writer) => culprits.has(writer))
   const culpritKeys = keys.map(({ key, writers, readers }) => {
     const culpritWriters = filterCulprits(writers)
     return {
@@ -38,7 +39,9 @@ export function findUnavoidableCycle(
   })
   let orders: VersionOrders = lastOrders.map(filterCulprits)
   const isAvoidable = (requirement: Requirement): boolean => {
-    const found = searchVersions(history, culpritKeys, knownGraph, requirement, { left: SEARCH_BUDGET })
+    const found = searchVersions(history, culpritKeys, knownGraph, requirement, {
+      left: SEARCH_BUDGET,
+    })
     if (found.status === 'possible') orders = found.orders
     return found.status !== 'impossible'
   }
@@ -46,14 +49,18 @@ export function findUnavoidableCycle(
   const neededOrder = weaker.find((candidate) => !isAvoidable({ base, order: candidate })) ?? order
   const worse = ANTI_DEPENDENCY_CLASSES.slice(0, ANTI_DEPENDENCY_CLASSES.indexOf(base))
   // Start from the mildest class: an order that avoids it gives the clearest example.
-  const avoidable = worse.findLastIndex((candidate) => isAvoidable({ base: candidate, order: neededOrder }))
+  const avoidable = worse.findLastIndex((candidate) =>
+    isAvoidable({ base: candidate, order: neededOrder }),
+  )
   const name = toAnomalyName(worse[avoidable + 1] ?? base, neededOrder)
 
   const builder = knownGraph.copy()
   addVersionEdges(builder, culpritKeys, orders)
   const graph = builder.build()
   const findExample = (budget: number): Cycle | undefined => {
-    const { cycles } = findCycles(graph, [...weaker, order], createPrecedenceTest(history), { left: budget })
+    const { cycles } = findCycles(graph, [...weaker, order], createPrecedenceTest(history), {
+      left: budget,
+    })
     const forbidden = cycles
       .filter((candidate) => forbids(model, candidate.name))
       .sort((a, b) => a.cycle.length - b.cycle.length)

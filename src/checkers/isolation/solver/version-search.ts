@@ -1,11 +1,11 @@
 import type { History } from '../../history.ts'
-import { ChoiceSolver } from './choice-solver.ts'
 import type { SearchBudget } from '../graph/cycle-search.ts'
-import type { Requirement } from '../requirement.ts'
 import type { DependencyGraphBuilder } from '../graph/dependency-graph.ts'
 import type { KeyVersions, VersionOrders } from '../registers/key-versions.ts'
-import { createStaleReadCheck } from './stale-reads.ts'
+import type { Requirement } from '../requirement.ts'
+import { ChoiceSolver } from './choice-solver.ts'
 import { createSingleAntiDependencyCheck } from './single-anti-dependency.ts'
+import { createStaleReadCheck } from './stale-reads.ts'
 import { TransactionPoints } from './transaction-points.ts'
 import { VersionComparisons } from './version-comparisons.ts'
 
@@ -34,7 +34,11 @@ export function searchVersions(
   const points = new TransactionPoints(history, keys, knownGraph, requirement)
   const orders = keys.map(({ writers }) => [...writers])
   if (!points.order.sort())
-    return { status: 'impossible', culprits: points.transactionsOf(points.order.findCycle()), orders }
+    return {
+      status: 'impossible',
+      culprits: points.transactionsOf(points.order.findCycle()),
+      orders,
+    }
 
   const isSingle = requirement.base === 'G-single'
   const comparisons = new VersionComparisons(
@@ -61,7 +65,11 @@ export function searchVersions(
  * Returns a function for the edges implied by `first` writing before `second`: a ww edge, and an rw
  * edge from each reader of `first`'s versions.
  */
-function createEdgeBuilder(transactions: number, keys: readonly KeyVersions[], points: TransactionPoints) {
+function createEdgeBuilder(
+  transactions: number,
+  keys: readonly KeyVersions[],
+  points: TransactionPoints,
+) {
   const written: KeyVersions[][] = Array.from({ length: transactions }, () => [])
   for (const key of keys) for (const writer of key.writers) written[writer]!.push(key)
   return (first: number, second: number): readonly number[] => {

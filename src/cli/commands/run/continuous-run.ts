@@ -8,14 +8,20 @@ import {
 } from '../../../runner/campaign/campaign.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import { saveIfNew } from '../../../runner/campaign/saved-failures.ts'
-import { runGenerations, type ScheduledGeneration } from '../../../runner/campaign/scenario-runner.ts'
+import {
+  runGenerations,
+  type ScheduledGeneration,
+} from '../../../runner/campaign/scenario-runner.ts'
 import {
   appendEntries,
   defaultLogPath,
   groupEntries,
   readCampaignLog,
 } from '../../../runner/campaign-log/log-file.ts'
-import { FIRST_GENERATION_SIZE, ScenarioLog } from '../../../runner/campaign-log/scenario-progress.ts'
+import {
+  FIRST_GENERATION_SIZE,
+  ScenarioLog,
+} from '../../../runner/campaign-log/scenario-progress.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine } from '../../../runner/distributed/failure-line.ts'
 import { formatLogSummary, summarizeLog } from '../../output/campaign-log-summary.ts'
@@ -36,7 +42,10 @@ const day = 24 * 60 * minute
  * `run --for`: runs the scenarios round-robin on seeds not yet in the campaign log, until the time
  * is up.
  */
-export const runContinuously: RunMode = async ({ scenarios, options, session, settings }, workers) => {
+export const runContinuously: RunMode = async (
+  { scenarios, options, session, settings },
+  workers,
+) => {
   const time = parseDurationMs(options.for!, '--for')
   if (options.report !== undefined) validateReportPath(options.report)
   const path = options.ledger ?? defaultLogPath()
@@ -92,7 +101,9 @@ export const runContinuously: RunMode = async ({ scenarios, options, session, se
   }
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
     for await (const { campaign, result } of runGenerations(roundRobin(logs), dispatcher, signal)) {
-      const batch = campaign.add(campaign.seeds < MAX_SEEDS_WITH_METRICS ? result : dropMetrics(result))
+      const batch = campaign.add(
+        campaign.seeds < MAX_SEEDS_WITH_METRICS ? result : dropMetrics(result),
+      )
       logs.get(campaign)!.add(result.seeds, batch, campaign.trouble)
       if (Date.now() >= nextFlushTime && !signal.aborted) flush()
     }
@@ -114,7 +125,8 @@ export const runContinuously: RunMode = async ({ scenarios, options, session, se
   const text = formatLogSummary(summaries, since)
   for (const summary of summaries) session.printJsonLine({ type: 'ledger', ...summary })
   session.printReport(`\n${text}`)
-  if (options.report !== undefined) session.printReport(writeLogReport(options.report, entries, text))
+  if (options.report !== undefined)
+    session.printReport(writeLogReport(options.report, entries, text))
   return code
 }
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import { formatCommand } from '../../../corpus/shell-command.ts'
 import { saveFailure } from '../../../corpus/corpus.ts'
+import { formatCommand } from '../../../corpus/shell-command.ts'
 import { version } from '../../../corpus/version.ts'
 import type { Failure } from '../../../explore/batch.ts'
 import { createFailureRecord } from '../../../explore/replay/create-failure-record.ts'
@@ -19,7 +19,11 @@ import { parseDurationMs } from './run-options.ts'
  * `run --queue`: runs the seeds on a queue's workers, which also shrink the first failure of each
  * property.
  */
-export async function runOnQueue(url: string, request: RunRequest, mode: RunMode): Promise<ExitCode> {
+export async function runOnQueue(
+  url: string,
+  request: RunRequest,
+  mode: RunMode,
+): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
   const { signal, stall } = session
   const budget = parseTime(options.budget) / 1000

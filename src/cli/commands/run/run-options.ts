@@ -26,7 +26,11 @@ type OptionName = keyof RunCommandOptions
 /** Returns whether an option was set explicitly rather than by default. */
 export type IsGiven = (name: OptionName) => boolean
 
-const OPTION_DEPENDENCIES: readonly (readonly [option: OptionName, needed: OptionName, example: string])[] = [
+const OPTION_DEPENDENCIES: readonly (readonly [
+  option: OptionName,
+  needed: OptionName,
+  example: string,
+])[] = [
   ['part', 'shard', '3/16'],
   ['wait', 'queue', 'redis://queue:6379'],
   ['budget', 'queue', 'redis://queue:6379'],
@@ -81,5 +85,7 @@ export function parseDurationMs(text: string, flag: string): number {
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
   }
-  throw new UsageError(`Expected ${flag} to be a second or more, such as 90s, 30m, 8h or 7d, got '${text}'.`)
+  throw new UsageError(
+    `Expected ${flag} to be a second or more, such as 90s, 30m, 8h or 7d, got '${text}'.`,
+  )
 }

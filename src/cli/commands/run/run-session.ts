@@ -1,6 +1,10 @@
-import { formatCommand } from '../../../corpus/shell-command.ts'
 import { readCorpus, type UnreadableFile } from '../../../corpus/corpus.ts'
-import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../../corpus/replay-saved.ts'
+import {
+  hasExpectedOutcome,
+  isInconclusive,
+  type SavedOutcome,
+} from '../../../corpus/replay-saved.ts'
+import { formatCommand } from '../../../corpus/shell-command.ts'
 import { type Batch, evaluateBatch } from '../../../explore/batch.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import { formatTime, parseTime } from '../../../kernel/time.ts'
@@ -76,7 +80,8 @@ export class RunSession {
   /** Replays the saved failures. From this point on, Ctrl-C still produces a report. */
   async begin(scenarios: readonly LoadedScenario[]): Promise<void> {
     const { options } = this
-    const corpus = options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
+    const corpus =
+      options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
     this.unreadable = corpus.unreadable
     createInterruptSignal(this.controller)
     for (const loaded of scenarios) {
@@ -155,7 +160,9 @@ export class RunSession {
       if (options.json) printJson(outcome, replayed)
     }
     this.progressLine.clear()
-    const replayWarnings = interrupted.aborted ? [] : await checkFailuresReproduce(outcomes, { until, stall })
+    const replayWarnings = interrupted.aborted
+      ? []
+      : await checkFailuresReproduce(outcomes, { until, stall })
     const saved = options.corpus === false ? [] : saveFailures(outcomes, replayed, options.corpus)
     const strict = options.strict ?? false
     const isComplete = outcomes.length === scenarios && outcomes.every(({ complete }) => complete)
@@ -175,18 +182,26 @@ export class RunSession {
     this.printReport(report)
     if (options.report !== undefined && outcomes.length > 0) {
       const { file, scenario, seed, guidedPlan } = selectRunToShow(outcomes, seeds?.first ?? 1)
-      const plan = { ...(guidedPlan ?? planOf(scenario, seed)), ...(until !== undefined && { until }) }
+      const plan = {
+        ...(guidedPlan ?? planOf(scenario, seed)),
+        ...(until !== undefined && { until }),
+      }
       const commands = guidedPlan ? [] : [formatCommand('replay', file.name, '--seed', `${seed}`)]
       const task = { file, plan, property: null, explanation: null, commands }
       this.printReport(await writeReport(task, options.report, { scenario, stall }))
     }
     if (exportTo !== null && outcomes.length > 0)
       console.error(
-        await exportRun({ ...selectRunToShow(outcomes, seeds?.first ?? 1), until, stall }, exportTo),
+        await exportRun(
+          { ...selectRunToShow(outcomes, seeds?.first ?? 1), until, stall },
+          exportTo,
+        ),
       )
     const done = outcomes.reduce((sum, { batch }) => sum + batch.seeds, 0)
     if (interrupted.aborted && !isComplete)
-      console.error(`Stopped: ${done}${seeds ? ` of ${scenarios * countSeeds(seeds)}` : ''} runs were done.`)
+      console.error(
+        `Stopped: ${done}${seeds ? ` of ${scenarios * countSeeds(seeds)}` : ''} runs were done.`,
+      )
     return code
   }
 }
@@ -220,7 +235,9 @@ async function checkFailuresReproduce(
   for (const outcome of outcomes) {
     // Nondeterminism or a hang has already been reported for this scenario.
     const [first] = outcome.trouble === null ? outcome.batch.failures : []
-    replayWarnings.push(first === undefined ? null : await checkReproducible(outcome, first, options))
+    replayWarnings.push(
+      first === undefined ? null : await checkReproducible(outcome, first, options),
+    )
   }
   return replayWarnings
 }
@@ -250,7 +267,8 @@ function computeExitCode(
   unreadable: readonly UnreadableFile[],
   strict: boolean,
 ): ExitCode {
-  if (outcomes.some(({ trouble }) => trouble?.type === 'difference')) return exitCodes.nondeterministic
+  if (outcomes.some(({ trouble }) => trouble?.type === 'difference'))
+    return exitCodes.nondeterministic
   const verdicts = outcomes.map((outcome) => ({
     ...outcome,
     ...evaluateBatch(outcome.scenario, outcome.batch),
@@ -260,11 +278,15 @@ function computeExitCode(
     ({ violated, notShown, notReached, complete }) =>
       violated.length > 0 || (complete && notShown.length + notReached.length > 0),
   )
-  const hasFailingSavedRun = saved.some((entry) => !isInconclusive(entry) && !hasExpectedOutcome(entry))
+  const hasFailingSavedRun = saved.some(
+    (entry) => !isInconclusive(entry) && !hasExpectedOutcome(entry),
+  )
   if (hasRunError || hasFailure || hasFailingSavedRun) return exitCodes.violated
   if (saved.some(isInconclusive) || unreadable.length > 0) return exitCodes.undecided
-  if (verdicts.some(({ batch, open }) => batch.undecided + open.length > 0)) return exitCodes.undecided
-  if (strict && verdicts.some(({ notExercised }) => notExercised.length > 0)) return exitCodes.undecided
+  if (verdicts.some(({ batch, open }) => batch.undecided + open.length > 0))
+    return exitCodes.undecided
+  if (strict && verdicts.some(({ notExercised }) => notExercised.length > 0))
+    return exitCodes.undecided
   return exitCodes.ok
 }
 
@@ -296,7 +318,10 @@ function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): vo
     ...summary,
     ...(Object.keys(measures).length > 0 && { measures }),
     ...(Object.keys(judgements).length > 0 && { judgements }),
-    ...(novelty && { situations: novelty.stateCount, probabilityOfNew: novelty.nextRunProbability }),
+    ...(novelty && {
+      situations: novelty.stateCount,
+      probabilityOfNew: novelty.nextRunProbability,
+    }),
     ...(trouble && { trouble }),
   })
   for (const { seed, property, node, at, message, hash: trace } of batch.failures)

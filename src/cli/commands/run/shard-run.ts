@@ -1,13 +1,17 @@
 import { randomUUID } from 'node:crypto'
-import { formatCommand } from '../../../corpus/shell-command.ts'
 import { requireWritable, writeFileAtomically } from '../../../corpus/atomic-write.ts'
+import { formatCommand } from '../../../corpus/shell-command.ts'
 import { Campaign, type CampaignOptions } from '../../../runner/campaign/campaign.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import type { Generation } from '../../../runner/campaign/generations.ts'
 import { countSeeds } from '../../../runner/campaign/seed-range.ts'
 import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
 import { formatFailureLine, formatRunName } from '../../../runner/distributed/failure-line.ts'
-import { type ShardedRun, type Slice, serializeShardResult } from '../../../runner/distributed/shard-file.ts'
+import {
+  type ShardedRun,
+  type Slice,
+  serializeShardResult,
+} from '../../../runner/distributed/shard-file.ts'
 import { assignGenerations, type ShardingPlan } from '../../../runner/distributed/shards.ts'
 import { type ExitCode, exitCodes } from '../../exit-codes.ts'
 import { parseShard } from '../../options/shard.ts'
@@ -17,7 +21,10 @@ import type { RunMode } from './run-mode.ts'
  * `run --shard`: runs one shard of the seeds and writes its results. `merge` handles the corpus and
  * the verdicts that need all seeds.
  */
-export const runShard: RunMode = async ({ scenarios, seeds, options, session, settings }, workers) => {
+export const runShard: RunMode = async (
+  { scenarios, seeds, options, session, settings },
+  workers,
+) => {
   const { index, count: shards } = parseShard(options.shard!)
   const path = options.json ? null : (options.part ?? `part-${index}.jsonl`)
   if (path !== null) requireWritable(path, '--part')
@@ -51,7 +58,9 @@ export const runShard: RunMode = async ({ scenarios, seeds, options, session, se
     done += batch.seeds
     failed += batch.failed
     if (trouble !== null)
-      session.printReport(`✗ ${loaded.file.name}, ${formatRunName(trouble.seed)}: ${trouble.sentence}`)
+      session.printReport(
+        `✗ ${loaded.file.name}, ${formatRunName(trouble.seed)}: ${trouble.sentence}`,
+      )
     if (trouble?.type === 'difference') code = exitCodes.nondeterministic
     else if (code === exitCodes.ok && (trouble !== null || failed > 0)) code = exitCodes.violated
   }

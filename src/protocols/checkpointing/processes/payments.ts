@@ -30,6 +30,7 @@ export function payments(
 export function moneyIn({ states, messages }: GlobalState): number {
   let sum = 0
   for (const { balance } of Object.values(states) as { balance: number }[]) sum += balance
-  for (const { message } of messages as readonly { message: { amount: number } }[]) sum += message.amount
+  for (const { message } of messages as readonly { message: { amount: number } }[])
+    sum += message.amount
   return sum
 }

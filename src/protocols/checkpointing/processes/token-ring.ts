@@ -8,7 +8,10 @@ import type { GlobalState, Process } from '../process.ts'
 export function tokenRing(
   options: { readonly losesOneIn?: number } = {},
 ): Process<{ hasToken: boolean }, 'token'> {
-  const { losesOneIn } = is.settings({ losesOneIn: is.optional(is.integer()) })(options, 'tokenRing()')
+  const { losesOneIn } = is.settings({ losesOneIn: is.optional(is.integer()) })(
+    options,
+    'tokenRing()',
+  )
   return {
     name: 'token ring',
     initial: (self, peers) => ({ hasToken: peers.every((peer) => self < peer) }),

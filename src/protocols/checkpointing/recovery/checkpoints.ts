@@ -72,7 +72,11 @@ export function restorePoint(state: Recoverable, events: number, ctx: Ctx): Proc
  * Lists the points that the process can roll back to: those on disk and, with `includeCurrent`, its
  * current one. Returns `null` if the logging mode never needs a rollback.
  */
-export function listRollbackPoints(state: Recoverable, ctx: Ctx, includeCurrent: boolean): Reach[] | null {
+export function listRollbackPoints(
+  state: Recoverable,
+  ctx: Ctx,
+  includeCurrent: boolean,
+): Reach[] | null {
   const { logging } = ctx.options
   if (logging === 'pessimistic' || logging === 'causal') return null
   const { checkpoints, log, now } = state
@@ -83,7 +87,9 @@ export function listRollbackPoints(state: Recoverable, ctx: Ctx, includeCurrent:
   })
   if (logging === undefined) {
     const reaches = checkpoints.map(toReach)
-    return includeCurrent && now.events > checkpoints.at(-1)!.events ? [...reaches, toReach(now)] : reaches
+    return includeCurrent && now.events > checkpoints.at(-1)!.events
+      ? [...reaches, toReach(now)]
+      : reaches
   }
   const point = clonePoint(checkpoints[0]!)
   const reaches = [toReach(point)]
@@ -95,7 +101,11 @@ export function listRollbackPoints(state: Recoverable, ctx: Ctx, includeCurrent:
 }
 
 /** Rolls the process back to the recovery line, if it is past it. */
-export function rollBack(state: Recoverable, { epoch, events, determinants }: RecoveryLine, ctx: Ctx): void {
+export function rollBack(
+  state: Recoverable,
+  { epoch, events, determinants }: RecoveryLine,
+  ctx: Ctx,
+): void {
   state.returned = epoch
   if (ctx.options.logging === 'causal') state.determinants = determinants
   const target = events[ctx.self]

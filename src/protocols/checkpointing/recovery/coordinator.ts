@@ -131,8 +131,9 @@ const checkOptions = is.options<RecoveryCoordinatorOptions>(
  * Coordinates checkpoints, and rolls the processes back after a crash. It may crash itself.
  * @throws UsageError for invalid options.
  */
-export const recoveryCoordinator = withParsedOptions(coordinator, (options: RecoveryCoordinatorOptions) =>
-  checkOptions(options, 'recoveryCoordinator()'),
+export const recoveryCoordinator = withParsedOptions(
+  coordinator,
+  (options: RecoveryCoordinatorOptions) => checkOptions(options, 'recoveryCoordinator()'),
 )
 
 function scheduleCheckpoint(ctx: Ctx): void {

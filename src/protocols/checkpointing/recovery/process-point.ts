@@ -43,7 +43,12 @@ export function clonePoint({ events, state, sent, received }: ProcessPoint): Pro
     peer,
     { forgotten, messages: [...messages] },
   ])
-  return { events, state: clone(state), sent: Object.fromEntries(sentEntries), received: { ...received } }
+  return {
+    events,
+    state: clone(state),
+    sent: Object.fromEntries(sentEntries),
+    received: { ...received },
+  }
 }
 
 const emptySentLog: SentLog = { forgotten: 0, messages: [] }

@@ -22,30 +22,38 @@ const isRunningNormally = ({ id, up, state }: NodeView<Recoverable>) =>
  * No process is an orphan, i.e. has received a message whose send was undone by a crash (Elnozahy
  * et al. 2002).
  */
-export const nobodyIsAnOrphan: Property = createMemoryProperty('nobody is an orphan', [recoverable.kind], {
-  memory: () => ({}),
-  observer(nodes) {
-    const processes = filterByKind(nodes, recoverable)
-    return (_, _state, changed) => {
-      const current = changed as NodeView<Recoverable>
-      if (!isRunningNormally(current)) return true
-      for (const other of processes) {
-        if (other.id === current.id || other.state.epoch !== current.state.epoch || !isRunningNormally(other))
-          continue
-        for (const [from, to] of [
-          [current, other],
-          [other, current],
-        ] as const) {
-          const sent = countSent(from.state.now, to.id)
-          const received = to.state.now.received[from.id] ?? 0
-          if (received > sent)
-            return `${to.id} has received ${received} messages from ${from.id}, which has sent only ${sent}`
+export const nobodyIsAnOrphan: Property = createMemoryProperty(
+  'nobody is an orphan',
+  [recoverable.kind],
+  {
+    memory: () => ({}),
+    observer(nodes) {
+      const processes = filterByKind(nodes, recoverable)
+      return (_, _state, changed) => {
+        const current = changed as NodeView<Recoverable>
+        if (!isRunningNormally(current)) return true
+        for (const other of processes) {
+          if (
+            other.id === current.id ||
+            other.state.epoch !== current.state.epoch ||
+            !isRunningNormally(other)
+          )
+            continue
+          for (const [from, to] of [
+            [current, other],
+            [other, current],
+          ] as const) {
+            const sent = countSent(from.state.now, to.id)
+            const received = to.state.now.received[from.id] ?? 0
+            if (received > sent)
+              return `${to.id} has received ${received} messages from ${from.id}, which has sent only ${sent}`
+          }
         }
+        return true
       }
-      return true
-    }
+    },
   },
-})
+)
 
 /** A sender forgets only messages that the receiver's oldest checkpoint has received. */
 export const neededMessagesAreKept: Property = always(
@@ -100,7 +108,9 @@ function getGlobalState(nodes: readonly NodeView<Recoverable>[]): GlobalState {
   return {
     states: Object.fromEntries(nodes.map(({ id, state }) => [id, state.now.state])),
     messages: nodes.flatMap((from) =>
-      nodes.flatMap((to) => getInFlight(from, to).map((message) => ({ from: from.id, to: to.id, message }))),
+      nodes.flatMap((to) =>
+        getInFlight(from, to).map((message) => ({ from: from.id, to: to.id, message })),
+      ),
     ),
   }
 }
@@ -115,7 +125,9 @@ export function rollbackIsBounded(options: { readonly checkpoints: number }): Pr
     'rollbackIsBounded()',
   )
   return always(
-    checkpoints === 0 ? 'only who crashes goes back' : `rollback undoes at most ${checkpoints} checkpoints`,
+    checkpoints === 0
+      ? 'only who crashes goes back'
+      : `rollback undoes at most ${checkpoints} checkpoints`,
     recoverable,
     (_states, nodes) => {
       const { id, state } = nodes.find((node) =>

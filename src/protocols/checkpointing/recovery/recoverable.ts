@@ -16,7 +16,13 @@ import {
 } from './checkpoints.ts'
 import { mergeDeterminants, toDeterminant } from './determinants.ts'
 import type { Messages, RecoveryMessage } from './messages.ts'
-import { applyEvent, countSent, createInitialPoint, getSentLog, type ProcessEvent } from './process-point.ts'
+import {
+  applyEvent,
+  countSent,
+  createInitialPoint,
+  getSentLog,
+  type ProcessEvent,
+} from './process-point.ts'
 import {
   type Ctx,
   getBinding,
@@ -28,105 +34,118 @@ import {
   type Timeout,
 } from './state.ts'
 
-const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, Timeout>('recoverable', {
-  initial() {
-    return {
-      epoch: 0,
-      returned: 0,
-      checkpoints: [],
-      log: [],
-      status: 'running',
-      hasCrashed: false,
-      now: { events: 0, state: null, sent: {}, received: {} },
-      unlogged: [],
-      determinants: {},
-      acknowledged: {},
-      undone: 0,
-      rollbacks: 0,
-    }
-  },
-  persistent: ['epoch', 'returned', 'checkpoints', 'log'],
-  logs: ['checkpoints', 'log'],
-  boot(state, ctx) {
-    const { logging, checkpoints = 'uncoordinated' } = ctx.options
-    const latest = state.checkpoints.at(-1)
-    if (latest === undefined) {
-      state.now = createInitialPoint(getBinding(ctx))
-      takeCheckpoint(state, 0, ctx)
-    } else {
-      state.now = restorePoint(state, Number.POSITIVE_INFINITY, ctx)
-      state.determinants = latest.determinants
-      // With pessimistic logging, the log covers everything that peers have seen, so no recovery is
-      // needed.
-      if (logging !== 'pessimistic') {
-        state.status = 'restarted'
-        state.hasCrashed = true
+const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, Timeout>(
+  'recoverable',
+  {
+    initial() {
+      return {
+        epoch: 0,
+        returned: 0,
+        checkpoints: [],
+        log: [],
+        status: 'running',
+        hasCrashed: false,
+        now: { events: 0, state: null, sent: {}, received: {} },
+        unlogged: [],
+        determinants: {},
+        acknowledged: {},
+        undone: 0,
+        rollbacks: 0,
       }
-      ctx.note('a process restarts')
-    }
-    repeat(state, ctx)
-    scheduleAction(ctx)
-    if (checkpoints !== 'coordinated') scheduleCheckpoint(ctx)
-  },
-  timeout: {
-    act(state, ctx) {
-      if (state.status === 'running' && !isReplaying(state, ctx.self))
-        processEvent(state, { type: 'act', chance: null }, ctx)
+    },
+    persistent: ['epoch', 'returned', 'checkpoints', 'log'],
+    logs: ['checkpoints', 'log'],
+    boot(state, ctx) {
+      const { logging, checkpoints = 'uncoordinated' } = ctx.options
+      const latest = state.checkpoints.at(-1)
+      if (latest === undefined) {
+        state.now = createInitialPoint(getBinding(ctx))
+        takeCheckpoint(state, 0, ctx)
+      } else {
+        state.now = restorePoint(state, Number.POSITIVE_INFINITY, ctx)
+        state.determinants = latest.determinants
+        // With pessimistic logging, the log covers everything that peers have seen, so no recovery
+        // is needed.
+        if (logging !== 'pessimistic') {
+          state.status = 'restarted'
+          state.hasCrashed = true
+        }
+        ctx.note('a process restarts')
+      }
+      repeat(state, ctx)
       scheduleAction(ctx)
+      if (checkpoints !== 'coordinated') scheduleCheckpoint(ctx)
     },
-    checkpoint(state, ctx) {
-      if (state.status === 'running') takeCheckpoint(state, getCheckpointNumber(state) + 1, ctx)
-      scheduleCheckpoint(ctx)
+    timeout: {
+      act(state, ctx) {
+        if (state.status === 'running' && !isReplaying(state, ctx.self))
+          processEvent(state, { type: 'act', chance: null }, ctx)
+        scheduleAction(ctx)
+      },
+      checkpoint(state, ctx) {
+        if (state.status === 'running') takeCheckpoint(state, getCheckpointNumber(state) + 1, ctx)
+        scheduleCheckpoint(ctx)
+      },
+      repeat,
     },
-    repeat,
+    on: {
+      message: whileRunning(receive),
+      ack: whileRunning<Messages['ack']>((state, { received, kept }, ctx) => {
+        const { from } = ctx
+        state.acknowledged[from] = Math.max(state.acknowledged[from] ?? 0, received)
+        const { forgotten, messages } = getSentLog(state.now, from)
+        // A replaying process may not yet have regenerated all the messages that its peer received
+        // before the crash.
+        const discardCount = Math.min(kept - forgotten, messages.length)
+        if (discardCount > 0)
+          state.now.sent[from] = {
+            forgotten: forgotten + discardCount,
+            messages: messages.slice(discardCount),
+          }
+      }),
+      halt(state, { epoch, line }, ctx) {
+        if (epoch < state.epoch || epoch === state.returned) return
+        // This recovery may count on state that a crash has lost since, so another one is needed.
+        if (epoch === state.epoch && state.status === 'restarted') return
+        flushLog(state)
+        if (line !== null && line.epoch > state.returned) rollBack(state, line, ctx)
+        const reaches = listRollbackPoints(state, ctx, true)
+        state.epoch = epoch
+        state.status = 'halted'
+        ctx.reply({ type: 'halted', epoch, reaches, determinants: state.determinants })
+      },
+      rollback(state, { line }, ctx) {
+        const { epoch } = line
+        // A crash since `halted` was sent may have lost the reported rollback points.
+        if (epoch !== state.epoch || state.status === 'restarted') return
+        if (state.returned < epoch) {
+          rollBack(state, line, ctx)
+          state.status = 'running'
+          state.hasCrashed = false
+          state.acknowledged = {}
+          replay(state, ctx)
+          resend(state, ctx)
+        }
+        if (state.status === 'running') ctx.reply({ type: 'goesOn', epoch })
+      },
+      checkpointRequest: whileRunning<Messages['checkpointRequest']>(
+        (state, { epoch, checkpoint }, ctx) => {
+          if (ctx.options.checkpoints === 'coordinated') checkpointIfBehind(state, checkpoint, ctx)
+          ctx.reply({
+            type: 'checkpointDone',
+            epoch,
+            checkpoint,
+            reaches: listRollbackPoints(state, ctx, false),
+          })
+        },
+      ),
+      forget(state, { epoch, events }, ctx) {
+        const ownEvents = events[ctx.self]
+        if (epoch === state.epoch && ownEvents !== undefined) discardBefore(state, ownEvents)
+      },
+    },
   },
-  on: {
-    message: whileRunning(receive),
-    ack: whileRunning<Messages['ack']>((state, { received, kept }, ctx) => {
-      const { from } = ctx
-      state.acknowledged[from] = Math.max(state.acknowledged[from] ?? 0, received)
-      const { forgotten, messages } = getSentLog(state.now, from)
-      // A replaying process may not yet have regenerated all the messages that its peer received
-      // before the crash.
-      const discardCount = Math.min(kept - forgotten, messages.length)
-      if (discardCount > 0)
-        state.now.sent[from] = { forgotten: forgotten + discardCount, messages: messages.slice(discardCount) }
-    }),
-    halt(state, { epoch, line }, ctx) {
-      if (epoch < state.epoch || epoch === state.returned) return
-      // This recovery may count on state that a crash has lost since, so another one is needed.
-      if (epoch === state.epoch && state.status === 'restarted') return
-      flushLog(state)
-      if (line !== null && line.epoch > state.returned) rollBack(state, line, ctx)
-      const reaches = listRollbackPoints(state, ctx, true)
-      state.epoch = epoch
-      state.status = 'halted'
-      ctx.reply({ type: 'halted', epoch, reaches, determinants: state.determinants })
-    },
-    rollback(state, { line }, ctx) {
-      const { epoch } = line
-      // A crash since `halted` was sent may have lost the reported rollback points.
-      if (epoch !== state.epoch || state.status === 'restarted') return
-      if (state.returned < epoch) {
-        rollBack(state, line, ctx)
-        state.status = 'running'
-        state.hasCrashed = false
-        state.acknowledged = {}
-        replay(state, ctx)
-        resend(state, ctx)
-      }
-      if (state.status === 'running') ctx.reply({ type: 'goesOn', epoch })
-    },
-    checkpointRequest: whileRunning<Messages['checkpointRequest']>((state, { epoch, checkpoint }, ctx) => {
-      if (ctx.options.checkpoints === 'coordinated') checkpointIfBehind(state, checkpoint, ctx)
-      ctx.reply({ type: 'checkpointDone', epoch, checkpoint, reaches: listRollbackPoints(state, ctx, false) })
-    }),
-    forget(state, { epoch, events }, ctx) {
-      const ownEvents = events[ctx.self]
-      if (epoch === state.epoch && ownEvents !== undefined) discardBefore(state, ownEvents)
-    },
-  },
-})
+)
 
 const checkOptions = is.options<RecoverableOptions>(
   {
@@ -180,7 +199,8 @@ function processEvent(state: Recoverable, event: ProcessEvent, ctx: Ctx): void {
     const ownDeterminants = { after, list: [...list, toDeterminant(appliedEvent)] }
     state.determinants = { ...state.determinants, [ctx.self]: ownDeterminants }
   }
-  for (const [index, peer] of ctx.peers.entries()) sendFrom(sentBefore[index]! + 1, peer, state, ctx)
+  for (const [index, peer] of ctx.peers.entries())
+    sendFrom(sentBefore[index]! + 1, peer, state, ctx)
 }
 
 /** Returns whether the event just applied already has a determinant from before a crash. */
@@ -194,7 +214,11 @@ function isReplayedEvent({ determinants, now }: Recoverable, { self }: Ctx): boo
  * messages.
  */
 function replay(state: Recoverable, ctx: Ctx): void {
-  for (let next = peekDeterminant(state, ctx); next?.type === 'act'; next = peekDeterminant(state, ctx))
+  for (
+    let next = peekDeterminant(state, ctx);
+    next?.type === 'act';
+    next = peekDeterminant(state, ctx)
+  )
     processEvent(state, next, ctx)
 }
 

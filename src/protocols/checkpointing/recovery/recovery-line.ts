@@ -15,7 +15,9 @@ export interface Reach {
  * message that was not yet sent (Randell 1975). Each process's points must be in order, and the
  * first must depend on no other process.
  */
-export function recoveryLine(reaches: Readonly<Record<NodeId, readonly Reach[]>>): Record<NodeId, number> {
+export function recoveryLine(
+  reaches: Readonly<Record<NodeId, readonly Reach[]>>,
+): Record<NodeId, number> {
   const processes = Object.keys(reaches)
   const indexes = Object.fromEntries(processes.map((id) => [id, reaches[id]!.length - 1]))
   const isOrphan = (process: NodeId) => {
@@ -25,7 +27,11 @@ export function recoveryLine(reaches: Readonly<Record<NodeId, readonly Reach[]>>
     )
   }
   // Rolling back undoes sends, which may orphan other processes (the domino effect).
-  for (let orphan = processes.find(isOrphan); orphan !== undefined; orphan = processes.find(isOrphan))
+  for (
+    let orphan = processes.find(isOrphan);
+    orphan !== undefined;
+    orphan = processes.find(isOrphan)
+  )
     indexes[orphan]!--
   return Object.fromEntries(processes.map((id) => [id, reaches[id]![indexes[id]!]!.events]))
 }

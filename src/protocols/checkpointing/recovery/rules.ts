@@ -3,7 +3,8 @@ export const rules = {
   /**
    * A process must checkpoint before it delivers a message that carries a higher checkpoint number.
    */
-  mustCheckpointFirst: (senderNumber: number, ownNumber: number): boolean => senderNumber > ownNumber,
+  mustCheckpointFirst: (senderNumber: number, ownNumber: number): boolean =>
+    senderNumber > ownNumber,
   /** Whether an event is logged to disk before the messages that it causes are sent. */
   logsFirst: (): boolean => true,
 }

@@ -86,5 +86,8 @@ export function getBinding({ options: { process }, self, peers }: Ctx): ProcessB
 /** Returns whether the process is replaying events from before a crash. */
 export function isReplaying({ determinants, now }: Recoverable, self: NodeId): boolean {
   const ownDeterminants = determinants[self]
-  return ownDeterminants !== undefined && ownDeterminants.after + ownDeterminants.list.length > now.events
+  return (
+    ownDeterminants !== undefined &&
+    ownDeterminants.after + ownDeterminants.list.length > now.events
+  )
 }

@@ -8,61 +8,69 @@ import { checkInterval, checkProcess } from '../options.ts'
 import type { Surroundings } from '../process.ts'
 import { selectRules, snapshotBugs } from './bugs.ts'
 import { checkStableProperty } from './stable-properties.ts'
-import type { Ctx, LocalRecord, SnapshotMessage, SnapshotOptions, SnapshotProcess } from './state.ts'
+import type {
+  Ctx,
+  LocalRecord,
+  SnapshotMessage,
+  SnapshotOptions,
+  SnapshotProcess,
+} from './state.ts'
 
-const definition = defineNode<SnapshotProcess, SnapshotMessage, SnapshotOptions, 'act' | 'snapshot'>(
-  'chandy-lamport',
-  {
-    initial() {
-      return {
-        process: null,
-        sent: {},
-        received: {},
-        recordings: {},
-        collected: {},
-        snapshot: null,
-        detected: null,
-      }
-    },
-    boot(state, ctx) {
-      state.process = ctx.options.process.initial(ctx.self, ctx.peers)
+const definition = defineNode<
+  SnapshotProcess,
+  SnapshotMessage,
+  SnapshotOptions,
+  'act' | 'snapshot'
+>('chandy-lamport', {
+  initial() {
+    return {
+      process: null,
+      sent: {},
+      received: {},
+      recordings: {},
+      collected: {},
+      snapshot: null,
+      detected: null,
+    }
+  },
+  boot(state, ctx) {
+    state.process = ctx.options.process.initial(ctx.self, ctx.peers)
+    scheduleAction(ctx)
+    if (ctx.options.snapshotEvery !== undefined) ctx.after(ctx.options.snapshotEvery, 'snapshot')
+  },
+  timeout: {
+    act(state, ctx) {
+      act(state, ctx)
       scheduleAction(ctx)
-      if (ctx.options.snapshotEvery !== undefined) ctx.after(ctx.options.snapshotEvery, 'snapshot')
     },
-    timeout: {
-      act(state, ctx) {
-        act(state, ctx)
-        scheduleAction(ctx)
-      },
-      snapshot(state, ctx) {
-        state.collected = {}
-        startRecording(ctx.self, (state.recordings[ctx.self]?.number ?? 0) + 1, state, ctx)
-        // Without channels there is no marker to wait for.
-        if (ctx.peers.length === 0) collect(ctx.self, state.recordings[ctx.self]!.record, state, ctx)
-      },
-    },
-    on: {
-      message(state, { content }, ctx) {
-        state.received[ctx.from] = (state.received[ctx.from] ?? 0) + 1
-        if (selectRules(ctx.options.bug).recordsChannels())
-          for (const { record: recorded, open } of Object.values(state.recordings))
-            if (open.includes(ctx.from)) (recorded.channels[ctx.from] ??= []).push(content)
-        ctx.options.process.receive(state.process, content, ctx.from, createSurroundings(state, ctx))
-      },
-      marker(state, { by, number }, ctx) {
-        if (state.recordings[by]?.number !== number) startRecording(by, number, state, ctx)
-        const recording = state.recordings[by]!
-        recording.open = recording.open.filter((peer) => peer !== ctx.from)
-        if (recording.open.length > 0) return
-        if (by === ctx.self) collect(ctx.self, recording.record, state, ctx)
-        else ctx.send(by, { type: 'recorded', by, number, record: recording.record })
-      },
-      recorded(state, { record: localRecord }, ctx) {
-        collect(ctx.from, localRecord, state, ctx)
-      },
+    snapshot(state, ctx) {
+      state.collected = {}
+      startRecording(ctx.self, (state.recordings[ctx.self]?.number ?? 0) + 1, state, ctx)
+      // Without channels there is no marker to wait for.
+      if (ctx.peers.length === 0) collect(ctx.self, state.recordings[ctx.self]!.record, state, ctx)
     },
   },
-)
+  on: {
+    message(state, { content }, ctx) {
+      state.received[ctx.from] = (state.received[ctx.from] ?? 0) + 1
+      if (selectRules(ctx.options.bug).recordsChannels())
+        for (const { record: recorded, open } of Object.values(state.recordings))
+          if (open.includes(ctx.from)) (recorded.channels[ctx.from] ??= []).push(content)
+      ctx.options.process.receive(state.process, content, ctx.from, createSurroundings(state, ctx))
+    },
+    marker(state, { by, number }, ctx) {
+      if (state.recordings[by]?.number !== number) startRecording(by, number, state, ctx)
+      const recording = state.recordings[by]!
+      recording.open = recording.open.filter((peer) => peer !== ctx.from)
+      if (recording.open.length > 0) return
+      if (by === ctx.self) collect(ctx.self, recording.record, state, ctx)
+      else ctx.send(by, { type: 'recorded', by, number, record: recording.record })
+    },
+    recorded(state, { record: localRecord }, ctx) {
+      collect(ctx.from, localRecord, state, ctx)
+    },
+  },
+})
 
 const checkOptions = is.options<SnapshotOptions>(
   {
@@ -90,7 +98,11 @@ function scheduleAction(ctx: Ctx): void {
 }
 
 function act(state: SnapshotProcess, ctx: Ctx): void {
-  ctx.options.process.act(state.process, () => ctx.random.int(0, 999_999), createSurroundings(state, ctx))
+  ctx.options.process.act(
+    state.process,
+    () => ctx.random.int(0, 999_999),
+    createSurroundings(state, ctx),
+  )
 }
 
 function createSurroundings({ sent }: SnapshotProcess, ctx: Ctx): Surroundings {

@@ -38,30 +38,41 @@ export const snapshotsAreConsistent: Property = alwaysWithMemory(
  * The process states in a snapshot actually occurred at the same moment. The algorithm does not
  * guarantee this: a snapshot is only a state that could have occurred.
  */
-export const snapshotsHaveBeen: Property = createMemoryProperty('snapshots have been', [chandyLamport.kind], {
-  memory: () => ({ seen: {} as Record<string, true>, judged: {} as Record<string, number> }),
-  observer(nodes) {
-    const processes = filterByKind(nodes, chandyLamport)
-    return ({ seen, judged }, changed, { id }) => {
-      seen[fingerprint(processes.map(({ state }) => state.process))] = true
-      const { snapshot } = changed as SnapshotProcess
-      if (snapshot === null || judged[id] === snapshot.number) return true
-      judged[id] = snapshot.number
-      const states = processes.map((node) => snapshot.states[node.id])
-      return (
-        seen[fingerprint(states)] === true ||
-        `the processes have never been in the states ${formatValue(states)}`
-      )
-    }
+export const snapshotsHaveBeen: Property = createMemoryProperty(
+  'snapshots have been',
+  [chandyLamport.kind],
+  {
+    memory: () => ({ seen: {} as Record<string, true>, judged: {} as Record<string, number> }),
+    observer(nodes) {
+      const processes = filterByKind(nodes, chandyLamport)
+      return ({ seen, judged }, changed, { id }) => {
+        seen[fingerprint(processes.map(({ state }) => state.process))] = true
+        const { snapshot } = changed as SnapshotProcess
+        if (snapshot === null || judged[id] === snapshot.number) return true
+        judged[id] = snapshot.number
+        const states = processes.map((node) => snapshot.states[node.id])
+        return (
+          seen[fingerprint(states)] === true ||
+          `the processes have never been in the states ${formatValue(states)}`
+        )
+      }
+    },
   },
-})
+)
 
 /** Once a stable property is detected in a snapshot, it holds in the actual state from then on. */
 export function detectionsAreTrue(property: StableProperty): Property {
   const { name, holds } = checkStableProperty(property, 'detectionsAreTrue(property)')
-  return always(`${name} is detected only where there is one`, chandyLamport, (processStates, nodes) => {
-    if (!processStates.some(({ detected }) => detected === name)) return true
-    const states = Object.fromEntries(nodes.map(({ id, state }) => [id, state.process]))
-    return holds({ states, messages: [] }) || `it was detected, and now there is ${formatValue(states)}`
-  })
+  return always(
+    `${name} is detected only where there is one`,
+    chandyLamport,
+    (processStates, nodes) => {
+      if (!processStates.some(({ detected }) => detected === name)) return true
+      const states = Object.fromEntries(nodes.map(({ id, state }) => [id, state.process]))
+      return (
+        holds({ states, messages: [] }) ||
+        `it was detected, and now there is ${formatValue(states)}`
+      )
+    },
+  )
 }

@@ -21,7 +21,8 @@ export const checkStableProperty = is.satisfying<StableProperty>(
 export const termination: StableProperty = {
   name: 'termination',
   holds: ({ states, messages }) =>
-    messages.length === 0 && (Object.values(states) as { work: number }[]).every(({ work }) => work === 0),
+    messages.length === 0 &&
+    (Object.values(states) as { work: number }[]).every(({ work }) => work === 0),
 }
 
 /** For `borrowers`: the wait-for graph has a cycle that no in-flight message will break. */
@@ -29,7 +30,8 @@ export const deadlock: StableProperty = {
   name: 'deadlock',
   holds({ states, messages }) {
     const borrowerStates = states as Readonly<Record<NodeId, { waitsFor: NodeId | null }>>
-    const hasLoanInFlight = (to: NodeId) => messages.some((sent) => sent.message === 'lend' && sent.to === to)
+    const hasLoanInFlight = (to: NodeId) =>
+      messages.some((sent) => sent.message === 'lend' && sent.to === to)
     const isInCycle = (first: NodeId) => {
       let current: NodeId | null = first
       for (const _ of Object.keys(borrowerStates)) {

@@ -40,7 +40,10 @@ export interface SnapshotProcess {
   /**
    * The latest snapshot of each initiator. `open` lists the channels whose marker has not arrived.
    */
-  recordings: Record<NodeId, { readonly number: number; readonly record: LocalRecord; open: NodeId[] }>
+  recordings: Record<
+    NodeId,
+    { readonly number: number; readonly record: LocalRecord; open: NodeId[] }
+  >
   /** The records received so far for the snapshot that this process initiated. */
   collected: Record<NodeId, LocalRecord>
   /** The latest completed snapshot that this process initiated. */

@@ -7,7 +7,12 @@ import type { Ctx, QueuedItem, StreamTask, TaskCheckpoint } from './state.ts'
  * Handles an aligned barrier: blocks its input, and takes the checkpoint once all inputs have
  * delivered theirs.
  */
-export function handleAlignedBarrier(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
+export function handleAlignedBarrier(
+  state: StreamTask,
+  from: NodeId,
+  checkpoint: number,
+  ctx: Ctx,
+): void {
   const { inputs = [], bug } = ctx.options
   state.arrived.push(from)
   if (selectRules(bug).waitsForBarriers()) state.blocked.push(from)
@@ -22,7 +27,12 @@ export function handleAlignedBarrier(state: StreamTask, from: NodeId, checkpoint
  * Handles an unaligned barrier, which overtakes the queue. Queued records, and those that arrive
  * before the other inputs' barriers, become part of the checkpoint.
  */
-export function handleUnalignedBarrier(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
+export function handleUnalignedBarrier(
+  state: StreamTask,
+  from: NodeId,
+  checkpoint: number,
+  ctx: Ctx,
+): void {
   if (state.recording === null) {
     state.recording = { checkpoint, work: clone(state.work), waiting: [...state.waiting] }
     preCommit(state, checkpoint, ctx)
@@ -48,7 +58,11 @@ export function saveCheckpoint(state: StreamTask, checkpoint: TaskCheckpoint, ct
   preCommit(state, checkpoint.checkpoint, ctx)
   state.checkpoints.push(checkpoint)
   const { attempt } = state
-  ctx.send(ctx.options.manager, { type: 'checkpointDone', attempt, checkpoint: checkpoint.checkpoint })
+  ctx.send(ctx.options.manager, {
+    type: 'checkpointDone',
+    attempt,
+    checkpoint: checkpoint.checkpoint,
+  })
 }
 
 /**
@@ -63,6 +77,10 @@ function preCommit(state: StreamTask, checkpoint: number, ctx: Ctx): void {
   state.open = []
 }
 
-export function forwardBarrier({ attempt, connections }: StreamTask, checkpoint: number, ctx: Ctx): void {
+export function forwardBarrier(
+  { attempt, connections }: StreamTask,
+  checkpoint: number,
+  ctx: Ctx,
+): void {
   ctx.broadcast({ type: 'barrier', attempt, checkpoint }, Object.values(connections))
 }

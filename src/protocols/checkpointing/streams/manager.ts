@@ -29,48 +29,55 @@ export interface StreamManager {
 
 type Ctx = Context<StreamMessage, StreamManagerOptions, 'repeat' | 'checkpoint'>
 
-const manager = defineNode<StreamManager, StreamMessage, StreamManagerOptions, 'repeat' | 'checkpoint'>(
-  'stream-manager',
-  {
-    initial: () => ({ attempt: 0, complete: 0, deployed: [], done: [], beganAt: 0 }),
-    persistent: ['attempt', 'complete'],
-    boot(state, ctx) {
-      startAttempt(state, ctx)
-      repeat(state, ctx)
-      checkpoint(state, ctx)
-    },
-    timeout: { repeat, checkpoint },
-    on: {
-      failed(state, { attempt }, ctx) {
-        if (attempt !== state.attempt) return
-        ctx.note('a stream starts again')
-        startAttempt(state, ctx)
-      },
-      deployed(state, { attempt }, ctx) {
-        if (attempt !== state.attempt || state.deployed.includes(ctx.from)) return
-        state.deployed.push(ctx.from)
-      },
-      checkpointDone(state, message, ctx) {
-        const { attempt, complete, done } = state
-        if (message.attempt !== attempt || message.checkpoint !== complete + 1 || done.includes(ctx.from))
-          return
-        done.push(ctx.from)
-        if (done.length < ctx.options.tasks.length) return
-        state.complete++
-        state.done = []
-        ctx.measure('time for a checkpoint', ctx.steadyNow - state.beganAt, 'µs')
-        state.beganAt = 0
-        ctx.note('a checkpoint is complete')
-        ctx.broadcast({ type: 'complete', attempt, checkpoint: state.complete }, ctx.options.tasks)
-      },
-    },
-    steady: ['repeat', 'checkpoint'],
+const manager = defineNode<
+  StreamManager,
+  StreamMessage,
+  StreamManagerOptions,
+  'repeat' | 'checkpoint'
+>('stream-manager', {
+  initial: () => ({ attempt: 0, complete: 0, deployed: [], done: [], beganAt: 0 }),
+  persistent: ['attempt', 'complete'],
+  boot(state, ctx) {
+    startAttempt(state, ctx)
+    repeat(state, ctx)
+    checkpoint(state, ctx)
   },
-)
+  timeout: { repeat, checkpoint },
+  on: {
+    failed(state, { attempt }, ctx) {
+      if (attempt !== state.attempt) return
+      ctx.note('a stream starts again')
+      startAttempt(state, ctx)
+    },
+    deployed(state, { attempt }, ctx) {
+      if (attempt !== state.attempt || state.deployed.includes(ctx.from)) return
+      state.deployed.push(ctx.from)
+    },
+    checkpointDone(state, message, ctx) {
+      const { attempt, complete, done } = state
+      if (
+        message.attempt !== attempt ||
+        message.checkpoint !== complete + 1 ||
+        done.includes(ctx.from)
+      )
+        return
+      done.push(ctx.from)
+      if (done.length < ctx.options.tasks.length) return
+      state.complete++
+      state.done = []
+      ctx.measure('time for a checkpoint', ctx.steadyNow - state.beganAt, 'µs')
+      state.beganAt = 0
+      ctx.note('a checkpoint is complete')
+      ctx.broadcast({ type: 'complete', attempt, checkpoint: state.complete }, ctx.options.tasks)
+    },
+  },
+  steady: ['repeat', 'checkpoint'],
+})
 
-const checkOptions = is.options<StreamManagerOptions>({ tasks: is.names(), checkpointEvery: is.time() }, [
-  'tasks',
-])
+const checkOptions = is.options<StreamManagerOptions>(
+  { tasks: is.names(), checkpointEvery: is.time() },
+  ['tasks'],
+)
 
 /**
  * Starts the tasks of a stream, triggers checkpoints, and restarts all tasks when one fails.

@@ -15,7 +15,8 @@ function exactlyOnce(
   return always(name, streamTask, (_states, nodes) => {
     for (const { id, state } of nodes)
       for (const [from, { count, last }] of Object.entries(getTallies(state)))
-        if (count !== last) return `of the first ${last} records from ${from}, ${id} has counted ${count}`
+        if (count !== last)
+          return `of the first ${last} records from ${from}, ${id} has counted ${count}`
     return true
   })
 }
@@ -75,7 +76,10 @@ export const streamInvariants: readonly Property[] = [
 ]
 
 /** Liveness: at least `checkpoints` checkpoints complete. */
-export function streamGoesOn(options: { readonly checkpoints: number; readonly within?: Micros }): Property {
+export function streamGoesOn(options: {
+  readonly checkpoints: number
+  readonly within?: Micros
+}): Property {
   const shape = { checkpoints: is.integer(undefined, 0), within: is.time(undefined, 0) }
   const { checkpoints, ...bounds } = is.options<typeof options>(shape, ['checkpoints'])(
     options,
@@ -84,7 +88,8 @@ export function streamGoesOn(options: { readonly checkpoints: number; readonly w
   return eventually(
     'the stream goes on',
     streamManager,
-    ([manager]) => manager!.complete >= checkpoints || `${manager!.complete} checkpoints are complete`,
+    ([manager]) =>
+      manager!.complete >= checkpoints || `${manager!.complete} checkpoints are complete`,
     bounds,
   )
 }

@@ -39,7 +39,10 @@ export interface StreamRecord {
 }
 
 /** A record or barrier in a task's input queue. */
-export type QueuedItem = (StreamRecord | { readonly type: 'barrier'; readonly checkpoint: number }) & {
+export type QueuedItem = (
+  | StreamRecord
+  | { readonly type: 'barrier'; readonly checkpoint: number }
+) & {
   readonly from: NodeId
 }
 

@@ -23,67 +23,70 @@ import {
 
 const initialState = { applied: {}, emitted: {} }
 
-const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | 'repeat'>('stream-task', {
-  initial() {
-    return {
-      attempt: 0,
-      checkpoints: [],
-      transactions: [],
-      published: {},
-      isDeployed: false,
-      isRunning: false,
-      connections: {},
-      checkpoint: 0,
-      work: clone(initialState),
-      waiting: [],
-      arrived: [],
-      blocked: [],
-      recording: null,
-      open: [],
-    }
-  },
-  persistent: ['attempt', 'checkpoints', 'transactions', 'published'],
-  boot: repeat,
-  timeout: { next: processNext, repeat },
-  on: {
-    deploy(state, { attempt, checkpoint }, ctx) {
-      if (attempt > state.attempt) deploy(state, attempt, checkpoint, ctx)
-      if (attempt === state.attempt && state.isDeployed) ctx.reply({ type: 'deployed', attempt })
+const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | 'repeat'>(
+  'stream-task',
+  {
+    initial() {
+      return {
+        attempt: 0,
+        checkpoints: [],
+        transactions: [],
+        published: {},
+        isDeployed: false,
+        isRunning: false,
+        connections: {},
+        checkpoint: 0,
+        work: clone(initialState),
+        waiting: [],
+        arrived: [],
+        blocked: [],
+        recording: null,
+        open: [],
+      }
     },
-    trigger: whileDeployed<Messages['trigger']>((state, { attempt, checkpoint }, ctx) => {
-      if (state.checkpoints.some((saved) => saved.checkpoint === checkpoint))
-        ctx.reply({ type: 'checkpointDone', attempt, checkpoint })
-      else if (ctx.options.inputs === undefined && checkpoint > state.checkpoint) {
-        saveCheckpoint(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
-        forwardBarrier(state, checkpoint, ctx)
+    persistent: ['attempt', 'checkpoints', 'transactions', 'published'],
+    boot: repeat,
+    timeout: { next: processNext, repeat },
+    on: {
+      deploy(state, { attempt, checkpoint }, ctx) {
+        if (attempt > state.attempt) deploy(state, attempt, checkpoint, ctx)
+        if (attempt === state.attempt && state.isDeployed) ctx.reply({ type: 'deployed', attempt })
+      },
+      trigger: whileDeployed<Messages['trigger']>((state, { attempt, checkpoint }, ctx) => {
+        if (state.checkpoints.some((saved) => saved.checkpoint === checkpoint))
+          ctx.reply({ type: 'checkpointDone', attempt, checkpoint })
+        else if (ctx.options.inputs === undefined && checkpoint > state.checkpoint) {
+          saveCheckpoint(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
+          forwardBarrier(state, checkpoint, ctx)
+          scheduleProcessing(state, ctx)
+        }
+      }),
+      record: whileDeployed<Messages['record']>((state, { place, checkpoint }, ctx) => {
+        const waiting = { type: 'record', place, checkpoint, from: ctx.from } as const
+        state.waiting.push(waiting)
+        recordInFlight(state, waiting)
         scheduleProcessing(state, ctx)
-      }
-    }),
-    record: whileDeployed<Messages['record']>((state, { place, checkpoint }, ctx) => {
-      const waiting = { type: 'record', place, checkpoint, from: ctx.from } as const
-      state.waiting.push(waiting)
-      recordInFlight(state, waiting)
-      scheduleProcessing(state, ctx)
-    }),
-    barrier: whileDeployed<Messages['barrier']>((state, { checkpoint }, ctx) => {
-      if (ctx.options.barriers === 'unaligned') {
-        handleUnalignedBarrier(state, ctx.from, checkpoint, ctx)
-        return
-      }
-      state.waiting.push({ type: 'barrier', checkpoint, from: ctx.from })
-      scheduleProcessing(state, ctx)
-    }),
-    complete(state, { attempt, checkpoint }) {
-      if (attempt !== state.attempt) return
-      publish(state, checkpoint)
-      state.checkpoints = state.checkpoints.filter((saved) => saved.checkpoint >= checkpoint)
+      }),
+      barrier: whileDeployed<Messages['barrier']>((state, { checkpoint }, ctx) => {
+        if (ctx.options.barriers === 'unaligned') {
+          handleUnalignedBarrier(state, ctx.from, checkpoint, ctx)
+          return
+        }
+        state.waiting.push({ type: 'barrier', checkpoint, from: ctx.from })
+        scheduleProcessing(state, ctx)
+      }),
+      complete(state, { attempt, checkpoint }) {
+        if (attempt !== state.attempt) return
+        publish(state, checkpoint)
+        state.checkpoints = state.checkpoints.filter((saved) => saved.checkpoint >= checkpoint)
+      },
+      disconnected(state, _message, ctx) {
+        if (Object.values(state.connections).includes(ctx.connection)) state.isDeployed = false
+      },
     },
-    disconnected(state, _message, ctx) {
-      if (Object.values(state.connections).includes(ctx.connection)) state.isDeployed = false
-    },
+    steady: ['next', 'repeat'],
   },
-  steady: ['next', 'repeat'],
-})
+)
 
 const checkOptions = is.options<StreamTaskOptions>(
   {
@@ -105,7 +108,10 @@ const checkOptions = is.options<StreamTaskOptions>(
  */
 export const streamTask = withParsedOptions(task, (options: StreamTaskOptions) => {
   const { inputs, outputs } = checkOptions(options, 'streamTask()')
-  is.ensure((inputs ?? outputs) !== undefined, 'Expected streamTask() to have inputs, outputs or both.')
+  is.ensure(
+    (inputs ?? outputs) !== undefined,
+    'Expected streamTask() to have inputs, outputs or both.',
+  )
   return options
 })
 
@@ -138,7 +144,9 @@ function deploy(state: StreamTask, attempt: number, checkpoint: number, ctx: Ctx
   state.blocked = []
   state.recording = null
   state.open = []
-  state.connections = Object.fromEntries((ctx.options.outputs ?? []).map((to) => [to, ctx.connect(to)]))
+  state.connections = Object.fromEntries(
+    (ctx.options.outputs ?? []).map((to) => [to, ctx.connect(to)]),
+  )
   state.isDeployed = true
   state.isRunning = false
   ctx.cancel('next')
@@ -150,7 +158,9 @@ function publish(state: StreamTask, checkpoint: number): void {
     if (transaction.checkpoint <= checkpoint)
       for (const { from, ...record } of transaction.records)
         if (record.type === 'record') countRecord(state.published, from, record.place)
-  state.transactions = state.transactions.filter((transaction) => transaction.checkpoint > checkpoint)
+  state.transactions = state.transactions.filter(
+    (transaction) => transaction.checkpoint > checkpoint,
+  )
 }
 
 function scheduleProcessing(state: StreamTask, ctx: Ctx): void {
@@ -186,7 +196,11 @@ function processItem(state: StreamTask, next: QueuedItem, ctx: Ctx): void {
 }
 
 /** Emits a record to the outputs in round-robin order. */
-function emit({ work: { emitted }, connections, attempt }: StreamTask, checkpoint: number, ctx: Ctx): void {
+function emit(
+  { work: { emitted }, connections, attempt }: StreamTask,
+  checkpoint: number,
+  ctx: Ctx,
+): void {
   const { outputs = [] } = ctx.options
   const to = outputs.reduce((a, b) => ((emitted[b] ?? 0) < (emitted[a] ?? 0) ? b : a))
   const sequence = (emitted[to] ?? 0) + 1

@@ -6,7 +6,10 @@ import type { Member, Placement } from './placement.ts'
 import { RingPlacement } from './ring.ts'
 
 /** The planted bugs of placement. */
-export type PlacementBug = 'replicas-share-a-physical-node' | 'ring-depends-on-join-order' | 'hash-modulo-n'
+export type PlacementBug =
+  | 'replicas-share-a-physical-node'
+  | 'ring-depends-on-join-order'
+  | 'hash-modulo-n'
 
 /** A planted placement bug. */
 export interface PlacementMutant extends PlantedBug {
@@ -20,11 +23,17 @@ export interface PlacementMutant extends PlantedBug {
  */
 class SharedNodeRing extends RingPlacement {
   override replicasFrom(virtualNode: number, count: number): readonly string[] {
-    return Array.from({ length: count }, (_, walked) => this.nodes[this.ownerOf(virtualNode + walked)]!)
+    return Array.from(
+      { length: count },
+      (_, walked) => this.nodes[this.ownerOf(virtualNode + walked)]!,
+    )
   }
 }
 
-function createSharedNodeRing(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
+function createSharedNodeRing(
+  members: readonly Member[],
+  options: HashRingOptions = {},
+): RingPlacement {
   return new SharedNodeRing({
     ...createHashRingDefinition(members, options),
     rebuild: (newMembers) => createSharedNodeRing(newMembers, options),
@@ -35,13 +44,17 @@ function createSharedNodeRing(members: readonly Member[], options: HashRingOptio
  * A faulty ring that hashes virtual nodes from their member's index in the list instead of from its
  * id.
  */
-function createJoinOrderRing(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
+function createJoinOrderRing(
+  members: readonly Member[],
+  options: HashRingOptions = {},
+): RingPlacement {
   const definition = createHashRingDefinition(members, options)
   const inOrder = members.map(({ id }) => getMember(definition.members, id))
   return new RingPlacement({
     ...definition,
     members: inOrder,
-    virtualNodes: (member) => definition.virtualNodes({ ...member, id: `${inOrder.indexOf(member)}` }),
+    virtualNodes: (member) =>
+      definition.virtualNodes({ ...member, id: `${inOrder.indexOf(member)}` }),
     rebuild: (newMembers) => createJoinOrderRing(newMembers, options),
   })
 }

@@ -43,8 +43,8 @@ export function ketama(members: readonly Member[]): RingPlacement {
       // libketama computes in single precision, which decides how 39.999… is rounded.
       const share = Math.fround(weight / total)
       const digests = Math.floor(Math.fround(share * DIGESTS_PER_SERVER * membership.length))
-      return Array.from({ length: digests }, (_, index) => digest(`${id}-${index}`)).flatMap((bytes) =>
-        Array.from({ length: POINTS_PER_DIGEST }, (_, point) => readPoint(bytes, point)),
+      return Array.from({ length: digests }, (_, index) => digest(`${id}-${index}`)).flatMap(
+        (bytes) => Array.from({ length: POINTS_PER_DIGEST }, (_, point) => readPoint(bytes, point)),
       )
     },
     position: ketamaHash,

@@ -62,7 +62,8 @@ export function populate(preferences: readonly Preference[], tableSize: number):
 
 function isPrime(candidate: number): boolean {
   if (!Number.isInteger(candidate) || candidate < 2) return false
-  for (let divisor = 2; divisor * divisor <= candidate; divisor++) if (candidate % divisor === 0) return false
+  for (let divisor = 2; divisor * divisor <= candidate; divisor++)
+    if (candidate % divisor === 0) return false
   return true
 }
 
@@ -92,7 +93,7 @@ export class MaglevPlacement implements Placement {
   readonly members: Membership
   readonly nodes: readonly string[]
   readonly tableSize: number
-  readonly #table: Int32Array
+  private readonly table: Int32Array
 
   constructor(members: readonly Member[], options: MaglevOptions = {}) {
     const { tableSize = TABLE_SIZE } = checkOptions(options, 'maglevPlacement()')
@@ -111,14 +112,16 @@ export class MaglevPlacement implements Placement {
       skip: keyHash(id, 1, hash).modulo(tableSize - 1) + 1,
       weight: weight / total,
     }))
-    this.#table = preferences.length === 0 ? new Int32Array() : populate(preferences, tableSize)
+    this.table = preferences.length === 0 ? new Int32Array() : populate(preferences, tableSize)
   }
 
   /** Returns the node at table index `index`, from 0 to M − 1. */
   entry(index: number): string {
-    const node = this.nodes[this.#table[index]!]
+    const node = this.nodes[this.table[index]!]
     if (node === undefined) {
-      throw new UsageError(`Expected an entry of the table, from 0 to ${this.tableSize - 1}, got ${index}.`)
+      throw new UsageError(
+        `Expected an entry of the table, from 0 to ${this.tableSize - 1}, got ${index}.`,
+      )
     }
     return node
   }
@@ -129,7 +132,7 @@ export class MaglevPlacement implements Placement {
     if (count === 0) return replicaNodes
     let entry = keyHash(key, 0, hash).modulo(this.tableSize)
     for (;;) {
-      const node = this.nodes[this.#table[entry]!]!
+      const node = this.nodes[this.table[entry]!]!
       if (!replicaNodes.includes(node)) replicaNodes.push(node)
       if (replicaNodes.length === count) return replicaNodes
       entry = entry + 1 === this.tableSize ? 0 : entry + 1
@@ -154,7 +157,8 @@ export class MaglevPlacement implements Placement {
     const fairShare = (weight / sumWeights(this.members)) * this.tableSize
     return Math.min(
       1,
-      (hasEqualWeights ? Math.ceil(this.tableSize / this.nodes.length) : fairShare + 2) / this.tableSize,
+      (hasEqualWeights ? Math.ceil(this.tableSize / this.nodes.length) : fairShare + 2) /
+        this.tableSize,
     )
   }
 }

@@ -16,9 +16,15 @@ const checkWeight = is.satisfying<number>(
   1,
 )
 
-/** Validates a member and fills in its weight. Other fields are allowed: users pass their own objects. */
+/**
+ * Validates a member and fills in its weight. Other fields are allowed: users pass their own
+ * objects.
+ */
 export const checkMember: is.Check<Required<Member>> = (value, where) => {
-  const { id, weight } = is.satisfying<Member>("a member, such as { id: 'n1' }", is.isObject)(value, where)
+  const { id, weight } = is.satisfying<Member>("a member, such as { id: 'n1' }", is.isObject)(
+    value,
+    where,
+  )
   return Object.freeze({
     id: is.name()(id, locate(where, 'id')),
     weight: checkWeight(weight, `the weight of member '${id}'`),
@@ -98,7 +104,9 @@ export function sortIntoBuckets(membership: Membership): readonly string[] {
 /** Validates `replicas`, and caps it at the number of available nodes. */
 export function clampReplicaCount(replicas: number, available: number): number {
   if (!Number.isInteger(replicas) || replicas < 1) {
-    throw new UsageError(`Expected the number of replicas to be an integer of at least 1, got ${replicas}.`)
+    throw new UsageError(
+      `Expected the number of replicas to be an integer of at least 1, got ${replicas}.`,
+    )
   }
   return replicas < available ? replicas : available
 }

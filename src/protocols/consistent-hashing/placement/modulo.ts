@@ -22,22 +22,23 @@ export class ModuloPlacement implements Placement {
   readonly algorithm = 'modulo'
   readonly members: Membership
   readonly nodes: readonly string[]
-  readonly #buckets: readonly string[]
+  private readonly buckets: readonly string[]
 
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     requireEqualWeights(this.members, 'hash mod n')
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.#buckets = sortIntoBuckets(this.members)
+    this.buckets = sortIntoBuckets(this.members)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    const buckets = this.#buckets
+    const buckets = this.buckets
     const count = clampReplicaCount(replicas, buckets.length)
     const replicaNodes: string[] = []
     if (count === 0) return replicaNodes
     const first = keyHash(key, 0, hash).modulo(buckets.length)
-    for (let rank = 0; rank < count; rank++) replicaNodes.push(buckets[(first + rank) % buckets.length]!)
+    for (let rank = 0; rank < count; rank++)
+      replicaNodes.push(buckets[(first + rank) % buckets.length]!)
     return replicaNodes
   }
 

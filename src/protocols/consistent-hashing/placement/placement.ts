@@ -9,9 +9,11 @@ export interface Member {
 }
 
 /**
- * Where keys live: a pure function from a key and a set of members to an ordered list of nodes, the primary first.
+ * Where keys live: a pure function from a key and a set of members to an ordered list of nodes, the
+ * primary first.
  *
- * It is immutable, and depends on the set of members alone, never on the order in which they were given or joined.
+ * It is immutable, and depends on the set of members alone, never on the order in which they were
+ * given or joined.
  */
 export interface Placement {
   /** The algorithm's name in the literature, such as `ring` or `maglev`. */
@@ -22,8 +24,8 @@ export interface Placement {
   readonly nodes: readonly string[]
 
   /**
-   * The nodes that hold `key`: distinct members, the primary first, as many as `replicas` or as there are members.
-   * A shorter list is a prefix of a longer one.
+   * The nodes that hold `key`: distinct members, the primary first, as many as `replicas` or as
+   * there are members. A shorter list is a prefix of a longer one.
    * @throws UsageError if `key` is not a string, or `replicas` is not a positive integer.
    */
   place(key: string, replicas: number): readonly string[]

@@ -29,7 +29,10 @@ function computeCountBound(count: number, share: number, surprise: number): numb
   return mean + Math.sqrt(2 * mean * surprise) + surprise / 3
 }
 
-/** Same members, same placement: neither the order of the members nor that of joins and leaves matters. */
+/**
+ * Same members, same placement: neither the order of the members nor that of joins and leaves
+ * matters.
+ */
 export function sameMembersSamePlacement(
   build: PlacementFactory,
   members: readonly Member[],
@@ -62,7 +65,11 @@ export function sameMembersSamePlacement(
  * Replication factor: every key is on `replicas` *distinct* members, or on all members if there are
  * fewer.
  */
-export function replicationFactor(placement: Places, keys: readonly string[], replicas: number): Breach {
+export function replicationFactor(
+  placement: Places,
+  keys: readonly string[],
+  replicas: number,
+): Breach {
   const expected = Math.min(replicas, placement.nodes.length)
   for (const key of keys) {
     const nodes = placement.place(key, replicas)
@@ -71,7 +78,8 @@ export function replicationFactor(placement: Places, keys: readonly string[], re
       return `Key '${key}' is on ${formatNodes(nodes)}: ${distinct.size} distinct nodes instead of ${expected}.`
     }
     for (const node of distinct) {
-      if (!placement.nodes.includes(node)) return `Key '${key}' is on ${node}, which is not a member.`
+      if (!placement.nodes.includes(node))
+        return `Key '${key}' is on ${node}, which is not a member.`
     }
   }
   return null
@@ -111,7 +119,11 @@ export function monotonicity(
 }
 
 /** Returns the keys whose primary changed. */
-function findMovedKeys(before: Placement, after: Placement, keys: readonly string[]): readonly string[] {
+function findMovedKeys(
+  before: Placement,
+  after: Placement,
+  keys: readonly string[],
+): readonly string[] {
   return keys.filter((key) => before.place(key, 1)[0] !== after.place(key, 1)[0])
 }
 
@@ -124,7 +136,8 @@ export function disruption(before: Placement, after: Placement, keys: readonly s
   const previousNodes = new Set(before.nodes)
   const currentNodes = new Set(after.nodes)
   const needless = findMovedKeys(before, after, keys).filter(
-    (key) => currentNodes.has(before.place(key, 1)[0]!) && previousNodes.has(after.place(key, 1)[0]!),
+    (key) =>
+      currentNodes.has(before.place(key, 1)[0]!) && previousNodes.has(after.place(key, 1)[0]!),
   )
   return needless.length / keys.length
 }
@@ -155,19 +168,25 @@ export function boundedMovement(
 ): Breach {
   const { disrupted = 0, surprise = SURPRISE } = checkMovementOptions(options, 'boundedMovement()')
   let share = disrupted
-  for (const node of after.nodes) if (!before.nodes.includes(node)) share += after.shareBound(node, surprise)
-  for (const node of before.nodes) if (!after.nodes.includes(node)) share += before.shareBound(node, surprise)
+  for (const node of after.nodes)
+    if (!before.nodes.includes(node)) share += after.shareBound(node, surprise)
+  for (const node of before.nodes)
+    if (!after.nodes.includes(node)) share += before.shareBound(node, surprise)
   const bound = computeCountBound(keys.length, share, surprise)
   const count = findMovedKeys(before, after, keys).length
   if (count <= bound) return null
-  const hint = after.algorithm === 'jump' ? ' With jump hashing, only the last member may join or leave.' : ''
+  const hint =
+    after.algorithm === 'jump' ? ' With jump hashing, only the last member may join or leave.' : ''
   return (
     `${count} of ${keys.length} keys move on the way from ${before.nodes.length} to ${after.nodes.length} members, ` +
     `where at most ${Math.floor(bound)} should.${hint}`
   )
 }
 
-/** Load spread (the *balance* of Karger et al. 1997, §4): no node is the primary of more keys than its bound allows. */
+/**
+ * Load spread (the *balance* of Karger et al. 1997, §4): no node is the primary of more keys than
+ * its bound allows.
+ */
 export function loadSpread(
   placement: Placement,
   keys: readonly string[],
@@ -193,7 +212,10 @@ export function loadsOf(placement: Places, keys: readonly string[]): ReadonlyMap
   return loads
 }
 
-/** Bounded loads (Mirrokni, Thorup & Zadimoghaddam 2018): no node is the primary of more than ⌈c·m/n⌉ of the m keys. */
+/**
+ * Bounded loads (Mirrokni, Thorup & Zadimoghaddam 2018): no node is the primary of more than
+ * ⌈c·m/n⌉ of the m keys.
+ */
 export function capacityRespected(
   placement: Pick<BoundedLoads, 'nodes' | 'keys' | 'place' | 'capacity'>,
 ): Breach {

@@ -22,9 +22,10 @@ function toUnitInterval(word: Word64): number {
 }
 
 /**
- * Rendezvous hashing, or highest random weight (Thaler & Ravishankar 1998): every node gets a score for the key, and
- * the key's nodes are those with the highest scores. The score of a node of weight w with the hash h in (0, 1) is
- * −w/ln h, which makes its chance to win proportional to w (Schindelhauer & Schomaker 2005, the logarithmic method).
+ * Rendezvous hashing, or highest random weight (Thaler & Ravishankar 1998): every node gets a score
+ * for the key, and the key's nodes are those with the highest scores. The score of a node of weight
+ * w with the hash h in (0, 1) is −w/ln h, which makes its chance to win proportional to w
+ * (Schindelhauer & Schomaker 2005, the logarithmic method).
  *
  * A lookup takes time in proportion to the number of nodes. Equal scores go to the lesser id.
  */
@@ -32,25 +33,25 @@ export class RendezvousPlacement implements Placement {
   readonly algorithm = 'rendezvous'
   readonly members: Membership
   readonly nodes: readonly string[]
-  readonly #nodeHashes: readonly Word64[]
+  private readonly nodeHashes: readonly Word64[]
   /** Scratch space for `place`: the scores of the best nodes so far, parallel to its result. */
-  readonly #scores: Float64Array
+  private readonly scores: Float64Array
 
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.#nodeHashes = this.nodes.map((id) => keyHash(id, 0, new Word64()))
-    this.#scores = new Float64Array(this.nodes.length)
+    this.nodeHashes = this.nodes.map((id) => keyHash(id, 0, new Word64()))
+    this.scores = new Float64Array(this.nodes.length)
   }
 
   place(key: string, replicas: number): readonly string[] {
     const count = clampReplicaCount(replicas, this.nodes.length)
-    const scores = this.#scores
+    const scores = this.scores
     const replicaNodes: string[] = []
     // Keys use a different seed from nodes, so that a key equal to a node id does not XOR to zero.
     keyHash(key, 1, hash)
     for (let index = 0; index < this.nodes.length; index++) {
-      mix64(mixed.copy(hash).xor(this.#nodeHashes[index]!))
+      mix64(mixed.copy(hash).xor(this.nodeHashes[index]!))
       const score = -this.members[index]!.weight / ln(toUnitInterval(mixed))
       let rank = replicaNodes.length < count ? replicaNodes.length : count
       for (; rank > 0 && scores[rank - 1]! < score; rank--) {

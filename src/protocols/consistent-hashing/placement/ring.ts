@@ -1,5 +1,11 @@
 import { UsageError } from '../../../kernel/errors.ts'
-import { addMember, clampReplicaCount, getMember, type Membership, removeMember } from './membership.ts'
+import {
+  addMember,
+  clampReplicaCount,
+  getMember,
+  type Membership,
+  removeMember,
+} from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
 /** Positions on the ring from `from` up to but not including `to`; never across zero. */
@@ -28,9 +34,9 @@ export interface RingDefinition {
 }
 
 /**
- * A ring of virtual nodes: a key belongs to the first virtual node at or after its position, clockwise (Karger et
- * al. 1997, §4); its replicas are the first *distinct* physical nodes from there on (DeCandia et al., *Dynamo*, 2007,
- * §4.3, the preference list).
+ * A ring of virtual nodes: a key belongs to the first virtual node at or after its position,
+ * clockwise (Karger et al. 1997, §4); its replicas are the first *distinct* physical nodes from
+ * there on (DeCandia et al., *Dynamo*, 2007, §4.3, the preference list).
  *
  * Where two virtual nodes share a position, the member with the lesser id wins.
  */
@@ -40,13 +46,13 @@ export class RingPlacement implements Placement {
   readonly nodes: readonly string[]
   readonly circumference: number
   /** The positions of all virtual nodes, ascending. */
-  readonly #positions: Float64Array
+  private readonly positions: Float64Array
   /** For every virtual node, the index of its physical node in `nodes`. */
-  readonly #owners: Int32Array
-  readonly #definition: RingDefinition
+  private readonly owners: Int32Array
+  private readonly definition: RingDefinition
 
   constructor(definition: RingDefinition) {
-    this.#definition = definition
+    this.definition = definition
     this.algorithm = definition.algorithm
     this.members = definition.members
     this.nodes = Object.freeze(definition.members.map(({ id }) => id))
@@ -62,17 +68,17 @@ export class RingPlacement implements Placement {
       return positions.map((position) => ({ position, owner }))
     })
     points.sort((a, b) => a.position - b.position || a.owner - b.owner)
-    this.#positions = Float64Array.from(points, ({ position }) => position)
-    this.#owners = Int32Array.from(points, ({ owner }) => owner)
+    this.positions = Float64Array.from(points, ({ position }) => position)
+    this.owners = Int32Array.from(points, ({ owner }) => owner)
   }
 
   /** Returns the position of `key` on the ring. */
   position(key: string): number {
-    return this.#definition.position(key)
+    return this.definition.position(key)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    return this.placeAt(this.#definition.position(key), replicas)
+    return this.placeAt(this.definition.position(key), replicas)
   }
 
   /** As `place`, for the keys at `position`. */
@@ -89,10 +95,11 @@ export class RingPlacement implements Placement {
       const last = ranges.at(-1)
       const from = last?.to ?? 0
       if (from === to) return
-      if (last !== undefined && areSameNodes(last.nodes, nodes)) ranges[ranges.length - 1] = { ...last, to }
+      if (last !== undefined && areSameNodes(last.nodes, nodes))
+        ranges[ranges.length - 1] = { ...last, to }
       else ranges.push({ from, to, nodes })
     }
-    for (const [point, position] of this.#positions.entries()) {
+    for (const [point, position] of this.positions.entries()) {
       append(position + 1, this.replicasFrom(point, count))
     }
     append(this.circumference, count === 0 ? [] : this.replicasFrom(0, count))
@@ -100,32 +107,33 @@ export class RingPlacement implements Placement {
   }
 
   join(member: Member): RingPlacement {
-    return this.#definition.rebuild(addMember(this.members, member))
+    return this.definition.rebuild(addMember(this.members, member))
   }
 
   leave(id: string): RingPlacement {
-    return this.#definition.rebuild(removeMember(this.members, id))
+    return this.definition.rebuild(removeMember(this.members, id))
   }
 
   /**
-   * A member with v of all V virtual nodes owns v of V arcs, whose moments are bounded by those of a Gamma(v)
-   * variable: its share is at most v/V · (1 + √(2s/v) + s/v) with probability 1 − e^−s (Boucheron, Lugosi & Massart
-   * 2013, §2.4). The standard error is 1/√v (Lamping & Veach 2014, table of bucket sizes).
+   * A member with v of all V virtual nodes owns v of V arcs, whose moments are bounded by those of
+   * a Gamma(v) variable: its share is at most v/V · (1 + √(2s/v) + s/v) with probability 1 − e^−s
+   * (Boucheron, Lugosi & Massart 2013, §2.4). The standard error is 1/√v (Lamping & Veach 2014,
+   * table of bucket sizes).
    */
   shareBound(id: string, surprise: number): number {
     const owner = this.nodes.indexOf(getMember(this.members, id).id)
-    const points = this.#owners.reduce((count, other) => (other === owner ? count + 1 : count), 0)
+    const points = this.owners.reduce((count, other) => (other === owner ? count + 1 : count), 0)
     const excess = Math.sqrt((2 * surprise) / points) + surprise / points
-    return Math.min(1, (points / this.#positions.length) * (1 + excess))
+    return Math.min(1, (points / this.positions.length) * (1 + excess))
   }
 
   get virtualNodeCount(): number {
-    return this.#positions.length
+    return this.positions.length
   }
 
   /** Returns the index of the first virtual node at or after `position`, wrapping around to 0. */
   successor(position: number): number {
-    const positions = this.#positions
+    const positions = this.positions
     let low = 0
     let high = positions.length
     while (low < high) {
@@ -138,7 +146,7 @@ export class RingPlacement implements Placement {
 
   /** Returns the index in `nodes` of a virtual node's physical node. `virtualNode` wraps around. */
   ownerOf(virtualNode: number): number {
-    return this.#owners[virtualNode % this.#owners.length]!
+    return this.owners[virtualNode % this.owners.length]!
   }
 
   /**

@@ -17,7 +17,11 @@ export function rangesOwnedBy(ring: RingPlacement, node: string): readonly Owned
 }
 
 /** Returns the ranges that `node` holds, as primary or not, with the given replication factor. */
-export function rangesHeldBy(ring: RingPlacement, node: string, replicas: number): readonly OwnedRange[] {
+export function rangesHeldBy(
+  ring: RingPlacement,
+  node: string,
+  replicas: number,
+): readonly OwnedRange[] {
   return ring.ranges(replicas).filter(({ nodes }) => nodes.includes(node))
 }
 

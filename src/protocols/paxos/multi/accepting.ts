@@ -19,7 +19,11 @@ export function handlePrepareAll(
 }
 
 /** Phase 2b. */
-export function handleAcceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
+export function handleAcceptSlot(
+  state: MultiPaxosNode,
+  message: Messages['acceptSlot'],
+  ctx: Ctx,
+): void {
   const { ballot, slot, value } = message
   if (!isKnownChosen(state, slot)) state.accepted[slot] = { ballot, value }
   ctx.reply({ type: 'acceptedSlot', ballot, slot })
@@ -27,7 +31,11 @@ export function handleAcceptSlot(state: MultiPaxosNode, message: Messages['accep
 }
 
 /** Confirms the leader, and renews its master lease. */
-export function handleHeartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
+export function handleHeartbeat(
+  state: MultiPaxosNode,
+  message: Messages['heartbeat'],
+  ctx: Ctx,
+): void {
   const { ballot, round } = message
   grantLease(state, ctx)
   ctx.reply({ type: 'heartbeatHeard', ballot, round })

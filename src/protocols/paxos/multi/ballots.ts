@@ -39,12 +39,18 @@ export const replicaMessageHandlers = {
 
   acceptedSlot(state: MultiPaxosNode, { ballot, slot }: Messages['acceptedSlot'], ctx: Ctx): void {
     const { role } = state
-    if (role.type === 'leader' && isCurrent(state, ballot)) countAccepted(state, role, slot, ctx.from, ctx)
+    if (role.type === 'leader' && isCurrent(state, ballot))
+      countAccepted(state, role, slot, ctx.from, ctx)
   },
 
-  heartbeatHeard(state: MultiPaxosNode, { ballot, round }: Messages['heartbeatHeard'], ctx: Ctx): void {
+  heartbeatHeard(
+    state: MultiPaxosNode,
+    { ballot, round }: Messages['heartbeatHeard'],
+    ctx: Ctx,
+  ): void {
     const { role } = state
-    if (role.type === 'leader' && isCurrent(state, ballot)) handleHeartbeatAck(state, role, round, ctx)
+    if (role.type === 'leader' && isCurrent(state, ballot))
+      handleHeartbeatAck(state, role, round, ctx)
   },
 
   outbid(state: MultiPaxosNode, { promised }: Messages['outbid'], ctx: Ctx): void {
@@ -63,8 +69,16 @@ function isCurrent({ promised }: MultiPaxosNode, ballot: Ballot): boolean {
   return compareBallots(ballot, promised) === 0
 }
 
-/** Promises the ballot and follows `leader`, or refuses a ballot below the promise and returns false. */
-function admitRequest(state: MultiPaxosNode, ballot: Ballot, leader: NodeId | null, ctx: Ctx): boolean {
+/**
+ * Promises the ballot and follows `leader`, or refuses a ballot below the promise and returns
+ * false.
+ */
+function admitRequest(
+  state: MultiPaxosNode,
+  ballot: Ballot,
+  leader: NodeId | null,
+  ctx: Ctx,
+): boolean {
   if (compareBallots(ballot, state.promised) < 0) {
     ctx.reply({ type: 'outbid', promised: state.promised! })
     return false

@@ -1,8 +1,8 @@
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { equal } from '../../../data/equal.ts'
-import { formatBallot } from '../ballot.ts'
 import { checkDeciders, type Deciders } from '../acceptor-quorums.ts'
+import { formatBallot } from '../ballot.ts'
 import { isKnownChosen } from './learning.ts'
 import { multiPaxos } from './multi-paxos.ts'
 import {
@@ -32,14 +32,18 @@ export const leaderLearnsOnlyOwnProposals: Property = alwaysWithMemory(
   },
 )
 
-function findForeignSlot(state: MultiPaxosNode, { nextSlot, barrier, pending }: Leader): number | undefined {
+function findForeignSlot(
+  state: MultiPaxosNode,
+  { nextSlot, barrier, pending }: Leader,
+): number | undefined {
   if (isKnownChosen(state, nextSlot)) return nextSlot
   for (const key in pending) {
     const slot = Number(key)
     if (!isKnownChosen(state, slot)) continue
     // Up to the barrier, the leader also proposes again what it knew to be chosen.
     const chosen = state.chosen[slot]
-    if (slot > barrier || (chosen !== undefined && !equal(chosen, pending[slot]!.value))) return slot
+    if (slot > barrier || (chosen !== undefined && !equal(chosen, pending[slot]!.value)))
+      return slot
   }
   return undefined
 }

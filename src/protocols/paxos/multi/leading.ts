@@ -26,7 +26,12 @@ export function handleLeaderTimeout(state: MultiPaxosNode, ctx: Ctx): void {
 }
 
 /** Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3). */
-function campaign(state: MultiPaxosNode, round: number, masterUntil: Micros | undefined, ctx: Ctx): void {
+function campaign(
+  state: MultiPaxosNode,
+  round: number,
+  masterUntil: Micros | undefined,
+  ctx: Ctx,
+): void {
   const ballot = { round, proposer: ctx.self }
   state.promised = ballot
   const ownAccepted = Object.entries(state.accepted).map(([slot, proposal]) => ({
@@ -97,7 +102,8 @@ export function handleOutbid(state: MultiPaxosNode, { round }: Ballot, ctx: Ctx)
 function tryBecomeLeader(state: MultiPaxosNode, { promises }: Candidate, ctx: Ctx): void {
   const promised = promises.map(({ from }) => from)
   if (!isPhaseQuorum(1, promised, ctx)) return
-  const highest: Record<number, { ballot: { round: number; proposer: string }; value: SlotValue }> = {}
+  const highest: Record<number, { ballot: { round: number; proposer: string }; value: SlotValue }> =
+    {}
   let lastSlot = Math.max(state.lastApplied, ...Object.keys(state.chosen).map(Number))
   for (const { slot, ballot, value } of promises.flatMap(({ accepted }) => accepted)) {
     lastSlot = Math.max(lastSlot, slot)

@@ -103,6 +103,10 @@ export function learnFromLeader(
 }
 
 /** Responds with the chosen slots from `from` on. Any replica can do this. */
-export function handleCatchUp(state: MultiPaxosNode, { from }: Messages['catchUp'], ctx: Ctx): void {
+export function handleCatchUp(
+  state: MultiPaxosNode,
+  { from }: Messages['catchUp'],
+  ctx: Ctx,
+): void {
   ctx.reply({ type: 'known', known: collectChosenFrom(state, from, slotsPerMessageMax) })
 }

@@ -1,7 +1,13 @@
 import type { Micros } from '../../../kernel/time.ts'
 import { computeSafeLeaseDuration } from '../../../problems/leases.ts'
 import type { Ballot } from '../ballot.ts'
-import { type Candidate, type Ctx, isPhaseQuorum, type Leader, type MultiPaxosNode } from './state.ts'
+import {
+  type Candidate,
+  type Ctx,
+  isPhaseQuorum,
+  type Leader,
+  type MultiPaxosNode,
+} from './state.ts'
 
 /**
  * Grants a master lease (Chandra et al. 2007, §5.2): after a heartbeat, a replica promises no other
@@ -20,7 +26,9 @@ export function isBoundByLease(
   ctx: Ctx,
 ): boolean {
   // Without leases the clock is never read, so the model checker needs none.
-  return grantedUntil !== undefined && grantedUntil > ctx.steadyNow && promised?.proposer !== proposer
+  return (
+    grantedUntil !== undefined && grantedUntil > ctx.steadyNow && promised?.proposer !== proposer
+  )
 }
 
 /**

@@ -22,37 +22,40 @@ import type { MultiPaxosMessage } from './messages.ts'
 import { handleQuery } from './reads.ts'
 import { getMachine, type MultiPaxosNode, type MultiPaxosOptions, type Timeout } from './state.ts'
 
-const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptions, Timeout>('multi-paxos', {
-  initial(options) {
-    const machine = getMachine(options)
-    return {
-      promised: null,
-      accepted: {},
-      chosen: {},
-      snapshot: { slot: 0, replica: newReplica(machine) },
-      lastApplied: 0,
-      replica: newReplica(machine),
-      role: { type: 'follower', leader: null },
-    }
+const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptions, Timeout>(
+  'multi-paxos',
+  {
+    initial(options) {
+      const machine = getMachine(options)
+      return {
+        promised: null,
+        accepted: {},
+        chosen: {},
+        snapshot: { slot: 0, replica: newReplica(machine) },
+        lastApplied: 0,
+        replica: newReplica(machine),
+        role: { type: 'follower', leader: null },
+      }
+    },
+    persistent: ['promised', 'accepted', 'chosen', 'snapshot'],
+    logs: ['accepted', 'chosen'],
+    boot(state, ctx) {
+      state.replica = clone(state.snapshot.replica)
+      state.lastApplied = state.snapshot.slot
+      applyChosen(state, ctx)
+      // It may have granted a lease just before the crash, so it assumes that it did.
+      grantLease(state, ctx)
+      resetLeaderTimer(ctx)
+    },
+    on: {
+      ...replicaMessageHandlers,
+      query: handleQuery,
+      register: handleClientRequest,
+      command: handleClientRequest,
+    },
+    timeout: { leader: handleLeaderTimeout, heartbeat: handleHeartbeatTimeout },
   },
-  persistent: ['promised', 'accepted', 'chosen', 'snapshot'],
-  logs: ['accepted', 'chosen'],
-  boot(state, ctx) {
-    state.replica = clone(state.snapshot.replica)
-    state.lastApplied = state.snapshot.slot
-    applyChosen(state, ctx)
-    // It may have granted a lease just before the crash, so it assumes that it did.
-    grantLease(state, ctx)
-    resetLeaderTimer(ctx)
-  },
-  on: {
-    ...replicaMessageHandlers,
-    query: handleQuery,
-    register: handleClientRequest,
-    command: handleClientRequest,
-  },
-  timeout: { leader: handleLeaderTimeout, heartbeat: handleHeartbeatTimeout },
-})
+)
 
 const checkOptions = is.options<MultiPaxosOptions>({
   quorums: (value, option) => validateQuorums(value as Quorums, { option }),
@@ -66,9 +69,9 @@ const checkOptions = is.options<MultiPaxosOptions>({
 })
 
 /**
- * Multi-Paxos (Lamport 2001, §3): a log in which every slot is an instance of Paxos. A stable leader
- * has one ballot promised for all slots and needs only phase 2. Catch-up, snapshots and master
- * leases follow Chandra, Griesemer & Redstone, "Paxos Made Live" (2007, §4–5).
+ * Multi-Paxos (Lamport 2001, §3): a log in which every slot is an instance of Paxos. A stable
+ * leader has one ballot promised for all slots and needs only phase 2. Catch-up, snapshots and
+ * master leases follow Chandra, Griesemer & Redstone, "Paxos Made Live" (2007, §4–5).
  * @throws UsageError for unknown or invalid options.
  */
 export const multiPaxos: NodeFactory<MultiPaxosNode, MultiPaxosOptions> = withParsedOptions(

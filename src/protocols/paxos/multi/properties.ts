@@ -5,8 +5,8 @@ import type { Property } from '../../../checkers/property.ts'
 import { fingerprint } from '../../../data/fingerprint.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import { sameLogSameState, stateMachineSafety } from '../../../problems/replicated-log.ts'
-import { compareBallots, formatBallot } from '../ballot.ts'
 import { checkDeciders, type Deciders, formsQuorum } from '../acceptor-quorums.ts'
+import { compareBallots, formatBallot } from '../ballot.ts'
 import { multiPaxos } from './multi-paxos.ts'
 
 /** No two replicas apply different values in one slot. */
@@ -36,7 +36,9 @@ export function oneValueChosenPerSlot(replicas: Deciders): Property {
       chosen: {} as Record<string, { value: string; ballot: string }>,
     }),
     (memory, { accepted }, { id }) => {
-      for (const [slot, { ballot: acceptedBallot, value: acceptedValue }] of Object.entries(accepted)) {
+      for (const [slot, { ballot: acceptedBallot, value: acceptedValue }] of Object.entries(
+        accepted,
+      )) {
         const ballot = formatBallot(acceptedBallot)
         const voters = (memory.votes[`${slot} ${ballot}`] ??= [])
         if (voters.includes(id)) continue
@@ -73,7 +75,9 @@ export const multiPaxosPromisesKept = alwaysStep(
   },
 )
 
-/** Progress: once a majority is up and messages arrive, there is a leader that all others follow. */
+/**
+ * Progress: once a majority is up and messages arrive, there is a leader that all others follow.
+ */
 export function multiPaxosLeader(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'a leader is followed',
@@ -85,7 +89,9 @@ export function multiPaxosLeader(options: { readonly within?: Micros } = {}): Pr
         ({ up, id, state: { role } }) =>
           up && id !== leader.id && !(role.type === 'follower' && role.leader === leader.id),
       )
-      return others.length === 0 || `${others.map(({ id }) => id).join(', ')} do not follow ${leader.id}`
+      return (
+        others.length === 0 || `${others.map(({ id }) => id).join(', ')} do not follow ${leader.id}`
+      )
     },
     options,
   )

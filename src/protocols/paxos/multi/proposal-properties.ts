@@ -1,8 +1,18 @@
-import { type Answer, createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../../checkers/property.ts'
 import { fingerprint } from '../../../data/fingerprint.ts'
 import { formatValue } from '../../../data/format.ts'
+import {
+  checkDeciders,
+  type Deciders,
+  formsQuorum,
+  formsQuorumByIndex,
+} from '../acceptor-quorums.ts'
 import { compareBallots, formatBallot } from '../ballot.ts'
-import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from '../acceptor-quorums.ts'
 import {
   checkAcceptedProposal,
   createQuorumWithoutCheck,
@@ -19,7 +29,11 @@ import type { MultiPaxosNode } from './state.ts'
  */
 export function multiPaxosRules(replicas: Deciders): readonly Property[] {
   checkDeciders(replicas, 'multiPaxosRules(replicas)')
-  return [majorityPromisesFirst(replicas), acceptedValuesAreKept(replicas), onlyChosenIsApplied(replicas)]
+  return [
+    majorityPromisesFirst(replicas),
+    acceptedValuesAreKept(replicas),
+    onlyChosenIsApplied(replicas),
+  ]
 }
 
 /** A leader has promises for its ballot from a quorum (Lamport 2001, §2.2 and §3). */
@@ -35,7 +49,9 @@ function majorityPromisesFirst(replicas: Deciders): Property {
         const ballot = formatBallot(promised!)
         if (leaderBallots[index] === ballot) return null
         leaderBallots[index] = ballot
-        const promising = replicaNodes.filter((node) => compareBallots(node.state.promised, promised) >= 0)
+        const promising = replicaNodes.filter(
+          (node) => compareBallots(node.state.promised, promised) >= 0,
+        )
         const voters = promising.map((node) => node.id)
         return (
           formsQuorum(replicas, 1, voters) ||
@@ -59,7 +75,8 @@ function acceptedValuesAreKept(replicas: Deciders): Property {
         let result: Answer | null = null
         for (const [slot, proposal] of Object.entries((state as MultiPaxosNode).accepted)) {
           slots[slot] ??= newProposalHistory()
-          result = checkAcceptedProposal(slots[slot], proposal, index, quorumExistsWithout) ?? result
+          result =
+            checkAcceptedProposal(slots[slot], proposal, index, quorumExistsWithout) ?? result
           if (typeof result === 'string') return `in slot ${slot} ${result}`
         }
         return result
@@ -68,7 +85,10 @@ function acceptedValuesAreKept(replicas: Deciders): Property {
   })
 }
 
-/** "A process never learns that a value has been chosen unless it actually has been" (Lamport 2001, §2.1). */
+/**
+ * "A process never learns that a value has been chosen unless it actually has been" (Lamport 2001,
+ * §2.1).
+ */
 function onlyChosenIsApplied(replicas: Deciders): Property {
   return createMemoryProperty('only what is chosen is applied', [multiPaxos.kind], {
     memory: () => ({

@@ -31,12 +31,22 @@ export function sendHeartbeat(state: MultiPaxosNode, leader: Leader, ctx: Ctx): 
   const { promised, lastApplied } = state
   leader.round++
   requestLease(state, leader, ctx)
-  ctx.broadcast({ type: 'heartbeat', ballot: promised!, round: leader.round, chosenUpTo: lastApplied })
+  ctx.broadcast({
+    type: 'heartbeat',
+    ballot: promised!,
+    round: leader.round,
+    chosenUpTo: lastApplied,
+  })
   serveReads(state, leader, ctx)
 }
 
 /** A replica has confirmed a round of the leader's current ballot. */
-export function handleHeartbeatAck(state: MultiPaxosNode, role: Leader, round: number, ctx: Ctx): void {
+export function handleHeartbeatAck(
+  state: MultiPaxosNode,
+  role: Leader,
+  round: number,
+  ctx: Ctx,
+): void {
   role.heard[ctx.from] = Math.max(role.heard[ctx.from] ?? 0, round)
   if (role.asked !== undefined && isPhaseQuorum(2, listRoundAcks(role, round, ctx), ctx))
     extendLease(role, round, ctx)
@@ -45,14 +55,17 @@ export function handleHeartbeatAck(state: MultiPaxosNode, role: Leader, round: n
 
 /** Returns the leader and the replicas that have acknowledged `round` or a later one. */
 function listRoundAcks({ heard }: Leader, round: number, ctx: Ctx): NodeId[] {
-  return listReplicas(ctx).filter((replica) => replica === ctx.self || (heard[replica] ?? 0) >= round)
+  return listReplicas(ctx).filter(
+    (replica) => replica === ctx.self || (heard[replica] ?? 0) >= round,
+  )
 }
 
 /** Serves, in arrival order, the reads whose round is confirmed and whose slot is applied. */
 export function serveReads(state: MultiPaxosNode, leader: Leader, ctx: Ctx): void {
   for (let read = leader.reads[0]; read !== undefined; read = leader.reads[0]) {
     const { round, slot, caller, command } = read
-    if (state.lastApplied < slot || !isPhaseQuorum(2, listRoundAcks(leader, round, ctx), ctx)) return
+    if (state.lastApplied < slot || !isPhaseQuorum(2, listRoundAcks(leader, round, ctx), ctx))
+      return
     const output = getMachine(ctx.options).read(state.replica.machine, command)
     ctx.replyTo(caller, { type: 'result', output })
     leader.reads.shift()

@@ -25,7 +25,9 @@ export interface MultiPaxosOptions {
    * @defaultValue no leases
    */
   readonly masterLease?: Micros
-  /** The maximum drift of any clock that leases allow for, in millionths. @defaultValue 10,000 (1%) */
+  /**
+   * The maximum drift of any clock that leases allow for, in millionths. @defaultValue 10,000 (1%)
+   */
   readonly driftBound?: number
   /** A planted bug, by its name in `multiPaxosBugs`. */
   readonly bug?: string
@@ -121,5 +123,7 @@ export function listReplicas(ctx: Ctx): NodeId[] {
  */
 export function isPhaseQuorum(phase: QuorumPhase, members: readonly NodeId[], ctx: Ctx): boolean {
   const { quorums } = ctx.options
-  return quorums === undefined ? 2 * members.length > ctx.peers.length + 1 : isQuorum(quorums, phase, members)
+  return quorums === undefined
+    ? 2 * members.length > ctx.peers.length + 1
+    : isQuorum(quorums, phase, members)
 }

@@ -50,29 +50,40 @@ export interface RaftAdministrator {
 
 type Ctx = ProgramContext<Message, RaftAdministratorOptions>
 
-const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOptions>('raft-administrator', {
-  client: true,
-  initial: ({ servers }) => ({ favourite: servers[0] ?? '', fulfilled: 0, refused: 0, planned: 0 }),
-  operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
-    const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
-      const at = random.int(0, Math.floor(until / 2))
-      if (random.chance(1, 3))
-        return { at, request: { type: 'transferLeadership', to: random.pick(servers) } }
-      const members = random.sample(servers, random.int(Math.min(membersMin, servers.length), servers.length))
-      return { at, request: { type: 'changeMembership', members } }
-    })
-    return [...steps, ...randomSteps].sort((a, b) => a.at - b.at)
+const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOptions>(
+  'raft-administrator',
+  {
+    client: true,
+    initial: ({ servers }) => ({
+      favourite: servers[0] ?? '',
+      fulfilled: 0,
+      refused: 0,
+      planned: 0,
+    }),
+    operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
+      const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
+        const at = random.int(0, Math.floor(until / 2))
+        if (random.chance(1, 3))
+          return { at, request: { type: 'transferLeadership', to: random.pick(servers) } }
+        const members = random.sample(
+          servers,
+          random.int(Math.min(membersMin, servers.length), servers.length),
+        )
+        return { at, request: { type: 'changeMembership', members } }
+      })
+      return [...steps, ...randomSteps].sort((a, b) => a.at - b.at)
+    },
+    *run(state, ctx) {
+      const steps = ctx.operations as readonly RaftAdministratorStep[]
+      state.planned = steps.length
+      for (const [index, { at, request }] of steps.entries()) {
+        yield* ctx.sleep(Math.max(0, at - ctx.now))
+        const isNumbered = ctx.options.numbered && request.type === 'changeMembership'
+        yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
+      }
+    },
   },
-  *run(state, ctx) {
-    const steps = ctx.operations as readonly RaftAdministratorStep[]
-    state.planned = steps.length
-    for (const [index, { at, request }] of steps.entries()) {
-      yield* ctx.sleep(Math.max(0, at - ctx.now))
-      const isNumbered = ctx.options.numbered && request.type === 'changeMembership'
-      yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
-    }
-  },
-})
+)
 
 type RequestOf<Type> = Extract<AdministratorRequest, { readonly type: Type }>
 
@@ -80,10 +91,10 @@ const requestType = is.oneOf(['changeMembership', 'transferLeadership'])
 
 const checkRequest = is.either(
   (value) => is.isObject(value) && ('to' in value || value.type === 'transferLeadership'),
-  is.options<RequestOf<'transferLeadership'>>({ type: is.oneOf(['transferLeadership']), to: is.name() }, [
-    'type',
-    'to',
-  ]),
+  is.options<RequestOf<'transferLeadership'>>(
+    { type: is.oneOf(['transferLeadership']), to: is.name() },
+    ['type', 'to'],
+  ),
   // The leader decides whether the members are valid, and refuses them if not.
   is.options<RequestOf<'changeMembership'>>(
     { type: requestType, members: is.list(is.name()), sequence: is.integer() },
@@ -113,10 +124,10 @@ const checkOptions = is.options<RaftAdministratorOptions>(
  * done or refused.
  * @throws UsageError for unknown or invalid options.
  */
-export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministratorOptions> = withParsedOptions(
-  definition,
-  (options: RaftAdministratorOptions) => checkOptions(options, 'raftAdministrator()'),
-)
+export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministratorOptions> =
+  withParsedOptions(definition, (options: RaftAdministratorOptions) =>
+    checkOptions(options, 'raftAdministrator()'),
+  )
 
 function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: AdministratorRequest) {
   const { servers, timeout = seconds(1) } = ctx.options

@@ -12,7 +12,10 @@ export interface Configuration {
   readonly voters: readonly NodeId[]
   /** C_old of a joint configuration, whose majority is needed as well; else `null`. */
   readonly outgoing: readonly NodeId[] | null
-  /** New servers that receive the log, and have no vote until they have caught up (§6; dissertation §4.2.1). */
+  /**
+   * New servers that receive the log, and have no vote until they have caught up (§6; dissertation
+   * §4.2.1).
+   */
   readonly learners: readonly NodeId[]
   /** A custom quorum system. Without one, majorities are used. */
   readonly quorums?: Quorums
@@ -20,13 +23,17 @@ export interface Configuration {
   readonly completed?: readonly ChangeId[]
 }
 
-/** Identifies a numbered membership change, as a session identifies a command (dissertation §6.3). */
+/**
+ * Identifies a numbered membership change, as a session identifies a command (dissertation §6.3).
+ */
 export interface ChangeId {
   readonly administrator: NodeId
   readonly sequence: number
 }
 
-/** Whether the configuration records this change, or a later one of its administrator, as complete. */
+/**
+ * Whether the configuration records this change, or a later one of its administrator, as complete.
+ */
 export function isCompleted({ completed = [] }: Configuration, id: ChangeId): boolean {
   return completed.some(
     ({ administrator, sequence }) => administrator === id.administrator && sequence >= id.sequence,
@@ -35,7 +42,9 @@ export function isCompleted({ completed = [] }: Configuration, id: ChangeId): bo
 
 /** Returns a copy of the configuration that records the change as complete. */
 export function markCompleted(configuration: Configuration, id: ChangeId): Configuration {
-  const others = configuration.completed?.filter(({ administrator }) => administrator !== id.administrator)
+  const others = configuration.completed?.filter(
+    ({ administrator }) => administrator !== id.administrator,
+  )
   return { ...configuration, completed: [...(others ?? []), id] }
 }
 
@@ -77,11 +86,15 @@ export function majoritySatisfies(
 ): boolean {
   if (quorums !== undefined) return isQuorum(quorums, phase, voters.filter(predicate))
   return (
-    moreThanHalfSatisfy(voters, predicate) && (outgoing === null || moreThanHalfSatisfy(outgoing, predicate))
+    moreThanHalfSatisfy(voters, predicate) &&
+    (outgoing === null || moreThanHalfSatisfy(outgoing, predicate))
   )
 }
 
-function moreThanHalfSatisfy(servers: readonly NodeId[], predicate: (server: NodeId) => boolean): boolean {
+function moreThanHalfSatisfy(
+  servers: readonly NodeId[],
+  predicate: (server: NodeId) => boolean,
+): boolean {
   let count = 0
   for (const server of servers) if (predicate(server)) count++
   return count * 2 > servers.length
@@ -169,7 +182,9 @@ export function nextConfiguration(
   if (areSameServers(voters, members))
     return learners.length === 0 ? null : { voters: [...voters], outgoing: null, learners: [] }
   if (change === 'joint')
-    return added.every(hasCaughtUp) ? { voters: [...members], outgoing: [...voters], learners: [] } : null
+    return added.every(hasCaughtUp)
+      ? { voters: [...members], outgoing: [...voters], learners: [] }
+      : null
   const next = added.find(hasCaughtUp)
   if (next !== undefined)
     return {

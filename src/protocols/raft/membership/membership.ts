@@ -1,3 +1,8 @@
+import type { Ctx } from '../context.ts'
+import { getCurrentConfiguration, lastIndex } from '../log.ts'
+import { becomeFollower } from '../roles.ts'
+import { appendAndSend } from '../sending.ts'
+import { findProgress, type Leader, type PendingChange, type Server } from '../state.ts'
 import {
   type Configuration,
   hasExactMembers,
@@ -6,11 +11,6 @@ import {
   markCompleted,
   nextConfiguration,
 } from './configuration.ts'
-import type { Ctx } from '../context.ts'
-import { getCurrentConfiguration, lastIndex } from '../log.ts'
-import { becomeFollower } from '../roles.ts'
-import { appendAndSend } from '../sending.ts'
-import { findProgress, type Leader, type PendingChange, type Server } from '../state.ts'
 
 /**
  * Takes the next step of a membership change once the previous one is committed, and returns
@@ -33,7 +33,12 @@ export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx
   const configuration = planConfiguration(server, leader, ctx)
   if (configuration === null) return false
   if (configuration.outgoing !== null) ctx.note('a joint configuration is used')
-  appendAndSend(server, leader, { term: server.currentTerm, type: 'configuration', configuration }, ctx)
+  appendAndSend(
+    server,
+    leader,
+    { term: server.currentTerm, type: 'configuration', configuration },
+    ctx,
+  )
   return true
 }
 
@@ -50,8 +55,11 @@ function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configurat
   const { change } = leader
   const isReached = change !== null && hasExactMembers(current, change.members)
   if (isReached && change.id !== undefined) return markCompleted(current, change.id)
-  const next = nextConfiguration(current, change?.members ?? null, ctx.options.membershipChange, (learner) =>
-    hasCaughtUp(server, leader, learner),
+  const next = nextConfiguration(
+    current,
+    change?.members ?? null,
+    ctx.options.membershipChange,
+    (learner) => hasCaughtUp(server, leader, learner),
   )
   const { completed } = current
   return next === null || completed === undefined ? next : { ...next, completed }
@@ -72,7 +80,11 @@ const catchUpRounds = 10
  * slow link never has every committed entry. It qualifies once it has replicated `catchUpRounds`
  * times its lag since the latest configuration, which shows that it keeps pace.
  */
-function hasCaughtUp({ commitIndex, configurationIndex }: Server, leader: Leader, learner: string): boolean {
+function hasCaughtUp(
+  { commitIndex, configurationIndex }: Server,
+  leader: Leader,
+  learner: string,
+): boolean {
   const matchIndex = findProgress(leader, learner)?.matchIndex ?? 0
   return matchIndex - configurationIndex >= catchUpRounds * (commitIndex - matchIndex)
 }
@@ -93,6 +105,9 @@ export function advanceLeadershipTransfer(server: Server, leader: Leader, ctx: C
 /** The target did not take over in time, so the transfer is aborted. */
 export function handleTransferTimeout({ role }: Server, ctx: Ctx): void {
   if (role.type !== 'leader' || role.transfer === null) return
-  ctx.replyTo(role.transfer.caller, { type: 'refused', reason: 'the target did not take over in time' })
+  ctx.replyTo(role.transfer.caller, {
+    type: 'refused',
+    reason: 'the target did not take over in time',
+  })
   role.transfer = null
 }

@@ -3,8 +3,8 @@ import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from '../l
 import type { LogEnd } from '../messages.ts'
 import { raft } from '../raft.ts'
 import { rules } from '../rules.ts'
-import { createServerChangeDetector, createVoteChangeDetector, dirtyBits } from './server-view.ts'
 import type { Server } from '../state.ts'
+import { createServerChangeDetector, createVoteChangeDetector, dirtyBits } from './server-view.ts'
 
 /**
  * A server votes only for a candidate of its own term, and only "if candidate's log is at least as
@@ -23,7 +23,8 @@ export const votesAreForCurrentLogs: Property = {
         const candidate = servers.get(votedFor)!.state
         if (candidate.currentTerm < currentTerm)
           return `${id} votes for ${votedFor} in term ${currentTerm}, which is only in term ${candidate.currentTerm}`
-        const candidateLogEnd = candidate.currentTerm === currentTerm ? getLogEndAtElection(candidate) : null
+        const candidateLogEnd =
+          candidate.currentTerm === currentTerm ? getLogEndAtElection(candidate) : null
         if (candidateLogEnd === null) return null
         const voterLogEnd = getLogEnd({ log, snapshot })
         return (
@@ -52,7 +53,10 @@ function formatLogEnd({ lastLogIndex, lastLogTerm }: LogEnd): string {
   return `entry ${lastLogIndex} of term ${lastLogTerm}`
 }
 
-/** "A server always uses the latest configuration in its log, regardless of whether the entry is committed" (§6). */
+/**
+ * "A server always uses the latest configuration in its log, regardless of whether the entry is
+ * committed" (§6).
+ */
 export const latestConfigurationIsUsed: Property = {
   news: createServerChangeDetector,
   reads: dirtyBits.log,

@@ -1,6 +1,7 @@
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { formatTime } from '../../../kernel/time.ts'
+import { raft } from '../raft.ts'
 import { latestConfigurationIsUsed, votesAreForCurrentLogs } from './follower-properties.ts'
 import {
   leadersAreMembers,
@@ -9,7 +10,6 @@ import {
   matchIndexIsTrue,
 } from './leader-properties.ts'
 import { commitIndexGrows, raftSafety, raftStatesAgree, votesAreKept } from './properties.ts'
-import { raft } from '../raft.ts'
 
 /**
  * A leader only counts responses to heartbeats that it has sent in its current term. A higher round
@@ -41,7 +41,9 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
     `${id} votes for ${votedFor} in term ${currentTerm}, ${formatTime(leaseLeftAtVote)} before the lease that it granted ends`,
 )
 
-/** Every invariant of `raft()`. They hold for all options, and fail at the step that breaks a rule. */
+/**
+ * Every invariant of `raft()`. They hold for all options, and fail at the step that breaks a rule.
+ */
 export const raftInvariants: readonly Property[] = [
   ...raftSafety,
   raftStatesAgree,

@@ -1,11 +1,16 @@
 import { alwaysStep } from '../../../checkers/always-step.ts'
-import { createMemoryProperty, filterByKind, type NodeView, type Property } from '../../../checkers/property.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { isMajority, isVoter } from '../membership/configuration.ts'
 import { configurationAt, getCurrentConfiguration, termAt } from '../log.ts'
+import { isMajority, isVoter } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'
-import { createServerChangeDetector, dirtyBits, onLeader } from './server-view.ts'
 import type { Server } from '../state.ts'
+import { createServerChangeDetector, dirtyBits, onLeader } from './server-view.ts'
 
 /** A server becomes leader only with votes from a majority of distinct servers (Figure 2, §5.2). */
 export const leadersHaveVotes: Property = {
@@ -24,7 +29,8 @@ export const leadersHaveVotes: Property = {
         ledTerms[index] = currentTerm
         // A server that is now in a later term may have voted for this leader earlier.
         const mayHaveVoted = ({ state: other }: NodeView<Server>) =>
-          other.currentTerm > currentTerm || (other.currentTerm === currentTerm && other.votedFor === id)
+          other.currentTerm > currentTerm ||
+          (other.currentTerm === currentTerm && other.votedFor === id)
         const voters = servers.filter(mayHaveVoted).map((voter) => voter.id)
         return (
           isMajority(getCurrentConfiguration(leader), voters, 1) ||
@@ -111,7 +117,10 @@ export const majoritiesCommit: Property = {
         if (term !== currentTerm)
           return `${id} commits entry ${commitIndex} of term ${term}, though it leads term ${currentTerm}`
         const majorityHas = (configuration: number, index: number) =>
-          isMajority(configurationAt(server, configuration), findPossibleHolders(index, server, servers))
+          isMajority(
+            configurationAt(server, configuration),
+            findPossibleHolders(index, server, servers),
+          )
         const { configurationIndex: previousConfigurationIndex } = before
         // Once the previous configuration is committed, the leader may use the next one in the same
         // step.
@@ -130,7 +139,11 @@ export const majoritiesCommit: Property = {
  * Returns the servers that have the leader's entry at `index`, or may have had it before a later
  * term or a snapshot.
  */
-function findPossibleHolders(index: number, leader: Server, servers: readonly NodeView<Server>[]): NodeId[] {
+function findPossibleHolders(
+  index: number,
+  leader: Server,
+  servers: readonly NodeView<Server>[],
+): NodeId[] {
   const term = termAt(leader, index)
   return servers.flatMap(({ id, state }) => {
     const mayHaveHad =
@@ -152,9 +165,11 @@ export const leadersAreMembers: Property = {
       () =>
       (_memory, state, { id }) => {
         const leader = state as Server
-        if (leader.role.type !== 'leader' || leader.configurationIndex > leader.commitIndex) return null
+        if (leader.role.type !== 'leader' || leader.configurationIndex > leader.commitIndex)
+          return null
         return (
-          isVoter(getCurrentConfiguration(leader), id) || `${id} leads a cluster that it is not a member of`
+          isVoter(getCurrentConfiguration(leader), id) ||
+          `${id} leads a cluster that it is not a member of`
         )
       },
   }),

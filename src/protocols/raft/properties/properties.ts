@@ -11,10 +11,15 @@ import {
 import { formatValue } from '../../../data/format.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId, NodeKind } from '../../../node/context.ts'
-import { isSameEntry, sameLogSameState, stateMachineSafety } from '../../../problems/replicated-log.ts'
-import { isMajority, listServers } from '../membership/configuration.ts'
+import {
+  isSameEntry,
+  sameLogSameState,
+  stateMachineSafety,
+} from '../../../problems/replicated-log.ts'
 import { entryAt, getCurrentConfiguration, lastIndex, lastTerm, termAt } from '../log.ts'
+import { isMajority, listServers } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'
+import type { Server } from '../state.ts'
 import {
   createServerChangeDetector,
   createVoteChangeDetector,
@@ -24,7 +29,6 @@ import {
   onLeader,
   type RaftState,
 } from './server-view.ts'
-import type { Server } from '../state.ts'
 
 type Entry = RaftState['log'][number]
 
@@ -35,7 +39,11 @@ function createServerInvariant<Memory extends object>(
   createMemory: () => Memory,
   observe: (memory: Memory, server: RaftState, node: NodeView<RaftState>) => Answer,
 ): Property {
-  return { ...alwaysWithMemory(name, kind, createMemory, observe), news: createServerChangeDetector, reads }
+  return {
+    ...alwaysWithMemory(name, kind, createMemory, observe),
+    news: createServerChangeDetector,
+    reads,
+  }
 }
 
 /** Election Safety: at most one leader can be elected in a given term (Figure 3, §5.2). */
@@ -182,7 +190,11 @@ function createLeaderCompleteness(kind: NodeKind<RaftState>): Property {
             if (result !== null && result !== true) return result
           }
           if (commitIndex <= memory.committed.index) return result
-          const committed = { index: commitIndex, term: termAt(leader, commitIndex)!, inTerm: currentTerm }
+          const committed = {
+            index: commitIndex,
+            term: termAt(leader, commitIndex)!,
+            inTerm: currentTerm,
+          }
           memory.committed = committed
           for (const server of servers) {
             result = checkHasCommittedEntry(server.id, server.state, committed) ?? result
@@ -202,7 +214,11 @@ interface LastCommitted {
   readonly inTerm: number
 }
 
-function checkHasCommittedEntry(id: NodeId, state: RaftState, committed: LastCommitted): Answer | null {
+function checkHasCommittedEntry(
+  id: NodeId,
+  state: RaftState,
+  committed: LastCommitted,
+): Answer | null {
   if (!isLeader(state) || state.currentTerm <= committed.inTerm) return null
   return (
     hasEntry(state, committed) ||
@@ -247,7 +263,11 @@ function createVotesAreKept(kind: NodeKind<RaftState>): Property {
       (before, { currentTerm, votedFor }) => {
         if (currentTerm < before.currentTerm)
           return `it was in term ${before.currentTerm}, and is in term ${currentTerm}`
-        if (currentTerm > before.currentTerm || before.votedFor === null || votedFor === before.votedFor)
+        if (
+          currentTerm > before.currentTerm ||
+          before.votedFor === null ||
+          votedFor === before.votedFor
+        )
           return true
         return `it voted for ${before.votedFor} in term ${currentTerm}, and now for ${votedFor ?? 'nobody'}`
       },
@@ -273,7 +293,8 @@ function createCommitIndexGrows(kind: NodeKind<RaftState>): Property {
         if (lastApplied < before.lastApplied)
           return `entry ${before.lastApplied} was applied, and now only ${lastApplied}`
         return (
-          lastApplied <= commitIndex || `entry ${lastApplied} is applied, and only ${commitIndex} committed`
+          lastApplied <= commitIndex ||
+          `entry ${lastApplied} is applied, and only ${commitIndex} committed`
         )
       },
     ),
@@ -327,7 +348,9 @@ export function leaderIsElected(options: { readonly within?: Micros } = {}): Pro
         isMajority(getCurrentConfiguration(state), listSupporters(id, state, nodes))
       return (
         nodes.some(isSupportedLeader) ||
-        nodes.map(({ id, state }) => `${id} is ${state.role.type} of term ${state.currentTerm}`).join(', ')
+        nodes
+          .map(({ id, state }) => `${id} is ${state.role.type} of term ${state.currentTerm}`)
+          .join(', ')
       )
     },
     options,
@@ -352,7 +375,10 @@ export function everyServerCatchesUp(options: { readonly within?: Micros } = {})
       return (
         lagging.length === 0 ||
         lagging
-          .map(({ id, state }) => `${id} has applied ${state.lastApplied} of ${leader.lastApplied} entries`)
+          .map(
+            ({ id, state }) =>
+              `${id} has applied ${state.lastApplied} of ${leader.lastApplied} entries`,
+          )
           .join(', ')
       )
     },

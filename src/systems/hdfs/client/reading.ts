@@ -10,7 +10,11 @@ import { type Ctx, ensureWatchTimer, type HdfsClient, type InputStream } from '.
 /** How often a reader refetches block locations after all replicas of a block have failed. */
 const failuresMax = 3
 
-export function read(state: HdfsClient, request: Extract<HdfsRequest, { type: 'read' }>, ctx: Ctx): void {
+export function read(
+  state: HdfsClient,
+  request: Extract<HdfsRequest, { type: 'read' }>,
+  ctx: Ctx,
+): void {
   const locate = { ...request, type: 'locate' } as const
   const input = {
     caller: ctx.caller,
@@ -26,9 +30,17 @@ export function read(state: HdfsClient, request: Extract<HdfsRequest, { type: 'r
   callNameNode(state, locate, { input }, ctx)
 }
 
-export function handleLocations(state: HdfsClient, input: InputStream, result: CallResult, ctx: Ctx): void {
+export function handleLocations(
+  state: HdfsClient,
+  input: InputStream,
+  result: CallResult,
+  ctx: Ctx,
+): void {
   const isGone = result.type !== 'located' || (input.from.length > 0 && result.file !== input.file)
-  if (isGone || ('block' in input.locate && input.locate.block !== undefined && result.blocks.length === 0)) {
+  if (
+    isGone ||
+    ('block' in input.locate && input.locate.block !== undefined && result.blocks.length === 0)
+  ) {
     ctx.replyTo(input.caller, refused('notFound'))
     return
   }
@@ -83,7 +95,11 @@ function tryNextReplica(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   ensureWatchTimer(state, ctx)
 }
 
-export function handleBlockData(state: HdfsClient, { packets }: Messages['blockData'], ctx: Ctx): void {
+export function handleBlockData(
+  state: HdfsClient,
+  { packets }: Messages['blockData'],
+  ctx: Ctx,
+): void {
   const input = closeReadConnection(state, ctx.connection, ctx)
   if (input === undefined) return
   delete state.suspects[ctx.from]

@@ -4,7 +4,13 @@ import type { Call, Messages } from '../messages.ts'
 import type { CallResult } from '../name-node/namespace.ts'
 import { done, type HdfsRefusal, refused } from '../requests.ts'
 import { callNameNode } from './calls.ts'
-import { type Ctx, ensureWatchTimer, type HdfsClient, type OutputStream, type Pipeline } from './state.ts'
+import {
+  type Ctx,
+  ensureWatchTimer,
+  type HdfsClient,
+  type OutputStream,
+  type Pipeline,
+} from './state.ts'
 
 /** How many packets may be unacknowledged. */
 const packetsInFlightMax = 80
@@ -13,8 +19,11 @@ const packetsInFlightMax = 80
  * Whether a pipeline with `remaining` nodes gets a replacement node (Hadoop's
  * ReplaceDatanodeOnFailure).
  */
-export const wantsReplacement = (replication: number, remaining: number, isReliedOn: boolean): boolean =>
-  remaining < replication && (isReliedOn || 2 * remaining <= replication)
+export const wantsReplacement = (
+  replication: number,
+  remaining: number,
+  isReliedOn: boolean,
+): boolean => remaining < replication && (isReliedOn || 2 * remaining <= replication)
 
 /**
  * Starts opening a file. Refuses the caller and returns `null` if this client already has it open.
@@ -73,7 +82,8 @@ export function advanceStream(state: HdfsClient, output: OutputStream, ctx: Ctx)
   if (pipeline === null) {
     if (hasPacket(output, ctx))
       callForStream(state, output, { type: 'addBlock', file, previous, excluded }, ctx)
-    else if (output.closer !== null) callForStream(state, output, { type: 'complete', file, previous }, ctx)
+    else if (output.closer !== null)
+      callForStream(state, output, { type: 'complete', file, previous }, ctx)
   } else if (pipeline.connection === null) recoverPipeline(state, output, pipeline, ctx)
   else if (pipeline.isSetUp) sendPackets(output, pipeline, ctx)
 }
@@ -86,10 +96,15 @@ function sendPackets(output: OutputStream, pipeline: Pipeline, ctx: Ctx): void {
     (output.closer !== null || hasPacket(output, ctx))
   ) {
     const capacity = output.inode!.blockSize - pipeline.sent.bytes
-    const packet = cutPacket(output.backlog, pipeline.sent.length, Math.min(capacity, ctx.options.packetSize))
+    const packet = cutPacket(
+      output.backlog,
+      pipeline.sent.length,
+      Math.min(capacity, ctx.options.packetSize),
+    )
     output.sent += packet.records.length
     pipeline.sent = withPacket(pipeline.sent, packet)
-    const isLast = packet.bytes >= capacity || (output.closer !== null && output.sent === output.written)
+    const isLast =
+      packet.bytes >= capacity || (output.closer !== null && output.sent === output.written)
     if (unacknowledged.push({ packet, isLast }) === 1) pipeline.since = ctx.steadyNow
     ctx.send(pipeline.connection!, { type: 'packet', packet, isLast })
   }
@@ -109,13 +124,20 @@ function recoverPipeline(
   if (!isBegun) {
     output.pipeline = null
     callForStream(state, output, { type: 'abandonBlock', file }, ctx)
-  } else if (nodes.every((node) => newcomers.includes(node))) failStream(state, output, 'pipelineFailed', ctx)
+  } else if (nodes.every((node) => newcomers.includes(node)))
+    failStream(state, output, 'pipelineFailed', ctx)
   else {
     const wantsAnother = wantsReplacement(replication, nodes.length, output.isReliedOn)
     callForStream(
       state,
       output,
-      { type: 'updateBlockForPipeline', file, pipeline: nodes, excluded: output.excluded, wantsAnother },
+      {
+        type: 'updateBlockForPipeline',
+        file,
+        pipeline: nodes,
+        excluded: output.excluded,
+        wantsAnother,
+      },
       ctx,
     )
   }
@@ -145,7 +167,14 @@ function setUpPipeline(
   const nodes = [...pipeline.nodes, ...added]
   const newcomers = [...pipeline.newcomers, ...added]
   const connection = ctx.connect(nodes[0]!)
-  Object.assign(pipeline, { newStamp, nodes, newcomers, connection, isSetUp: false, since: ctx.steadyNow })
+  Object.assign(pipeline, {
+    newStamp,
+    nodes,
+    newcomers,
+    connection,
+    isSetUp: false,
+    since: ctx.steadyNow,
+  })
   state.paths[connection] = output.path
   ctx.send(connection, {
     type: 'writeBlock',
@@ -254,5 +283,6 @@ function failStream(state: HdfsClient, output: OutputStream, why: HdfsRefusal, c
   for (const { caller } of flushes) ctx.replyTo(caller, refused(why))
   if (closer !== null) ctx.replyTo(closer, refused(why))
   // Otherwise the client's other calls would keep renewing the lease, and the file would stay open.
-  if (why === 'pipelineFailed') callNameNode(state, { type: 'releaseLease', file: inode!.file }, null, ctx)
+  if (why === 'pipelineFailed')
+    callNameNode(state, { type: 'releaseLease', file: inode!.file }, null, ctx)
 }

@@ -61,8 +61,14 @@ export function updateReplicaUnderRecovery(
   const { id, generationStamp: recoveryId, length } = block
   const local = state.replicas[id]
   if (local?.recoveryId === recoveryId && !local.isCorrupt)
-    storeReplica(state, id, createReplica(block, 'FINALIZED', packetsUpTo(local.packets, length)), ctx)
-  const replica = state.replicas[id]?.generationStamp === recoveryId ? createReplicaReport(state, id) : null
+    storeReplica(
+      state,
+      id,
+      createReplica(block, 'FINALIZED', packetsUpTo(local.packets, length)),
+      ctx,
+    )
+  const replica =
+    state.replicas[id]?.generationStamp === recoveryId ? createReplicaReport(state, id) : null
   ctx.reply({ type: 'replicaRecoveryInfo', id, recoveryId, isUpdated: true, replica })
 }
 
@@ -107,7 +113,9 @@ export function chooseRecoveredVersion(
   const best = (['FINALIZED', 'RBW', 'RWR'] as const).find((wanted) =>
     all.some(({ state }) => state === wanted),
   )
-  const agreed = recoveredLength(all.filter(({ state }) => state === best).map(({ length }) => length))
+  const agreed = recoveredLength(
+    all.filter(({ state }) => state === best).map(({ length }) => length),
+  )
   const participates = ({ state, length }: ReplicaReport) =>
     state === best || (best === 'FINALIZED' && state === 'RBW' && length === agreed)
   return {

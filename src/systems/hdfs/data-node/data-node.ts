@@ -31,80 +31,86 @@ import {
 } from './replicas.ts'
 import type { Ctx, DataNode, DataNodeSettings, Replica, Timeout } from './state.ts'
 
-export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings, Timeout>('hdfs-data-node', {
-  initial: ({ existing, rackOf }, self) => ({
-    replicas: Object.fromEntries(
-      existing.map(({ block, packet }) => [block.id, createReplica(block, 'FINALIZED', [packet])]),
-    ),
-    epoch: 1,
-    rack: rackOf[self]!,
-    nameNodes: {},
-    receivers: {},
-    connections: {},
-    temporary: {},
-    recoveries: {},
-    audit: [],
-  }),
-  persistent: ['replicas', 'epoch'],
-  logs: ['replicas'],
-  wiped(state) {
-    state.replicas = {}
+export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings, Timeout>(
+  'hdfs-data-node',
+  {
+    initial: ({ existing, rackOf }, self) => ({
+      replicas: Object.fromEntries(
+        existing.map(({ block, packet }) => [
+          block.id,
+          createReplica(block, 'FINALIZED', [packet]),
+        ]),
+      ),
+      epoch: 1,
+      rack: rackOf[self]!,
+      nameNodes: {},
+      receivers: {},
+      connections: {},
+      temporary: {},
+      recoveries: {},
+      audit: [],
+    }),
+    persistent: ['replicas', 'epoch'],
+    logs: ['replicas'],
+    wiped(state) {
+      state.replicas = {}
+    },
+    sizes,
+    boot(state, ctx) {
+      const { nameNodes, heartbeat, reportEvery, scanEvery } = ctx.options
+      for (const [id, replica] of Object.entries(state.replicas))
+        if (replica.state === 'RBW') updateReplica(state, id, { state: 'RWR' })
+      for (const node of nameNodes) register(state, node, ctx)
+      ctx.after([1, heartbeat], 'heartbeat')
+      ctx.after(reportEvery, 'report')
+      ctx.after(scanEvery, 'scan')
+    },
+    on: {
+      heartbeatReply: handleHeartbeatReply,
+      writeBlock,
+      packet,
+      packetWritten: handlePacketWritten,
+      pipelineAck: handlePipelineAck,
+      readBlock,
+      blockData: (_state, read, ctx) => ctx.reply(read),
+      checksumError: (state, { id }, ctx) => verifyReplica(state, id, ctx),
+      copyRead: (_state, { block, packets, target }, ctx) =>
+        ctx.send(ctx.connect(target), { type: 'transferBlock', block, packets }),
+      transferBlock(state, { block, packets }, ctx) {
+        ctx.close(ctx.connection)
+        state.temporary[block.id] = true
+        ctx.work({ disk: block.bytes }, { type: 'copyWritten', block, packets })
+      },
+      copyWritten: handleCopyWritten,
+      initReplicaRecovery,
+      updateReplicaUnderRecovery,
+      replicaRecoveryInfo: handleRecoveryInfo,
+      disconnected(state, _message, ctx) {
+        if (state.nameNodes[ctx.from] === ctx.connection) delete state.nameNodes[ctx.from]
+        else handlePipelineDisconnect(state, ctx)
+      },
+    },
+    timeout: {
+      heartbeat(state, ctx) {
+        ctx.after(ctx.options.heartbeat, 'heartbeat')
+        for (const node of ctx.options.nameNodes)
+          if (state.nameNodes[node] === undefined) register(state, node, ctx)
+        sendToNameNodes(state, { type: 'sendHeartbeat' }, ctx)
+        checkPipelines(state, ctx)
+      },
+      report(state, ctx) {
+        ctx.after(ctx.options.reportEvery, 'report')
+        sendToNameNodes(state, { type: 'blockReport', ...fullReport(state) }, ctx)
+      },
+      scan(state, ctx) {
+        ctx.after(ctx.options.scanEvery, 'scan')
+        for (const id of Object.keys(state.replicas)) verifyReplica(state, id, ctx)
+      },
+      recovery: advanceRecovery,
+    },
+    steady: ['heartbeat', 'report', 'scan', 'recovery'],
   },
-  sizes,
-  boot(state, ctx) {
-    const { nameNodes, heartbeat, reportEvery, scanEvery } = ctx.options
-    for (const [id, replica] of Object.entries(state.replicas))
-      if (replica.state === 'RBW') updateReplica(state, id, { state: 'RWR' })
-    for (const node of nameNodes) register(state, node, ctx)
-    ctx.after([1, heartbeat], 'heartbeat')
-    ctx.after(reportEvery, 'report')
-    ctx.after(scanEvery, 'scan')
-  },
-  on: {
-    heartbeatReply: handleHeartbeatReply,
-    writeBlock,
-    packet,
-    packetWritten: handlePacketWritten,
-    pipelineAck: handlePipelineAck,
-    readBlock,
-    blockData: (_state, read, ctx) => ctx.reply(read),
-    checksumError: (state, { id }, ctx) => verifyReplica(state, id, ctx),
-    copyRead: (_state, { block, packets, target }, ctx) =>
-      ctx.send(ctx.connect(target), { type: 'transferBlock', block, packets }),
-    transferBlock(state, { block, packets }, ctx) {
-      ctx.close(ctx.connection)
-      state.temporary[block.id] = true
-      ctx.work({ disk: block.bytes }, { type: 'copyWritten', block, packets })
-    },
-    copyWritten: handleCopyWritten,
-    initReplicaRecovery,
-    updateReplicaUnderRecovery,
-    replicaRecoveryInfo: handleRecoveryInfo,
-    disconnected(state, _message, ctx) {
-      if (state.nameNodes[ctx.from] === ctx.connection) delete state.nameNodes[ctx.from]
-      else handlePipelineDisconnect(state, ctx)
-    },
-  },
-  timeout: {
-    heartbeat(state, ctx) {
-      ctx.after(ctx.options.heartbeat, 'heartbeat')
-      for (const node of ctx.options.nameNodes)
-        if (state.nameNodes[node] === undefined) register(state, node, ctx)
-      sendToNameNodes(state, { type: 'sendHeartbeat' }, ctx)
-      checkPipelines(state, ctx)
-    },
-    report(state, ctx) {
-      ctx.after(ctx.options.reportEvery, 'report')
-      sendToNameNodes(state, { type: 'blockReport', ...fullReport(state) }, ctx)
-    },
-    scan(state, ctx) {
-      ctx.after(ctx.options.scanEvery, 'scan')
-      for (const id of Object.keys(state.replicas)) verifyReplica(state, id, ctx)
-    },
-    recovery: advanceRecovery,
-  },
-  steady: ['heartbeat', 'report', 'scan', 'recovery'],
-})
+)
 
 /** The kind of DataNodes, for properties. */
 export const dataNode: NodeKind<DataNode> = createDataNode
@@ -135,7 +141,8 @@ function handleHeartbeatReply(
     ctx.reply({ type: 'blockReport', ...fullReport(state) })
   }
   for (const command of commands)
-    if (epoch === state.epoch || command.type === 'DNA_REGISTER') executeCommand(state, command, ctx)
+    if (epoch === state.epoch || command.type === 'DNA_REGISTER')
+      executeCommand(state, command, ctx)
 }
 
 function executeCommand(state: DataNode, command: DataNodeCommand, ctx: Ctx): void {
@@ -165,7 +172,11 @@ function invalidate(state: DataNode, block: Block, ctx: Ctx): void {
  * A copy replaces only a stale or corrupt replica, because the block may have been appended to
  * since the copy was scheduled.
  */
-function handleCopyWritten(state: DataNode, { block, packets }: Messages['copyWritten'], ctx: Ctx): void {
+function handleCopyWritten(
+  state: DataNode,
+  { block, packets }: Messages['copyWritten'],
+  ctx: Ctx,
+): void {
   delete state.temporary[block.id]
   const local = state.replicas[block.id]
   if (latestStamp(local) > block.generationStamp || isCurrent(local, block)) return
@@ -174,7 +185,11 @@ function handleCopyWritten(state: DataNode, { block, packets }: Messages['copyWr
 }
 
 /** The reader verifies the checksums. */
-function readBlock(state: DataNode, { block, isUnderConstruction }: Messages['readBlock'], ctx: Ctx): void {
+function readBlock(
+  state: DataNode,
+  { block, isUnderConstruction }: Messages['readBlock'],
+  ctx: Ctx,
+): void {
   const replica = state.replicas[block.id]
   if (!isCurrent(replica, block) || (isUnderConstruction && !knowsVisibleLength(replica, block))) {
     ctx.reply({ type: 'blockData', packets: null })

@@ -27,7 +27,12 @@ export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx
   }
   stopWriter(state, id, ctx)
   const packets = isNew ? copy : local!.packets
-  storeReplica(state, id, createReplica({ ...block, generationStamp: newStamp }, 'RBW', packets), ctx)
+  storeReplica(
+    state,
+    id,
+    createReplica({ ...block, generationStamp: newStamp }, 'RBW', packets),
+    ctx,
+  )
   const [next, ...rest] = behind
   const upstream = ctx.connection
   const downstream = next === undefined ? null : ctx.connect(next)
@@ -63,7 +68,8 @@ export function packet(state: DataNode, message: Messages['packet'], ctx: Ctx): 
   const receiver = state.receivers[id]!
   const { packets } = state.replicas[id]!
   const end = endOffset(message.packet)
-  if (end > countRecords(packets)) updateReplica(state, id, { packets: [...packets, message.packet] })
+  if (end > countRecords(packets))
+    updateReplica(state, id, { packets: [...packets, message.packet] })
   if (receiver.confirmed === receiver.unacknowledged.length) receiver.since = ctx.steadyNow
   receiver.unacknowledged.push({ end, isLast: message.isLast })
   if (receiver.downstream !== null) ctx.send(receiver.downstream, message)
@@ -83,7 +89,11 @@ export function handlePacketWritten(
   acknowledge(state, id, ctx)
 }
 
-export function handlePipelineAck(state: DataNode, { failed }: Messages['pipelineAck'], ctx: Ctx): void {
+export function handlePipelineAck(
+  state: DataNode,
+  { failed }: Messages['pipelineAck'],
+  ctx: Ctx,
+): void {
   const id = state.connections[ctx.connection]
   if (id === undefined) return
   if (failed !== null) {

@@ -1,4 +1,11 @@
-import { areIntact, type Block, type BlockId, countRecords, type Packet, totalBytes } from '../blocks.ts'
+import {
+  areIntact,
+  type Block,
+  type BlockId,
+  countRecords,
+  type Packet,
+  totalBytes,
+} from '../blocks.ts'
 import type { HdfsMessage, ReplicaReport, ReplicaState } from '../messages.ts'
 import type { Ctx, DataNode, Replica } from './state.ts'
 
@@ -17,7 +24,14 @@ export const createReplica = (
 
 export function createReplicaReport({ replicas }: DataNode, id: BlockId): ReplicaReport {
   const { generationStamp, packets, state, isCorrupt } = replicas[id]!
-  return { id, generationStamp, length: countRecords(packets), bytes: totalBytes(packets), state, isCorrupt }
+  return {
+    id,
+    generationStamp,
+    length: countRecords(packets),
+    bytes: totalBytes(packets),
+    state,
+    isCorrupt,
+  }
 }
 
 export function sendToNameNodes({ nameNodes }: DataNode, message: HdfsMessage, ctx: Ctx): void {
@@ -25,7 +39,11 @@ export function sendToNameNodes({ nameNodes }: DataNode, message: HdfsMessage, c
 }
 
 /** Replaces the replica instead of mutating it, because entries of a `logs` field are immutable. */
-export function updateReplica({ replicas }: DataNode, id: BlockId, changes: Partial<Replica>): Replica {
+export function updateReplica(
+  { replicas }: DataNode,
+  id: BlockId,
+  changes: Partial<Replica>,
+): Replica {
   replicas[id] = { ...replicas[id]!, ...changes }
   return replicas[id]
 }
@@ -43,9 +61,17 @@ export function storeReplica(state: DataNode, id: BlockId, stored: Replica, ctx:
  * is read from the simulated disk instead. If that byte is corrupted, a record is permanently
  * garbled.
  */
-export function readFromDisk(state: DataNode, id: BlockId, { disk, random }: Ctx): readonly Packet[] {
+export function readFromDisk(
+  state: DataNode,
+  id: BlockId,
+  { disk, random }: Ctx,
+): readonly Packet[] {
   const { packets } = state.replicas[id]!
-  if (packets.length === 0 || !disk.write('sector', 0, Uint8Array.of(0)) || disk.read('sector')[0] === 0)
+  if (
+    packets.length === 0 ||
+    !disk.write('sector', 0, Uint8Array.of(0)) ||
+    disk.read('sector')[0] === 0
+  )
     return packets
   const index = random.int(0, packets.length - 1)
   const packet = packets[index]!
@@ -65,7 +91,11 @@ export function verifyReplica(state: DataNode, id: BlockId, ctx: Ctx): boolean {
   if (areIntact(readFromDisk(state, id, ctx))) return true
   ctx.note('a replica is found corrupt')
   updateReplica(state, id, { isCorrupt: true })
-  sendToNameNodes(state, { type: 'reportBadBlocks', id, replica: createReplicaReport(state, id) }, ctx)
+  sendToNameNodes(
+    state,
+    { type: 'reportBadBlocks', id, replica: createReplicaReport(state, id) },
+    ctx,
+  )
   return false
 }
 
@@ -73,7 +103,10 @@ export function verifyReplica(state: DataNode, id: BlockId, ctx: Ctx): boolean {
  * Whether the replica is not corrupt and has the block's version or a later one, which starts with
  * the same records.
  */
-export const isCurrent = (replica: Replica | undefined, { generationStamp }: Block): replica is Replica =>
+export const isCurrent = (
+  replica: Replica | undefined,
+  { generationStamp }: Block,
+): replica is Replica =>
   replica !== undefined && replica.generationStamp >= generationStamp && !replica.isCorrupt
 
 /**

@@ -15,7 +15,12 @@ type CallHandler<C> = (state: NameNode, call: C, ctx: Ctx, client: string) => Ca
 const notYet = { type: 'notYet' } as const
 
 /** Calls that do not change the namespace and are therefore served in safe mode. */
-const readOnlyCalls: ReadonlySet<Call['type']> = new Set(['locate', 'list', 'renewLease', 'leaveSafeMode'])
+const readOnlyCalls: ReadonlySet<Call['type']> = new Set([
+  'locate',
+  'list',
+  'renewLease',
+  'leaveSafeMode',
+])
 
 /** Handles a client call. Clients make one call at a time and retry it until they get a result. */
 export function handleClientCall(
@@ -36,7 +41,8 @@ export function handleClientCall(
   const isRetry = id === last?.id
   const result = isRetry ? last.result : executeCall(state, call, ctx, client)
   // Refusals are cached too, so that a late duplicate of the call cannot succeed.
-  if (!isRetry && !readOnlyCalls.has(call.type)) logEdit(state, { type: 'answer', client, id, result })
+  if (!isRetry && !readOnlyCalls.has(call.type))
+    logEdit(state, { type: 'answer', client, id, result })
   replyWhenSynced(state, { ...reply, result }, ctx)
 }
 
@@ -49,16 +55,20 @@ function executeCall(state: NameNode, call: Call, ctx: Ctx, client: string): Cal
   return (handlers[call.type] as CallHandler<Call>)(state, call, ctx, client)
 }
 
-const handlers: { readonly [Type in Call['type']]: CallHandler<Extract<Call, { readonly type: Type }>> } = {
+const handlers: {
+  readonly [Type in Call['type']]: CallHandler<Extract<Call, { readonly type: Type }>>
+} = {
   locate(state, { path, block: index }) {
     const { root, files, blocks } = state.namespace
     const file = fileAt(root, path)
     if (file === undefined) return refused('notFound')
-    const ids = index === undefined ? files[file]!.blocks : files[file]!.blocks.slice(index, index + 1)
+    const ids =
+      index === undefined ? files[file]!.blocks : files[file]!.blocks.slice(index, index + 1)
     const found = ids
       .filter((id) => blocks[id]!.state !== 'allocated')
       .map((id) => locateBlock(state, blocks[id]!))
-    if (state.safeMode !== null && found.some(({ locations }) => locations.length === 0)) return notYet
+    if (state.safeMode !== null && found.some(({ locations }) => locations.length === 0))
+      return notYet
     return { type: 'located', file, blocks: found }
   },
   list: ({ namespace }, call) => ({
@@ -95,11 +105,17 @@ const handlers: { readonly [Type in Call['type']]: CallHandler<Extract<Call, { r
       return refused('leaseHeld')
     const block = getLastBlock(namespace, file)
     const last =
-      block !== undefined && block.bytes < namespace.files[file]!.blockSize ? locateBlock(state, block) : null
+      block !== undefined && block.bytes < namespace.files[file]!.blockSize
+        ? locateBlock(state, block)
+        : null
     if (last?.locations.length === 0) return refused('blockMissing')
     logEdit(state, { type: 'assignLease', file, holder })
     if (last !== null) {
-      logEdit(state, { type: 'updateBlock', block: toBlockVersion(last), state: 'underConstruction' })
+      logEdit(state, {
+        type: 'updateBlock',
+        block: toBlockVersion(last),
+        state: 'underConstruction',
+      })
       checkRedundancy(state, last.id, ctx)
     }
     return openedResult(state, file, last)
@@ -178,7 +194,8 @@ const handlers: { readonly [Type in Call['type']]: CallHandler<Extract<Call, { r
   decommission(state, { node }, ctx) {
     if (!Object.hasOwn(ctx.options.rackOf, node)) return refused('notFound')
     logEdit(state, { type: 'exclude', node })
-    for (const id of Object.keys(state.dataNodes[node]?.blocks ?? {})) checkRedundancy(state, id, ctx)
+    for (const id of Object.keys(state.dataNodes[node]?.blocks ?? {}))
+      checkRedundancy(state, id, ctx)
     return done
   },
   leaveSafeMode(state, _call, ctx) {
@@ -187,7 +204,11 @@ const handlers: { readonly [Type in Call['type']]: CallHandler<Extract<Call, { r
   },
 }
 
-function openedResult({ namespace }: NameNode, file: FileId, last: LocatedBlock | null): CallResult {
+function openedResult(
+  { namespace }: NameNode,
+  file: FileId,
+  last: LocatedBlock | null,
+): CallResult {
   const { replication, blockSize } = namespace.files[file]!
   return { type: 'opened', file, replication, blockSize, last }
 }

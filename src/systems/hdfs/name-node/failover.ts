@@ -3,7 +3,13 @@ import type { JournalReply, Segment } from '../messages.ts'
 import { callQuorum, rollSegment, sendHeldReplies, startSegment, syncEdits } from './edit-log.ts'
 import { applyEdit } from './namespace.ts'
 import { startActiveServices } from './safe-mode.ts'
-import { type Ctx, initialVolatileState, type NameNode, openSegment, type QuorumCall } from './state.ts'
+import {
+  type Ctx,
+  initialVolatileState,
+  type NameNode,
+  openSegment,
+  type QuorumCall,
+} from './state.ts'
 
 /** Starts the process: loads the image and replays the later edits. */
 export function startNameNode(state: NameNode, ctx: Ctx): void {
@@ -31,7 +37,8 @@ export function stepDown(state: NameNode, ctx: Ctx): void {
     return
   }
   ctx.note('an Active loses the journal')
-  for (const { connection } of Object.values(state.dataNodes)) if (connection !== null) ctx.close(connection)
+  for (const { connection } of Object.values(state.dataNodes))
+    if (connection !== null) ctx.close(connection)
   Object.assign(state, initialVolatileState())
   startNameNode(state, ctx)
 }
@@ -68,7 +75,9 @@ export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ct
  * finalized.
  */
 function catchUp({ namespace }: NameNode, answers: readonly JournalReply[]): void {
-  for (const { edits } of answers.flatMap(({ segments }) => segments).sort((a, b) => a.first - b.first))
+  for (const { edits } of answers
+    .flatMap(({ segments }) => segments)
+    .sort((a, b) => a.first - b.first))
     for (const edit of edits) if (edit.txid === namespace.lastTxid + 1) applyEdit(namespace, edit)
 }
 
@@ -80,18 +89,23 @@ function followOrTakeOver(state: NameNode, answers: readonly JournalReply[], ctx
   catchUp(state, answers)
   state.isLoaded = true
   const isOwn = (epoch: number) => ctx.options.nameNodes[Math.max(epoch - 1, 0) % 2] === ctx.self
-  if (!answers.every(({ isWriterSilent, promisedEpoch }) => isWriterSilent || isOwn(promisedEpoch))) return
+  if (!answers.every(({ isWriterSilent, promisedEpoch }) => isWriterSilent || isOwn(promisedEpoch)))
+    return
   const next = Math.max(state.epoch, ...answers.map(({ promisedEpoch }) => promisedEpoch)) + 1
   state.epoch = isOwn(next) ? next : next + 1
   state.role = 'takingOver'
   callQuorum(state, 'newEpoch', 0, ctx)
 }
 
-/** Finalized before unfinished, then by epoch, then by length (Hadoop's SegmentRecoveryComparator). */
+/**
+ * Finalized before unfinished, then by epoch, then by length (Hadoop's SegmentRecoveryComparator).
+ */
 export function bestSegment(segments: readonly Segment[]): Segment | undefined {
   return segments.toSorted(
     (a, b) =>
-      Number(b.isFinalized) - Number(a.isFinalized) || b.epoch - a.epoch || b.edits.length - a.edits.length,
+      Number(b.isFinalized) - Number(a.isFinalized) ||
+      b.epoch - a.epoch ||
+      b.edits.length - a.edits.length,
   )[0]
 }
 
@@ -103,7 +117,12 @@ function advanceSegmentRecovery(
   ctx: Ctx,
 ): void {
   if (type === 'newEpoch')
-    callQuorum(state, 'prepareRecovery', Math.max(...answers.map(({ lastSegment }) => lastSegment)), ctx)
+    callQuorum(
+      state,
+      'prepareRecovery',
+      Math.max(...answers.map(({ lastSegment }) => lastSegment)),
+      ctx,
+    )
   else if (type === 'prepareRecovery') {
     const best = bestSegment(answers.flatMap(({ segments }) => segments))
     state.segment = openSegment(first, [...(best?.edits ?? [])], ctx.steadyNow)

@@ -35,7 +35,11 @@ export function abandonLastBlock(state: NameNode, file: FileId, ctx: Ctx): void 
 /** Closes a file if all its blocks are committed and reported, which can happen in either order. */
 export function tryToClose(state: NameNode, file: FileId, mustSync = true): boolean {
   const blocks = getIncompleteBlocks(state.namespace, file)
-  if (!blocks.every((block) => block.state === 'committed' && finalizedHolders(state, block).length > 0))
+  if (
+    !blocks.every(
+      (block) => block.state === 'committed' && finalizedHolders(state, block).length > 0,
+    )
+  )
     return false
   logEdit(state, { type: 'close', file }, mustSync)
   for (const block of blocks) {
@@ -45,7 +49,12 @@ export function tryToClose(state: NameNode, file: FileId, mustSync = true): bool
   return true
 }
 
-export function hasExpired({ namespace, leases }: NameNode, file: FileId, limit: Micros, ctx: Ctx): boolean {
+export function hasExpired(
+  { namespace, leases }: NameNode,
+  file: FileId,
+  limit: Micros,
+  ctx: Ctx,
+): boolean {
   const holder = namespace.holders[file]!
   return holder === recoveryLeaseHolder || ctx.steadyNow - leases[holder]! > limit
 }
@@ -84,8 +93,16 @@ function recoverBlock(state: NameNode, block: BlockInfo, ctx: Ctx): void {
   if (primary === undefined) return
   logEdit(state, { type: 'nextGenerationStamp' })
   const recoveryId = state.namespace.generationStamp
-  state.recoveries[block.file] = { recoveryId, until: ctx.steadyNow + recoveryTimeoutHeartbeats * heartbeat }
-  primary.commands.push({ type: 'DNA_RECOVERBLOCK', block: toBlockVersion(block), recoveryId, locations })
+  state.recoveries[block.file] = {
+    recoveryId,
+    until: ctx.steadyNow + recoveryTimeoutHeartbeats * heartbeat,
+  }
+  primary.commands.push({
+    type: 'DNA_RECOVERBLOCK',
+    block: toBlockVersion(block),
+    recoveryId,
+    locations,
+  })
 }
 
 export function commitBlockSynchronization(

@@ -19,7 +19,10 @@ export function findHolders(
 }
 
 /** DataNodes that reported an intact, finalized replica with the block's stamp and length. */
-export const finalizedHolders = (state: NameNode, { id, generationStamp, length }: Block): NodeId[] =>
+export const finalizedHolders = (
+  state: NameNode,
+  { id, generationStamp, length }: Block,
+): NodeId[] =>
   findHolders(
     state,
     id,
@@ -35,11 +38,19 @@ export const finalizedHolders = (state: NameNode, { id, generationStamp, length 
  * flight.
  */
 export const currentHolders = (state: NameNode, { id, generationStamp }: Block): NodeId[] =>
-  findHolders(state, id, (replica) => replica.generationStamp >= generationStamp && !replica.isCorrupt)
+  findHolders(
+    state,
+    id,
+    (replica) => replica.generationStamp >= generationStamp && !replica.isCorrupt,
+  )
 
 export function locateBlock(state: NameNode, block: BlockInfo): LocatedBlock {
   const locations = new Set([...(state.pipelines[block.id] ?? []), ...currentHolders(state, block)])
-  return { ...toBlockVersion(block), locations: [...locations], isUnderConstruction: !hasFinalLength(block) }
+  return {
+    ...toBlockVersion(block),
+    locations: [...locations],
+    isUnderConstruction: !hasFinalLength(block),
+  }
 }
 
 /**
@@ -48,7 +59,9 @@ export function locateBlock(state: NameNode, block: BlockInfo): LocatedBlock {
  */
 export function isResponsive({ dataNodes }: NameNode, node: NodeId, ctx: Ctx): boolean {
   const descriptor = dataNodes[node]
-  return descriptor !== undefined && ctx.steadyNow - descriptor.heardAt <= 10 * ctx.options.heartbeat
+  return (
+    descriptor !== undefined && ctx.steadyNow - descriptor.heardAt <= 10 * ctx.options.heartbeat
+  )
 }
 
 /** Chooses targets among the DataNodes that are responsive and not being decommissioned. */

@@ -23,40 +23,51 @@ import {
   type Timeout,
 } from './state.ts'
 
-export const createNameNode = defineNode<NameNode, HdfsMessage, NameNodeSettings, Timeout>('hdfs-name-node', {
-  initial: ({ image }) => ({ starts: 0, epoch: 0, image, edits: [], ...initialVolatileState(), audit: [] }),
-  persistent: ['starts', 'epoch', 'image', 'edits'],
-  entries: ['image'],
-  logs: ['edits'],
-  boot(state, ctx) {
-    if (state.starts === 0) registerInitialDataNodes(state, ctx)
-    startNameNode(state, ctx)
-    ctx.after(ctx.options.heartbeat, 'monitor')
-  },
-  on: {
-    nameNodeCall: handleClientCall,
-    registerDatanode: (state, report, ctx) => register(state, ctx.from, ctx.connection, report, ctx),
-    sendHeartbeat: handleHeartbeat,
-    blockReport: handleBlockReport,
-    blockReceivedAndDeleted: handleIncrementalReport,
-    reportBadBlocks: handleIncrementalReport,
-    commitBlockSynchronization,
-    journalReply: handleJournalReply,
-    putImage(state, { image }) {
-      if (image.lastTxid > state.image.lastTxid) state.image = image
+export const createNameNode = defineNode<NameNode, HdfsMessage, NameNodeSettings, Timeout>(
+  'hdfs-name-node',
+  {
+    initial: ({ image }) => ({
+      starts: 0,
+      epoch: 0,
+      image,
+      edits: [],
+      ...initialVolatileState(),
+      audit: [],
+    }),
+    persistent: ['starts', 'epoch', 'image', 'edits'],
+    entries: ['image'],
+    logs: ['edits'],
+    boot(state, ctx) {
+      if (state.starts === 0) registerInitialDataNodes(state, ctx)
+      startNameNode(state, ctx)
+      ctx.after(ctx.options.heartbeat, 'monitor')
     },
-    // Only missed heartbeats mark a DataNode dead.
-    disconnected() {},
-  },
-  timeout: {
-    monitor: runPeriodicChecks,
-    resend(state, ctx) {
-      if (ctx.steadyNow - state.call!.since > ctx.options.timeout) stepDown(state, ctx)
-      else sendCall(state, ctx)
+    on: {
+      nameNodeCall: handleClientCall,
+      registerDatanode: (state, report, ctx) =>
+        register(state, ctx.from, ctx.connection, report, ctx),
+      sendHeartbeat: handleHeartbeat,
+      blockReport: handleBlockReport,
+      blockReceivedAndDeleted: handleIncrementalReport,
+      reportBadBlocks: handleIncrementalReport,
+      commitBlockSynchronization,
+      journalReply: handleJournalReply,
+      putImage(state, { image }) {
+        if (image.lastTxid > state.image.lastTxid) state.image = image
+      },
+      // Only missed heartbeats mark a DataNode dead.
+      disconnected() {},
     },
+    timeout: {
+      monitor: runPeriodicChecks,
+      resend(state, ctx) {
+        if (ctx.steadyNow - state.call!.since > ctx.options.timeout) stepDown(state, ctx)
+        else sendCall(state, ctx)
+      },
+    },
+    steady: ['monitor', 'resend'],
   },
-  steady: ['monitor', 'resend'],
-})
+)
 
 /** The kind of NameNodes, for properties. */
 export const nameNode: NodeKind<NameNode> = createNameNode
@@ -64,7 +75,9 @@ export const nameNode: NodeKind<NameNode> = createNameNode
 /** A run starts with an established cluster, in which all DataNodes have already reported. */
 function registerInitialDataNodes(state: NameNode, ctx: Ctx): void {
   for (const [node, blocks] of Object.entries(ctx.options.layout)) {
-    const replicas = blocks.map((block) => ({ ...block, state: 'FINALIZED', isCorrupt: false }) as const)
+    const replicas = blocks.map(
+      (block) => ({ ...block, state: 'FINALIZED', isCorrupt: false }) as const,
+    )
     register(state, node, null, { epoch: 0, replicas }, ctx)
   }
   state.safeMode = null

@@ -35,7 +35,11 @@ export type CallResult =
       readonly last: LocatedBlock | null
     }
   | { readonly type: 'allocated'; readonly block: Block; readonly pipeline: readonly NodeId[] }
-  | { readonly type: 'stamped'; readonly generationStamp: number; readonly added: readonly NodeId[] }
+  | {
+      readonly type: 'stamped'
+      readonly generationStamp: number
+      readonly added: readonly NodeId[]
+    }
 
 /** The file system metadata: an image with the later edits applied. */
 export interface Namespace {
@@ -76,7 +80,12 @@ export type NamespaceChange =
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
   | { readonly type: 'delete'; readonly path: string }
   | { readonly type: 'exclude'; readonly node: NodeId }
-  | { readonly type: 'answer'; readonly client: string; readonly id: number; readonly result: CallResult }
+  | {
+      readonly type: 'answer'
+      readonly client: string
+      readonly id: number
+      readonly result: CallResult
+    }
 
 /** An entry of the edit log. */
 export interface Edit {
@@ -114,7 +123,8 @@ export const getBlocks = ({ files, blocks }: Namespace, file: FileId): BlockInfo
 export const getLastBlock = ({ files, blocks }: Namespace, file: FileId): BlockInfo | undefined =>
   blocks[files[file]!.blocks.at(-1) ?? '']
 
-export const hasFinalLength = ({ state }: BlockInfo): boolean => state === 'committed' || state === 'complete'
+export const hasFinalLength = ({ state }: BlockInfo): boolean =>
+  state === 'committed' || state === 'complete'
 
 export function applyEdit(namespace: Namespace, edit: Edit): void {
   namespace.lastTxid = edit.txid
@@ -189,5 +199,7 @@ export function applyChange(namespace: Namespace, op: NamespaceChange): void {
 /** The blocks written since the file was opened. */
 export function getIncompleteBlocks({ files, blocks }: Namespace, file: FileId): BlockInfo[] {
   const ids = files[file]!.blocks
-  return ids.slice(ids.findLastIndex((id) => blocks[id]!.state === 'complete') + 1).map((id) => blocks[id]!)
+  return ids
+    .slice(ids.findLastIndex((id) => blocks[id]!.state === 'complete') + 1)
+    .map((id) => blocks[id]!)
 }

@@ -34,7 +34,11 @@ const targetReplication = ({ namespace }: NameNode, { file }: BlockInfo): number
 const inService = ({ namespace }: NameNode, nodes: readonly NodeId[]): NodeId[] =>
   nodes.filter((node) => !namespace.excluded[node])
 
-function meetsReplication(nodes: readonly NodeId[], replication: number, { options }: Ctx): boolean {
+function meetsReplication(
+  nodes: readonly NodeId[],
+  replication: number,
+  { options }: Ctx,
+): boolean {
   return (
     nodes.length >= replication &&
     countRacks(nodes, options) >= options.rules.racksNeeded(replication, options.rackCount)
@@ -44,7 +48,11 @@ function meetsReplication(nodes: readonly NodeId[], replication: number, { optio
 /** Whether a block has enough replicas outside the nodes being decommissioned. */
 export const isRedundant = (state: NameNode, block: BlockInfo, ctx: Ctx): boolean =>
   hasFinalLength(block) &&
-  meetsReplication(inService(state, finalizedHolders(state, block)), targetReplication(state, block), ctx)
+  meetsReplication(
+    inService(state, finalizedHolders(state, block)),
+    targetReplication(state, block),
+    ctx,
+  )
 
 /** DataNodes that have the block or are the target of a pending copy. */
 function expectedHolders(state: NameNode, block: BlockInfo): NodeId[] {
@@ -64,7 +72,8 @@ export function checkRedundancy(state: NameNode, id: BlockId, ctx: Ctx): void {
     const good = finalizedHolders(state, block)
     const replication = targetReplication(state, block)
     // A missing block cannot be copied until a replica is reported again.
-    if (good.length === 0 || meetsReplication(expectedHolders(state, block), replication, ctx)) return
+    if (good.length === 0 || meetsReplication(expectedHolders(state, block), replication, ctx))
+      return
     const priority = redundancyPriority(inService(state, good).length, replication)
     state.priorities[id] = priority
     if (priority !== oldPriority) state.lowRedundancy[priority]!.push(id)
@@ -78,7 +87,9 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
   const replication = targetReplication(state, block)
   if (holders.length === replication) return
   if (
-    !ctx.options.rules.mayDelete(holders.every((node) => state.dataNodes[node]!.reportedIn === state.epoch))
+    !ctx.options.rules.mayDelete(
+      holders.every((node) => state.dataNodes[node]!.reportedIn === state.epoch),
+    )
   ) {
     ctx.note('a deletion waits for fresh reports')
     return
@@ -102,7 +113,10 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
 
 function invalidate({ dataNodes, replicas }: NameNode, id: BlockId, node: NodeId): void {
   dataNodes[node]!.blocks[id] = 'doomed'
-  dataNodes[node]!.commands.push({ type: 'DNA_INVALIDATE', block: toBlockVersion(replicas[id]![node]!) })
+  dataNodes[node]!.commands.push({
+    type: 'DNA_INVALIDATE',
+    block: toBlockVersion(replicas[id]![node]!),
+  })
 }
 
 /** Cleans up after blocks were removed from the namespace. */
@@ -183,7 +197,11 @@ function scheduleCopy(
     ...(state.pending[id] ?? []),
     { source, target, until: ctx.steadyNow + ctx.options.copyTimeout },
   ]
-  state.dataNodes[source]!.commands.push({ type: 'DNA_TRANSFER', block: toBlockVersion(block), target })
+  state.dataNodes[source]!.commands.push({
+    type: 'DNA_TRANSFER',
+    block: toBlockVersion(block),
+    target,
+  })
   state.audit.push({ type: 'copied', id })
   ctx.note('a block is copied')
   return true

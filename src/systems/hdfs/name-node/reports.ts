@@ -64,7 +64,12 @@ export function handleIncrementalReport(
   if (registeredSender(state, ctx) !== undefined) recordReplica(state, ctx.from, id, replica, ctx)
 }
 
-function applyFullReport(state: NameNode, node: NodeId, { epoch, replicas }: FullReport, ctx: Ctx): void {
+function applyFullReport(
+  state: NameNode,
+  node: NodeId,
+  { epoch, replicas }: FullReport,
+  ctx: Ctx,
+): void {
   const descriptor = state.dataNodes[node]!
   descriptor.reportedIn = epoch
   const reported = new Set(replicas.map(({ id }) => id))
@@ -95,7 +100,8 @@ function recordReplica(
     // A deletion command applies to one generation stamp only.
     if (replicas[node]?.generationStamp !== replica.generationStamp) blocks[id] = 'kept'
     replicas[node] = replica
-    if (state.pending[id]) state.pending[id] = state.pending[id].filter(({ target }) => target !== node)
+    if (state.pending[id])
+      state.pending[id] = state.pending[id].filter(({ target }) => target !== node)
   }
   checkRedundancy(state, id, ctx)
 }

@@ -16,7 +16,8 @@ function countReportedBlocks({ namespace, replicas }: NameNode): BlockCounts {
 }
 
 /** Whether at least 99.9 % of the blocks are reported. */
-export const reachesThreshold = ({ reported, total }: BlockCounts): boolean => 1_000 * reported >= 999 * total
+export const reachesThreshold = ({ reported, total }: BlockCounts): boolean =>
+  1_000 * reported >= 999 * total
 
 /** Ends safe mode once the threshold has held for `safeModeExtension`. */
 export function checkSafeMode(state: NameNode, ctx: Ctx): void {

@@ -111,7 +111,10 @@ export interface NameNode {
   lowRedundancy: BlockId[][]
   priorities: Record<BlockId, number>
   /** Scheduled copies that have not been reported yet. */
-  pending: Record<BlockId, { readonly source: NodeId; readonly target: NodeId; readonly until: Micros }[]>
+  pending: Record<
+    BlockId,
+    { readonly source: NodeId; readonly target: NodeId; readonly until: Micros }[]
+  >
   audit: AuditEntry[]
 }
 
@@ -134,7 +137,10 @@ export const openSegment = (first: number, edits: Edit[], since: Micros): OpenSe
 })
 
 /** The in-memory state of a freshly started NameNode. */
-export const initialVolatileState = (): Omit<NameNode, 'starts' | 'epoch' | 'image' | 'edits' | 'audit'> => ({
+export const initialVolatileState = (): Omit<
+  NameNode,
+  'starts' | 'epoch' | 'image' | 'edits' | 'audit'
+> => ({
   role: 'standby',
   namespace: emptyNamespace(),
   isLoaded: false,

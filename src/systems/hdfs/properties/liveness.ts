@@ -1,4 +1,9 @@
-import { type Answer, filterByKind, type Property, toViolationMessage } from '../../../checkers/property.ts'
+import {
+  type Answer,
+  filterByKind,
+  type Property,
+  toViolationMessage,
+} from '../../../checkers/property.ts'
 import { areIntact, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import { filesBelow } from '../name-node/directories.ts'
@@ -11,7 +16,11 @@ interface FinalState {
   /** The rack of each DataNode that is up and in service. */
   readonly racks: readonly string[]
   /** For each block, the racks of its good replicas on those nodes, read from their disks. */
-  readonly blocks: readonly { readonly id: BlockId; readonly replication: number; readonly racks: string[] }[]
+  readonly blocks: readonly {
+    readonly id: BlockId
+    readonly replication: number
+    readonly racks: string[]
+  }[]
 }
 
 /**
@@ -46,7 +55,11 @@ function atEndOfRun(name: string, predicate: (finalState: FinalState) => Answer)
             )
               found.get(id)?.racks.push(state.rack)
         return toViolationMessage(
-          predicate({ active, racks: serving.map(({ state }) => state.rack), blocks: [...found.values()] }),
+          predicate({
+            active,
+            racks: serving.map(({ state }) => state.rack),
+            blocks: [...found.values()],
+          }),
         )
       },
       exercised: () => 1,
@@ -74,9 +87,12 @@ export const everyFileGetsClosed: Property = atEndOfRun('every file gets closed'
 export const everyBlockRegainsItsFactor: Property = atEndOfRun(
   'every block regains its factor',
   ({ blocks, racks }) => {
-    const wrong = blocks.find((block) => block.racks.length !== Math.min(block.replication, racks.length))
+    const wrong = blocks.find(
+      (block) => block.racks.length !== Math.min(block.replication, racks.length),
+    )
     return (
-      wrong === undefined || `${wrong.id} has ${wrong.racks.length} good replicas, not ${wrong.replication}`
+      wrong === undefined ||
+      `${wrong.id} has ${wrong.racks.length} good replicas, not ${wrong.replication}`
     )
   },
 )
@@ -86,7 +102,9 @@ export const survivesTheLossOfARack: Property = atEndOfRun(
   'survives the loss of any one rack',
   ({ blocks, racks }) => {
     const needed = Math.min(2, new Set(racks).size)
-    const wrong = blocks.find((block) => new Set(block.racks).size < Math.min(block.replication, needed))
+    const wrong = blocks.find(
+      (block) => new Set(block.racks).size < Math.min(block.replication, needed),
+    )
     return (
       wrong === undefined ||
       `${wrong.id} lies ${wrong.racks.length > 0 ? `on ${wrong.racks[0]} alone` : 'nowhere'}`

@@ -14,7 +14,8 @@ interface FileHistory {
   readonly longest: readonly string[]
 }
 
-const fingerprintAll = (records: readonly unknown[]): string[] => records.map((record) => fingerprint(record))
+const fingerprintAll = (records: readonly unknown[]): string[] =>
+  records.map((record) => fingerprint(record))
 
 /**
  * The records returned by a whole-file read (empty if the file did not exist), or `null` for any
@@ -30,14 +31,17 @@ function recordsRead({ input, output }: HdfsOperation): readonly unknown[] | nul
  * Groups operations by path, skipping paths at or below one that is renamed, deleted or
  * overwritten.
  */
-function groupByFile(all: History<HdfsRequest, HdfsAnswer>): [path: string, operations: HdfsOperation[]][] {
+function groupByFile(
+  all: History<HdfsRequest, HdfsAnswer>,
+): [path: string, operations: HdfsOperation[]][] {
   const files = new Map<string, HdfsOperation[]>()
   const changed = new Set<string>()
   for (const operation of all) {
     const { input } = operation
     if (!('path' in input)) continue
     if (input.type === 'rename') changed.add(input.path).add(input.to)
-    if (input.type === 'delete' || ('overwrite' in input && input.overwrite)) changed.add(input.path)
+    if (input.type === 'delete' || ('overwrite' in input && input.overwrite))
+      changed.add(input.path)
     if (!files.has(input.path)) files.set(input.path, [])
     files.get(input.path)!.push(operation)
   }
@@ -54,7 +58,9 @@ function perFileProperty(name: string, check: (file: FileHistory) => string | nu
     const violations = files.flatMap(([path, operations]) => {
       const events = operations.flatMap((operation) => [
         { operation, isReturn: false, at: operation.invoked },
-        ...(operation.returned === null ? [] : [{ operation, isReturn: true, at: operation.returned }]),
+        ...(operation.returned === null
+          ? []
+          : [{ operation, isReturn: true, at: operation.returned }]),
       ])
       const longest = operations
         .map((operation) => recordsRead(operation) ?? [])
@@ -80,27 +86,30 @@ const isDone = ({ input, output }: HdfsOperation, ...types: HdfsRequest['type'][
  * persist once the file is closed. While it is open, an upstream DataNode may show fewer records
  * than a downstream one has shown.
  */
-export const readConsistency: Property = perFileProperty('read consistency', ({ events, longest }) => {
-  let seen = 0
-  let mustSurvive = 0
-  const seenBefore = new Map<HdfsOperation, number>()
-  for (const { operation, isReturn } of events) {
-    const records = recordsRead(operation)
-    if (isReturn) {
-      seen = Math.max(seen, records?.length ?? 0)
-      if (isDone(operation, 'close', 'append', 'recoverLease'))
-        mustSurvive = Math.max(mustSurvive, seenBefore.get(operation)!)
-    } else if (records === null) seenBefore.set(operation, seen)
-    else {
-      const position = fingerprintAll(records).findIndex((text, index) => text !== longest[index])
-      if (position >= 0)
-        return `${operation.process} reads ${fingerprint(records[position])} where another read has ${longest[position]}`
-      if (records.length < mustSurvive)
-        return `${operation.process} no longer finds ${longest[records.length]}, which a reader had seen`
+export const readConsistency: Property = perFileProperty(
+  'read consistency',
+  ({ events, longest }) => {
+    let seen = 0
+    let mustSurvive = 0
+    const seenBefore = new Map<HdfsOperation, number>()
+    for (const { operation, isReturn } of events) {
+      const records = recordsRead(operation)
+      if (isReturn) {
+        seen = Math.max(seen, records?.length ?? 0)
+        if (isDone(operation, 'close', 'append', 'recoverLease'))
+          mustSurvive = Math.max(mustSurvive, seenBefore.get(operation)!)
+      } else if (records === null) seenBefore.set(operation, seen)
+      else {
+        const position = fingerprintAll(records).findIndex((text, index) => text !== longest[index])
+        if (position >= 0)
+          return `${operation.process} reads ${fingerprint(records[position])} where another read has ${longest[position]}`
+        if (records.length < mustSurvive)
+          return `${operation.process} no longer finds ${longest[records.length]}, which a reader had seen`
+      }
     }
-  }
-  return null
-})
+    return null
+  },
+)
 
 /** A read has every record whose `hflush`, `close` or `put` had returned before it began. */
 export const flushedRecordsAreDurable: Property = perFileProperty(
@@ -118,7 +127,8 @@ export const flushedRecordsAreDurable: Property = perFileProperty(
         continue
       }
       if (isDone(operation, 'create', 'append', 'put')) unflushed.set(user, [])
-      if ('records' in input && isDone(operation, 'write', 'put')) unflushed.get(user)?.push(input.records)
+      if ('records' in input && isDone(operation, 'write', 'put'))
+        unflushed.get(user)?.push(input.records)
       if (!isDone(operation, 'hflush', 'close', 'put')) continue
       for (const text of fingerprintAll(unflushed.get(user)?.splice(0).flat() ?? [])) {
         const position = positions.get(text) ?? longest.length
@@ -132,30 +142,37 @@ export const flushedRecordsAreDurable: Property = perFileProperty(
 /**
  * Records written under one lease appear contiguously, in order and once. Requires unique records.
  */
-export const oneLeaseHolder: Property = perFileProperty('one lease holder', ({ events, longest }) => {
-  const latest = new Map<string, string>()
-  const predecessors = new Map<string, string | undefined>()
-  for (const { operation, isReturn } of events) {
-    const { process: user, input } = operation
-    if (isReturn) continue
-    if (isDone(operation, 'create', 'append', 'put')) latest.delete(user)
-    if (!('records' in input && isDone(operation, 'write', 'put'))) continue
-    for (const text of fingerprintAll(input.records)) {
-      if (predecessors.has(text)) return null
-      predecessors.set(text, latest.get(user))
-      latest.set(user, text)
+export const oneLeaseHolder: Property = perFileProperty(
+  'one lease holder',
+  ({ events, longest }) => {
+    const latest = new Map<string, string>()
+    const predecessors = new Map<string, string | undefined>()
+    for (const { operation, isReturn } of events) {
+      const { process: user, input } = operation
+      if (isReturn) continue
+      if (isDone(operation, 'create', 'append', 'put')) latest.delete(user)
+      if (!('records' in input && isDone(operation, 'write', 'put'))) continue
+      for (const text of fingerprintAll(input.records)) {
+        if (predecessors.has(text)) return null
+        predecessors.set(text, latest.get(user))
+        latest.set(user, text)
+      }
     }
-  }
-  const found = new Set<string>()
-  for (const [position, text] of longest.entries()) {
-    const predecessor = predecessors.get(text)
-    if (predecessors.has(text) && found.has(text)) return `${text} is there twice`
-    if (predecessor !== undefined && predecessor !== longest[position - 1])
-      return `${text} was written after ${predecessor}, and does not stand behind it`
-    found.add(text)
-  }
-  return null
-})
+    const found = new Set<string>()
+    for (const [position, text] of longest.entries()) {
+      const predecessor = predecessors.get(text)
+      if (predecessors.has(text) && found.has(text)) return `${text} is there twice`
+      if (predecessor !== undefined && predecessor !== longest[position - 1])
+        return `${text} was written after ${predecessor}, and does not stand behind it`
+      found.add(text)
+    }
+    return null
+  },
+)
 
 /** The guarantees for readers, checked on the history of `hdfsUser`. */
-export const hdfsReads: readonly Property[] = [readConsistency, flushedRecordsAreDurable, oneLeaseHolder]
+export const hdfsReads: readonly Property[] = [
+  readConsistency,
+  flushedRecordsAreDurable,
+  oneLeaseHolder,
+]

@@ -38,7 +38,11 @@ function auditLogProperty<Memory>(
         return ({ seen, own }, state, node) => {
           const { audit } = state as AuditedNode
           let result: Answer | null = null
-          for (let index = seen[node.id] ?? 0; index < audit.length && typeof result !== 'string'; index++)
+          for (
+            let index = seen[node.id] ?? 0;
+            index < audit.length && typeof result !== 'string';
+            index++
+          )
             result = check(own, audit[index]!, node, dataNodes) ?? result
           seen[node.id] = audit.length
           return result
@@ -56,7 +60,8 @@ export const singleWriter: Property = alwaysStep(
   'single writer',
   journalNode,
   ({ writerEpoch }) => writerEpoch,
-  (before, after) => after >= before || `the writer of epoch ${after} writes after that of epoch ${before}`,
+  (before, after) =>
+    after >= before || `the writer of epoch ${after} writes after that of epoch ${before}`,
 )
 
 /** An Active that replies has every edit that an earlier Active revealed to a client. */
@@ -78,7 +83,8 @@ export const noNamespaceChangeLost: Property = auditLogProperty(
   },
 )
 
-const joinChecksums = ({ packets }: Replica): string => packets.map(({ checksum }) => checksum).join()
+const joinChecksums = ({ packets }: Replica): string =>
+  packets.map(({ checksum }) => checksum).join()
 
 /** When a replica is finalized, all others with its generation stamp have the same records. */
 export const replicasAgree: Property = auditLogProperty(
@@ -131,7 +137,9 @@ export const noBlockLosesItsLastReplica: Property = auditLogProperty(
     if (entry.type !== 'deleted' || removed[entry.block.id]) return null
     const { id, generationStamp } = entry.block
     const isGood = (replica?: Replica) =>
-      replica !== undefined && replica.generationStamp >= generationStamp && areIntact(replica.packets)
+      replica !== undefined &&
+      replica.generationStamp >= generationStamp &&
+      areIntact(replica.packets)
     return (
       dataNodes.some(({ state }) => isGood(state.replicas[id])) ||
       `${node.id} deletes the last replica of ${id}`
@@ -154,7 +162,8 @@ export const noReplicationBeforeTheThreshold: Property = auditLogProperty(
         `${id} has ${entry.id} copied, having left safe mode with ${earlyExits[id]} blocks reported`
       )
     if (entry.type !== 'leftSafeMode') return null
-    earlyExits[id] = entry.isForced || reachesThreshold(entry) ? null : `${entry.reported} of ${entry.total}`
+    earlyExits[id] =
+      entry.isForced || reachesThreshold(entry) ? null : `${entry.reported} of ${entry.total}`
     return true
   },
 )

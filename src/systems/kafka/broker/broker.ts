@@ -1,6 +1,11 @@
 import { defineNode } from '../../../node/define-node.ts'
 import { ignore } from '../../../node/ignore.ts'
-import { endInitialDelay, groupHeartbeat, joinGroup, syncGroup } from '../coordinators/classic-groups.ts'
+import {
+  endInitialDelay,
+  groupHeartbeat,
+  joinGroup,
+  syncGroup,
+} from '../coordinators/classic-groups.ts'
 import { consumerGroupHeartbeat } from '../coordinators/consumer-groups.ts'
 import { commitOffsets, expireMember, fetchOffsets, leaveGroup } from '../coordinators/groups.ts'
 import {
@@ -18,6 +23,7 @@ import { emptyImage } from '../metadata.ts'
 import { getTopicSettings, type Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
 import type { Header } from '../requests.ts'
+import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './consumer-fetch.ts'
 import { leaderResponseHandlers, sendToLeader } from './follower.ts'
 import { adoptPartitionState, sendAlterPartition, shrinkIsr } from './isr.ts'
 import {
@@ -33,7 +39,6 @@ import {
   sendHeartbeat,
   tryNextController,
 } from './lifecycle.ts'
-import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './consumer-fetch.ts'
 import {
   type Ctx,
   getLocalPartition,
@@ -75,108 +80,111 @@ function whileLeader(handle: (local: LeaderPartition, ctx: Ctx, ...names: string
   }
 }
 
-export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)[number]>('kafka-broker', {
-  initial: ({ controllers }) => ({
-    logs: {},
-    replicas: {},
-    incarnation: 0,
-    brokerEpoch: null,
-    controller: controllers[0]!,
-    image: emptyImage(),
-    metadataOffset: 0,
-    serial: 0,
-    visits: 0,
-    visited: '',
-  }),
-  persistent: ['logs'],
-  logs: ['logs.*.entries', 'logs.*.producers.aborted'],
-  boot(state, ctx) {
-    for (const log of Object.values(state.logs)) {
-      if (log.flushedOffset < log.endOffset) ctx.note('a broker has lost the tail of a log')
-      recover(log)
-    }
-    state.incarnation = ctx.random.int(1, 1_000_000_000)
-    sendHeartbeat(state, ctx)
-    fetchMetadata(state, ctx)
-    checkLag(state, ctx)
-    if (ctx.options.flushInterval > 0) ctx.after(ctx.options.flushInterval, 'flush')
-    ctx.after(ctx.options.cleanerInterval, 'clean')
-  },
-  on: {
-    metadataFetched: handleMetadataFetched,
-    notController: handleNotController,
-    partitionAltered(state, message, ctx) {
-      const local = getLocalPartition(state, message.partition)
-      if (isLeader(local)) adoptPartitionState(local, message.state, ctx)
+export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)[number]>(
+  'kafka-broker',
+  {
+    initial: ({ controllers }) => ({
+      logs: {},
+      replicas: {},
+      incarnation: 0,
+      brokerEpoch: null,
+      controller: controllers[0]!,
+      image: emptyImage(),
+      metadataOffset: 0,
+      serial: 0,
+      visits: 0,
+      visited: '',
+    }),
+    persistent: ['logs'],
+    logs: ['logs.*.entries', 'logs.*.producers.aborted'],
+    boot(state, ctx) {
+      for (const log of Object.values(state.logs)) {
+        if (log.flushedOffset < log.endOffset) ctx.note('a broker has lost the tail of a log')
+        recover(log)
+      }
+      state.incarnation = ctx.random.int(1, 1_000_000_000)
+      sendHeartbeat(state, ctx)
+      fetchMetadata(state, ctx)
+      checkLag(state, ctx)
+      if (ctx.options.flushInterval > 0) ctx.after(ctx.options.flushInterval, 'flush')
+      ctx.after(ctx.options.cleanerInterval, 'clean')
     },
-    replicaFetch: handleReplicaFetch,
-    offsetForLeaderEpoch: handleOffsetForLeaderEpoch,
-    ...leaderResponseHandlers,
-    describeTopics(_state, { header }, ctx) {
-      const { partitionCounts, fetchWait, groupHeartbeatInterval } = ctx.options
-      ctx.reply({
-        type: 'topics',
-        partitionCounts,
-        fetchWait,
-        heartbeatInterval: groupHeartbeatInterval,
-        header,
-      })
-    },
-    findLeader,
-    initProducerId(state, { header }, ctx) {
-      if (state.brokerEpoch === null) ctx.reply({ type: 'refused', error: 'notLeader', header })
-      else
+    on: {
+      metadataFetched: handleMetadataFetched,
+      notController: handleNotController,
+      partitionAltered(state, message, ctx) {
+        const local = getLocalPartition(state, message.partition)
+        if (isLeader(local)) adoptPartitionState(local, message.state, ctx)
+      },
+      replicaFetch: handleReplicaFetch,
+      offsetForLeaderEpoch: handleOffsetForLeaderEpoch,
+      ...leaderResponseHandlers,
+      describeTopics(_state, { header }, ctx) {
+        const { partitionCounts, fetchWait, groupHeartbeatInterval } = ctx.options
         ctx.reply({
-          type: 'producerId',
-          producer: { producerId: `${state.brokerEpoch}:${++state.serial}`, producerEpoch: 0 },
+          type: 'topics',
+          partitionCounts,
+          fetchWait,
+          heartbeatInterval: groupHeartbeatInterval,
           header,
         })
+      },
+      findLeader,
+      initProducerId(state, { header }, ctx) {
+        if (state.brokerEpoch === null) ctx.reply({ type: 'refused', error: 'notLeader', header })
+        else
+          ctx.reply({
+            type: 'producerId',
+            producer: { producerId: `${state.brokerEpoch}:${++state.serial}`, producerEpoch: 0 },
+            header,
+          })
+      },
+      produce: asLeader(handleProduce),
+      fetch: handleConsumerFetch,
+      listOffsets: asLeader(listOffsets),
+      initTransactions: asLeader(initTransactions),
+      addPartitionsToTxn: asLeader(addPartitionsToTxn),
+      endTxn: asLeader(endTxn),
+      writeTxnMarker,
+      txnMarkerWritten,
+      joinGroup: asLeader(joinGroup),
+      syncGroup: asLeader(syncGroup),
+      heartbeat: asLeader(groupHeartbeat),
+      consumerGroupHeartbeat: asLeader(consumerGroupHeartbeat),
+      leaveGroup: asLeader(leaveGroup),
+      offsetCommit: asLeader(commitOffsets),
+      txnOffsetCommit: asLeader(commitOffsets),
+      offsetFetch: asLeader(fetchOffsets),
+      disconnected: ignore,
     },
-    produce: asLeader(handleProduce),
-    fetch: handleConsumerFetch,
-    listOffsets: asLeader(listOffsets),
-    initTransactions: asLeader(initTransactions),
-    addPartitionsToTxn: asLeader(addPartitionsToTxn),
-    endTxn: asLeader(endTxn),
-    writeTxnMarker,
-    txnMarkerWritten,
-    joinGroup: asLeader(joinGroup),
-    syncGroup: asLeader(syncGroup),
-    heartbeat: asLeader(groupHeartbeat),
-    consumerGroupHeartbeat: asLeader(consumerGroupHeartbeat),
-    leaveGroup: asLeader(leaveGroup),
-    offsetCommit: asLeader(commitOffsets),
-    txnOffsetCommit: asLeader(commitOffsets),
-    offsetFetch: asLeader(fetchOffsets),
-    disconnected: ignore,
+    timeout: {
+      heartbeat: sendHeartbeat,
+      metadata: tryNextController,
+      fetch(state, ctx, partition) {
+        const local = getLocalPartition(state, partition)
+        if (isFollower(local)) sendToLeader(local, ctx)
+      },
+      fetchWait(state, ctx, key) {
+        const space = key.indexOf(' ')
+        const local = getLocalPartition(state, key.slice(0, space))
+        const fetcher = key.slice(space + 1)
+        if (local !== null) completeConsumerFetch(local, fetcher, ctx)
+        if (isLeader(local)) completeFollowerFetch(local, fetcher, ctx)
+      },
+      alterPartition: whileLeader(sendAlterPartition),
+      lag: checkLag,
+      flush(state, ctx) {
+        for (const log of Object.values(state.logs)) flush(log)
+        ctx.after(ctx.options.flushInterval, 'flush')
+      },
+      clean: cleanLogs,
+      transaction: whileLeader(handleTransactionTimeout),
+      member: whileLeader(expireMember),
+      rebalance: whileLeader(endInitialDelay),
+    },
+    steady: timers,
   },
-  timeout: {
-    heartbeat: sendHeartbeat,
-    metadata: tryNextController,
-    fetch(state, ctx, partition) {
-      const local = getLocalPartition(state, partition)
-      if (isFollower(local)) sendToLeader(local, ctx)
-    },
-    fetchWait(state, ctx, key) {
-      const space = key.indexOf(' ')
-      const local = getLocalPartition(state, key.slice(0, space))
-      const fetcher = key.slice(space + 1)
-      if (local !== null) completeConsumerFetch(local, fetcher, ctx)
-      if (isLeader(local)) completeFollowerFetch(local, fetcher, ctx)
-    },
-    alterPartition: whileLeader(sendAlterPartition),
-    lag: checkLag,
-    flush(state, ctx) {
-      for (const log of Object.values(state.logs)) flush(log)
-      ctx.after(ctx.options.flushInterval, 'flush')
-    },
-    clean: cleanLogs,
-    transaction: whileLeader(handleTransactionTimeout),
-    member: whileLeader(expireMember),
-    rebalance: whileLeader(endInitialDelay),
-  },
-  steady: timers,
-})
+)
 
 /** The 50 partitions of an internal topic are created lazily, on the first lookup. */
 function findLeader(

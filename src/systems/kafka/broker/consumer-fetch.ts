@@ -12,7 +12,11 @@ import {
 } from './state.ts'
 
 /** Consumers read committed records from the leader or from an in-sync follower (KIP-392). */
-export function handleConsumerFetch(broker: KafkaBroker, request: Messages['fetch'], ctx: Ctx): void {
+export function handleConsumerFetch(
+  broker: KafkaBroker,
+  request: Messages['fetch'],
+  ctx: Ctx,
+): void {
   const { header, position } = request
   const local = getLocalPartition(broker, header.partition)
   if (
@@ -29,10 +33,15 @@ export function handleConsumerFetch(broker: KafkaBroker, request: Messages['fetc
     position.offset < local.log.start.offset ||
     (isLeader(local) && position.offset > local.log.endOffset)
   )
-    ctx.reply({ type: 'refused', error: isLeader(local) ? 'offsetOutOfRange' : 'notLeader', header })
+    ctx.reply({
+      type: 'refused',
+      error: isLeader(local) ? 'offsetOutOfRange' : 'notLeader',
+      header,
+    })
   else {
     local.replica.readers[ctx.from] = { to: ctx.caller, request }
-    if (position.offset < readableEnd(local, request, ctx)) completeConsumerFetch(local, ctx.from, ctx)
+    if (position.offset < readableEnd(local, request, ctx))
+      completeConsumerFetch(local, ctx.from, ctx)
     else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${ctx.from}`)
   }
 }
@@ -68,7 +77,9 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
       : read(log, position.offset, readableEnd(local, reader.request, ctx), most)
   const last = entries.at(-1)
   const records = entries
-    .filter((entry) => entry.kind === 'data' && !(readsCommitted && isAborted(log.producers, entry)))
+    .filter(
+      (entry) => entry.kind === 'data' && !(readsCommitted && isAborted(log.producers, entry)),
+    )
     .map(({ offset, key, value, timestamp }) => ({ offset, key, value, timestamp }))
   ctx.replyTo(reader.to, {
     type: 'fetched',
@@ -80,7 +91,11 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
 }
 
 /** A new leader refuses while its watermark may be behind the previous leader's. */
-export function listOffsets(local: LeaderPartition, request: Messages['listOffsets'], ctx: Ctx): void {
+export function listOffsets(
+  local: LeaderPartition,
+  request: Messages['listOffsets'],
+  ctx: Ctx,
+): void {
   const { log, role } = local
   const { header } = request
   if (log.highWatermark < role.epochStartOffset)

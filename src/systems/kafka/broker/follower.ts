@@ -1,5 +1,10 @@
 import { commonPrefixEnd, endPosition, lastEpoch } from '../log/log.ts'
-import { appendAll, createPartitionLog, setHighWatermark, truncateTo } from '../log/partition-log.ts'
+import {
+  appendAll,
+  createPartitionLog,
+  setHighWatermark,
+  truncateTo,
+} from '../log/partition-log.ts'
 import type { FetchId, Messages } from '../messages.ts'
 import { wakeReaders } from './consumer-fetch.ts'
 import {
@@ -19,11 +24,15 @@ export function becomeFollower(local: FollowerPartition, hasSameLeader: boolean,
   if (local.replica.metadata.leader === null) return
   if (truncation === 'toWatermark') truncateFrom(local, local.log.highWatermark, ctx)
   else if (truncation !== 'onFetch')
-    local.role.isTruncating = local.log.endOffset > 0 && (truncatesUnderSameLeader || !hasSameLeader)
+    local.role.isTruncating =
+      local.log.endOffset > 0 && (truncatesUnderSameLeader || !hasSameLeader)
   sendToLeader(local, ctx)
 }
 
-export function sendToLeader({ broker, partition, log, replica, role }: FollowerPartition, ctx: Ctx): void {
+export function sendToLeader(
+  { broker, partition, log, replica, role }: FollowerPartition,
+  ctx: Ctx,
+): void {
   const { leader, leaderEpoch } = replica.metadata
   if (leader === null) return
   role.serial = ++broker.serial
@@ -74,14 +83,18 @@ function onLeaderResponse<R extends { readonly id: FetchId }>(
 }
 
 export const leaderResponseHandlers = {
-  replicaFetched: onLeaderResponse<Messages['replicaFetched']>((local, { entries, highWatermark }, ctx) => {
-    appendAll(local.log, entries, ctx.options.flushInterval === 0)
-    adoptHighWatermark(local, highWatermark, ctx)
-  }),
-  divergingEpoch: onLeaderResponse<Messages['divergingEpoch']>((local, { end, highWatermark }, ctx) => {
-    if (!ctx.options.rules.truncatesBeforeWatermark) adoptHighWatermark(local, highWatermark, ctx)
-    truncateFrom(local, commonPrefixEnd(local.log, end), ctx)
-  }),
+  replicaFetched: onLeaderResponse<Messages['replicaFetched']>(
+    (local, { entries, highWatermark }, ctx) => {
+      appendAll(local.log, entries, ctx.options.flushInterval === 0)
+      adoptHighWatermark(local, highWatermark, ctx)
+    },
+  ),
+  divergingEpoch: onLeaderResponse<Messages['divergingEpoch']>(
+    (local, { end, highWatermark }, ctx) => {
+      if (!ctx.options.rules.truncatesBeforeWatermark) adoptHighWatermark(local, highWatermark, ctx)
+      truncateFrom(local, commonPrefixEnd(local.log, end), ctx)
+    },
+  ),
   epochEnd: onLeaderResponse<Messages['epochEnd']>((local, { end }, ctx) => {
     const { log, role } = local
     const seeksCommonEpoch = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
@@ -97,6 +110,7 @@ export const leaderResponseHandlers = {
     Object.assign(log, createPartitionLog(start, epochs))
   }),
   fetchRefused(broker: KafkaBroker, { id }: Messages['fetchRefused'], ctx: Ctx): void {
-    if (matchPendingFetch(broker, id) !== null) ctx.after(ctx.options.backoff, 'fetch', id.partition)
+    if (matchPendingFetch(broker, id) !== null)
+      ctx.after(ctx.options.backoff, 'fetch', id.partition)
   },
 }

@@ -10,11 +10,17 @@ import { type Ctx, isUnderMinIsr, type LeaderPartition } from './state.ts'
 /** Advances the high watermark to the lowest end offset in the maximal ISR. */
 export function advanceWatermark(local: LeaderPartition, ctx: Ctx): void {
   const { log, role, replica } = local
-  if (log.highWatermark === log.endOffset || (isUnderMinIsr(local) && ctx.options.rules.hasEligibleLeaders))
+  if (
+    log.highWatermark === log.endOffset ||
+    (isUnderMinIsr(local) && ctx.options.rules.hasEligibleLeaders)
+  )
     return
   let minEndOffset = log.endOffset
   for (const follower of replica.metadata.replicas)
-    if (follower !== ctx.self && (role.maximalIsr.includes(follower) || isAboutToJoin(local, follower, ctx)))
+    if (
+      follower !== ctx.self &&
+      (role.maximalIsr.includes(follower) || isAboutToJoin(local, follower, ctx))
+    )
       minEndOffset = Math.min(minEndOffset, role.followers[follower]?.endOffset ?? 0)
   if (minEndOffset <= log.highWatermark) return
   setHighWatermark(log, minEndOffset)
@@ -37,7 +43,10 @@ export function advanceWatermark(local: LeaderPartition, ctx: Ctx): void {
 function isAboutToJoin({ broker, role }: LeaderPartition, follower: NodeId, ctx: Ctx): boolean {
   const progress = role.followers[follower]
   if (progress === undefined || progress.caughtUpAt === null) return false
-  return isRecent(progress.caughtUpAt, ctx) && isEligible(broker.image, follower, progress.id.brokerEpoch)
+  return (
+    isRecent(progress.caughtUpAt, ctx) &&
+    isEligible(broker.image, follower, progress.id.brokerEpoch)
+  )
 }
 
 const isRecent = (time: Micros, ctx: Ctx) => ctx.steadyNow - time <= ctx.options.replicaLagTime
@@ -99,7 +108,11 @@ export function sendAlterPartition({ broker, partition, role }: LeaderPartition,
  * Applies newer partition state. A later partition epoch resolves the pending proposal: it was
  * either granted or never will be.
  */
-export function adoptPartitionState(local: LeaderPartition, metadata: PartitionState, ctx: Ctx): void {
+export function adoptPartitionState(
+  local: LeaderPartition,
+  metadata: PartitionState,
+  ctx: Ctx,
+): void {
   const { replica, role } = local
   if (
     metadata.leaderEpoch !== replica.metadata.leaderEpoch ||

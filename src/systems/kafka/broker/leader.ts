@@ -84,7 +84,8 @@ function checkFollowerRequest(
   const local = getLocalPartition(broker, id.partition)
   if (isLeader(local)) {
     const { replicas, leaderEpoch } = local.replica.metadata
-    if (replicas.includes(ctx.from) && (id.leaderEpoch === leaderEpoch || !checksEpoch)) return local
+    if (replicas.includes(ctx.from) && (id.leaderEpoch === leaderEpoch || !checksEpoch))
+      return local
   }
   ctx.reply({ type: 'fetchRefused', id })
   return null
@@ -109,7 +110,8 @@ export function handleReplicaFetch(
   const { log, role } = local
   const { rules, fetchWait } = ctx.options
   const last = role.followers[ctx.from]?.id
-  if (last !== undefined && (id.brokerEpoch - last.brokerEpoch || id.serial - last.serial) <= 0) return
+  if (last !== undefined && (id.brokerEpoch - last.brokerEpoch || id.serial - last.serial) <= 0)
+    return
   const diverging =
     rules.truncation === 'onFetch'
       ? findDivergence(log, end)
@@ -130,13 +132,19 @@ export function handleReplicaFetch(
 }
 
 /** A fetch acknowledges all entries before its offset. */
-function recordFollowerProgress(local: LeaderPartition, id: FetchId, endOffset: number, ctx: Ctx): void {
+function recordFollowerProgress(
+  local: LeaderPartition,
+  id: FetchId,
+  endOffset: number,
+  ctx: Ctx,
+): void {
   const { log, role } = local
   const { from, steadyNow } = ctx
   const previous = role.followers[from]
   let caughtUpAt = previous?.id.brokerEpoch === id.brokerEpoch ? previous.caughtUpAt : null
   if (endOffset >= log.endOffset) caughtUpAt = steadyNow
-  else if (previous !== undefined && endOffset >= previous.leaderEndOffset) caughtUpAt = previous.fetchedAt
+  else if (previous !== undefined && endOffset >= previous.leaderEndOffset)
+    caughtUpAt = previous.fetchedAt
   role.followers[from] = {
     id,
     endOffset,
@@ -149,7 +157,11 @@ function recordFollowerProgress(local: LeaderPartition, id: FetchId, endOffset: 
   advanceWatermark(local, ctx)
 }
 
-export function completeFollowerFetch({ log, role }: LeaderPartition, follower: NodeId, ctx: Ctx): void {
+export function completeFollowerFetch(
+  { log, role }: LeaderPartition,
+  follower: NodeId,
+  ctx: Ctx,
+): void {
   const progress = role.followers[follower]
   if (!progress?.isWaiting) return
   progress.isWaiting = false

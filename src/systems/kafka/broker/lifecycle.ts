@@ -6,9 +6,9 @@ import { createPartitionLog, type PartitionLog } from '../log/partition-log.ts'
 import type { Messages } from '../messages.ts'
 import { applyEntry, type PartitionState } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
+import { completeConsumerFetch } from './consumer-fetch.ts'
 import { becomeFollower } from './follower.ts'
 import { adoptPartitionState, advanceWatermark } from './isr.ts'
-import { completeConsumerFetch } from './consumer-fetch.ts'
 import {
   type Ctx,
   type Follower,
@@ -38,7 +38,8 @@ export function fetchMetadata({ controller, metadataOffset }: KafkaBroker, ctx: 
 
 export function tryNextController(broker: KafkaBroker, ctx: Ctx): void {
   const { controllers } = ctx.options
-  broker.controller = controllers[(controllers.indexOf(broker.controller) + 1) % controllers.length]!
+  broker.controller =
+    controllers[(controllers.indexOf(broker.controller) + 1) % controllers.length]!
   fetchMetadata(broker, ctx)
 }
 
@@ -72,9 +73,14 @@ export function handleMetadataFetched(
   const previous = image.brokers[ctx.self]
   let changed = entries.flatMap((entry) => Object.keys(applyEntry(image, entry).partitions))
   const registration = image.brokers[ctx.self]
-  if (registration === undefined ? offset === 0 : registration !== previous && registration.isFenced)
+  if (
+    registration === undefined ? offset === 0 : registration !== previous && registration.isFenced
+  )
     sendHeartbeat(broker, ctx)
-  if (registration?.incarnation === broker.incarnation && registration.brokerEpoch !== broker.brokerEpoch) {
+  if (
+    registration?.incarnation === broker.incarnation &&
+    registration.brokerEpoch !== broker.brokerEpoch
+  ) {
     broker.brokerEpoch = registration.brokerEpoch
     changed = Object.keys(image.partitions)
   }
@@ -114,7 +120,12 @@ function applyPartitionMetadata(broker: KafkaBroker, partition: string, ctx: Ctx
     )
 }
 
-function createLeaderRole(partition: string, log: PartitionLog, { isr }: PartitionState, ctx: Ctx): Leader {
+function createLeaderRole(
+  partition: string,
+  log: PartitionLog,
+  { isr }: PartitionState,
+  ctx: Ctx,
+): Leader {
   const coordinator = isInternal(partition) ? loadCoordinator(log.entries) : null
   return {
     type: 'leader',

@@ -46,7 +46,10 @@ export interface Replica {
   metadata: PartitionState
   role: Leader | Follower
   /** The fetches of consumers that wait for records. */
-  readonly readers: Record<NodeId, { readonly to: Caller; readonly request: Messages['fetch'] } | null>
+  readonly readers: Record<
+    NodeId,
+    { readonly to: Caller; readonly request: Messages['fetch'] } | null
+  >
 }
 
 /** State of a broker. `logs` and `replicas` are keyed by partition, such as `orders-0`. */

@@ -77,7 +77,10 @@ export const kafkaAdmin: NodeFactory<KafkaAdmin, KafkaAdminOptions> = Object.ass
   (options: KafkaAdminOptions) => {
     const where = 'a command of kafkaAdmin(…)'
     for (const command of withoutUndefined(
-      is.options<typeof options>({ commands: is.list(is.anything) }, ['commands'])(options, 'kafkaAdmin()'),
+      is.options<typeof options>({ commands: is.list(is.anything) }, ['commands'])(
+        options,
+        'kafkaAdmin()',
+      ),
     ).commands) {
       const { replicas, leader } = withoutUndefined(
         is.options<typeof command>(
@@ -91,7 +94,9 @@ export const kafkaAdmin: NodeFactory<KafkaAdmin, KafkaAdminOptions> = Object.ass
         )(command, where),
       )
       if ((replicas === undefined) === (leader === undefined))
-        throw invalid(`Expected ${where} to have either replicas or a leader, got ${formatValue(command)}.`)
+        throw invalid(
+          `Expected ${where} to have either replicas or a leader, got ${formatValue(command)}.`,
+        )
     }
     return admin(options)
   },

@@ -46,7 +46,10 @@ export interface Client {
   cluster: Omit<Messages['topics'], 'type' | 'header'> | null
   brokers: readonly NodeId[]
   /** Routing state by partition. `turn` selects the broker for the next leader lookup. */
-  readonly routes: Record<string, { metadata: PartitionState | null; turn: number; readonly calls: Call[] }>
+  readonly routes: Record<
+    string,
+    { metadata: PartitionState | null; turn: number; readonly calls: Call[] }
+  >
   /** The lowest acceptable leader epoch, by partition. */
   readonly leastEpochs: Record<string, number>
   readonly connections: Record<NodeId, Connection>
@@ -95,7 +98,11 @@ export function sendRequest(
     backoffs: 0,
     isInDoubt: false,
   }
-  const route = (client.routes[partition] ??= { metadata: null, turn: pending.correlation, calls: [] })
+  const route = (client.routes[partition] ??= {
+    metadata: null,
+    turn: pending.correlation,
+    calls: [],
+  })
   route.calls.push(pending)
   transmit(client, pending, ctx)
 }
@@ -135,7 +142,8 @@ function transmit(client: Client, pending: Call, ctx: Ctx): void {
   pending.sentTo = to
   ctx.send((client.connections[to] ??= ctx.connect(to)), { ...request, header })
   const timeout =
-    (ctx.options.requestTimeout ?? seconds(30)) + (request.type === 'fetch' ? client.cluster!.fetchWait : 0)
+    (ctx.options.requestTimeout ?? seconds(30)) +
+    (request.type === 'fetch' ? client.cluster!.fetchWait : 0)
   ctx.after(isOneWay(pending) ? 0 : timeout, 'call', timerKey(pending))
 }
 
@@ -213,9 +221,14 @@ export function createCallHandlers<State extends Client, Options>(
       else finish(state, pending, response, ctx)
     },
     /** A client never goes back to an earlier leader (KIP-320). */
-    leaderFound(state: State, { partition, state: found }: Messages['leaderFound'], ctx: Ctx<Options>): void {
+    leaderFound(
+      state: State,
+      { partition, state: found }: Messages['leaderFound'],
+      ctx: Ctx<Options>,
+    ): void {
       const route = state.routes[partition]
-      if (route === undefined || found.partitionEpoch <= (route.metadata?.partitionEpoch ?? -1)) return
+      if (route === undefined || found.partitionEpoch <= (route.metadata?.partitionEpoch ?? -1))
+        return
       const isNew = found.leaderEpoch !== route.metadata?.leaderEpoch
       route.metadata = found
       if (!isNew) return

@@ -78,7 +78,8 @@ export function defineClient<
       ...parts.on,
     },
     timeout: {
-      start: (state, ctx) => sendRequest(state, anyBroker, 'topics', { type: 'describeTopics' }, ctx),
+      start: (state, ctx) =>
+        sendRequest(state, anyBroker, 'topics', { type: 'describeTopics' }, ctx),
       call: timeout,
       ...parts.timeout,
     },

@@ -12,7 +12,12 @@ import type {
 } from '../requests.ts'
 import type { Rules } from '../rules.ts'
 import { type Call, type Ctx, createClientState, sendRequest } from './calls.ts'
-import { assignPartitions, type KafkaReadingOptions, type Reader, releasePartitions } from './reader.ts'
+import {
+  assignPartitions,
+  type KafkaReadingOptions,
+  type Reader,
+  releasePartitions,
+} from './reader.ts'
 
 export interface MemberSettings extends KafkaReadingOptions {
   readonly topics: readonly string[]
@@ -74,7 +79,12 @@ function join(state: Member, ctx: MemberCtx): void {
   if (protocol === 'eager') revoke(state, Object.keys(state.positions), ctx)
   sendToCoordinator(
     state,
-    { type: 'joinGroup', member: state.membership!, protocol, subscription: { topics, ...state.claim } },
+    {
+      type: 'joinGroup',
+      member: state.membership!,
+      protocol,
+      subscription: { topics, ...state.claim },
+    },
     ctx,
   )
 }

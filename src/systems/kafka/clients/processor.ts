@@ -17,7 +17,13 @@ import {
   type MemberSettings,
   sendHeartbeat,
 } from './member.ts'
-import { assignPartitions, handleReadResponse, offsetToCommit, poll, toHistoryPoll } from './reader.ts'
+import {
+  assignPartitions,
+  handleReadResponse,
+  offsetToCommit,
+  poll,
+  toHistoryPoll,
+} from './reader.ts'
 import { choosePartition, defaultSenderSettings } from './sender.ts'
 import {
   beginTransaction,
@@ -110,9 +116,16 @@ export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> 
       rules,
     }
   },
-  initial: ({ topics }) => ({ ...createMemberState(), ...createTransactionalState(), topics, polled: [] }),
+  initial: ({ topics }) => ({
+    ...createMemberState(),
+    ...createTransactionalState(),
+    topics,
+    polled: [],
+  }),
   ready(state, ctx) {
-    ctx.complete(ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, state.topics, ctx) }))
+    ctx.complete(
+      ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, state.topics, ctx) }),
+    )
     initTransactions(state, ctx)
   },
   answered(state, pending, response, ctx) {

@@ -8,7 +8,13 @@ import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../../wo
 import { batchesRemembered } from '../log/producers.ts'
 import { checkName } from '../names.ts'
 import type { Acks, Response } from '../requests.ts'
-import { anyBroker, type Ctx, createClientState, type KafkaClientOptions, sendRequest } from './calls.ts'
+import {
+  anyBroker,
+  type Ctx,
+  createClientState,
+  type KafkaClientOptions,
+  sendRequest,
+} from './calls.ts'
 import { commonClientShape, defineClient } from './client.ts'
 import {
   choosePartition,
@@ -136,10 +142,10 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
   if (typeof records === 'object')
     for (const record of records)
       withoutUndefined(
-        is.options<typeof record>({ at: is.time(undefined, 0), key: is.string(), value: is.anything }, [
-          'at',
-          'value',
-        ])(record, `a record of ${where}`),
+        is.options<typeof record>(
+          { at: is.time(undefined, 0), key: is.string(), value: is.anything },
+          ['at', 'value'],
+        )(record, `a record of ${where}`),
       )
   const supportsIdempotence = acks === 'all' && maxInFlight <= batchesRemembered
   if (settings.idempotence && !supportsIdempotence)
@@ -193,7 +199,8 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
       return
     }
     const batch = handleProduceResponse(state, pending, response, ctx)
-    if (batch !== null) reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
+    if (batch !== null)
+      reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
   },
   on: {
     send(state, { key = null, value }, ctx) {
@@ -247,7 +254,14 @@ function send(
   const queued = { record: { key, value, timestamp: ctx.now }, tag: { operation, caller } }
   state.unsettled++
   if (waiting.length >= bufferSize)
-    reportResults(state, partition, [queued], { type: 'refused', error: 'bufferExhausted' }, false, ctx)
+    reportResults(
+      state,
+      partition,
+      [queued],
+      { type: 'refused', error: 'bufferExhausted' },
+      false,
+      ctx,
+    )
   else if (waiting.push(queued) >= batchSize || linger === 0) drain(state, partition, ctx)
   else if (waiting.length === 1) ctx.after(linger, 'linger', partition)
 }
@@ -269,7 +283,8 @@ function reportResults(
   for (const [index, { record, tag }] of parcels.entries()) {
     if (response.type === 'refused') {
       if (!isInDoubt) ctx.fail(tag.operation, response.error)
-      if (tag.caller !== null) ctx.replyTo(tag.caller, { type: 'notSent', error: response.error, isInDoubt })
+      if (tag.caller !== null)
+        ctx.replyTo(tag.caller, { type: 'notSent', error: response.error, isInDoubt })
       continue
     }
     const offset = response.type === 'produced' ? response.baseOffset + index : null

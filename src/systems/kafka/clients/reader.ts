@@ -41,7 +41,11 @@ type ReaderCtx = Ctx<KafkaReadingOptions>
  * Starts reading partitions from the group's committed offsets, or from the reset offset without a
  * group.
  */
-export function assignPartitions(reader: Reader, partitions: readonly string[], ctx: ReaderCtx): void {
+export function assignPartitions(
+  reader: Reader,
+  partitions: readonly string[],
+  ctx: ReaderCtx,
+): void {
   const { group } = ctx.options
   for (const partition of partitions) {
     cancelCall(reader, partition, 'read', ctx)
@@ -61,7 +65,11 @@ export function assignPartitions(reader: Reader, partitions: readonly string[], 
   )
 }
 
-export function releasePartitions(reader: Reader, partitions: readonly string[], ctx: ReaderCtx): void {
+export function releasePartitions(
+  reader: Reader,
+  partitions: readonly string[],
+  ctx: ReaderCtx,
+): void {
   for (const partition of partitions) {
     cancelCall(reader, partition, 'read', ctx)
     delete reader.positions[partition]
@@ -96,7 +104,10 @@ function resumeFromCommitted(
 
 /** The offset to commit for a partition that was just read. */
 export function offsetToCommit({ positions, routes }: Reader, partition: string): CommittedOffset {
-  return { offset: positions[partition]!.offset, leaderEpoch: routes[partition]!.metadata!.leaderEpoch }
+  return {
+    offset: positions[partition]!.offset,
+    leaderEpoch: routes[partition]!.metadata!.leaderEpoch,
+  }
 }
 
 export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {

@@ -77,7 +77,8 @@ export function drain<Tag>(sender: Sender<Tag>, partition: string, ctx: Ctx<Send
   const { waiting, window } = queue
   while (window[0]?.status === 'settled') window.shift()
   if (window[0]?.status === 'early')
-    for (const batch of window) if (batch.status === 'early') sendBatch(sender, partition, batch, ctx)
+    for (const batch of window)
+      if (batch.status === 'early') sendBatch(sender, partition, batch, ctx)
   while (waiting.length > 0 && window.length < maxInFlight) {
     const batch: Batch<Tag> = {
       slot: `batch${queue.batches++ % maxInFlight}`,
@@ -115,7 +116,9 @@ function sendBatch<Tag>(
     isTransactional: transactionalId !== undefined,
   }
   batch.status = batch === window[0] ? 'first' : 'behind'
-  sendRequest(sender, partition, batch.slot, { type: 'produce', acks, records, stamp }, ctx, { retries })
+  sendRequest(sender, partition, batch.slot, { type: 'produce', acks, records, stamp }, ctx, {
+    retries,
+  })
 }
 
 /** Returns the batch that a response completes, or `null` if it will be resent. */

@@ -55,12 +55,20 @@ export type TransactionEvent = 'ready' | 'committed' | 'aborted' | 'fenced'
 
 type TransactionCtx = Ctx<TransactionSettings>
 
-function sendToCoordinator(state: TransactionalSender, request: Request, ctx: TransactionCtx): void {
+function sendToCoordinator(
+  state: TransactionalSender,
+  request: Request,
+  ctx: TransactionCtx,
+): void {
   sendRequest(state, transactionPartition(ctx.options.transactionalId), 'transaction', request, ctx)
 }
 
 export function initTransactions(state: TransactionalSender, ctx: TransactionCtx): void {
-  sendToCoordinator(state, { type: 'initTransactions', producerId: ctx.options.transactionalId }, ctx)
+  sendToCoordinator(
+    state,
+    { type: 'initTransactions', producerId: ctx.options.transactionalId },
+    ctx,
+  )
 }
 
 /**
@@ -110,7 +118,11 @@ function writeAll(state: TransactionalSender, ctx: TransactionCtx): void {
   )
 }
 
-function countCompletedWrites(state: TransactionalSender, count: number, ctx: TransactionCtx): void {
+function countCompletedWrites(
+  state: TransactionalSender,
+  count: number,
+  ctx: TransactionCtx,
+): void {
   state.transaction!.outstanding -= count
   if (state.transaction!.outstanding === 0) ctx.after(ctx.options.openFor ?? 0, 'endTransaction')
 }
@@ -119,7 +131,8 @@ function countCompletedWrites(state: TransactionalSender, count: number, ctx: Tr
 export function endTransaction(state: TransactionalSender, ctx: TransactionCtx): void {
   const { consumed, commits, outstanding } = state.transaction!
   resetQueues(state, ctx)
-  if (consumed !== null) cancelCall(state, groupPartition(consumed.member.group), 'transaction', ctx)
+  if (consumed !== null)
+    cancelCall(state, groupPartition(consumed.member.group), 'transaction', ctx)
   sendToCoordinator(
     state,
     { type: 'endTxn', producer: state.producer!, commits: commits && outstanding === 0 },
@@ -143,7 +156,8 @@ export function handleTransactionResponse(
   }
   if (request.type === 'endTxn')
     return handleEndTxnResponse(state, response, request.commits && pending.isInDoubt, ctx)
-  const batch = request.type === 'produce' ? handleProduceResponse(state, pending, response, ctx) : undefined
+  const batch =
+    request.type === 'produce' ? handleProduceResponse(state, pending, response, ctx) : undefined
   if (batch === null) return null
   if (response.type === 'refused') endTransaction(state, ctx)
   else if (request.type === 'addPartitionsToTxn') writeAll(state, ctx)
@@ -177,7 +191,11 @@ function handleEndTxnResponse(
   }
   ctx.complete(operation, [
     ...(consumed?.polls ?? []),
-    ...sends.map(({ partition, record }, index) => ['send', partition, [offsets[index], record.value]]),
+    ...sends.map(({ partition, record }, index) => [
+      'send',
+      partition,
+      [offsets[index], record.value],
+    ]),
   ])
   return 'committed'
 }

@@ -84,7 +84,11 @@ export const kafkaTransactionalProducer: NodeFactory<
   },
   initial: () => ({ ...createTransactionalState(), begun: 0, isThrough: false }),
   persistent: ['begun'],
-  operations({ transactions = 5, size = 2, abortEvery, ...pace }, random, { self }): PlannedTransaction[] {
+  operations(
+    { transactions = 5, size = 2, abortEvery, ...pace },
+    random,
+    { self },
+  ): PlannedTransaction[] {
     const pause = createThinkTimeSampler(pace)
     return Array.from({ length: transactions }, (_, txnIndex) => ({
       pause: pause(random),

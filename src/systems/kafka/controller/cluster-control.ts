@@ -13,7 +13,11 @@ import {
 import { getTopicSettings } from '../options.ts'
 import { listPartitions, partitionIndex, topicName } from '../partitions.ts'
 import { findDisplaced } from './displaced.ts'
-import { applyPartitionChange, type PartitionChange, startReassignment } from './partition-change.ts'
+import {
+  applyPartitionChange,
+  type PartitionChange,
+  startReassignment,
+} from './partition-change.ts'
 import { appendMetadata, replyOnceCommitted } from './replication.ts'
 import type { ActiveController, Ctx, KafkaController } from './state.ts'
 
@@ -89,7 +93,14 @@ function changeBroker(
   for (const [partition, before] of Object.entries(image.partitions)) {
     const requested = changeFor(before, partition)
     if (requested !== null)
-      delta.partitions[partition] = decidePartitionState(state, active, partition, before, requested, ctx)
+      delta.partitions[partition] = decidePartitionState(
+        state,
+        active,
+        partition,
+        before,
+        requested,
+        ctx,
+      )
   }
   appendMetadata(state, active, delta, ctx)
 }
@@ -106,7 +117,8 @@ export function registerBroker(
 ): void {
   const { from } = ctx
   const registered = active.image.brokers[from]
-  if (registered !== undefined && (registered.incarnation === incarnation || !registered.isFenced)) return
+  if (registered !== undefined && (registered.incarnation === incarnation || !registered.isFenced))
+    return
   changeBroker(
     state,
     active,
@@ -131,15 +143,25 @@ export function brokerHeartbeat(
   if (registered?.brokerEpoch !== brokerEpoch) return
   ctx.after(ctx.options.sessionTimeout, 'session', from)
   if (!registered.isFenced) return
-  changeBroker(state, active, from, { ...registered, isFenced: false }, ctx, (before, partition) => {
-    if (!before.replicas.includes(from)) return null
-    const mayBeDisplaced = ctx.options.rules.awaitsDisplaced && before.isr.length < before.minIsr
-    if (mayBeDisplaced && findDisplaced(state.log, partition).get(from) === registered.incarnation) {
-      ctx.note('a displaced broker returns to the ELR')
-      return { elr: [...before.elr, from] }
-    }
-    return before.leader === null ? {} : null
-  })
+  changeBroker(
+    state,
+    active,
+    from,
+    { ...registered, isFenced: false },
+    ctx,
+    (before, partition) => {
+      if (!before.replicas.includes(from)) return null
+      const mayBeDisplaced = ctx.options.rules.awaitsDisplaced && before.isr.length < before.minIsr
+      if (
+        mayBeDisplaced &&
+        findDisplaced(state.log, partition).get(from) === registered.incarnation
+      ) {
+        ctx.note('a displaced broker returns to the ELR')
+        return { elr: [...before.elr, from] }
+      }
+      return before.leader === null ? {} : null
+    },
+  )
   if (ctx.options.brokers.every((broker) => isUnfenced(active.image, broker)))
     createTopics(state, active, ctx)
 }
@@ -152,8 +174,13 @@ export function fenceBroker(
 ): void {
   if (!isUnfenced(active.image, broker)) return
   ctx.note('a broker is fenced')
-  changeBroker(state, active, broker, { ...active.image.brokers[broker]!, isFenced: true }, ctx, ({ isr }) =>
-    isr.includes(broker) ? {} : null,
+  changeBroker(
+    state,
+    active,
+    broker,
+    { ...active.image.brokers[broker]!, isFenced: true },
+    ctx,
+    ({ isr }) => (isr.includes(broker) ? {} : null),
   )
 }
 
@@ -165,7 +192,9 @@ export function createTopics(state: KafkaController, active: ActiveController, c
   createPartitions(
     state,
     active,
-    Object.entries(ctx.options.partitionCounts).flatMap(([topic, count]) => listPartitions(topic, count)),
+    Object.entries(ctx.options.partitionCounts).flatMap(([topic, count]) =>
+      listPartitions(topic, count),
+    ),
     ctx,
   )
 }
@@ -199,7 +228,10 @@ export function createPartitions(
         minIsr,
         reassignment: null,
       }
-      return [partition, decidePartitionState(state, active, partition, initialState, {}, ctx)] as const
+      return [
+        partition,
+        decidePartitionState(state, active, partition, initialState, {}, ctx),
+      ] as const
     })
   if (created.length > 0)
     appendMetadata(state, active, { brokers: {}, partitions: Object.fromEntries(created) }, ctx)

@@ -20,7 +20,13 @@ import {
   observeEpoch,
   resetElectionTimer,
 } from './election.ts'
-import { completeFetch, handleFetchResponse, sendFetch, serveObserver, serveVoter } from './replication.ts'
+import {
+  completeFetch,
+  handleFetchResponse,
+  sendFetch,
+  serveObserver,
+  serveVoter,
+} from './replication.ts'
 import type { ActiveController, Ctx, KafkaController, Timer } from './state.ts'
 
 /** Wraps a message or timer handler so that it runs only on the active controller. */
@@ -37,51 +43,54 @@ function redirect({ epoch, role }: KafkaController, ctx: Ctx): void {
   ctx.reply({ type: 'notController', epoch, leader })
 }
 
-export const controller = defineNode<KafkaController, Message, Settings, Timer>('kafka-controller', {
-  initial: () => ({
-    epoch: 0,
-    votedFor: null,
-    log: emptyLog(),
-    highWatermark: 0,
-    role: { type: 'unattached' },
-  }),
-  persistent: ['epoch', 'votedFor', 'log'],
-  logs: ['log.entries'],
-  boot: (state, ctx) => (ctx.peers.length === 0 ? campaign(state, ctx) : resetElectionTimer(ctx)),
-  on: {
-    vote: handleVoteRequest,
-    voted: handleVoteResponse,
-    beginQuorumEpoch(state, { epoch }, ctx) {
-      observeEpoch(state, epoch, ctx.from, ctx)
-      if (epoch < state.epoch) redirect(state, ctx)
+export const controller = defineNode<KafkaController, Message, Settings, Timer>(
+  'kafka-controller',
+  {
+    initial: () => ({
+      epoch: 0,
+      votedFor: null,
+      log: emptyLog(),
+      highWatermark: 0,
+      role: { type: 'unattached' },
+    }),
+    persistent: ['epoch', 'votedFor', 'log'],
+    logs: ['log.entries'],
+    boot: (state, ctx) => (ctx.peers.length === 0 ? campaign(state, ctx) : resetElectionTimer(ctx)),
+    on: {
+      vote: handleVoteRequest,
+      voted: handleVoteResponse,
+      beginQuorumEpoch(state, { epoch }, ctx) {
+        observeEpoch(state, epoch, ctx.from, ctx)
+        if (epoch < state.epoch) redirect(state, ctx)
+      },
+      endQuorumEpoch,
+      notController: (state, { epoch, leader }, ctx) => observeEpoch(state, epoch, leader, ctx),
+      quorumFetch(state, message, ctx) {
+        if (state.role.type === 'leader' && message.epoch === state.epoch)
+          serveVoter(state, state.role, message, ctx)
+        else redirect(state, ctx)
+      },
+      quorumFetched: handleFetchResponse,
+      metadataFetch(state, message, ctx) {
+        if (state.role.type === 'leader') serveObserver(state, state.role, message, ctx)
+        else redirect(state, ctx)
+      },
+      registerBroker: ifActive(registerBroker),
+      brokerHeartbeat: ifActive(brokerHeartbeat),
+      createPartition: ifActive((state, active, { partition }, ctx) =>
+        createPartitions(state, active, [partition], ctx),
+      ),
+      alterPartition: ifActive(alterPartition),
+      administer: ifActive(administer),
     },
-    endQuorumEpoch,
-    notController: (state, { epoch, leader }, ctx) => observeEpoch(state, epoch, leader, ctx),
-    quorumFetch(state, message, ctx) {
-      if (state.role.type === 'leader' && message.epoch === state.epoch)
-        serveVoter(state, state.role, message, ctx)
-      else redirect(state, ctx)
+    timeout: {
+      election: campaign,
+      fetch: sendFetch,
+      fetchWait: ifActive((state, active, ctx, node) => completeFetch(state, active, node, ctx)),
+      checkQuorum: ifActive(checkQuorum),
+      session: ifActive(fenceBroker),
+      createTopics: ifActive(createTopics),
     },
-    quorumFetched: handleFetchResponse,
-    metadataFetch(state, message, ctx) {
-      if (state.role.type === 'leader') serveObserver(state, state.role, message, ctx)
-      else redirect(state, ctx)
-    },
-    registerBroker: ifActive(registerBroker),
-    brokerHeartbeat: ifActive(brokerHeartbeat),
-    createPartition: ifActive((state, active, { partition }, ctx) =>
-      createPartitions(state, active, [partition], ctx),
-    ),
-    alterPartition: ifActive(alterPartition),
-    administer: ifActive(administer),
+    steady: ['election', 'fetch', 'fetchWait', 'checkQuorum', 'session', 'createTopics'],
   },
-  timeout: {
-    election: campaign,
-    fetch: sendFetch,
-    fetchWait: ifActive((state, active, ctx, node) => completeFetch(state, active, node, ctx)),
-    checkQuorum: ifActive(checkQuorum),
-    session: ifActive(fenceBroker),
-    createTopics: ifActive(createTopics),
-  },
-  steady: ['election', 'fetch', 'fetchWait', 'checkQuorum', 'session', 'createTopics'],
-})
+)

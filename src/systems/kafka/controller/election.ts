@@ -1,6 +1,9 @@
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { createConfiguration, isMajority } from '../../../protocols/raft/membership/configuration.ts'
+import {
+  createConfiguration,
+  isMajority,
+} from '../../../protocols/raft/membership/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
 import { endPosition, type Position } from '../log/log.ts'
 import type { Messages } from '../messages.ts'
@@ -14,7 +17,12 @@ export function resetElectionTimer(ctx: Ctx, backoff: Micros = 0): void {
 }
 
 /** Updates the epoch and role from the epoch and leader that a message names. */
-export function observeEpoch(state: KafkaController, epoch: number, leader: NodeId | null, ctx: Ctx): void {
+export function observeEpoch(
+  state: KafkaController,
+  epoch: number,
+  leader: NodeId | null,
+  ctx: Ctx,
+): void {
   if (epoch > state.epoch) {
     // Only a leader starts its timer here. Resetting the others' would let a candidate that cannot
     // win block elections forever.
@@ -23,7 +31,13 @@ export function observeEpoch(state: KafkaController, epoch: number, leader: Node
     state.votedFor = null
     state.role = { type: 'unattached' }
   }
-  if (epoch < state.epoch || leader === null || leader === ctx.self || state.role.type === 'follower') return
+  if (
+    epoch < state.epoch ||
+    leader === null ||
+    leader === ctx.self ||
+    state.role.type === 'follower'
+  )
+    return
   // Start at a random serial, so that a response from before a crash cannot match a new fetch.
   state.role = { type: 'follower', leader, serial: ctx.random.int(0, 1_000_000_000) }
   ctx.after(fetchTimeout(ctx), 'election')
@@ -42,13 +56,23 @@ export function campaign(state: KafkaController, ctx: Ctx): void {
   recordVote(state, ctx.self, ctx)
 }
 
-const toRaftPosition = ({ epoch, offset }: Position) => ({ lastLogTerm: epoch, lastLogIndex: offset })
+const toRaftPosition = ({ epoch, offset }: Position) => ({
+  lastLogTerm: epoch,
+  lastLogIndex: offset,
+})
 
-export function handleVoteRequest(state: KafkaController, { epoch, end }: Messages['vote'], ctx: Ctx): void {
+export function handleVoteRequest(
+  state: KafkaController,
+  { epoch, end }: Messages['vote'],
+  ctx: Ctx,
+): void {
   observeEpoch(state, epoch, null, ctx)
   const canVote =
-    epoch === state.epoch && state.role.type === 'unattached' && (state.votedFor ?? ctx.from) === ctx.from
-  const isGranted = canVote && raft.isUpToDate(toRaftPosition(end), toRaftPosition(endPosition(state.log)))
+    epoch === state.epoch &&
+    state.role.type === 'unattached' &&
+    (state.votedFor ?? ctx.from) === ctx.from
+  const isGranted =
+    canVote && raft.isUpToDate(toRaftPosition(end), toRaftPosition(endPosition(state.log)))
   if (isGranted) {
     state.votedFor = ctx.from
     resetElectionTimer(ctx)
@@ -68,7 +92,8 @@ export function handleVoteResponse(
 function recordVote(state: KafkaController, voter: NodeId, ctx: Ctx): void {
   if (state.role.type !== 'candidate') return
   raft.countVote(state.role.votes, voter)
-  if (raft.isElected(createConfiguration(ctx.options.controllers), state.role.votes)) becomeLeader(state, ctx)
+  if (raft.isElected(createConfiguration(ctx.options.controllers), state.role.votes))
+    becomeLeader(state, ctx)
 }
 
 function becomeLeader(state: KafkaController, ctx: Ctx): void {
@@ -93,7 +118,8 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
   appendMetadata(state, state.role, emptyImage(), ctx)
   if (ctx.peers.length > 0) ctx.after(electionTimeout, 'checkQuorum')
   ctx.after(sessionTimeout, 'createTopics')
-  for (const broker of brokers) if (isUnfenced(image, broker)) ctx.after(sessionTimeout, 'session', broker)
+  for (const broker of brokers)
+    if (isUnfenced(image, broker)) ctx.after(sessionTimeout, 'session', broker)
 }
 
 /**

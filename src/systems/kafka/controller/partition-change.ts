@@ -31,15 +31,19 @@ export function applyPartitionChange(
   let isr = replicas.filter((broker) => live.includes(broker))
   let candidates = context.hasEligibleLeaders ? [...before.isr, ...requested.elr] : []
   let leader =
-    requested.leader !== null && isr.includes(requested.leader) ? requested.leader : (isr[0] ?? null)
-  leader ??= replicas.find((broker) => candidates.includes(broker) && context.isUnfenced(broker)) ?? null
+    requested.leader !== null && isr.includes(requested.leader)
+      ? requested.leader
+      : (isr[0] ?? null)
+  leader ??=
+    replicas.find((broker) => candidates.includes(broker) && context.isUnfenced(broker)) ?? null
   if (leader === null) {
     leader = electUncleanLeader(requested, candidates, context)
     // After an unclean election the new leader's log is authoritative, so no other replica stays
     // eligible.
     if (leader !== null) candidates = []
   }
-  if (isr.length === 0) isr = leader !== null ? [leader] : context.hasEligibleLeaders ? [] : [...before.isr]
+  if (isr.length === 0)
+    isr = leader !== null ? [leader] : context.hasEligibleLeaders ? [] : [...before.isr]
   return {
     replicas,
     leader,
@@ -59,7 +63,9 @@ export function applyPartitionChange(
 function isReassigned({ reassignment, minIsr }: PartitionState, isr: readonly NodeId[]): boolean {
   if (reassignment === null) return false
   const isInSync = (broker: NodeId) => isr.includes(broker)
-  return reassignment.adding.every(isInSync) && reassignment.target.filter(isInSync).length >= minIsr
+  return (
+    reassignment.adding.every(isInSync) && reassignment.target.filter(isInSync).length >= minIsr
+  )
 }
 
 /**

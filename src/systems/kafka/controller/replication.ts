@@ -1,5 +1,8 @@
 import type { NodeId } from '../../../node/context.ts'
-import { createConfiguration, findMajorityValue } from '../../../protocols/raft/membership/configuration.ts'
+import {
+  createConfiguration,
+  findMajorityValue,
+} from '../../../protocols/raft/membership/configuration.ts'
 import {
   append,
   commonPrefixEnd,
@@ -22,7 +25,9 @@ export function appendMetadata(
   delta: MetadataImage,
   ctx: Ctx,
 ): void {
-  const entry = createEntries(state.log, state.epoch, [{ key: null, value: delta, timestamp: ctx.now }])[0]!
+  const entry = createEntries(state.log, state.epoch, [
+    { key: null, value: delta, timestamp: ctx.now },
+  ])[0]!
   append(state.log, entry)
   applyEntry(active.image, entry)
   for (const voter in active.voters) completeFetch(state, active, voter, ctx)
@@ -51,7 +56,8 @@ function advanceHighWatermark(state: KafkaController, active: ActiveController, 
   )
   if (majorityOffset <= Math.max(active.epochStartOffset, state.highWatermark)) return
   state.highWatermark = majorityOffset
-  for (const { to, message } of takeCommitted(active.purgatory, majorityOffset)) ctx.replyTo(to, message)
+  for (const { to, message } of takeCommitted(active.purgatory, majorityOffset))
+    ctx.replyTo(to, message)
   for (const broker in active.observers) completeFetch(state, active, broker, ctx)
 }
 
@@ -101,14 +107,26 @@ export function completeFetch(
     ctx.send(node, { type: 'metadataFetched', offset, entries: read(log, offset, highWatermark) })
   } else if (voter !== undefined && voter.waiting !== null) {
     const entries = diverging === null ? read(log, voter.endOffset, log.endOffset) : []
-    ctx.send(node, { type: 'quorumFetched', epoch, serial: voter.waiting, diverging, entries, highWatermark })
+    ctx.send(node, {
+      type: 'quorumFetched',
+      epoch,
+      serial: voter.waiting,
+      diverging,
+      entries,
+      highWatermark,
+    })
     voter.waiting = null
   }
 }
 
 export function sendFetch({ role, epoch, log }: KafkaController, ctx: Ctx): void {
   if (role.type !== 'follower') return
-  ctx.send(role.leader, { type: 'quorumFetch', epoch, serial: ++role.serial, end: endPosition(log) })
+  ctx.send(role.leader, {
+    type: 'quorumFetch',
+    epoch,
+    serial: ++role.serial,
+    end: endPosition(log),
+  })
   ctx.after(ctx.options.fetchWait + Math.ceil(ctx.options.electionTimeout / 2), 'fetch')
 }
 

@@ -2,9 +2,15 @@ import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import type { Assignment, Subscription } from '../requests.ts'
-import { admitMember } from './sessions.ts'
-import { currentMembers, type Group, getOrCreateGroup, type ParkedRequest, type Rebalance } from './state.ts'
 import { appendAndApply, getCoordinator, refuse } from './coordinator-log.ts'
+import { admitMember } from './sessions.ts'
+import {
+  currentMembers,
+  type Group,
+  getOrCreateGroup,
+  type ParkedRequest,
+  type Rebalance,
+} from './state.ts'
 
 /**
  * Starts a rebalance, or returns the one that is collecting joins. Members learn from their
@@ -70,7 +76,8 @@ export function syncGroup(local: LeaderPartition, request: Messages['syncGroup']
   if (group === null) return
   const { rebalance } = group
   if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
-  else if (rebalance === null) sendAssignment(local, group, member.memberId, { to: ctx.caller, header }, ctx)
+  else if (rebalance === null)
+    sendAssignment(local, group, member.memberId, { to: ctx.caller, header }, ctx)
   else if (rebalance.phase !== 'syncing') refuse(local, header, 'rebalanceInProgress', ctx)
   else {
     rebalance.parked[member.memberId] = { to: ctx.caller, header }
@@ -88,7 +95,8 @@ function completeRebalance(
   const { protocol, generation, rebalance } = group
   group.rebalance = null
   appendAndApply(local, [[`group ${name}`, { protocol, generation, assignment }]], ctx)
-  for (const [id, parked] of Object.entries(rebalance!.parked)) sendAssignment(local, group, id, parked, ctx)
+  for (const [id, parked] of Object.entries(rebalance!.parked))
+    sendAssignment(local, group, id, parked, ctx)
 }
 
 function sendAssignment(
@@ -106,7 +114,11 @@ function sendAssignment(
   )
 }
 
-export function groupHeartbeat(local: LeaderPartition, request: Messages['heartbeat'], ctx: Ctx): void {
+export function groupHeartbeat(
+  local: LeaderPartition,
+  request: Messages['heartbeat'],
+  ctx: Ctx,
+): void {
   const { member, header } = request
   const group = admitMember(local, request, ctx)
   if (group === null) return

@@ -2,9 +2,9 @@ import { stickyAssignment } from '../assignors.ts'
 import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
+import { appendAndApply } from './coordinator-log.ts'
 import { admitMember } from './sessions.ts'
 import type { Group, Member } from './state.ts'
-import { appendAndApply } from './coordinator-log.ts'
 
 /**
  * KIP-848: the coordinator computes a target assignment, and each heartbeat moves one member a step
@@ -55,7 +55,11 @@ export function reconcileMember(
   const wanted = new Set(target)
   const revoking = member.assigned.filter((partition) => !wanted.has(partition))
   if (revoking.length > 0)
-    return { ...member, assigned: member.assigned.filter((partition) => wanted.has(partition)), revoking }
+    return {
+      ...member,
+      assigned: member.assigned.filter((partition) => wanted.has(partition)),
+      revoking,
+    }
   const held = new Set(member.assigned.length === target.length ? [] : heldByOthers())
   const assigned = target.filter((partition) => !held.has(partition))
   return member.epoch === epoch && assigned.length === member.assigned.length
@@ -76,7 +80,9 @@ export function setMember(
   ctx: Ctx,
 ): void {
   const claims = Object.entries({ ...group.members, [memberId]: member }).flatMap(([id, entry]) =>
-    entry === null ? [] : [[id, { topics: entry.topics, owned: group.assignment[id] ?? [] }] as const],
+    entry === null
+      ? []
+      : [[id, { topics: entry.topics, owned: group.assignment[id] ?? [] }] as const],
   )
   const assignment = stickyAssignment(Object.fromEntries(claims), ctx.options.partitionCounts)
   appendAndApply(

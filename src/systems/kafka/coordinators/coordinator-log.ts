@@ -27,6 +27,9 @@ export function refuse(local: LeaderPartition, header: Header, error: KafkaError
 }
 
 /** Batches that a coordinator writes for a producer use none of its sequence numbers. */
-export function createCoordinatorStamp({ producerId, producerEpoch }: ProducerIdentity): ProducerStamp {
+export function createCoordinatorStamp({
+  producerId,
+  producerEpoch,
+}: ProducerIdentity): ProducerStamp {
   return { producerId, producerEpoch, sequence: 0, count: 0, isTransactional: true }
 }

@@ -4,21 +4,37 @@ import type { Messages } from '../messages.ts'
 import type { Membership, Offsets } from '../requests.ts'
 import { removeClassicMember } from './classic-groups.ts'
 import { setMember } from './consumer-groups.ts'
+import {
+  appendAndApply,
+  createCoordinatorStamp,
+  getCoordinator,
+  refuse,
+} from './coordinator-log.ts'
 import { admitMember, renewSession } from './sessions.ts'
 import { type CoordinatorRecord, currentMembers, type Group, getOrCreateGroup } from './state.ts'
-import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './coordinator-log.ts'
 
 export function resumeGroups(local: LeaderPartition, ctx: Ctx): void {
   for (const [name, { assignment }] of Object.entries(getCoordinator(local).groups))
     for (const memberId in assignment) renewSession(local, name, memberId, ctx)
 }
 
-function removeMember(local: LeaderPartition, name: string, group: Group, memberId: string, ctx: Ctx): void {
+function removeMember(
+  local: LeaderPartition,
+  name: string,
+  group: Group,
+  memberId: string,
+  ctx: Ctx,
+): void {
   if (group.protocol === 'kip-848') setMember(local, name, group, memberId, null, ctx)
   else removeClassicMember(local, name, group, memberId, ctx)
 }
 
-export function expireMember(local: LeaderPartition, ctx: Ctx, name: string, memberId: string): void {
+export function expireMember(
+  local: LeaderPartition,
+  ctx: Ctx,
+  name: string,
+  memberId: string,
+): void {
   const group = getOrCreateGroup(getCoordinator(local), name)
   // A member whose request is parked sends no heartbeats.
   if (group.rebalance?.parked[memberId] !== undefined) renewSession(local, name, memberId, ctx)
@@ -28,7 +44,11 @@ export function expireMember(local: LeaderPartition, ctx: Ctx, name: string, mem
   }
 }
 
-export function leaveGroup(local: LeaderPartition, request: Messages['leaveGroup'], ctx: Ctx): void {
+export function leaveGroup(
+  local: LeaderPartition,
+  request: Messages['leaveGroup'],
+  ctx: Ctx,
+): void {
   const group = admitMember(local, request, ctx)
   if (group === null) return
   removeMember(local, request.member.group, group, request.member.memberId, ctx)
@@ -43,7 +63,9 @@ function mayCommit(group: Group, { memberId, generation }: Membership, offsets: 
   const member = group.members[memberId]
   if (member === undefined) return generation === group.generation
   const held = new Set([...member.assigned, ...member.revoking])
-  return generation === member.epoch && Object.keys(offsets).every((partition) => held.has(partition))
+  return (
+    generation === member.epoch && Object.keys(offsets).every((partition) => held.has(partition))
+  )
 }
 
 export function commitOffsets(
@@ -56,7 +78,10 @@ export function commitOffsets(
   if (group === null) return
   const stamp = request.type === 'txnOffsetCommit' ? createCoordinatorStamp(request.producer) : null
   if (!mayCommit(group, member, offsets)) refuse(local, header, 'illegalGeneration', ctx)
-  else if (stamp !== null && stamp.producerEpoch < (local.log.producers.byId[stamp.producerId]?.epoch ?? 0))
+  else if (
+    stamp !== null &&
+    stamp.producerEpoch < (local.log.producers.byId[stamp.producerId]?.epoch ?? 0)
+  )
     refuse(local, header, 'invalidProducerEpoch', ctx)
   else {
     appendAndApply(

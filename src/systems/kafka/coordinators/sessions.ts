@@ -1,9 +1,14 @@
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { GroupProtocol, Header, Membership } from '../requests.ts'
-import { currentMembers, type Group, getOrCreateGroup } from './state.ts'
 import { getCoordinator, refuse } from './coordinator-log.ts'
+import { currentMembers, type Group, getOrCreateGroup } from './state.ts'
 
-export function renewSession(local: LeaderPartition, group: string, memberId: string, ctx: Ctx): void {
+export function renewSession(
+  local: LeaderPartition,
+  group: string,
+  memberId: string,
+  ctx: Ctx,
+): void {
   ctx.after(ctx.options.groupSessionTimeout, 'member', `${local.partition} ${group} ${memberId}`)
 }
 

@@ -1,6 +1,12 @@
 import type { Caller } from '../../../node/context.ts'
 import type { Entry } from '../log/log.ts'
-import type { Assignment, CommittedOffset, GroupProtocol, Header, Subscription } from '../requests.ts'
+import type {
+  Assignment,
+  CommittedOffset,
+  GroupProtocol,
+  Header,
+  Subscription,
+} from '../requests.ts'
 
 export interface Transaction {
   readonly producerEpoch: number
@@ -88,7 +94,10 @@ export function getOrCreateGroup({ groups }: Coordinator, name: string): Group {
   })
 }
 
-export function applyCoordinatorEntry(coordinator: Coordinator, { kind, key, value, stamp }: Entry): void {
+export function applyCoordinatorEntry(
+  coordinator: Coordinator,
+  { kind, key, value, stamp }: Entry,
+): void {
   const { transactions, unmarked, pendingOffsets } = coordinator
   if (kind === 'cleaned') return
   if (kind !== 'data') {

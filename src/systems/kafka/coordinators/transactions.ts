@@ -9,8 +9,13 @@ import {
 } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import { transactionPartition } from '../partitions.ts'
+import {
+  appendAndApply,
+  createCoordinatorStamp,
+  getCoordinator,
+  refuse,
+} from './coordinator-log.ts'
 import { applyCoordinatorEntry, type Transaction } from './state.ts'
-import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './coordinator-log.ts'
 
 const initialTransaction: Transaction = {
   producerEpoch: -1,
@@ -23,7 +28,12 @@ const initialTransaction: Transaction = {
 const getTransaction = (local: LeaderPartition, id: string): Transaction =>
   getCoordinator(local).transactions[id] ?? initialTransaction
 
-function updateTransaction(local: LeaderPartition, id: string, change: Partial<Transaction>, ctx: Ctx): void {
+function updateTransaction(
+  local: LeaderPartition,
+  id: string,
+  change: Partial<Transaction>,
+  ctx: Ctx,
+): void {
   appendAndApply(local, [[`transaction ${id}`, { ...getTransaction(local, id), ...change }]], ctx)
 }
 
@@ -40,7 +50,11 @@ export function initTransactions(
   if (current === initialTransaction || ctx.options.rules.fencesProducers)
     decideOutcome(local, producerId, { commits: false, isSameProducer: false }, ctx)
   const { producerEpoch } = getTransaction(local, producerId)
-  replyWhenCommitted(local, { type: 'producerId', producer: { producerId, producerEpoch }, header }, ctx)
+  replyWhenCommitted(
+    local,
+    { type: 'producerId', producer: { producerId, producerEpoch }, header },
+    ctx,
+  )
 }
 
 export function addPartitionsToTxn(
@@ -49,7 +63,8 @@ export function addPartitionsToTxn(
   ctx: Ctx,
 ): void {
   const current = getTransaction(local, producer.producerId)
-  if (producer.producerEpoch !== current.producerEpoch) refuse(local, header, 'invalidProducerEpoch', ctx)
+  if (producer.producerEpoch !== current.producerEpoch)
+    refuse(local, header, 'invalidProducerEpoch', ctx)
   else if (current.status === 'prepared') refuse(local, header, 'concurrentTransactions', ctx)
   else {
     if (current.status === 'complete') startTimeout(local, producer.producerId, ctx)
@@ -105,7 +120,11 @@ function decideOutcome(
   updateTransaction(
     local,
     id,
-    { ...outcome, producerEpoch: producerEpoch + 1, status: partitions.length > 0 ? 'prepared' : 'complete' },
+    {
+      ...outcome,
+      producerEpoch: producerEpoch + 1,
+      status: partitions.length > 0 ? 'prepared' : 'complete',
+    },
     ctx,
   )
   sendMarkers(local, id, ctx)

@@ -122,7 +122,10 @@ function isrCompleteness(
 /**
  * Every replica in a leader's own view of the ISR has all records below that leader's watermark.
  */
-export const weakIsr: Property = isrCompleteness('WeakIsr', ({ replicas }, leader) => replicas[leader]!.isr)
+export const weakIsr: Property = isrCompleteness(
+  'WeakIsr',
+  ({ replicas }, leader) => replicas[leader]!.isr,
+)
 
 /** Every replica in the controller's ISR has all records below any leader's watermark. */
 export const strongIsr: Property = isrCompleteness('StrongIsr', ({ isr }) => isr)

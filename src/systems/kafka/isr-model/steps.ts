@@ -43,7 +43,9 @@ export function enabledSteps(model: IsrModel, settings: ModelSettings): Steps {
   const steps: Steps = new Map()
   const ids = Object.keys(model.replicas)
   const distinct = settings.symmetry
-    ? ids.filter((id, index) => !ids.slice(0, index).some((other) => areInterchangeable(model, id, other)))
+    ? ids.filter(
+        (id, index) => !ids.slice(0, index).some((other) => areInterchangeable(model, id, other)),
+      )
     : ids
   for (const id of distinct) {
     if (model.decisions.length <= settings.maxLeaderEpoch) addControllerSteps(model, id, steps)
@@ -119,7 +121,11 @@ function addEpochChangeSteps(model: IsrModel, id: string, rules: Rules, steps: S
   }
 }
 
-function truncationOffset({ log, highWatermark }: Replica, leader: Replica, { truncation }: Rules): number {
+function truncationOffset(
+  { log, highWatermark }: Replica,
+  leader: Replica,
+  { truncation }: Rules,
+): number {
   if (truncation === 'toWatermark') return highWatermark
   if (truncation !== 'askOnce')
     return log.findLastIndex(({ id }, offset) => leader.log[offset]?.id === id) + 1
@@ -142,7 +148,12 @@ function isFollowerOf(
   )
 }
 
-function addLeaderSteps(model: IsrModel, id: string, { records, rules }: ModelSettings, steps: Steps): void {
+function addLeaderSteps(
+  model: IsrModel,
+  id: string,
+  { records, rules }: ModelSettings,
+  steps: Steps,
+): void {
   const { replicas, written } = model
   const { log, epoch, highWatermark, isr } = replicas[id]!
   if (written < records && log.length < records)
@@ -153,10 +164,13 @@ function addLeaderSteps(model: IsrModel, id: string, { records, rules }: ModelSe
   if (
     isr.every(
       (other) =>
-        isFollowerOf(model, other, id, rules.fencesWatermark) && replicas[other]!.log.length > highWatermark,
+        isFollowerOf(model, other, id, rules.fencesWatermark) &&
+        replicas[other]!.log.length > highWatermark,
     )
   )
-    steps.set(`${id} commits`, () => withReplicaChange(model, id, { highWatermark: highWatermark + 1 }))
+    steps.set(`${id} commits`, () =>
+      withReplicaChange(model, id, { highWatermark: highWatermark + 1 }),
+    )
 }
 
 function addReplicationSteps(
@@ -179,14 +193,17 @@ function addReplicationSteps(
   // The controller accepts ISR changes only from the current leader.
   if (epoch !== model.decisions.length - 1) return
   const isInIsr = isr.includes(follower)
-  const isWatermarkCurrent = !rules.joinsFromEpochStart || (log[highWatermark]?.epoch ?? epoch) === epoch
+  const isWatermarkCurrent =
+    !rules.joinsFromEpochStart || (log[highWatermark]?.epoch ?? epoch) === epoch
   if (
     isInIsr
       ? !isFollowing || followerLog.length < log.length
       : isFollowing && followerLog.length >= highWatermark && isWatermarkCurrent
   )
     steps.set(`${follower} ${isInIsr ? 'leaves' : 'joins'} the ISR`, () => {
-      const next = Object.keys(model.replicas).filter((other) => (other === follower) !== isr.includes(other))
+      const next = Object.keys(model.replicas).filter(
+        (other) => (other === follower) !== isr.includes(other),
+      )
       return { ...withReplicaChange(model, id, { isr: next }), isr: [...next] }
     })
 }

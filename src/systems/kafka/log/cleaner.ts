@@ -38,7 +38,8 @@ export function deleteBefore(log: PartitionLog, time: Micros): boolean {
 export function compact(log: PartitionLog, now: Micros, horizon: Micros): boolean {
   const stableOffset = lastStableOffset(log.producers, log.highWatermark)
   const cleanCount = indexForOffset(log, log.cleanOffset)
-  if (indexForOffset(log, stableOffset) >= Math.max(1, 2 * cleanCount)) log.cleanOffset = stableOffset
+  if (indexForOffset(log, stableOffset) >= Math.max(1, 2 * cleanCount))
+    log.cleanOffset = stableOffset
   else if (log.deleteHorizon === null || now < log.deleteHorizon) return false
   const end = indexForOffset(log, log.cleanOffset)
   const mustRetain = createMustRetainCheck(log.entries, end)
@@ -48,7 +49,8 @@ export function compact(log: PartitionLog, now: Micros, horizon: Micros): boolea
   for (let index = end - 1; index >= 0; index--) {
     const entry = log.entries[index]!
     const { kind, key, value, deleteHorizon = horizon } = entry
-    const isLatest = kind === 'data' && !isAborted(log.producers, entry) && (key === null || !keys.has(key))
+    const isLatest =
+      kind === 'data' && !isAborted(log.producers, entry) && (key === null || !keys.has(key))
     const isNeeded = mustRetain(index)
     if (isLatest) keys.add(key)
     if (kind === 'commit' || kind === 'abort' || (isLatest && value !== null)) retained.push(entry)

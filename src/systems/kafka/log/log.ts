@@ -115,7 +115,10 @@ export function lastEpoch({ epochs }: Log): number {
   return epochs.length === 0 ? -1 : epochs[epochs.length - 1]!.epoch
 }
 
-export const endPosition = (log: Log): Position => ({ epoch: lastEpoch(log), offset: log.endOffset })
+export const endPosition = (log: Log): Position => ({
+  epoch: lastEpoch(log),
+  offset: log.endOffset,
+})
 
 /** Removes all entries from `offset` on, and the epochs that become empty. */
 export function truncate(log: Log, offset: number): void {

@@ -50,7 +50,11 @@ export function createPartitionLog(
   }
 }
 
-export function appendAll(log: PartitionLog, entries: readonly Entry[], shouldFlush: boolean): void {
+export function appendAll(
+  log: PartitionLog,
+  entries: readonly Entry[],
+  shouldFlush: boolean,
+): void {
   for (const entry of entries) {
     append(log, entry)
     trackProducer(log.producers, entry)

@@ -71,7 +71,8 @@ export function trackProducer(
 }
 
 /** Sequence numbers wrap from 2³¹ − 1 to 0. */
-export const sequenceAfter = (sequence: number, count: number): number => (sequence + count) % 0x8000_0000
+export const sequenceAfter = (sequence: number, count: number): number =>
+  (sequence + count) % 0x8000_0000
 
 /**
  * Checks a batch's epoch and sequence number. Returns `next` if it can be appended, the base offset
@@ -96,7 +97,10 @@ export function admission(
 /** Drops the leading transactions whose markers are committed. */
 export function dropStableTransactions({ unstable }: Producers, highWatermark: number): void {
   let stable = 0
-  while (stable < unstable.length && (unstable[stable]!.markerOffset ?? highWatermark) < highWatermark)
+  while (
+    stable < unstable.length &&
+    (unstable[stable]!.markerOffset ?? highWatermark) < highWatermark
+  )
     stable++
   if (stable > 0) unstable.splice(0, stable)
 }
@@ -107,5 +111,8 @@ export function lastStableOffset({ unstable }: Producers, highWatermark: number)
 }
 
 export function isAborted({ aborted }: Producers, { stamp }: Entry): boolean {
-  return stamp?.isTransactional === true && aborted[`${stamp.producerId} ${stamp.producerEpoch}`] === true
+  return (
+    stamp?.isTransactional === true &&
+    aborted[`${stamp.producerId} ${stamp.producerEpoch}`] === true
+  )
 }

@@ -28,20 +28,20 @@ export class CommitTracker {
   readonly metadata: Entry[] = []
   readonly groups = new Map<string, GroupRecord>()
   /** By partition and offset: the first entry seen below a leader's watermark. */
-  readonly #committed = new Map<string, Entry[]>()
+  private readonly committedLogs = new Map<string, Entry[]>()
   /**
    * By node: its state and visit count at the last observation, and the partitions that had
    * changed.
    */
-  readonly #seen: { state: unknown; count: number; partitions: readonly string[] }[]
+  private readonly seen: { state: unknown; count: number; partitions: readonly string[] }[]
 
   constructor(nodes: WatchedNodes) {
     this.brokers = new Map(filterByKind(nodes, kafkaBroker).map((node) => [node.id, node]))
-    this.#seen = nodes.map(() => ({ state: null, count: 0, partitions: emptyList }))
+    this.seen = nodes.map(() => ({ state: null, count: 0, partitions: emptyList }))
   }
 
   committed(partition: string): readonly Entry[] {
-    return this.#committed.get(partition) ?? emptyList
+    return this.committedLogs.get(partition) ?? emptyList
   }
 
   /**
@@ -49,13 +49,13 @@ export class CommitTracker {
    * array until something changes again.
    */
   observe({ kind, index, state }: WatchedNodes[number]): readonly string[] {
-    const seen = this.#seen[index]!
+    const seen = this.seen[index]!
     if (kind === kafkaController.kind) {
       const { log, highWatermark } = state as KafkaController
       if (highWatermark > this.metadata.length)
         seen.partitions = log.entries
           .slice(this.metadata.length, highWatermark)
-          .flatMap((entry) => this.#commitMetadata(entry))
+          .flatMap((entry) => this.commitMetadata(entry))
     } else if (kind === kafkaBroker.kind) {
       const broker = state as KafkaBroker
       const visits = seen.state === state ? broker.visits - seen.count : -1
@@ -63,22 +63,22 @@ export class CommitTracker {
       seen.state = state
       seen.count = broker.visits
       seen.partitions = visits === 1 ? [broker.visited] : Object.keys(this.image.partitions)
-      for (const partition of seen.partitions) this.#commitRecords(broker, partition)
+      for (const partition of seen.partitions) this.commitRecords(broker, partition)
     }
     return seen.partitions
   }
 
-  #commitMetadata(entry: Entry): string[] {
+  private commitMetadata(entry: Entry): string[] {
     this.metadata.push(entry)
     return Object.keys(applyEntry(this.image, entry).partitions)
   }
 
-  #commitRecords({ logs, replicas }: KafkaBroker, partition: string): void {
+  private commitRecords({ logs, replicas }: KafkaBroker, partition: string): void {
     if (replicas[partition]?.role.type !== 'leader') return
     const log = logs[partition]!
-    const committed = this.#committed.get(partition) ?? []
+    const committed = this.committedLogs.get(partition) ?? []
     if (log.highWatermark <= committed.length) return
-    this.#committed.set(partition, committed)
+    this.committedLogs.set(partition, committed)
     for (const entry of read(log, committed.length, log.highWatermark, log.highWatermark)) {
       committed[entry.offset] = entry
       if (isInternal(partition) && entry.key?.startsWith('group '))
@@ -128,11 +128,14 @@ export function commitProperty(
           const node = nodes[index]!
           const partitions = tracker.observe(node)
           if (checkPartition === undefined)
-            return checkNode !== undefined && kinds.includes(node.kind) ? toViolation(checkNode(node)) : null
+            return checkNode !== undefined && kinds.includes(node.kind)
+              ? toViolation(checkNode(node))
+              : null
           if (partitions === lastChecked[index]) return null
           lastChecked[index] = partitions
           let message: string | null = null
-          for (const partition of partitions) message ??= toViolation(checkPartition(partition, node))
+          for (const partition of partitions)
+            message ??= toViolation(checkPartition(partition, node))
           return message
         },
         ended: () => toViolation(end?.() ?? null),

@@ -11,18 +11,22 @@ import { commitProperty, formatEntry } from './commit-tracker.ts'
 const consumerKinds = [kafkaConsumer, kafkaProcessor]
 
 /** Consumers read only committed records. */
-export const readConsistency: Property = commitProperty('read consistency', consumerKinds, (commits) => ({
-  node({ id, state }) {
-    const { positions, lastRead } = state as Member
-    const position = positions[lastRead]
-    if (!position || position.epoch < 0) return null
-    const committed = commits.committed(lastRead)[position.offset - 1]
-    return (
-      committed?.epoch === position.epoch ||
-      `${id} has read offset ${position.offset - 1} of ${lastRead} from epoch ${position.epoch}, where ${committed ? formatEntry(committed) : 'nothing'} is committed`
-    )
-  },
-}))
+export const readConsistency: Property = commitProperty(
+  'read consistency',
+  consumerKinds,
+  (commits) => ({
+    node({ id, state }) {
+      const { positions, lastRead } = state as Member
+      const position = positions[lastRead]
+      if (!position || position.epoch < 0) return null
+      const committed = commits.committed(lastRead)[position.offset - 1]
+      return (
+        committed?.epoch === position.epoch ||
+        `${id} has read offset ${position.offset - 1} of ${lastRead} from epoch ${position.epoch}, where ${committed ? formatEntry(committed) : 'nothing'} is committed`
+      )
+    },
+  }),
+)
 
 /**
  * No two members of a group own the same partition. An expelled consumer may not know yet, and does
@@ -35,7 +39,8 @@ export const oneOwnerForEachPartition: Property = commitProperty(
     const owners = new Map<string, NodeView>()
     const claims: unknown[] = []
     const isMember = ({ membership }: Member) =>
-      membership !== null && membership.memberId in (commits.groups.get(membership.group)?.assignment ?? {})
+      membership !== null &&
+      membership.memberId in (commits.groups.get(membership.group)?.assignment ?? {})
     return {
       node(node) {
         const member = node.state as Member

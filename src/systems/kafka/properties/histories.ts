@@ -1,16 +1,22 @@
+import {
+  createHistoryProperty,
+  type HistoryCheckResult,
+} from '../../../checkers/history-property.ts'
 import { toIdentity } from '../../../checkers/isolation/transaction.ts'
 import {
   type ObservedRecord,
   parseLogOperations,
   type SendOrPoll,
 } from '../../../checkers/logs/operations.ts'
-import { createHistoryProperty, type HistoryCheckResult } from '../../../checkers/history-property.ts'
 import type { Property } from '../../../checkers/property.ts'
 import * as is from '../../../options/checks.ts'
 import type { KafkaPipeline } from '../clients/processor.ts'
 import { topicName } from '../partitions.ts'
 
-const invalid = (message: string): HistoryCheckResult => ({ verdict: 'invalid', messages: [message] })
+const invalid = (message: string): HistoryCheckResult => ({
+  verdict: 'invalid',
+  messages: [message],
+})
 
 const validIf = (wasExercised: boolean): HistoryCheckResult => ({
   verdict: wasExercised ? 'valid' : 'unknown',
@@ -44,39 +50,42 @@ export const producerOrder: Property = createHistoryProperty('order of a produce
  * so no consumer reads a later record and misses them. Assumes `read_committed` consumers that read
  * uncleaned logs from the start.
  */
-export const atomicTransactions: Property = createHistoryProperty('atomic transactions', (history) => {
-  const operations = parseLogOperations(history)
-  const firstRead = new Map<string, number>()
-  for (const [index, { polls }] of operations.entries())
-    for (const received of polls.flat())
-      if (!firstRead.has(describeRecord(received))) firstRead.set(describeRecord(received), index)
-  const sendCounts = new Map<string, number>()
-  for (const { sends } of operations)
-    for (const sent of sends)
-      sendCounts.set(describeRecord(sent), (sendCounts.get(describeRecord(sent)) ?? 0) + 1)
-  // If a value was resent after an abort, it is unknown which send was read.
-  const isUniquelyRead = (sent: ObservedRecord) =>
-    sendCounts.get(describeRecord(sent)) === 1 && firstRead.has(describeRecord(sent))
-  const readUpTo = new Map<string, number>()
-  for (const [index, { sends }] of operations.entries())
-    for (const sent of sends) if (isUniquelyRead(sent)) readUpTo.set(sent.log, index)
-  let wasExercised = false
-  for (const [index, { sends }] of operations.entries()) {
-    const received = sends.length > 1 ? sends.find(isUniquelyRead) : undefined
-    if (received === undefined) continue
-    wasExercised = true
-    const missed = sends.find(
-      (sent) =>
-        !firstRead.has(describeRecord(sent)) &&
-        (readUpTo.get(sent.log) ?? -1) > firstRead.get(describeRecord(received))!,
-    )
-    if (missed !== undefined)
-      return invalid(
-        `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} passed over.`,
+export const atomicTransactions: Property = createHistoryProperty(
+  'atomic transactions',
+  (history) => {
+    const operations = parseLogOperations(history)
+    const firstRead = new Map<string, number>()
+    for (const [index, { polls }] of operations.entries())
+      for (const received of polls.flat())
+        if (!firstRead.has(describeRecord(received))) firstRead.set(describeRecord(received), index)
+    const sendCounts = new Map<string, number>()
+    for (const { sends } of operations)
+      for (const sent of sends)
+        sendCounts.set(describeRecord(sent), (sendCounts.get(describeRecord(sent)) ?? 0) + 1)
+    // If a value was resent after an abort, it is unknown which send was read.
+    const isUniquelyRead = (sent: ObservedRecord) =>
+      sendCounts.get(describeRecord(sent)) === 1 && firstRead.has(describeRecord(sent))
+    const readUpTo = new Map<string, number>()
+    for (const [index, { sends }] of operations.entries())
+      for (const sent of sends) if (isUniquelyRead(sent)) readUpTo.set(sent.log, index)
+    let wasExercised = false
+    for (const [index, { sends }] of operations.entries()) {
+      const received = sends.length > 1 ? sends.find(isUniquelyRead) : undefined
+      if (received === undefined) continue
+      wasExercised = true
+      const missed = sends.find(
+        (sent) =>
+          !firstRead.has(describeRecord(sent)) &&
+          (readUpTo.get(sent.log) ?? -1) > firstRead.get(describeRecord(received))!,
       )
-  }
-  return validIf(wasExercised)
-})
+      if (missed !== undefined)
+        return invalid(
+          `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} passed over.`,
+        )
+    }
+    return validIf(wasExercised)
+  },
+)
 
 const checkPipeline = is.options<KafkaPipeline>(
   { from: is.name(), to: is.name(), transform: is.callback() },
@@ -92,7 +101,8 @@ export function exactlyOnce(pipeline: KafkaPipeline): Property {
   return createHistoryProperty('exactly once', (history, isCutShort) => {
     const results = new Map<unknown, { min: number; most: number; locations: Set<string> }>()
     const getTally = (value: unknown) =>
-      results.get(value) ?? results.set(value, { min: 0, most: 0, locations: new Set() }).get(value)!
+      results.get(value) ??
+      results.set(value, { min: 0, most: 0, locations: new Set() }).get(value)!
     for (const [index, { sends, polls }] of parseLogOperations(history).entries()) {
       for (const { log, value, offset } of polls.flat())
         if (topicName(log) === to) getTally(value).locations.add(`${offset} of ${log}`)

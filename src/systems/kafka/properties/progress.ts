@@ -30,7 +30,9 @@ export const everySendReturns: Property = eventually(
 export const everyTransactionEnds: Property = eventually(
   'every transaction ends',
   kafkaTransactionalProducer,
-  each(({ isThrough, begun }, { id }) => isThrough || `${id} has not got beyond transaction ${begun}`),
+  each(
+    ({ isThrough, begun }, { id }) => isThrough || `${id} has not got beyond transaction ${begun}`,
+  ),
 )
 
 /**
@@ -56,7 +58,8 @@ export const partitionsRecover: Property = atEndOfRun('partitions recover', (nod
   const partitions = Object.entries(latest?.image.partitions ?? {})
   for (const [partition, { leader, isr, replicas, reassignment }] of partitions) {
     if (leader === null) return `${partition} has no leader`
-    if (reassignment !== null) return `${partition} is still on its way to ${reassignment.target.join(', ')}`
+    if (reassignment !== null)
+      return `${partition} is still on its way to ${reassignment.target.join(', ')}`
     const behind = replicas.find(
       (broker) => !isr.includes(broker) || brokers.get(broker)!.replicas[partition] === undefined,
     )

@@ -18,22 +18,27 @@ function findElectedLeader({ image, brokers }: CommitTracker, partition: string)
   if (!decided?.leader) return null
   const { replicas, logs } = brokers.get(decided.leader)!.state
   const replica = replicas[partition]
-  if (replica?.role.type !== 'leader' || replica.metadata.leaderEpoch !== decided.leaderEpoch) return null
+  if (replica?.role.type !== 'leader' || replica.metadata.leaderEpoch !== decided.leaderEpoch)
+    return null
   return { decided, role: replica.role, log: logs[partition] }
 }
 
 /** The leader of a partition has every committed record. */
-export const leaderCompleteness: Property = commitProperty('leader completeness', [], (commits) => ({
-  partition(partition) {
-    const last = commits.committed(partition).at(-1)
-    const leader = findElectedLeader(commits, partition)
-    if (last === undefined || leader === null) return null
-    return (
-      containsEntry(leader.log, last) ||
-      `${leader.decided.leader} leads ${partition} in epoch ${leader.decided.leaderEpoch} without the committed ${formatEntry(last)}`
-    )
-  },
-}))
+export const leaderCompleteness: Property = commitProperty(
+  'leader completeness',
+  [],
+  (commits) => ({
+    partition(partition) {
+      const last = commits.committed(partition).at(-1)
+      const leader = findElectedLeader(commits, partition)
+      if (last === undefined || leader === null) return null
+      return (
+        containsEntry(leader.log, last) ||
+        `${leader.decided.leader} leads ${partition} in epoch ${leader.decided.leaderEpoch} without the committed ${formatEntry(last)}`
+      )
+    },
+  }),
+)
 
 /**
  * Every electable replica (ISR or ELR) has every committed record, unless it has crashed since it
@@ -180,22 +185,27 @@ export const kafkaSafety: readonly Property[] = [
  * A leader counts only records that the follower has, unless the follower has restarted or moved on
  * to a later leader epoch since.
  */
-export const fetchOffsetsAreTrue: Property = commitProperty('fetch offsets are true', [], ({ brokers }) => ({
-  partition(partition, { id }) {
-    const leader = brokers.get(id)?.state
-    const replica = leader?.replicas[partition]
-    if (leader === undefined || replica?.role.type !== 'leader') return null
-    for (const [name, progress] of Object.entries(replica.role.followers)) {
-      const { brokerEpoch, replicas, logs } = brokers.get(name)!.state
-      const leaderEpoch = replicas[partition]?.metadata.leaderEpoch ?? Number.POSITIVE_INFINITY
-      if (brokerEpoch !== progress.id.brokerEpoch || leaderEpoch > replica.metadata.leaderEpoch) continue
-      const [last] = read(leader.logs[partition]!, progress.endOffset - 1, progress.endOffset, 1)
-      if (last !== undefined && !containsEntry(logs[partition], last))
-        return `${id} counts ${formatEntry(last)} of ${partition} for ${name}, which lacks it`
-    }
-    return true
-  },
-}))
+export const fetchOffsetsAreTrue: Property = commitProperty(
+  'fetch offsets are true',
+  [],
+  ({ brokers }) => ({
+    partition(partition, { id }) {
+      const leader = brokers.get(id)?.state
+      const replica = leader?.replicas[partition]
+      if (leader === undefined || replica?.role.type !== 'leader') return null
+      for (const [name, progress] of Object.entries(replica.role.followers)) {
+        const { brokerEpoch, replicas, logs } = brokers.get(name)!.state
+        const leaderEpoch = replicas[partition]?.metadata.leaderEpoch ?? Number.POSITIVE_INFINITY
+        if (brokerEpoch !== progress.id.brokerEpoch || leaderEpoch > replica.metadata.leaderEpoch)
+          continue
+        const [last] = read(leader.logs[partition]!, progress.endOffset - 1, progress.endOffset, 1)
+        if (last !== undefined && !containsEntry(logs[partition], last))
+          return `${id} counts ${formatEntry(last)} of ${partition} for ${name}, which lacks it`
+      }
+      return true
+    },
+  }),
+)
 
 /** The invariants of replication: `kafkaSafety`, and one that fails before a wrong commit. */
 export const kafkaInvariants: readonly Property[] = [...kafkaSafety, fetchOffsetsAreTrue]

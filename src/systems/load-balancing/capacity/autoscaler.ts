@@ -149,7 +149,8 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = withParsed
       scaled(state, { version, awaited }, ctx) {
         if (version !== state.version) return
         state.awaited[ctx.from] = awaited
-        if (state.balancers.every((balancer) => balancer in state.awaited)) removeDrained(state, ctx)
+        if (state.balancers.every((balancer) => balancer in state.awaited))
+          removeDrained(state, ctx)
       },
     },
     timeout: {
@@ -174,9 +175,16 @@ function decide(state: Autoscaler, ctx: Ctx): void {
   const reported = serving.flatMap((server) => state.utilisations[server] ?? [])
   const unknown = { silent: serving.length - reported.length, starting: starting.length }
   const recommended = Math.max(options.min, recommendSize(reported, unknown, options))
-  const keptCount = options.rules.sizeToKeep(recordRecommendation(state, recommended, ctx), recommended)
-  for (const server of starting) if (server in state.utilisations) setPhase(state, server, 'serving')
-  for (const server of listServers(state, 'spare').slice(0, Math.max(0, recommended - state.size))) {
+  const keptCount = options.rules.sizeToKeep(
+    recordRecommendation(state, recommended, ctx),
+    recommended,
+  )
+  for (const server of starting)
+    if (server in state.utilisations) setPhase(state, server, 'serving')
+  for (const server of listServers(state, 'spare').slice(
+    0,
+    Math.max(0, recommended - state.size),
+  )) {
     state.fleet[server] = 'starting'
     state.size++
     ctx.addNode(server, options.startUp)
@@ -203,7 +211,11 @@ function decide(state: Autoscaler, ctx: Ctx): void {
 }
 
 /** Adds a recommendation to the window and returns the window's maximum. */
-function recordRecommendation(state: Autoscaler, size: number, { steadyNow, options }: Ctx): number {
+function recordRecommendation(
+  state: Autoscaler,
+  size: number,
+  { steadyNow, options }: Ctx,
+): number {
   const higher = state.recommendations.filter(
     (earlier) => earlier.size > size && steadyNow - earlier.at < options.stabilisation,
   )

@@ -31,7 +31,10 @@ const parseOptions = is.settings({
 function resolvePredictionOptions(options: PredictionOptions) {
   const { of, ...settings } = parseOptions(options, 'prediction')
   const length = of.utilisation < 1 ? 999 : 0
-  return { ...settings, quantiles: Array.from({ length }, (_, index) => of.percentile((index + 1) / 10)) }
+  return {
+    ...settings,
+    quantiles: Array.from({ length }, (_, index) => of.percentile((index + 1) / 10)),
+  }
 }
 
 /**
@@ -39,15 +42,19 @@ function resolvePredictionOptions(options: PredictionOptions) {
  * and sweeps show them beside the simulated ones. Records nothing for an unstable queue.
  */
 export const prediction: NodeFactory<object, PredictionOptions> = withParsedOptions(
-  defineNode<object, AnyMessage, ReturnType<typeof resolvePredictionOptions>, 'predict'>('prediction', {
-    client: true,
-    initial: () => ({}),
-    boot: (_state, ctx) => ctx.after(ctx.options.at, 'predict'),
-    timeout: {
-      predict(_state, ctx) {
-        for (const latency of ctx.options.quantiles) ctx.measure(ctx.options.measure, latency, 'µs')
+  defineNode<object, AnyMessage, ReturnType<typeof resolvePredictionOptions>, 'predict'>(
+    'prediction',
+    {
+      client: true,
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.after(ctx.options.at, 'predict'),
+      timeout: {
+        predict(_state, ctx) {
+          for (const latency of ctx.options.quantiles)
+            ctx.measure(ctx.options.measure, latency, 'µs')
+        },
       },
     },
-  }),
+  ),
   resolvePredictionOptions,
 )

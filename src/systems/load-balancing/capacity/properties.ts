@@ -17,7 +17,8 @@ export function sizeStaysWithin(min: number, max: number): Property {
     'the size stays within bounds',
     autoscaler,
     each(
-      ({ size }, { id }) => (size >= min && size <= max) || `${id} has ${size} servers, not ${min} to ${max}`,
+      ({ size }, { id }) =>
+        (size >= min && size <= max) || `${id} has ${size} servers, not ${min} to ${max}`,
     ),
   )
 }
@@ -64,9 +65,13 @@ export const onlyDrainedServersGo: Property = createMemoryProperty<Record<NodeId
         for (const { id: balancerId, state } of filterByKind(nodes, balancer).filter((node) =>
           balancerIds.has(node.id),
         )) {
-          const used = [...state.servers, ...Object.values(state.attempts).map(({ server }) => server!)]
+          const used = [
+            ...state.servers,
+            ...Object.values(state.attempts).map(({ server }) => server!),
+          ]
           const removed = used.find((server) => fleet[server] === 'spare')
-          if (removed !== undefined) return `${id} removed ${removed}, which ${balancerId} still uses`
+          if (removed !== undefined)
+            return `${id} removed ${removed}, which ${balancerId} still uses`
         }
         return true
       },

@@ -59,7 +59,10 @@ export function erlangC(servers: number, load: number): number {
 
 /** M/M/c: exponential service times and one queue shared by `servers` (default 1). */
 export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium {
-  const { work, servers } = is.settings({ ...demandValidators, servers: is.integer(1) })(queue, 'mmc')
+  const { work, servers } = is.settings({ ...demandValidators, servers: is.integer(1) })(
+    queue,
+    'mmc',
+  )
   const load = getOfferedLoad(queue)
   const spare = servers - load
   const waits = erlangC(servers, load)
@@ -83,7 +86,9 @@ export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium 
 function getTailProbability(time: number, waits: number, spare: number): number {
   const working = decay(time)
   const both =
-    Math.abs(spare - 1) < 1e-7 ? (1 + time) * working : (spare * working - decay(spare * time)) / (spare - 1)
+    Math.abs(spare - 1) < 1e-7
+      ? (1 + time) * working
+      : (spare * working - decay(spare * time)) / (spare - 1)
   return (1 - waits) * working + waits * both
 }
 
@@ -103,10 +108,10 @@ function findSmallestAbove(floor: number, isEnough: (value: number) => boolean):
  * (Pollaczek–Khinchine).
  */
 export function mg1Mean(queue: Demand & { readonly deviation: number }): number {
-  const { work, deviation } = is.settings({ ...demandValidators, deviation: is.number(undefined, 0) })(
-    queue,
-    'mg1Mean',
-  )
+  const { work, deviation } = is.settings({
+    ...demandValidators,
+    deviation: is.number(undefined, 0),
+  })(queue, 'mg1Mean')
   const load = getOfferedLoad(queue)
   return load < 1
     ? work + (load * (work + (deviation * deviation) / work)) / (2 * (1 - load))
@@ -134,7 +139,9 @@ export function twoChoicesMean(queues: Demand & { readonly servers: number }): n
  * The fewest M/M/c servers that keep the latency at `percentile` under `below` µs.
  * @throws UsageError if the service time alone exceeds that.
  */
-export function serversFor(goal: Demand & { readonly percentile: number; readonly below: Micros }): number {
+export function serversFor(
+  goal: Demand & { readonly percentile: number; readonly below: Micros },
+): number {
   const { rate, work, percentile, below } = is.settings({
     ...demandValidators,
     percentile: validatePercentile,

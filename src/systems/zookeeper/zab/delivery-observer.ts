@@ -22,7 +22,12 @@ interface Delivery {
 export function deliveryProperty<Memory extends object>(
   name: string,
   memory: () => Memory,
-  onDelivery: (memory: Memory, delivery: Delivery, server: ZabServer, node: NodeView<ZabServer>) => Answer,
+  onDelivery: (
+    memory: Memory,
+    delivery: Delivery,
+    server: ZabServer,
+    node: NodeView<ZabServer>,
+  ) => Answer,
   onChange: (memory: Memory, server: ZabServer, node: NodeView<ZabServer>) => Answer = () => true,
 ): Property {
   return alwaysWithMemory(
@@ -35,9 +40,11 @@ export function deliveryProperty<Memory extends object>(
       delivered[node.index] = lastCommitted
       for (let position = deliveredBefore; position < lastCommitted; position++) {
         const transaction = transactionAt(server, position) ?? first[position]
-        if (transaction === undefined) return `${node.id} has a snapshot of what nobody has delivered`
+        if (transaction === undefined)
+          return `${node.id} has a snapshot of what nobody has delivered`
         first[position] ??= transaction
-        const previous = position === 0 ? null : (transactionAt(server, position - 1) ?? first[position - 1]!)
+        const previous =
+          position === 0 ? null : (transactionAt(server, position - 1) ?? first[position - 1]!)
         const result = onDelivery(own, { transaction, previous, place: position }, server, node)
         if (result !== true) return result
       }

@@ -1,11 +1,21 @@
 import { type Ctx, isQuorum } from './context.ts'
 import { follow } from './following.ts'
 import { lead } from './leading.ts'
-import { broadcastVote, checkVoteQuorum, countVotesFor, createNotification, ownVote } from './looking.ts'
+import {
+  broadcastVote,
+  checkVoteQuorum,
+  countVotesFor,
+  createNotification,
+  ownVote,
+} from './looking.ts'
 import type { Messages, Notification, Vote } from './messages.ts'
 import type { Looking, ZabServer } from './state.ts'
 
-export function handleNotification(server: ZabServer, message: Messages['notification'], ctx: Ctx): void {
+export function handleNotification(
+  server: ZabServer,
+  message: Messages['notification'],
+  ctx: Ctx,
+): void {
   const { role } = server
   const { vote, electionEpoch, state } = message
   if (role.type !== 'looking') {
@@ -37,7 +47,9 @@ export function handleNotification(server: ZabServer, message: Messages['notific
 /** The more recent history wins; ties go to the node that comes later in the node list. */
 function isBetter(vote: Vote, other: Vote, { options: { rules }, nodes }: Ctx): boolean {
   if (rules.isMoreRecent(vote, other)) return true
-  return !rules.isMoreRecent(other, vote) && nodes.indexOf(vote.leader) > nodes.indexOf(other.leader)
+  return (
+    !rules.isMoreRecent(other, vote) && nodes.indexOf(vote.leader) > nodes.indexOf(other.leader)
+  )
 }
 
 /** Ends the election after no better vote has arrived for `finalizeWait`. */

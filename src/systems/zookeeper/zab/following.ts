@@ -23,7 +23,8 @@ export function asFollower<Message>(
 ): (server: ZabServer, message: Message, ctx: Ctx) => void {
   return (server, message, ctx) => {
     const { role } = server
-    if (role.type === 'following' && role.connection === ctx.connection) handler(server, role, message, ctx)
+    if (role.type === 'following' && role.connection === ctx.connection)
+      handler(server, role, message, ctx)
   }
 }
 
@@ -90,7 +91,12 @@ export function handleDiff(
   if (rules.logsAtOnce()) appendUnlogged(server, role)
 }
 
-function writeLater(server: ZabServer, transaction: Transaction, leader: Connection | null, ctx: Ctx): void {
+function writeLater(
+  server: ZabServer,
+  transaction: Transaction,
+  leader: Connection | null,
+  ctx: Ctx,
+): void {
   if (server.unwritten.length === 0) ctx.after([ms(1), ms(500)], 'write')
   server.unwritten.push({ transaction, leader })
 }

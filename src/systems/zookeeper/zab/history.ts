@@ -68,5 +68,7 @@ export function lastLoggedZxid(log: Log): Zxid {
 
 /** The number of transactions up to and including `zxid`, but at least the purged length. */
 export function lengthUpTo({ purged, history }: Log, zxid: Zxid): number {
-  return purged.length + history.findLastIndex((transaction) => !isAfter(transaction.zxid, zxid)) + 1
+  return (
+    purged.length + history.findLastIndex((transaction) => !isAfter(transaction.zxid, zxid)) + 1
+  )
 }

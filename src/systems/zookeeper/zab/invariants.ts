@@ -12,24 +12,34 @@ export const epochPromisesAreKept: Property = alwaysStep(
   ({ acceptedEpoch }) => acceptedEpoch,
   (before, after, { id, state: { currentEpoch } }) => {
     if (after < before) return `${id} had promised epoch ${before}, and is back at ${after}`
-    return currentEpoch <= after || `${id} is in epoch ${currentEpoch}, but has promised only ${after}`
+    return (
+      currentEpoch <= after || `${id} is in epoch ${currentEpoch}, but has promised only ${after}`
+    )
   },
 )
 
 /** A leader counts only transactions that are in the follower's history. */
-export const acknowledgedIsLogged: Property = always('acknowledged is logged', zab, (_servers, nodes) => {
-  for (const { id, state: leader } of nodes) {
-    if (leader.role.type !== 'leading') continue
-    for (const { node, acknowledged } of leader.role.learners) {
-      const follower = nodes.find((other) => other.id === node)?.state
-      // The leader of a later epoch may truncate the follower's history.
-      if (acknowledged === null || follower?.acceptedEpoch !== leader.currentEpoch) continue
-      if (logLength(follower) < acknowledged)
-        return `${id} counts ${acknowledged} transactions for ${node}, which has logged ${logLength(follower)}`
+export const acknowledgedIsLogged: Property = always(
+  'acknowledged is logged',
+  zab,
+  (_servers, nodes) => {
+    for (const { id, state: leader } of nodes) {
+      if (leader.role.type !== 'leading') continue
+      for (const { node, acknowledged } of leader.role.learners) {
+        const follower = nodes.find((other) => other.id === node)?.state
+        // The leader of a later epoch may truncate the follower's history.
+        if (acknowledged === null || follower?.acceptedEpoch !== leader.currentEpoch) continue
+        if (logLength(follower) < acknowledged)
+          return `${id} counts ${acknowledged} transactions for ${node}, which has logged ${logLength(follower)}`
+      }
     }
-  }
-  return true
-})
+    return true
+  },
+)
 
 /** The invariants of Zab: `zabSafety`, and two that fail before anything wrong is delivered. */
-export const zabInvariants: readonly Property[] = [...zabSafety, epochPromisesAreKept, acknowledgedIsLogged]
+export const zabInvariants: readonly Property[] = [
+  ...zabSafety,
+  epochPromisesAreKept,
+  acknowledgedIsLogged,
+]

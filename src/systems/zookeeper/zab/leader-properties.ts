@@ -1,8 +1,8 @@
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { isSameZxid, logLength, type Zxid, zxidAt } from './history.ts'
 import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
+import { isSameZxid, logLength, type Zxid, zxidAt } from './history.ts'
 import type { ZabServer } from './state.ts'
 import { zab } from './zab.ts'
 
@@ -25,7 +25,9 @@ function extendHistory({ from, zxids }: LeaderHistory, server: ZabServer, length
  * Purged entries count as matching: they were delivered, and the delivery properties check them.
  */
 function hasZxidAt({ from, zxids }: LeaderHistory, position: number, zxid: Zxid): boolean {
-  return position < from || (position - from < zxids.length && isSameZxid(zxids[position - from]!, zxid))
+  return (
+    position < from || (position - from < zxids.length && isSameZxid(zxids[position - from]!, zxid))
+  )
 }
 
 interface DeliveryRecord {
@@ -106,7 +108,10 @@ export const leaderLogCompleteness: Property = leadersHaveDelivered(
   logLength,
 )
 
-/** Process consistency: the history of a follower that has had NEWLEADER is a prefix of its leader's. */
+/**
+ * Process consistency: the history of a follower that has had NEWLEADER is a prefix of its
+ * leader's.
+ */
 export const processConsistency: Property = alwaysWithMemory(
   'process consistency',
   zab,
@@ -119,7 +124,9 @@ export const processConsistency: Property = alwaysWithMemory(
       extendHistory(leaders[currentEpoch], server, length)
     }
     const leader =
-      role.type === 'following' && currentEpoch === acceptedEpoch ? leaders[currentEpoch] : undefined
+      role.type === 'following' && currentEpoch === acceptedEpoch
+        ? leaders[currentEpoch]
+        : undefined
     const from = Math.max(compared[index] ?? 0, purged.length)
     compared[index] = leader === undefined ? 0 : length
     if (leader === undefined) return true
@@ -147,9 +154,15 @@ export const monotonicRead: Property = alwaysWithMemory(
     if (lastCommitted < from + zxids.length)
       return `${id} shows ${lastCommitted} of the ${from + zxids.length} transactions that ${previousLeader} has shown`
     const isNew = currentEpoch > memory.epoch
-    if (isNew) Object.assign(memory, { epoch: currentEpoch, shown: createLeaderHistory(id, server) })
+    if (isNew)
+      Object.assign(memory, { epoch: currentEpoch, shown: createLeaderHistory(id, server) })
     extendHistory(memory.shown, server, lastCommitted)
-    const gone = isNew ? zxids.find((zxid, index) => !hasZxidAt(memory.shown, from + index, zxid)) : undefined
-    return gone === undefined || `${id} does not show ${formatZxid(gone)}, which ${previousLeader} has shown`
+    const gone = isNew
+      ? zxids.find((zxid, index) => !hasZxidAt(memory.shown, from + index, zxid))
+      : undefined
+    return (
+      gone === undefined ||
+      `${id} does not show ${formatZxid(gone)}, which ${previousLeader} has shown`
+    )
   },
 )

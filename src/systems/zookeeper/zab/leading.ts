@@ -15,7 +15,12 @@ import type { Messages, Vote } from './messages.ts'
 import type { FollowerInfo, Leading, Learner, ZabServer } from './state.ts'
 
 /** Starts leading. A majority must synchronize within `initLimit` ticks. */
-export function lead(server: ZabServer, vote: Vote, early: readonly FollowerInfo[], ctx: Ctx): void {
+export function lead(
+  server: ZabServer,
+  vote: Vote,
+  early: readonly FollowerInfo[],
+  ctx: Ctx,
+): void {
   const { tick, initLimit } = ctx.options
   const role: Leading = {
     type: 'leading',
@@ -52,7 +57,11 @@ export function stepDown(server: ZabServer, { learners, waiting }: Leading, ctx:
 }
 
 /** Handles a request to follow this server, which may still be looking. */
-export function handleCEpoch(server: ZabServer, { acceptedEpoch }: Messages['cEpoch'], ctx: Ctx): void {
+export function handleCEpoch(
+  server: ZabServer,
+  { acceptedEpoch }: Messages['cEpoch'],
+  ctx: Ctx,
+): void {
   const { role } = server
   const hello = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
   if (role.type === 'following') ctx.close(ctx.connection)
@@ -73,7 +82,8 @@ export function handleCEpoch(server: ZabServer, { acceptedEpoch }: Messages['cEp
 function addLearner(server: ZabServer, role: Leading, hello: FollowerInfo, ctx: Ctx): void {
   role.learners = role.learners.filter(({ node }) => node !== hello.node)
   role.learners.push({ ...hello, lastZxid: null, sent: null, acknowledged: null })
-  if (hasEpoch(role, ctx)) ctx.send(hello.connection, { type: 'newEpoch', epoch: server.acceptedEpoch })
+  if (hasEpoch(role, ctx))
+    ctx.send(hello.connection, { type: 'newEpoch', epoch: server.acceptedEpoch })
 }
 
 /** Whether the epoch is chosen. The leader adds its own promise first. */
@@ -102,7 +112,10 @@ export function handleAckEpoch(
   ctx: Ctx,
 ): void {
   if (currentEpoch !== null && role.phase === 'discovery') {
-    const ownSummary = { currentEpoch: server.currentEpoch, lastZxid: ctx.options.rules.lastZxid(server) }
+    const ownSummary = {
+      currentEpoch: server.currentEpoch,
+      lastZxid: ctx.options.rules.lastZxid(server),
+    }
     // Drop a follower with a more recent history: it may have committed transactions that this
     // leader lacks.
     if (ctx.options.rules.isMoreRecent({ currentEpoch, lastZxid }, ownSummary)) {
@@ -126,7 +139,8 @@ function beginEpoch(server: ZabServer, role: Leading, ctx: Ctx): void {
   server.currentEpoch = server.acceptedEpoch
   role.phase = 'synchronization'
   role.initialLength = logLength(server)
-  for (const learner of role.learners) if (learner.lastZxid !== null) synchronize(server, learner, ctx)
+  for (const learner of role.learners)
+    if (learner.lastZxid !== null) synchronize(server, learner, ctx)
   beginBroadcast(server, role, ctx)
 }
 

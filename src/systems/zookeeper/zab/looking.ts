@@ -29,7 +29,11 @@ export function startElection(server: ZabServer, ctx: Ctx): void {
 }
 
 export function ownVote(server: ZabServer, ctx: Ctx): Vote {
-  return { leader: ctx.self, currentEpoch: server.currentEpoch, lastZxid: ctx.options.rules.lastZxid(server) }
+  return {
+    leader: ctx.self,
+    currentEpoch: server.currentEpoch,
+    lastZxid: ctx.options.rules.lastZxid(server),
+  }
 }
 
 export function createNotification({ electionEpoch, role }: ZabServer): Notification {

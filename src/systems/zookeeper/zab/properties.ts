@@ -4,6 +4,7 @@ import type { Property } from '../../../checkers/property.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { isSameEntry } from '../../../problems/replicated-log.ts'
+import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
 import {
   leaderLogCompleteness,
@@ -11,7 +12,6 @@ import {
   primaryIntegrity,
   processConsistency,
 } from './leader-properties.ts'
-import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { zab } from './zab.ts'
 
 /** Leadership: each epoch has at most one established leader. */
@@ -56,7 +56,9 @@ export const integrity: Property = deliveryProperty(
   }),
   ({ broadcast }, { transaction }, server, { id }) => {
     // A leader without followers proposes and delivers in the same step.
-    const known = isEstablished(server, 'broadcast') ? transaction : broadcast[formatZxid(transaction.zxid)]
+    const known = isEstablished(server, 'broadcast')
+      ? transaction
+      : broadcast[formatZxid(transaction.zxid)]
     return (
       (known !== undefined && isSameEntry(known, transaction)) ||
       `${id} delivers ${formatZxid(transaction.zxid)}, which no leader has broadcast`
@@ -66,7 +68,9 @@ export const integrity: Property = deliveryProperty(
     if (!isEstablished(server, 'synchronization')) return true
     const { history, purged, currentEpoch } = server
     const [epoch, length] = lengths[index] ?? [0, 0]
-    for (const transaction of history.slice(epoch === currentEpoch ? Math.max(length - purged.length, 0) : 0))
+    for (const transaction of history.slice(
+      epoch === currentEpoch ? Math.max(length - purged.length, 0) : 0,
+    ))
       broadcast[formatZxid(transaction.zxid)] = transaction
     lengths[index] = [currentEpoch, logLength(server)]
     return true
@@ -97,7 +101,8 @@ export const agreement: Property = deliveryProperty(
     const count = counts[index]! + 1
     counts[index] = count
     const divergent = counts.findIndex(
-      (otherCount, other) => other !== index && (common[pair(other)] ?? 0) < Math.min(otherCount, count),
+      (otherCount, other) =>
+        other !== index && (common[pair(other)] ?? 0) < Math.min(otherCount, count),
     )
     return (
       divergent < 0 ||
@@ -165,7 +170,8 @@ export const committedLogDurability: Property = deliveryProperty(
   ({ committed, kept }, server, { id, index }) => {
     const hasCommittedAt = (position: number) =>
       position < server.purged.length ||
-      (position < logLength(server) && isSameZxid(zxidAt(server, position + 1), committed[position]!))
+      (position < logLength(server) &&
+        isSameZxid(zxidAt(server, position + 1), committed[position]!))
     let length = kept[index] ?? 0
     if (length > 0 && !hasCommittedAt(length - 1))
       return `${id} has dropped ${formatZxid(committed[length - 1]!)}, which was delivered`
@@ -204,7 +210,9 @@ export function everyServerIsSynchronized(options: { readonly within?: Micros } 
       if (leader === undefined) return 'no leader is established'
       const lagging = nodes.filter(
         ({ state: { role, lastCommitted } }) =>
-          role.type === 'looking' || role.phase !== 'broadcast' || lastCommitted < leader.lastCommitted,
+          role.type === 'looking' ||
+          role.phase !== 'broadcast' ||
+          lastCommitted < leader.lastCommitted,
       )
       return lagging.length === 0 || `${lagging.map(({ id }) => id).join(', ')} come late`
     },

@@ -6,7 +6,8 @@ import type { Learner, ZabServer } from './state.ts'
 export const rules = {
   /** Histories are compared by current epoch first and by last zxid second. */
   isMoreRecent: (a: HistorySummary, b: HistorySummary): boolean =>
-    a.currentEpoch > b.currentEpoch || (a.currentEpoch === b.currentEpoch && isAfter(a.lastZxid, b.lastZxid)),
+    a.currentEpoch > b.currentEpoch ||
+    (a.currentEpoch === b.currentEpoch && isAfter(a.lastZxid, b.lastZxid)),
   /** A server reports the last zxid in its history, whether delivered or not. */
   lastZxid: (server: ZabServer): Zxid => lastLoggedZxid(server),
   /**

@@ -82,6 +82,9 @@ export interface Learner extends FollowerInfo {
   lastZxid: Transaction['zxid'] | null
   /** The leader's history length when it sent NEWLEADER to this follower; `null` before that. */
   sent: number | null
-  /** How much of the leader's history it has acknowledged; `null` until it has acknowledged NEWLEADER. */
+  /**
+   * How much of the leader's history it has acknowledged; `null` until it has acknowledged
+   * NEWLEADER.
+   */
   acknowledged: number | null
 }

@@ -18,8 +18,8 @@ import {
   tickInput,
 } from '../local-state.ts'
 import { LocalStateTable, TimerTable } from '../local-state-table.ts'
-import { NodeRunner, type Stimulus } from './node-runner.ts'
 import { PairTable } from '../pair-table.ts'
+import { NodeRunner, type Stimulus } from './node-runner.ts'
 import { ReceiveGuards } from './receive-guards.ts'
 import type { HistoryStep } from './recording-context.ts'
 import { isFailure, isLost } from './segments.ts'
@@ -38,7 +38,12 @@ interface TransitionEffects {
 /** The estimated size of a record with its lists, most of which are short or shared. */
 const bytesPerEffects = 200
 
-const emptyEffects: TransitionEffects = { sent: [], settings: [], violations: [], isUnobserved: false }
+const emptyEffects: TransitionEffects = {
+  sent: [],
+  settings: [],
+  violations: [],
+  isUnobserved: false,
+}
 
 /**
  * Interns node states, messages and timers, and memoizes local transitions. A handler runs once per
@@ -152,7 +157,8 @@ export class LocalStates {
 
   /** Decodes an input. */
   decodeInput(input: number): Stimulus {
-    if (input < 0) return { type: input === crashInput ? 'crash' : input === bootInput ? 'boot' : 'tick' }
+    if (input < 0)
+      return { type: input === crashInput ? 'crash' : input === bootInput ? 'boot' : 'tick' }
     if (isDelivery(input)) return { type: 'deliver', envelope: this.envelopes.values[input / 2]! }
     return { type: 'timer', label: this.timers.values[(input - 1) / 2]! }
   }
@@ -162,7 +168,8 @@ export class LocalStates {
     if (!isDelivery(input)) return [this.decodeInput(input)]
     const envelopeLayouts = this.envelopes.layouts
     const id = input / 2
-    const envelopes = variants === 'shapes' ? envelopeLayouts.getShapes(id) : envelopeLayouts.get(id)
+    const envelopes =
+      variants === 'shapes' ? envelopeLayouts.getShapes(id) : envelopeLayouts.get(id)
     return envelopes.map((envelope) => ({ type: 'deliver', envelope }))
   }
 
@@ -174,7 +181,9 @@ export class LocalStates {
     const { effects, violations, isUnobserved = false } = outcome
     const next = this.locals.intern(outcome.next)
     const sent = mapPacked(outcome.sent, (envelope) => this.envelopes.intern(envelope))
-    const sends = sent.filter((envelope, index) => this.isHandled(envelope) && this.isCounted(sent, index))
+    const sends = sent.filter(
+      (envelope, index) => this.isHandled(envelope) && this.isCounted(sent, index),
+    )
     const id = this.transitions.size
     this.transitionIds.add(local, input, id)
     this.transitions.add({ next, sends, history: this.historyId(before.node, effects.history) })
@@ -183,7 +192,9 @@ export class LocalStates {
     const { notes, settings } = effects
     for (const label of notes) this.noted.add(label)
     const hasNoEffects = violations.length + sent.length + settings.length === 0 && !isUnobserved
-    this.transitionEffects.push(hasNoEffects ? emptyEffects : { sent, settings, violations, isUnobserved })
+    this.transitionEffects.push(
+      hasNoEffects ? emptyEffects : { sent, settings, violations, isUnobserved },
+    )
     this.onTransition?.(id, local, input)
     return id
   }
@@ -201,7 +212,9 @@ export class LocalStates {
   /** False for a repeated message in a set network. */
   private isCounted(sent: readonly number[], index: number): boolean {
     return (
-      !this.rules.isSet || sent.indexOf(sent[index]!) === index || this.envelopes.isLoopback(sent[index]!)
+      !this.rules.isSet ||
+      sent.indexOf(sent[index]!) === index ||
+      this.envelopes.isLoopback(sent[index]!)
     )
   }
 
@@ -210,7 +223,8 @@ export class LocalStates {
     if (input === crashInput) return 'a crash'
     if (input === bootInput) return 'its boot'
     if (input === tickInput) return 'a tick of its clock'
-    if (input % 2 === 1) return `the timer '${this.timers.values[(input - 1) / 2]!.replace('\n', "' of '")}'`
+    if (input % 2 === 1)
+      return `the timer '${this.timers.values[(input - 1) / 2]!.replace('\n', "' of '")}'`
     const { from, message } = this.envelopes.values[input / 2]!
     return `${formatValue(message)} from ${this.ids[from]}`
   }

@@ -81,7 +81,8 @@ export class ModelConnections {
   crash(): void {
     const { self, ends } = this
     const failAll = (maker: NodeId, other: NodeId, count: number) => {
-      for (let number = 1; number <= count; number++) this.fail(connectionName(maker, other, number), 'crash')
+      for (let number = 1; number <= count; number++)
+        this.fail(connectionName(maker, other, number), 'crash')
     }
     for (const [peer, count] of Object.entries(ends.made)) failAll(self, peer, count)
     for (const [peer, count] of Object.entries(ends.accepted)) failAll(peer, self, count)

@@ -8,10 +8,17 @@ import { didYouMean } from '../../../kernel/nearest.ts'
 import { type Disconnected, getPeer } from '../../../node/connection.ts'
 import type { AnyMessage, NodeId } from '../../../node/context.ts'
 import type { NodeSpec } from '../../../node/definition.ts'
-import { createState, describeCrash, type NodeInput, recoverState, step } from '../../../node/step.ts'
 import { getPersistentState } from '../../../node/persistent-state.ts'
+import {
+  createState,
+  describeCrash,
+  type NodeInput,
+  recoverState,
+  step,
+} from '../../../node/step.ts'
 import { withDeterminismGuard } from '../../../simulation/determinism-guard.ts'
 import { noCrash } from '../../../simulation/properties/property-checker.ts'
+import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from '../local-state.ts'
 import { advanceOneTick, roundToTicks } from './clock.ts'
 import {
   completeFsync,
@@ -23,11 +30,10 @@ import {
   writeBack,
   writeBackTimer,
 } from './files.ts'
-import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from '../local-state.ts'
-import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
 import { breakTimer, ModelConnections, type Outgoing } from './model-connections.ts'
-import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
+import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
 import { type Sharing, SharingAnalysis } from './sharing.ts'
+import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
 
 /** The input to a node in one step. */
 export type Stimulus =
@@ -127,21 +133,31 @@ export class NodeRunner {
    * @returns False if the handler threw.
    * @throws UsageError if the handler does what a search cannot follow.
    */
-  runInstrumented(before: LocalState, stimulus: Stimulus, copy: <Value>(value: Value) => Value): boolean {
+  runInstrumented(
+    before: LocalState,
+    stimulus: Stimulus,
+    copy: <Value>(value: Value) => Value,
+  ): boolean {
     if (!this.runsCode(before, stimulus)) return true
     const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const state = copy(before.state) as Copies['state']
     const message = stimulus.type === 'deliver' ? copy(stimulus.envelope.message) : undefined
     const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
-    if (this.stepProperties.length > 0) this.checkStep({ ...before, state: copy(before.state) }, next)
+    if (this.stepProperties.length > 0)
+      this.checkStep({ ...before, state: copy(before.state) }, next)
     return violations.length === 0
   }
 
-  /** Neither handlers nor properties see time pass, a connection arrive, or an unhandled message. */
+  /**
+   * Neither handlers nor properties see time pass, a connection arrive, or an unhandled message.
+   */
   private runsCode({ node }: LocalState, stimulus: Stimulus): boolean {
     if (stimulus.type !== 'deliver') return stimulus.type !== 'tick'
     const { brings, over, message } = stimulus.envelope
-    return brings !== 'connect' && (over !== undefined || this.specs[node]!.definition.on.has(message.type))
+    return (
+      brings !== 'connect' &&
+      (over !== undefined || this.specs[node]!.definition.on.has(message.type))
+    )
   }
 
   private runUnobserved(before: LocalState, stimulus: Stimulus, effects: Effects): StepOutcome {
@@ -169,7 +185,13 @@ export class NodeRunner {
     if (before.up) connections.accept(over!, message)
     else connections.fail(over!, 'break')
     const sent = mapPacked(effects.sent, (outgoing) => this.toEnvelope(before.node, outgoing))
-    return { next: { ...before, ends: connections.ends }, sent, effects, violations: [], isUnobserved: true }
+    return {
+      next: { ...before, ends: connections.ends },
+      sent,
+      effects,
+      violations: [],
+      isUnobserved: true,
+    }
   }
 
   private handle(
@@ -183,7 +205,8 @@ export class NodeRunner {
     const ctx = this.contexts[node]!
     const files = clone(before.files ?? {})
     ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))
-    if (this.rules.hasDisks) ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
+    if (this.rules.hasDisks)
+      ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
     const input = this.prepareInput(stimulus, message, ctx, files)
     this.runs++
     if (this.progressCounters !== null) {
@@ -199,7 +222,14 @@ export class NodeRunner {
     // The handler may have caught it.
     if (ctx.refusal !== null) throw ctx.refusal
     const ends = ctx.connections && { ends: ctx.connections.ends }
-    const after = { ...before, up: true, state, invoked: effects.invoked, ...withFiles(files), ...ends }
+    const after = {
+      ...before,
+      up: true,
+      state,
+      invoked: effects.invoked,
+      ...withFiles(files),
+      ...ends,
+    }
     // Effects from before the exception stand; then the node crashes.
     if (violations.length > 0) return { next: this.crash(after, effects), violations }
     const timers = listDiskTimers(files)
@@ -236,7 +266,11 @@ export class NodeRunner {
     ctx.effects.timers.delete(label)
     if (!isDiskTimer(label)) return { type: 'timeout', name, key }
     if (name !== writeBackTimer)
-      return { type: 'synced', completion: completeFsync(files[key]!), synced: { file: key, ok: true } }
+      return {
+        type: 'synced',
+        completion: completeFsync(files[key]!),
+        synced: { file: key, ok: true },
+      }
     writeBack(files[key]!)
     return null
   }
@@ -282,7 +316,11 @@ export class NodeRunner {
     return { next, sent, effects, violations: [...violations, ...this.checkStep(before, next)] }
   }
 
-  private toEnvelope(from: number, { to, message, over, brings }: Outgoing, sharing?: Sharing): Envelope {
+  private toEnvelope(
+    from: number,
+    { to, message, over, brings }: Outgoing,
+    sharing?: Sharing,
+  ): Envelope {
     // Field by field: a rest pattern or a spread takes many times as long.
     const envelope = { from, to: this.ids.indexOf(to), message, shared: sharing?.shared }
     return over === undefined ? envelope : { ...envelope, over, ...(brings && { brings }) }
@@ -292,7 +330,11 @@ export class NodeRunner {
    * @param shared The copies of the shared objects of the state, then those of the message.
    * @throws UsageError if the handler has mutated an object that the node does not own.
    */
-  private checkShared(before: LocalState, envelope: Envelope | undefined, shared: readonly object[]): void {
+  private checkShared(
+    before: LocalState,
+    envelope: Envelope | undefined,
+    shared: readonly object[],
+  ): void {
     if (shared.length === 0) return
     const originals = [...(before.shared ?? []), ...(envelope?.shared ?? [])]
     const mutated = originals.findLast((original, index) => !identical(original, shared[index]))
@@ -308,8 +350,15 @@ export class NodeRunner {
     const { kind } = this.specs[after.node]!
     return this.stepProperties.flatMap(({ name, kinds, rule }) => {
       if (rule?.type !== 'step' || !kinds.includes(kind)) return []
-      const view = { id: this.ids[after.node]!, index: after.node, up: after.up, state: after.state }
-      const message = toViolationMessage(rule.holds(rule.view(before.state), rule.view(after.state), view))
+      const view = {
+        id: this.ids[after.node]!,
+        index: after.node,
+        up: after.up,
+        state: after.state,
+      }
+      const message = toViolationMessage(
+        rule.holds(rule.view(before.state), rule.view(after.state), view),
+      )
       return message === null ? [] : [{ property: name, message }]
     })
   }

@@ -52,7 +52,9 @@ export class ReceiveGuards implements CallLog {
     return this.log.every(([local, envelope]) => {
       const envelopes = this.envelopes.layouts.getStructures(envelope)
       const agreesIn = (state: LocalState) =>
-        envelopes.every(({ message }) => this.evaluate(state, message) === this.admits(local, envelope))
+        envelopes.every(
+          ({ message }) => this.evaluate(state, message) === this.admits(local, envelope),
+        )
       return envelopes.length === 1 || this.locals.layouts.getStructures(local).every(agreesIn)
     })
   }
@@ -60,6 +62,8 @@ export class ReceiveGuards implements CallLog {
   private evaluate({ node, state }: LocalState, message: AnyMessage): boolean {
     const id = this.ids[node]!
     const guard = this.receives?.[id]
-    return guard === undefined || Boolean(callPredicate(`receives.${id}`, () => guard(state, message)))
+    return (
+      guard === undefined || Boolean(callPredicate(`receives.${id}`, () => guard(state, message)))
+    )
   }
 }

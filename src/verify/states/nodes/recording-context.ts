@@ -13,7 +13,15 @@ import {
 } from '../../../node/argument-checks.ts'
 import type { Arrivals } from '../../../node/arrivals.ts'
 import { disconnected, isConnection } from '../../../node/connection.ts'
-import type { AnyMessage, Caller, Connection, Context, Delay, Disk, NodeId } from '../../../node/context.ts'
+import type {
+  AnyMessage,
+  Caller,
+  Connection,
+  Context,
+  Delay,
+  Disk,
+  NodeId,
+} from '../../../node/context.ts'
 import type { NodeSpec } from '../../../node/definition.ts'
 import type { SameKindCheck } from '../../../node/parts/part-context.ts'
 import type { Load } from '../../../node/work.ts'
@@ -181,7 +189,8 @@ export class RecordingContext implements Context, SameKindCheck {
   }
 
   broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
-    if (to.length === 0 && to === this.peers) checkEmptyBroadcast(this.self, this.spec, message, this.specs)
+    if (to.length === 0 && to === this.peers)
+      checkEmptyBroadcast(this.self, this.spec, message, this.specs)
     for (const node of to) this.send(node, message)
   }
 
@@ -276,6 +285,9 @@ export class RecordingContext implements Context, SameKindCheck {
   }
 }
 
-export function createEffects(timers: Iterable<readonly [string, DurationRange]>, invoked: number): Effects {
+export function createEffects(
+  timers: Iterable<readonly [string, DurationRange]>,
+  invoked: number,
+): Effects {
   return { sent: [], notes: [], history: [], timers: new Map(timers), invoked, settings: [] }
 }

@@ -43,12 +43,18 @@ export function getQueueId(packet: Packet, sender: NodeId): number {
   const { over, brings, message } = packet
   if (over === undefined) return 0
   const { initiator, number } = parseConnection(over)
-  const failure = (brings === 'crash' ? 1 : 3) + ((message as Disconnected).reason === 'reset' ? 0 : 1)
+  const failure =
+    (brings === 'crash' ? 1 : 3) + ((message as Disconnected).reason === 'reset' ? 0 : 1)
   return 10 * number + (initiator === sender ? 0 : 5) + (isFailure(packet) ? failure : 0)
 }
 
 /** Whether a pending segment can never be delivered, so that it need not distinguish states. */
-export function isLost(pending: readonly Packet[], index: number, self: NodeId, ends?: Endpoints): boolean {
+export function isLost(
+  pending: readonly Packet[],
+  index: number,
+  self: NodeId,
+  ends?: Endpoints,
+): boolean {
   const packet = pending[index]!
   const { over, brings } = packet
   if (over === undefined) return false
@@ -62,7 +68,11 @@ export function isLost(pending: readonly Packet[], index: number, self: NodeId, 
 }
 
 /** Whether the peer has connected again since. */
-function isSuperseded(connection: Connection, self: NodeId, { accepted, older }: Endpoints): boolean {
+function isSuperseded(
+  connection: Connection,
+  self: NodeId,
+  { accepted, older }: Endpoints,
+): boolean {
   const { initiator, acceptor, number } = parseConnection(connection)
   return initiator === self ? number <= (older[acceptor] ?? 0) : number < (accepted[initiator] ?? 0)
 }

@@ -23,7 +23,9 @@ const multipleOwners = -1
 const nothingShared: Sharing = {}
 
 export class SharingAnalysis {
-  /** Objects that outlive handlers: options, operations, and those that were seen in two results. */
+  /**
+   * Objects that outlive handlers: options, operations, and those that were seen in two results.
+   */
   readonly external = new Set<object>()
   /** Handlers work on copies, so one of these can be in a later result only if it is external. */
   private readonly earlier = new Set<object>()

@@ -89,12 +89,15 @@ export class Histories {
     if (id === this.violations.length)
       this.violations.push(
         this.properties.flatMap(({ name, rule }) => {
-          const message = rule?.type === 'history' ? rule.judge(toHistory(clients, this.local.ids)) : null
+          const message =
+            rule?.type === 'history' ? rule.judge(toHistory(clients, this.local.ids)) : null
           if (message === undecided)
             throw new UsageError(
               `Expected '${name}' to be decided within its budget, but a history needs more; give it a larger one.`,
             )
-          return message === null ? [] : [{ property: name, message: message || `${name} does not hold` }]
+          return message === null
+            ? []
+            : [{ property: name, message: message || `${name} does not hold` }]
         }),
       )
     return id

@@ -16,10 +16,10 @@ import type { Configurations } from '../configurations.ts'
 import { Interned } from '../interned.ts'
 import type { LocalState } from '../local-state.ts'
 import type { LocalStates } from '../nodes/local-states.ts'
-import { PairTable } from '../pair-table.ts'
 import type { Sharing } from '../nodes/sharing.ts'
-import { StateViews } from './state-views.ts'
+import { PairTable } from '../pair-table.ts'
 import { callPredicate } from '../user-callback.ts'
+import { StateViews } from './state-views.ts'
 
 /** Cache entry for an observation whose result depends on other nodes. */
 const dependsOnOthers = -2
@@ -60,7 +60,11 @@ export class PropertyMemory implements CallLog {
   /** Mutable copies of recently used memories: most observations change nothing. */
   private readonly scratch = new Map<number, object>()
 
-  constructor(property: Property, rule: Extract<Rule, { type: 'memory' }>, configurations: Configurations) {
+  constructor(
+    property: Property,
+    rule: Extract<Rule, { type: 'memory' }>,
+    configurations: Configurations,
+  ) {
     this.name = property.name
     const { local } = configurations
     this.local = local
@@ -68,7 +72,9 @@ export class PropertyMemory implements CallLog {
     this.allNodes = Int32Array.from(local.ids.keys())
     this.views = new StateViews(configurations)
     this.observe = rule.observer(this.views.nodes)
-    this.observesNode = local.ids.map((_, node) => property.kinds.includes(local.getSpec(node).kind))
+    this.observesNode = local.ids.map((_, node) =>
+      property.kinds.includes(local.getSpec(node).kind),
+    )
     this.initial = this.internByKey(rule.memory())
   }
 
@@ -92,7 +98,8 @@ export class PropertyMemory implements CallLog {
     this.isEntangled = false
     const known = this.resultCache.get(memory, local)
     if (known >= 0) return known
-    const result = known < dependsOnOthers ? known : this.findResult(memory, local, current.vector, known)
+    const result =
+      known < dependsOnOthers ? known : this.findResult(memory, local, current.vector, known)
     this.isEntangled = result < 0 || this.resultCache.get(memory, local) === dependsOnOthers
     if (result >= 0) return result
     const { next, message } = this.violations[-3 - result]!

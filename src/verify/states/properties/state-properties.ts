@@ -3,9 +3,14 @@ import type { Call, CallLog } from '../../audit/calls.ts'
 import { FingerprintSet } from '../../order/fingerprints.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
 import type { Configurations } from '../configurations.ts'
-import { type SuccessorBatch, successorNodeAt, successorStride, successorVectorAt } from '../successor-batch.ts'
-import { StateViews } from './state-views.ts'
+import {
+  type SuccessorBatch,
+  successorNodeAt,
+  successorStride,
+  successorVectorAt,
+} from '../successor-batch.ts'
 import { callPredicate } from '../user-callback.ts'
+import { StateViews } from './state-views.ts'
 
 /**
  * A predicate over the states of some nodes. Combinations of local states that satisfy it are
@@ -102,13 +107,18 @@ export interface Goal {
 }
 
 /** Compiles the liveness properties among `properties`. */
-export function compileGoals(properties: readonly Property[], configurations: Configurations): Goal[] {
+export function compileGoals(
+  properties: readonly Property[],
+  configurations: Configurations,
+): Goal[] {
   return properties.flatMap(({ name, type, kinds, rule }): Goal[] => {
     if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
     // A node may be waiting for nodes of any kind.
     const read = rule.type === 'progress' ? null : kinds
     const property = new StateProperty(name, read, configurations, ({ nodes }) => rule.begin(nodes))
-    return [{ property, type: rule.type === 'progress' ? 'progress' : rule.mustStay ? 'stay' : 'reach' }]
+    return [
+      { property, type: rule.type === 'progress' ? 'progress' : rule.mustStay ? 'stay' : 'reach' },
+    ]
   })
 }
 

@@ -16,7 +16,9 @@ export class StateViews {
   constructor(configurations: Configurations) {
     const { local } = configurations
     this.configurations = configurations
-    this.views = local.ids.map((id, node) => new TrackingView(this, node, id, local.getSpec(node).kind))
+    this.views = local.ids.map(
+      (id, node) => new TrackingView(this, node, id, local.getSpec(node).kind),
+    )
     for (const node of local.ids.keys()) this.loadNode(local.getInitialState(node))
     this.nodes = this.views
     const states = {}

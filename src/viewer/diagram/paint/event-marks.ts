@@ -4,7 +4,12 @@ import type { Scene } from '../scene.ts'
 const radius = 3
 
 /** Events that stay visible at every zoom level. */
-export const landmarkKinds: ReadonlySet<EventKind> = new Set(['crash', 'boot', 'fault', 'violation'])
+export const landmarkKinds: ReadonlySet<EventKind> = new Set([
+  'crash',
+  'boot',
+  'fault',
+  'violation',
+])
 
 /** Paints an event's marker; each kind has its own shape. */
 export function paintMark(
@@ -63,7 +68,12 @@ export function paintMark(
   }
 }
 
-export function traceCross(context: CanvasRenderingContext2D, x: number, y: number, size: number): void {
+export function traceCross(
+  context: CanvasRenderingContext2D,
+  x: number,
+  y: number,
+  size: number,
+): void {
   context.moveTo(x - size, y - size)
   context.lineTo(x + size, y + size)
   context.moveTo(x - size, y + size)

@@ -35,7 +35,8 @@ export class Labels {
     const top = y - height / 2
     for (let left = from; left + width <= to; ) {
       const other = this.occupied.find(
-        (box) => box.left < left + width && box.right > left && box.top < top + height && box.bottom > top,
+        (box) =>
+          box.left < left + width && box.right > left && box.top < top + height && box.bottom > top,
       )
       if (other === undefined) {
         this.reserve(left - 3, top, width + 6, height)
@@ -48,7 +49,14 @@ export class Labels {
   }
 
   /** Writes text along a line, near its midpoint. Returns whether it fit. */
-  writeAlong(text: string, x0: number, y0: number, x1: number, y1: number, colour: string): boolean {
+  writeAlong(
+    text: string,
+    x0: number,
+    y0: number,
+    x1: number,
+    y1: number,
+    colour: string,
+  ): boolean {
     const { context, colours } = this
     context.font = `${colours.fontSize - 1}px system-ui, sans-serif`
     const width = context.measureText(text).width
@@ -88,7 +96,10 @@ export class Labels {
   private isOccupied(box: Box): boolean {
     return this.occupied.some(
       (other) =>
-        other.left < box.right && other.right > box.left && other.top < box.bottom && other.bottom > box.top,
+        other.left < box.right &&
+        other.right > box.left &&
+        other.top < box.bottom &&
+        other.bottom > box.top,
     )
   }
 

@@ -1,6 +1,6 @@
 import { type Band, getMinority } from '../../model/fault-bands.ts'
-import type { Labels } from './labels.ts'
 import { type Scene, timeToX } from '../scene.ts'
+import type { Labels } from './labels.ts'
 
 /** Layout of the partition and link bars, in pixels. */
 const [barTop, barHeight, barRows] = [17, 14, 2]
@@ -108,7 +108,9 @@ interface Bar {
 
 /** Puts a band in the first free row, or merges it into an existing bar. */
 function addBar(bars: Bar[], band: Band, from: number, to: number): void {
-  const lastInRow = Array.from({ length: barRows }, (_, row) => bars.findLast((bar) => bar.row === row))
+  const lastInRow = Array.from({ length: barRows }, (_, row) =>
+    bars.findLast((bar) => bar.row === row),
+  )
   const row = lastInRow.findIndex((bar) => bar === undefined || bar.to <= from)
   if (row >= 0) {
     const previous = lastInRow[row]

@@ -1,7 +1,7 @@
 import type { EventKind } from '../../../trace/journal.ts'
+import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
 import { landmarkKinds, paintMark } from './event-marks.ts'
 import type { Labels } from './labels.ts'
-import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
 
 /** A marker closer than this to the previous one is drawn as a tick, in pixels. */
 const minMarkGap = 5
@@ -44,5 +44,11 @@ export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, lab
 }
 
 function isPaintedElsewhere(kind: EventKind): boolean {
-  return kind === 'lost' || kind === 'held' || kind === 'duplicate' || kind === 'return' || kind === 'invoke'
+  return (
+    kind === 'lost' ||
+    kind === 'held' ||
+    kind === 'duplicate' ||
+    kind === 'return' ||
+    kind === 'invoke'
+  )
 }

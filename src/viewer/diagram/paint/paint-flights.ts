@@ -1,7 +1,7 @@
 import type { DeliveryStatus, Flight } from '../../model/flights.ts'
-import type { Labels } from './labels.ts'
 import { computeFlightPath, type FlightPath } from '../flight-paths.ts'
 import { getOpacity, type Scene, timeToX } from '../scene.ts'
+import type { Labels } from './labels.ts'
 
 const dashes: Readonly<Record<DeliveryStatus, number[]>> = {
   delivered: [],
@@ -20,7 +20,10 @@ const minLabelGap = 150
  * Paints unfolded messages as slanted lines, styled by delivery status.
  * @returns a callback that labels them; call it after all other labels are placed
  */
-export function paintFlights(context: CanvasRenderingContext2D, scene: Scene): (labels: Labels) => void {
+export function paintFlights(
+  context: CanvasRenderingContext2D,
+  scene: Scene,
+): (labels: Labels) => void {
   const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
   const lines: { flight: Flight; path: FlightPath }[] = []
   for (const flight of listVisibleFlights(scene)) {
@@ -52,14 +55,16 @@ function labelFlights(
   labels: Labels,
 ): void {
   const counts = new Map<string, number>()
-  for (const { flight } of lines) counts.set(flight.message.type, (counts.get(flight.message.type) ?? 0) + 1)
+  for (const { flight } of lines)
+    counts.set(flight.message.type, (counts.get(flight.message.type) ?? 0) + 1)
   const getTypeCount = ({ flight }: { readonly flight: Flight }) => counts.get(flight.message.type)!
   const labelPositions = new Map<string, number[]>()
   for (const { flight, path } of lines.toSorted((a, b) => getTypeCount(a) - getTypeCount(b))) {
     const { type } = flight.message
     const positions = labelPositions.get(`${flight.from} ${type}`) ?? []
     if (positions.some((x) => Math.abs(x - path.x0) < minLabelGap)) continue
-    if (!labels.writeAlong(type, path.x0, path.y0, path.x1, path.y1, scene.getColour(flight))) continue
+    if (!labels.writeAlong(type, path.x0, path.y0, path.x1, path.y1, scene.getColour(flight)))
+      continue
     labelPositions.set(`${flight.from} ${type}`, [...positions, path.x0])
   }
 }
@@ -189,7 +194,10 @@ function paintArrowhead(
 }
 
 /** The positions of the messages in flight at `time`, for animation. */
-export function locateInFlight(scene: Scene, time: number): { flight: Flight; x: number; y: number }[] {
+export function locateInFlight(
+  scene: Scene,
+  time: number,
+): { flight: Flight; x: number; y: number }[] {
   const x = timeToX(scene, time)
   return scene.run.flightIndex
     .at(time)

@@ -36,7 +36,8 @@ export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): voi
   for (const { fold, left, top, width, height } of layOutFolds(scene)) {
     const isLost = fold.lost === fold.flights.length
     const colour = isLost ? colours.bad : scene.getColour(fold.typical)
-    const alpha = scene.cone === null ? 1 : Math.max(...fold.flights.map(({ end }) => getOpacity(scene, end)))
+    const alpha =
+      scene.cone === null ? 1 : Math.max(...fold.flights.map(({ end }) => getOpacity(scene, end)))
     if (alpha === 0) continue
     context.beginPath()
     context.roundRect(left, top, width, height, Math.min(4, height / 2, width / 2))
@@ -66,7 +67,10 @@ export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): voi
 }
 
 /** Candidate labels for a fold, longest first. */
-export function listFoldLabels({ types, to, flights, lost }: Fold, nodes: readonly RecordedNode[]): string[] {
+export function listFoldLabels(
+  { types, to, flights, lost }: Fold,
+  nodes: readonly RecordedNode[],
+): string[] {
   const total = flights.length
   const [first, ...others] = types.map(([type, count]) => `${formatCount(count)} ${type}`)
   const isLost = lost === total

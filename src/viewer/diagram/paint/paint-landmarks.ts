@@ -1,9 +1,9 @@
 import { describeFault } from '../../../faults/describe.ts'
 import type { Fault } from '../../../faults/fault.ts'
 import type { Colours } from '../colours.ts'
+import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
 import { landmarkKinds, paintMark, traceCross } from './event-marks.ts'
 import type { Labels } from './labels.ts'
-import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
 
 /** Markers closer than this many pixels are merged. */
 const minGap = 13
@@ -18,7 +18,11 @@ interface Group {
 /**
  * Paints crashes, boots, faults and violations. Adjacent ones merge into one marker with a count.
  */
-export function paintLandmarks(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
+export function paintLandmarks(
+  context: CanvasRenderingContext2D,
+  scene: Scene,
+  labels: Labels,
+): void {
   const { timeline, recording } = scene.run
   const faults: Group[] = []
   const lifecycleGroups: Group[][] = recording.nodes.map(() => [])
@@ -29,7 +33,8 @@ export function paintLandmarks(context: CanvasRenderingContext2D, scene: Scene, 
     const node = timeline.entryNodes[entry]!
     if (kind === 'violation') violations.push(entry)
     else if (kind === 'fault') addToGroups(faults, entry, entryToX(scene, entry))
-    else if (scene.lanes.isShown(node)) addToGroups(lifecycleGroups[node]!, entry, entryToX(scene, entry))
+    else if (scene.lanes.isShown(node))
+      addToGroups(lifecycleGroups[node]!, entry, entryToX(scene, entry))
   }
   for (const [index, group] of faults.entries())
     paintFaults(context, scene, group, faults[index + 1]?.from ?? scene.width, labels)

@@ -1,12 +1,15 @@
 import { getEpochHue } from '../../model/hues.ts'
 import type { LaneMark } from '../../model/lane-marks.ts'
-import type { Labels } from './labels.ts'
 import { positionToX, type Scene, timeToX } from '../scene.ts'
+import type { Labels } from './labels.ts'
 
 /** Paints each node's line, coloured by term and thicker while the node is leader. */
 export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): void {
   const { run, lanes, colours, width, axis } = scene
-  const [start, end] = [Math.max(0, positionToX(scene, 0)), Math.min(width, positionToX(scene, axis.end))]
+  const [start, end] = [
+    Math.max(0, positionToX(scene, 0)),
+    Math.min(width, positionToX(scene, axis.end)),
+  ]
   for (const node of lanes.order) {
     const y = lanes.y[node]!
     context.strokeStyle = colours.line
@@ -16,7 +19,11 @@ export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): voi
     context.lineTo(end, y)
     context.stroke()
     for (const { mark, from, to } of listRoleSegments(scene, node)) {
-      context.globalAlpha = mark.strong ? 0.95 : mark.epoch === '' && mark.colour === undefined ? 0.2 : 0.45
+      context.globalAlpha = mark.strong
+        ? 0.95
+        : mark.epoch === '' && mark.colour === undefined
+          ? 0.2
+          : 0.45
       context.fillStyle = colours.hues[mark.colour ?? getEpochHue(mark.epoch)]!
       const thickness = mark.strong ? 8 : 4
       context.fillRect(from, y - thickness / 2, to - from, thickness)

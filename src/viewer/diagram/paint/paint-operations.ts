@@ -1,6 +1,6 @@
 import { describeOperation, type ShownOperation } from '../../model/operations.ts'
-import type { Labels } from './labels.ts'
 import { entryToX, getOpacity, type Scene, timeToX } from '../scene.ts'
+import type { Labels } from './labels.ts'
 
 /** Operations narrower than `minWidth` and closer than `minGap` pixels merge into one bar. */
 const [minWidth, minGap, minGroupSize] = [20, 12, 4]
@@ -16,7 +16,11 @@ interface Group {
 }
 
 /** Paints client operations as bars from invocation to return, open-ended if they never return. */
-export function paintOperations(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
+export function paintOperations(
+  context: CanvasRenderingContext2D,
+  scene: Scene,
+  labels: Labels,
+): void {
   const { lanes, colours, width, cone } = scene
   const height = Math.min(12, lanes.pitch * 0.4)
   for (const { node, operations, left, right } of groupOperations(scene)) {
@@ -39,7 +43,8 @@ export function paintOperations(context: CanvasRenderingContext2D, scene: Scene,
     context.lineWidth = 1.25
     context.setLineDash(isOk ? [] : [3, 3])
     context.beginPath()
-    if (operations.at(-1)!.returned >= 0) context.roundRect(left, top, right - left, height, height / 2)
+    if (operations.at(-1)!.returned >= 0)
+      context.roundRect(left, top, right - left, height, height / 2)
     else {
       context.moveTo(right, top)
       context.lineTo(left, top)
@@ -51,7 +56,10 @@ export function paintOperations(context: CanvasRenderingContext2D, scene: Scene,
     context.setLineDash([])
     if (alpha < 1) continue
     for (const text of listLabels(operations))
-      if (labels.write(text, Math.max(4, left + 2), Math.min(width, right + 16), top - 8, colours.ink)) break
+      if (
+        labels.write(text, Math.max(4, left + 2), Math.min(width, right + 16), top - 8, colours.ink)
+      )
+        break
   }
   context.globalAlpha = 1
 }
@@ -81,7 +89,13 @@ function groupOperations(scene: Scene): Group[] {
   function toSingleGroup(shown: ShownOperation): Group {
     const left = entryToX(scene, shown.invoked)
     const end = shown.returned < 0 ? timeToX(scene, shown.to) : entryToX(scene, shown.returned)
-    return { node: shown.node, operations: [shown], left, right: Math.max(left + 2, end), isShort: true }
+    return {
+      node: shown.node,
+      operations: [shown],
+      left,
+      right: Math.max(left + 2, end),
+      isShort: true,
+    }
   }
 }
 

@@ -1,6 +1,7 @@
 import { formatTime } from '../../../kernel/time.ts'
 import type { Axis } from '../../model/axis.ts'
 import type { VisibleRange } from '../../viewport.ts'
+import { positionToX, type Scene } from '../scene.ts'
 import { Labels } from './labels.ts'
 import { paintBands } from './paint-bands.ts'
 import { paintEvents } from './paint-events.ts'
@@ -9,7 +10,6 @@ import { layOutFolds, paintFolds } from './paint-folds.ts'
 import { paintLandmarks } from './paint-landmarks.ts'
 import { labelLanes, paintLanes } from './paint-lanes.ts'
 import { paintOperations } from './paint-operations.ts'
-import { positionToX, type Scene } from '../scene.ts'
 
 /** Paints the whole diagram. The selection is drawn separately, by `Overlay`. */
 export function paint(context: CanvasRenderingContext2D, scene: Scene): void {
@@ -20,7 +20,8 @@ export function paint(context: CanvasRenderingContext2D, scene: Scene): void {
   context.font = `${scene.colours.fontSize}px system-ui, sans-serif`
   context.textBaseline = 'middle'
   const labels = new Labels(context, scene.colours)
-  for (const { left, top, width, height } of layOutFolds(scene)) labels.reserve(left, top, width, height)
+  for (const { left, top, width, height } of layOutFolds(scene))
+    labels.reserve(left, top, width, height)
   paintAxis(context, scene)
   paintBands(context, scene, labels)
   paintLanes(context, scene)
@@ -65,7 +66,11 @@ function computeTicks(axis: Axis, { from, to }: VisibleRange, count: number): Ti
   while (step * 10 <= rough) step *= 10
   const size = [1, 2, 5, 10].find((factor) => step * factor >= rough)! * step
   const ticks: Tick[] = []
-  for (let at = Math.max(0, Math.ceil(from / size) * size); at <= Math.min(to, axis.end); at += size)
+  for (
+    let at = Math.max(0, Math.ceil(from / size) * size);
+    at <= Math.min(to, axis.end);
+    at += size
+  )
     ticks.push({ at, label: axis.kind === 'time' ? formatTime(at) : formatTime(axis.timeAt(at)) })
   return ticks
 }

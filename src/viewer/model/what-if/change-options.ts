@@ -4,10 +4,10 @@ import { describeFault } from '../../../faults/describe.ts'
 import type { Fault, TimedFault } from '../../../faults/fault.ts'
 import { type Micros, ms } from '../../../kernel/time.ts'
 import type { Plan } from '../../../simulation/scenario/plan.ts'
-import { type Change, delayPin, dropPin } from './changes.ts'
 import type { Flight } from '../flights.ts'
-import { pinSentMessage } from './pins.ts'
 import type { ShownRun } from '../shown-run.ts'
+import { type Change, delayPin, dropPin } from './changes.ts'
+import { pinSentMessage } from './pins.ts'
 
 /**
  * What the user clicked in the diagram: an event, a message, or a time (on a node's lane or not).
@@ -40,10 +40,15 @@ export function getTargetTime({ timeline }: ShownRun, target: MenuTarget): Micro
  * All what-if changes that apply to a target.
  * @param basePlan the plan that fault indices refer to
  */
-export function listChangeOptions(run: ShownRun, target: MenuTarget, basePlan: Plan): ChangeOptionGroup[] {
+export function listChangeOptions(
+  run: ShownRun,
+  target: MenuTarget,
+  basePlan: Plan,
+): ChangeOptionGroup[] {
   const flight = findTargetFlight(run, target)
   const fault = findTargetFault(run, target)
-  const faultIndex = fault === null ? -1 : basePlan.faults.findIndex((planned) => isSameFault(planned, fault))
+  const faultIndex =
+    fault === null ? -1 : basePlan.faults.findIndex((planned) => isSameFault(planned, fault))
   const at = getTargetTime(run, target)
   const node = findTargetNode(run, target)
   const { healAt, nodes } = run.recording
@@ -132,7 +137,9 @@ function listNodeFaultOptions(
   inject: (label: string, fault: Fault) => ChangeOption,
 ): ChangeOption[] {
   const node = recording.nodes[index]!.id
-  const activeBands = bands.filter(({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to)
+  const activeBands = bands.filter(
+    ({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to,
+  )
   if (activeBands.some(({ kind }) => kind === 'down'))
     return [inject('It starts again', { type: 'restart', node })]
   return [

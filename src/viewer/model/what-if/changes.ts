@@ -4,8 +4,8 @@ import type { Recording } from '../../../explore/recording/recording.ts'
 import { describeTimedFault } from '../../../faults/describe.ts'
 import type { TimedFault } from '../../../faults/fault.ts'
 import { formatTime, type Micros } from '../../../kernel/time.ts'
-import type { Pin } from '../../../simulation/transport/pinned-network.ts'
 import type { Plan } from '../../../simulation/scenario/plan.ts'
+import type { Pin } from '../../../simulation/transport/pinned-network.ts'
 import { createFuturePlan } from './future.ts'
 
 /** A what-if change to a run. Plain JSON, so that it can be stored in the URL. */
@@ -30,7 +30,9 @@ export function applyChanges(
   shrunk: Plan | null = null,
 ): Plan {
   const base = selectBasePlan(original, changes, live, shrunk)
-  const removed = new Set(changes.flatMap((change) => (change.type === 'without' ? [change.fault] : [])))
+  const removed = new Set(
+    changes.flatMap((change) => (change.type === 'without' ? [change.fault] : [])),
+  )
   let plan: Plan = { ...base, faults: base.faults.filter((_, index) => !removed.has(index)) }
   for (const change of changes)
     if (change.type === 'chances')

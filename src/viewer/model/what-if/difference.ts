@@ -13,7 +13,11 @@ export interface MarkedRun {
  * Describes how a branch differs from its baseline: violations, leaders and client responses.
  * @param divergedAt time of the first divergence, in µs
  */
-export function describeDifference(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micros): string[] {
+export function describeDifference(
+  branch: MarkedRun,
+  baseline: MarkedRun,
+  divergedAt: Micros,
+): string[] {
   return [
     ...compareViolations(branch.run, baseline.run),
     ...compareLeaders(branch, baseline, divergedAt),
@@ -25,7 +29,9 @@ function compareViolations({ recording: { violations } }: ShownRun, baseline: Sh
   const [current] = violations
   const [previous] = baseline.recording.violations
   if (current === undefined)
-    return [previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.']
+    return [
+      previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.',
+    ]
   const violated = `${current.property} is violated`
   if (previous === undefined)
     return [`Now ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`]
@@ -54,7 +60,8 @@ function compareLeaders(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micr
   if (previous === null) return [`${current.node} becomes ${current.role}${current.epoch}.`]
   if (current.role !== previous.role) return compareFinalRoles(branch, baseline)
   if (current.node === previous.node && current.epoch === previous.epoch) return []
-  const instead = current.epoch === previous.epoch ? previous.node : `${previous.node}${previous.epoch}`
+  const instead =
+    current.epoch === previous.epoch ? previous.node : `${previous.node}${previous.epoch}`
   return [`${current.node} becomes ${current.role}${current.epoch} instead of ${instead}.`]
 }
 
@@ -73,7 +80,11 @@ function findFirstLeader({ run, marks }: MarkedRun, after: Micros): Leadership |
   }
   if (first === null) return null
   const { mark, node } = first
-  return { node: run.recording.nodes[node]!.id, role: mark.role, epoch: formatEpoch(run, node, mark) }
+  return {
+    node: run.recording.nodes[node]!.id,
+    role: mark.role,
+    epoch: formatEpoch(run, node, mark),
+  }
 }
 
 /** Conventional names of epoch fields. */
@@ -89,16 +100,18 @@ function formatEpoch(
   const field = rewinder?.peek(timeline.entrySteps[entry]!, node, (state) =>
     [declaredField ?? '', ...epochFields].find((name) => name in (state as object)),
   )
-  return field === undefined ? ` (${epoch})` : ` in ${field.replace(/^current/, '').toLowerCase()} ${epoch}`
+  return field === undefined
+    ? ` (${epoch})`
+    : ` in ${field.replace(/^current/, '').toLowerCase()} ${epoch}`
 }
 
 function compareFinalRoles(branch: MarkedRun, baseline: MarkedRun): string[] {
   const changed = branch.run.recording.nodes.flatMap(({ id }, node) => {
     const current = branch.marks![node]?.at(-1)?.role
     const previous =
-      baseline.marks![baseline.run.recording.nodes.findIndex((candidate) => candidate.id === id)]?.at(
-        -1,
-      )?.role
+      baseline.marks![
+        baseline.run.recording.nodes.findIndex((candidate) => candidate.id === id)
+      ]?.at(-1)?.role
     return current === undefined || previous === undefined || current === previous
       ? []
       : [`${id} is ${current} instead of ${previous}`]
@@ -111,7 +124,10 @@ function compareFinalRoles(branch: MarkedRun, baseline: MarkedRun): string[] {
 function compareResponses({ recording: { history } }: ShownRun, baseline: ShownRun): string[] {
   const countSuccessful = (operations: typeof history) =>
     operations.filter(({ outcome }) => outcome === 'ok').length
-  const [current, previous] = [countSuccessful(history), countSuccessful(baseline.recording.history)]
+  const [current, previous] = [
+    countSuccessful(history),
+    countSuccessful(baseline.recording.history),
+  ]
   if (current === previous) return []
   return [`Clients get ${current} answers instead of ${previous}.`]
 }

@@ -9,8 +9,8 @@ import { formatTime, type Micros } from '../../../kernel/time.ts'
 import type { Plan } from '../../../simulation/scenario/plan.ts'
 import { describeStateChanges } from '../../../trace/state-changes.ts'
 import { ConeRelation, computeCone } from '../cone.ts'
-import { createFuturePlan } from './future.ts'
 import type { ShownRun } from '../shown-run.ts'
+import { createFuturePlan } from './future.ts'
 
 /** The number of failing futures that branch off at one point of a run. */
 export interface FailureSample {
@@ -60,7 +60,10 @@ export async function* sampleFailureProbability(
   const sampleAt = async (point: number) => {
     const entry = branchPoints[point]!
     const at = run.timeline.times[entry]!
-    const plans = alternatives.map((plan) => ({ ...createFuturePlan(run.recording, at, plan), ...horizon }))
+    const plans = alternatives.map((plan) => ({
+      ...createFuturePlan(run.recording, at, plan),
+      ...horizon,
+    }))
     sampled.set(point, { entry, at, failed: (await checkPlans(plans)).filter(Boolean).length })
     return sortSamples().map(([, sample]) => sample)
   }
@@ -93,13 +96,17 @@ export async function* sampleFailureProbability(
    * The midpoint between the last sample below the threshold and the next; `null` if they are
    * adjacent.
    */
-  function bisectTurningPoint(sorted: readonly (readonly [number, FailureSample])[]): number | null {
+  function bisectTurningPoint(
+    sorted: readonly (readonly [number, FailureSample])[],
+  ): number | null {
     const last = sorted.findLastIndex(([, { failed }]) => failed < inevitableThreshold)
     return last < 0 ? null : getMidpoint(sorted[last]![0], sorted[last + 1]?.[0])
   }
 
   /** The midpoint between the neighbouring samples that differ most. */
-  function bisectSteepestRise(sorted: readonly (readonly [number, FailureSample])[]): number | null {
+  function bisectSteepestRise(
+    sorted: readonly (readonly [number, FailureSample])[],
+  ): number | null {
     const steepest = findSteepestRise(sorted.map(([, sample]) => sample))
     const index = sorted.findIndex(([, sample]) => sample === steepest.before)
     return index < 0 ? null : getMidpoint(sorted[index]![0], sorted[index + 1]?.[0])
@@ -172,7 +179,11 @@ function describeDecisiveEvent(run: ShownRun, first: number): string {
   const violation = findViolationEntry(run)
   const cone = computeCone(timeline, violation)
   let chosen = first
-  for (let entry = first; timeline.times[entry] === timeline.times[first] && entry < violation; entry++)
+  for (
+    let entry = first;
+    timeline.times[entry] === timeline.times[first] && entry < violation;
+    entry++
+  )
     if (cone[entry] === ConeRelation.past && timeline.entryNodes[entry]! >= 0) chosen = entry
   const [event, node, step] = [
     timeline.event(chosen),
@@ -180,8 +191,12 @@ function describeDecisiveEvent(run: ShownRun, first: number): string {
     timeline.entrySteps[chosen]!,
   ]
   const stateAfter = (steps: number) => rewinder?.getSnapshots(steps)[node]?.state
-  const changes = node < 0 || step === 0 ? [] : describeStateChanges(stateAfter(step - 1), stateAfter(step))
+  const changes =
+    node < 0 || step === 0 ? [] : describeStateChanges(stateAfter(step - 1), stateAfter(step))
   return truncateLine(
-    formatAnnotatedEvent({ event, changes: changes.slice(0, 2), source: null, scriptEntry: null }, 40),
+    formatAnnotatedEvent(
+      { event, changes: changes.slice(0, 2), source: null, scriptEntry: null },
+      40,
+    ),
   )
 }

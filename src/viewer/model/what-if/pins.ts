@@ -12,7 +12,13 @@ export function pinMessagesUntil({ sent, nodes }: Recording, until: Micros): Pin
     const nth = (counts.get(`${from}>${to}`) ?? 0) + 1
     counts.set(`${from}>${to}`, nth)
     const damage = sent.damage[index]
-    pins.push({ from, to, nth, arrivals: sent.arrivals[index]!, ...(damage !== undefined && { damage }) })
+    pins.push({
+      from,
+      to,
+      nth,
+      arrivals: sent.arrivals[index]!,
+      ...(damage !== undefined && { damage }),
+    })
   }
   return pins
 }

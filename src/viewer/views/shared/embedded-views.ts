@@ -3,7 +3,10 @@ import * as jsx from 'preact/jsx-runtime'
 import type { ProtocolView } from './protocol-view.ts'
 
 /** Modules that the page provides, so that view bundles need not include them. */
-const sharedModules: Readonly<Record<string, unknown>> = { 'preact/hooks': hooks, 'preact/jsx-runtime': jsx }
+const sharedModules: Readonly<Record<string, unknown>> = {
+  'preact/hooks': hooks,
+  'preact/jsx-runtime': jsx,
+}
 
 type ViewModuleFactory = (
   module: { exports: ProtocolView | null },
@@ -16,8 +19,10 @@ declare global {
 }
 
 /** The views of the protocols in this run. */
-export const embeddedViews: readonly ProtocolView[] = (globalThis.lightconeViews ?? []).map((script) => {
-  const module = { exports: null as ProtocolView | null }
-  script(module, (name) => sharedModules[name])
-  return module.exports!
-})
+export const embeddedViews: readonly ProtocolView[] = (globalThis.lightconeViews ?? []).map(
+  (script) => {
+    const module = { exports: null as ProtocolView | null }
+    script(module, (name) => sharedModules[name])
+    return module.exports!
+  },
+)

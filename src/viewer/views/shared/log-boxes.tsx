@@ -26,7 +26,10 @@ const maxBoxes = 24
 export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; explanation: string }) {
   const last = Math.max(0, ...rows.map(({ first, boxes }) => first + boxes.length - 1))
   const start = Math.max(last - maxBoxes + 1, Math.min(...rows.map(({ first }) => first)))
-  const indexes = Array.from({ length: Math.max(0, last - start + 1) }, (_, offset) => start + offset)
+  const indexes = Array.from(
+    { length: Math.max(0, last - start + 1) },
+    (_, offset) => start + offset,
+  )
   const scroller = useRef<HTMLDivElement>(null)
   // Keep the newest entries in view.
   useEffect(() => {
@@ -55,7 +58,8 @@ export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; expla
                 </th>
                 {indexes.map((index) => {
                   const box = boxes[index - first]
-                  if (index < first) return <td key={index} class="compacted" title="in the snapshot" />
+                  if (index < first)
+                    return <td key={index} class="compacted" title="in the snapshot" />
                   return <td key={index}>{box && <Box {...box} />}</td>
                 })}
               </tr>
@@ -71,7 +75,11 @@ export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; expla
 function Box({ text, epoch, isCommitted, title }: LogBox) {
   const colour = `var(--hue-${getEpochHue(epoch)})`
   return (
-    <span class={`box ${isCommitted ? 'settled' : ''}`} style={{ '--colour': colour }} title={title}>
+    <span
+      class={`box ${isCommitted ? 'settled' : ''}`}
+      style={{ '--colour': colour }}
+      title={title}
+    >
       {text}
     </span>
   )

@@ -54,7 +54,9 @@ interface ChartProps {
 function Chart({ title, note, values, bad, now, goTo }: ChartProps) {
   const maxValue = Math.max(1, ...values)
   const bar = (value: number, index: number) =>
-    value > 0 ? `M${index} ${height} V${height - (value / maxValue) * height} h0.8 V${height} Z` : ''
+    value > 0
+      ? `M${index} ${height} V${height - (value / maxValue) * height} h0.8 V${height} Z`
+      : ''
   return (
     <figure>
       <figcaption>

@@ -1,5 +1,8 @@
 /** A cell's text, optionally with a status colour. */
-export type GridCell = string | number | readonly [text: string | number, tone: 'good' | 'open' | 'bad']
+export type GridCell =
+  | string
+  | number
+  | readonly [text: string | number, tone: 'good' | 'open' | 'bad']
 
 export interface GridRow {
   readonly id: string
@@ -10,7 +13,13 @@ export interface GridRow {
 const maxRows = 50
 
 /** A table with a row per node, key or range. The first heading labels the row ids. */
-export function StateGrid({ headings, rows }: { headings: readonly string[]; rows: readonly GridRow[] }) {
+export function StateGrid({
+  headings,
+  rows,
+}: {
+  headings: readonly string[]
+  rows: readonly GridRow[]
+}) {
   return (
     <table class="grid">
       <thead>

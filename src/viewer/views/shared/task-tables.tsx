@@ -50,7 +50,11 @@ export function Table({ columns, rows }: { columns: readonly string[]; rows: rea
 
 export const progressColumns = ['done', 'running', 'idle']
 
-export function createProgressRow({ name, counts: { completed, inProgress, idle }, tasks }: TaskSet): Row {
+export function createProgressRow({
+  name,
+  counts: { completed, inProgress, idle },
+  tasks,
+}: TaskSet): Row {
   const tone = completed === tasks.length ? 'good' : inProgress > 0 ? 'open' : ''
   return { name, tone, cells: [`${completed}/${tasks.length}`, inProgress, idle] }
 }

@@ -12,7 +12,11 @@ interface TransactionTableProps {
 }
 
 /** Each transaction's status at each site. */
-export function TransactionTable({ nodes, listTransactions, describeStatus }: TransactionTableProps) {
+export function TransactionTable({
+  nodes,
+  listTransactions,
+  describeStatus,
+}: TransactionTableProps) {
   const names = new Set(nodes.flatMap(({ state }) => listTransactions(state)))
   const shown = [...names].slice(-maxTransactions)
   if (shown.length === 0) return <p class="empty">No transaction has begun.</p>

@@ -1,7 +1,14 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { impliedAnomalies, modelsRuledOutBy } from '../../../../src/checkers/isolation/consistency-model.ts'
-import { type Cycle, classifyCycle, type Step } from '../../../../src/checkers/isolation/graph/cycle.ts'
+import {
+  impliedAnomalies,
+  modelsRuledOutBy,
+} from '../../../../src/checkers/isolation/consistency-model.ts'
+import {
+  type Cycle,
+  classifyCycle,
+  type Step,
+} from '../../../../src/checkers/isolation/graph/cycle.ts'
 import { findCycles } from '../../../../src/checkers/isolation/graph/cycle-detection.ts'
 import {
   CONTINUATION,
@@ -34,7 +41,9 @@ const randomGraphs = fc.record({
 })
 
 function createHistory(windows: readonly number[]) {
-  const returned = windows.map((window, i) => Math.max(2 * i + 1, Math.min(2 * (i + window) + 1, 2 * i + 5)))
+  const returned = windows.map((window, i) =>
+    Math.max(2 * i + 1, Math.min(2 * (i + window) + 1, 2 * i + 5)),
+  )
   return windows.map((_, i) => ({
     process: `p${i % 3}`,
     input: null,
@@ -52,7 +61,8 @@ function listSimpleCycles(steps: readonly Step[]): Cycle[] {
     for (const step of steps) {
       if (step.from !== path.at(-1)!.to || step.to < first) continue
       if (step.to === first) cycles.push([...path, step])
-      else if (!path.some(({ from }) => from === step.to) && step.to !== first) extend([...path, step])
+      else if (!path.some(({ from }) => from === step.to) && step.to !== first)
+        extend([...path, step])
     }
   }
   for (const step of steps) if (step.from < step.to) extend([step])
@@ -99,12 +109,14 @@ describe('the search for cycles', () => {
         const component = Array.from({ length: TRANSACTIONS }, (_, i) => i)
         for (const cycle of all) {
           const joined = cycle.map(({ from }) => component[from]!)
-          for (const [i, c] of component.entries()) if (joined.includes(c)) component[i] = joined[0]!
+          for (const [i, c] of component.entries())
+            if (joined.includes(c)) component[i] = joined[0]!
         }
         for (const { name, cycle } of found.cycles) {
           const alike = all.filter(
             (other) =>
-              classifyCycle(other) === name && component[other[0]!.from] === component[cycle[0]!.from],
+              classifyCycle(other) === name &&
+              component[other[0]!.from] === component[cycle[0]!.from],
           )
           expect(cycle).toHaveLength(Math.min(...alike.map((other) => other.length)))
         }
@@ -123,16 +135,21 @@ describe('the search for cycles', () => {
         addSessionOrder(builder, history)
         addRealTimeOrder(builder, history)
         const graph = builder.build()
-        const decisive = ['serializable', 'snapshot-isolation', 'read-committed', 'read-uncommitted'].flatMap(
-          (level) => [
-            level,
-            `strong-session-${level}`,
-            level === 'serializable' ? 'strict-serializable' : `strong-${level}`,
-          ],
-        )
+        const decisive = [
+          'serializable',
+          'snapshot-isolation',
+          'read-committed',
+          'read-uncommitted',
+        ].flatMap((level) => [
+          level,
+          `strong-session-${level}`,
+          level === 'serializable' ? 'strict-serializable' : `strong-${level}`,
+        ])
         const ruledOut = (effort: number) => {
           const { cycles } = findCycles(graph, [0, PROCESS, REALTIME], precedes, { left: effort })
-          return modelsRuledOutBy(cycles.map(({ name }) => name)).filter((model) => decisive.includes(model))
+          return modelsRuledOutBy(cycles.map(({ name }) => name)).filter((model) =>
+            decisive.includes(model),
+          )
         }
         expect(ruledOut(0)).toEqual(ruledOut(1e6))
       }),

@@ -1,8 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { classifyCycle, rotateToEarliest, splitIntoCycles } from '../../../../src/checkers/isolation/graph/cycle.ts'
-import { PROCESS, REALTIME, RW, WR, WW } from '../../../../src/checkers/isolation/graph/dependency-graph.ts'
+import {
+  classifyCycle,
+  rotateToEarliest,
+  splitIntoCycles,
+} from '../../../../src/checkers/isolation/graph/cycle.ts'
+import {
+  PROCESS,
+  REALTIME,
+  RW,
+  WR,
+  WW,
+} from '../../../../src/checkers/isolation/graph/dependency-graph.ts'
 
-const ring = (...kinds: number[]) => kinds.map((kind, i) => ({ from: i, to: (i + 1) % kinds.length, kind }))
+const ring = (...kinds: number[]) =>
+  kinds.map((kind, i) => ({ from: i, to: (i + 1) % kinds.length, kind }))
 
 describe('the name of a cycle', () => {
   it.each([

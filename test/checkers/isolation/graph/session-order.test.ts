@@ -16,7 +16,10 @@ import {
 /** Histories of three processes, each of which may crash once. */
 const histories: fc.Arbitrary<History> = fc
   .array(
-    fc.record({ process: fc.nat({ max: 2 }), outcome: fc.constantFrom('ok', 'ok', 'ok', 'failed', 'crash') }),
+    fc.record({
+      process: fc.nat({ max: 2 }),
+      outcome: fc.constantFrom('ok', 'ok', 'ok', 'failed', 'crash'),
+    }),
     {
       maxLength: 24,
     },
@@ -44,7 +47,12 @@ const histories: fc.Arbitrary<History> = fc
 
 describe.each([
   ['session', PROCESS, addSessionOrder, (a: Operation, b: Operation) => a.process === b.process],
-  ['real-time', REALTIME, addRealTimeOrder, (a: Operation, b: Operation) => a.returned! < b.invoked],
+  [
+    'real-time',
+    REALTIME,
+    addRealTimeOrder,
+    (a: Operation, b: Operation) => a.returned! < b.invoked,
+  ],
 ] as const)('the %s order', (_name, kind, add, relates) => {
   it('leads from every transaction that returned to all that follow it and did not fail', () => {
     fc.assert(

@@ -1,6 +1,10 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { DependencyGraphBuilder, WR, WW } from '../../../../src/checkers/isolation/graph/dependency-graph.ts'
+import {
+  DependencyGraphBuilder,
+  WR,
+  WW,
+} from '../../../../src/checkers/isolation/graph/dependency-graph.ts'
 import {
   cyclicComponents,
   stronglyConnectedComponents,

@@ -96,7 +96,13 @@ describe('each anomaly is found in a minimal history, and not in a near-identica
 
 describe('the histories that Elle publishes have the verdicts Elle gives them', () => {
   it.each<[string, string[], string, string[], string[]]>([
-    ['write cycle', ['ax1 ay1', 'ax2 ay2', 'rx1,2 ry2,1'], 'serializable', ['G0'], ['read-uncommitted']],
+    [
+      'write cycle',
+      ['ax1 ay1', 'ax2 ay2', 'rx1,2 ry2,1'],
+      'serializable',
+      ['G0'],
+      ['read-uncommitted'],
+    ],
     ['aborted read', ['failed ax1', 'rx1'], 'repeatable-read', ['G1a'], ['read-committed']],
     [
       'circular information flow',
@@ -112,7 +118,13 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
       ['G-single'],
       ['consistent-view', 'repeatable-read'],
     ],
-    ['pure anti-dependency cycle', ['ax1 ry', 'ay1 rx'], 'serializable', ['G2-item'], ['repeatable-read']],
+    [
+      'pure anti-dependency cycle',
+      ['ax1 ry', 'ay1 rx'],
+      'serializable',
+      ['G2-item'],
+      ['repeatable-read'],
+    ],
     [
       'contradictory read orders',
       ['ax1 ry1', 'ax2', 'ax3 ay1', 'rx1,3', 'rx1,2,3'],
@@ -150,7 +162,8 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     ],
     ['write skew', ['rx ay1', 'ry ax1'], 'repeatable-read', ['G2-item'], ['repeatable-read']],
     ['future read', ['rx1 ax1'], 'read-committed', ['future-read'], ['read-committed']],
-    // No single cycle of one anti-dependency, though two transactions see things in different orders.
+    // No single cycle of one anti-dependency, though two transactions see things in different
+    // orders.
     [
       'snapshot isolation without read skew',
       ['az2', 'ay1 rz', 'rx ry az5', 'ax2 rz2'],
@@ -248,7 +261,10 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
   })
 
   it('reading a later write of the same session is G1c-process', () => {
-    const result = check(inSequence('p1 rx1 ay1', 'p2 ry1', 'p2 ax1'), 'strong-session-snapshot-isolation')
+    const result = check(
+      inSequence('p1 rx1 ay1', 'p2 ry1', 'p2 ax1'),
+      'strong-session-snapshot-isolation',
+    )
     expect(names(result)).toEqual(['G1c-process'])
     expect(weakest(result)).toEqual(['strong-session-read-committed'])
   })
@@ -266,7 +282,10 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
   })
 
   it("reads of a transaction's own writes are not aborted, intermediate or internal anomalies", () => {
-    for (const lines of [['ax1 rx1 ax2'], ['ry5,6 ax3 rx1,2,3 ax4 rx1,2,3,4', 'ax1 ax2', 'ay5 ay6']])
+    for (const lines of [
+      ['ax1 rx1 ax2'],
+      ['ry5,6 ax3 rx1,2,3 ax4 rx1,2,3,4', 'ax1 ax2', 'ay5 ay6'],
+    ])
       for (const name of names(check(concurrently(...lines), 'serializable')))
         expect(['G1a', 'G1b', 'internal']).not.toContain(name)
   })
@@ -286,13 +305,18 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
 describe('dependencies of lists', () => {
   it('nothing is inferred from the reads of a transaction that never returned', () => {
     const [crashed, ...others] = concurrently('info ax2 ry', 'ax1 ay1', 'rx1,2 ry1')
-    expect(check([crashed!, ...others], 'serializable')).toMatchObject({ verdict: 'valid', anomalies: [] })
+    expect(check([crashed!, ...others], 'serializable')).toMatchObject({
+      verdict: 'valid',
+      anomalies: [],
+    })
   })
 
   it('an unread append comes after all appends that were read', () => {
     expect(names(check(concurrently('rx ay1', 'ry ax1'), 'serializable'))).toEqual(['G2-item'])
     // With two appends their order is unknown, but both came after the empty list.
-    expect(names(check(concurrently('rx ay1', 'ry ax1', 'ry ax2'), 'serializable'))).toEqual(['G2-item'])
+    expect(names(check(concurrently('rx ay1', 'ry ax1', 'ry ax2'), 'serializable'))).toEqual([
+      'G2-item',
+    ])
   })
 
   it('skip over a failed append', () => {
@@ -306,7 +330,9 @@ describe('dependencies of lists', () => {
 
   it('initial list contents are not garbage, unless the list was read empty', () => {
     expect(names(check(concurrently('rx7', 'rx7,1', 'ax1'), 'serializable'))).toEqual([])
-    expect(names(check(concurrently('rx7', 'rx7,1', 'ax1', 'rx'), 'serializable'))).toContain('garbage-read')
+    expect(names(check(concurrently('rx7', 'rx7,1', 'ax1', 'rx'), 'serializable'))).toContain(
+      'garbage-read',
+    )
     expect(names(check(concurrently('rx1,7', 'ax1'), 'serializable'))).toContain('garbage-read')
   })
 
@@ -321,7 +347,9 @@ describe('dependencies of lists', () => {
   it('are explained for every edge kind', () => {
     const explanations = (lines: string[], level: string) =>
       check(inSequence(...lines), level).anomalies.map(({ explanation }) => explanation)
-    expect(explanations(['p0 ax1 ay1', 'p1 ax2 ay2', 'rx1,2', 'ry2'], 'read-uncommitted')[0]).toMatch(
+    expect(
+      explanations(['p0 ax1 ay1', 'p1 ax2 ay2', 'rx1,2', 'ry2'], 'read-uncommitted')[0],
+    ).toMatch(
       /no read shows T1's append of 1 to y, so it came after T2's append of 2, which reads do show\.$/,
     )
     expect(explanations(['p0 ax1', 'p0 rx'], 'strong-session-snapshot-isolation')[0]).toMatch(
@@ -341,7 +369,11 @@ describe('dependencies of lists', () => {
     })
     const history = [
       { ...micro(['append', ['a', 1], { id: 1, of: 'x' }]), invoked: 0, returned: 3 },
-      { ...micro(['r', ['a', 1], [{ of: 'x', id: 1 }]], ['r', ['a', 2], null]), invoked: 1, returned: 4 },
+      {
+        ...micro(['r', ['a', 1], [{ of: 'x', id: 1 }]], ['r', ['a', 2], null]),
+        invoked: 1,
+        returned: 4,
+      },
     ]
     expect(check(history, 'serializable')).toMatchObject({ verdict: 'valid', counts: {} })
     expect(check(history, 'serializable').reason).toMatch(/^No anomaly/)

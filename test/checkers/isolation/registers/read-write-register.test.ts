@@ -15,7 +15,11 @@ describe('each anomaly is found in a minimal history, and not in a near-identica
     ['G1b', ['wx1 wx2', 'rx=1'], ['wx1 wx2', 'rx=2']],
     ['G1c', ['wx1 ry=1', 'wy1 rx=1'], ['wx1 ry=_', 'wy1 rx=1']],
     ['G-single', ['wx1 wy1', 'rx=1 ry=_'], ['wx1 wy1', 'rx=1 ry=1']],
-    ['G-nonadjacent', ['wx1', 'rx=1 ry=_', 'wy1', 'ry=1 rx=_'], ['wx1', 'rx=1 ry=_', 'wy1', 'ry=1 rx=1']],
+    [
+      'G-nonadjacent',
+      ['wx1', 'rx=1 ry=_', 'wy1', 'ry=1 rx=_'],
+      ['wx1', 'rx=1 ry=_', 'wy1', 'ry=1 rx=1'],
+    ],
     ['G2-item', ['rx=_ wy1', 'ry=_ wx1'], ['rx=_ wy1', 'ry=1 wx1']],
     ['lost-update', ['rx=_ wx1', 'rx=_ wx2'], ['rx=_ wx1', 'rx=1 wx2']],
     ['internal', ['wx1 rx=_'], ['wx1 rx=1']],
@@ -35,7 +39,11 @@ describe('each anomaly is found in a minimal history, and not in a near-identica
       ['p0 wx1 wy2', 'p1 wx2 wy1', 'p0 rx=2', 'p1 ry=2'],
       ['p0 wx1 wy2', 'p1 wx2 wy1', 'p0 rx=2', 'p1 ry=1'],
     ],
-    ['G-single-process', ['p0 wx1', 'p0 rx=_ ry=1', 'p1 wy1'], ['p0 wx1', 'p1 rx=_ ry=1', 'p1 wy1']],
+    [
+      'G-single-process',
+      ['p0 wx1', 'p0 rx=_ ry=1', 'p1 wy1'],
+      ['p0 wx1', 'p1 rx=_ ry=1', 'p1 wy1'],
+    ],
   ])('%s, if each key is sequential: %j, but not %j', (name, lines, twin) => {
     const options = { level: 'strong-session-serializable', sequentialKeys: true }
     expect(names(check(inSequence(...lines), options))).toContain(name)
@@ -81,8 +89,20 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
       ['G0'],
       ['read-uncommitted'],
     ],
-    ['aborted read', ['rx=1', 'failed wx1'], { level: 'read-committed' }, ['G1a'], ['read-committed']],
-    ['intermediate read', ['wx1 wx2', 'rx=1'], { level: 'repeatable-read' }, ['G1b'], ['read-committed']],
+    [
+      'aborted read',
+      ['rx=1', 'failed wx1'],
+      { level: 'read-committed' },
+      ['G1a'],
+      ['read-committed'],
+    ],
+    [
+      'intermediate read',
+      ['wx1 wx2', 'rx=1'],
+      { level: 'repeatable-read' },
+      ['G1b'],
+      ['read-committed'],
+    ],
     [
       'circular information flow',
       ['wx1 ry=1', 'wy1 rx=1'],
@@ -119,16 +139,22 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
   })
 
   it('an unobserved write cycle is unknown', () => {
-    expect(check(concurrently('wx1 wy2', 'wx2 wy1'), { level: 'read-uncommitted' }).verdict).toBe('unknown')
+    expect(check(concurrently('wx1 wy2', 'wx2 wy1'), { level: 'read-uncommitted' }).verdict).toBe(
+      'unknown',
+    )
   })
 
   it('G1c is no violation of read uncommitted', () => {
-    expect(check(concurrently('wx1 ry=1', 'wy1 rx=1'), { level: 'read-uncommitted' }).verdict).toBe('valid')
+    expect(check(concurrently('wx1 ry=1', 'wy1 rx=1'), { level: 'read-uncommitted' }).verdict).toBe(
+      'valid',
+    )
   })
 
   it('write skew from an initial state of 1 violates repeatable read, not read committed', () => {
     const history = during([0, 1, 'rx=1 ry=1'], [2, 5, 'rx=1 wy2'], [3, 4, 'ry=1 wx2'])
-    expect(check(history, { level: 'read-committed', linearizableKeys: true }).verdict).toBe('valid')
+    expect(check(history, { level: 'read-committed', linearizableKeys: true }).verdict).toBe(
+      'valid',
+    )
     const result = check(history, { level: 'repeatable-read', linearizableKeys: true })
     expect(names(result)).toEqual(['G2-item'])
     expect(weakest(result)).toEqual(['repeatable-read'])
@@ -145,7 +171,9 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
   })
 
   it('lost updates are detected without a version order', () => {
-    const result = check(concurrently('p0 rx=0 wx1', 'p1 rx=0 wx2', 'wx0'), { level: 'cursor-stability' })
+    const result = check(concurrently('p0 rx=0 wx1', 'p1 rx=0 wx2', 'wx0'), {
+      level: 'cursor-stability',
+    })
     expect(names(result)).toEqual(['lost-update'])
     expect(weakest(result)).toEqual(['cursor-stability', 'update-atomic'])
   })
@@ -161,9 +189,9 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
 
 describe('dependencies of registers', () => {
   it('include an indeterminate transaction once its write was read', () => {
-    expect(names(check(concurrently('info wx1 wy1', 'rx=1 ry=_'), { level: 'serializable' }))).toEqual([
-      'G-single',
-    ])
+    expect(
+      names(check(concurrently('info wx1 wy1', 'rx=1 ry=_'), { level: 'serializable' })),
+    ).toEqual(['G-single'])
     expect(check(concurrently('info wx1', 'rx=_'), { level: 'serializable' }).verdict).toBe('valid')
   })
 
@@ -184,18 +212,18 @@ describe('dependencies of registers', () => {
   it('are explained with the evidence for the version order', () => {
     const explain = (lines: string[], options: RegisterOptions) =>
       check(inSequence(...lines), options).anomalies.map(({ explanation }) => explanation)
-    expect(explain(['p0 wx1', 'p0 wx2', 'p0 rx=1'], { sequentialKeys: true, level: 'serializable' })).toEqual(
+    expect(
+      explain(['p0 wx1', 'p0 wx2', 'p0 rx=1'], { sequentialKeys: true, level: 'serializable' }),
+    ).toEqual([
       [
-        [
-          'cyclic-versions: the versions of x would come before themselves.',
-          'T1 is operation 0 (process p0): x := 1.',
-          'T2 is operation 1 (process p0): x := 2.',
-          'T3 is operation 2 (process p0): read x = 1.',
-          '1 came before 2, for process p0 accessed the one in T1 before the other in T2.',
-          'But 2 came before 1, for process p0 accessed the one in T2 before the other in T3.',
-        ].join('\n'),
-      ],
-    )
+        'cyclic-versions: the versions of x would come before themselves.',
+        'T1 is operation 0 (process p0): x := 1.',
+        'T2 is operation 1 (process p0): x := 2.',
+        'T3 is operation 2 (process p0): read x = 1.',
+        '1 came before 2, for process p0 accessed the one in T1 before the other in T2.',
+        'But 2 came before 1, for process p0 accessed the one in T2 before the other in T3.',
+      ].join('\n'),
+    ])
     const [skew] = explain(['wy1', 'ry=1 wx1 wy2', 'rx=1 ry=1'], {
       writesFollowReads: true,
       level: 'serializable',
@@ -208,14 +236,20 @@ describe('dependencies of registers', () => {
     expect(initial).toMatch(
       /T2 read y = null and T1 wrote 1, which came later: the earlier one is the initial value\.$/,
     )
-    const [stale] = explain(['wx1', 'wx2', 'rx=1'], { level: 'read-uncommitted', linearizableKeys: true })
+    const [stale] = explain(['wx1', 'wx2', 'rx=1'], {
+      level: 'read-uncommitted',
+      linearizableKeys: true,
+    })
     expect(stale).toMatch(
       /But 2 came before 1, for T2, which accessed the one, returned before T3, which accessed the other, was invoked\.$/,
     )
   })
 
   it('cannot be inferred if a value was written twice, or null was written', () => {
-    expect(check(concurrently('wx1', 'wx1', 'rx=1'))).toMatchObject({ verdict: 'unknown', anomalies: [] })
+    expect(check(concurrently('wx1', 'wx1', 'rx=1'))).toMatchObject({
+      verdict: 'unknown',
+      anomalies: [],
+    })
     const write = (value: unknown) => {
       const output = [['w', 'x', value]]
       return { process: 'p', input: { f: 'txn', value: output }, output, outcome: 'ok' as const }

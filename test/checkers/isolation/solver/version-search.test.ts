@@ -36,7 +36,9 @@ describe('a register history is valid exactly if some version order has no forbi
       if (verdict === 'unknown') continue
       verdicts.add(verdict)
       const isValid =
-        cycles === 'none' ? isSerializable(history, ordering) : hasVersionOrder(history, cycles, ordering)
+        cycles === 'none'
+          ? isSerializable(history, ordering)
+          : hasVersionOrder(history, cycles, ordering)
       expect([seed, verdict]).toEqual([seed, isValid ? 'valid' : 'invalid'])
     }
     expect([...verdicts].sort()).toEqual(['invalid', 'valid'])

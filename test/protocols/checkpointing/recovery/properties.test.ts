@@ -12,7 +12,10 @@ it('a process that loses its disk needs messages that their senders have forgott
   const wiped = scenario({
     title: 'A lost disk',
     nodes: {
-      ...cluster(2, recoverable({ process: payments(), coordinator: 'coordinator', logging: 'pessimistic' })),
+      ...cluster(
+        2,
+        recoverable({ process: payments(), coordinator: 'coordinator', logging: 'pessimistic' }),
+      ),
       coordinator: recoveryCoordinator({ processes: ['n1', 'n2'] }),
     },
     faults: [at(ms(400), wipe('n1', { lasts: ms(10) }))],

@@ -61,7 +61,11 @@ describe('snapshots (Chandy & Lamport 1985)', () => {
       title: 'Five processes, and one snapshot',
       nodes: {
         ...cluster(4, chandyLamport({ process: payments(), actEvery: seconds(1) })),
-        auditor: chandyLamport({ process: payments(), snapshotEvery: ms(30), actEvery: seconds(1) }),
+        auditor: chandyLamport({
+          process: payments(),
+          snapshotEvery: ms(30),
+          actEvery: seconds(1),
+        }),
       },
       network: { latency: constant(ms(5)), order: 'fifo' },
       until: ms(50),
@@ -85,8 +89,12 @@ describe('snapshots (Chandy & Lamport 1985)', () => {
   it('does not report a cycle as a deadlock while an in-flight message will break it', () => {
     const states = { a: { waitsFor: 'b' }, b: { waitsFor: 'a' }, c: { waitsFor: 'a' } }
     expect(deadlock.holds({ states, messages: [] })).toBe(true)
-    expect(deadlock.holds({ states, messages: [{ from: 'b', to: 'a', message: 'lend' }] })).toBe(false)
-    expect(deadlock.holds({ states: { ...states, a: { waitsFor: null } }, messages: [] })).toBe(false)
+    expect(deadlock.holds({ states, messages: [{ from: 'b', to: 'a', message: 'lend' }] })).toBe(
+      false,
+    )
+    expect(deadlock.holds({ states: { ...states, a: { waitsFor: null } }, messages: [] })).toBe(
+      false,
+    )
   })
 })
 

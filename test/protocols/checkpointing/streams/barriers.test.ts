@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest'
-import { type StreamTaskOptions, streamManager, streamTask } from '../../../../src/entries/checkpointing.ts'
+import {
+  type StreamTaskOptions,
+  streamManager,
+  streamTask,
+} from '../../../../src/entries/checkpointing.ts'
 import { ms, type Scenario, scenario, seconds, simulate } from '../../../../src/index.ts'
 
 /** A counter that can't keep up with its source. */

@@ -1,4 +1,11 @@
-import { checkpointsAreConsistent, streamInvariants } from '../../../../src/entries/checkpointing.ts'
+import {
+  checkpointsAreConsistent,
+  streamInvariants,
+} from '../../../../src/entries/checkpointing.ts'
 import { itDetects } from '../../invariants.ts'
 
-await itDetects('checkpointing/bugs/reads-on-after-a-barrier', checkpointsAreConsistent, streamInvariants)
+await itDetects(
+  'checkpointing/bugs/reads-on-after-a-barrier',
+  checkpointsAreConsistent,
+  streamInvariants,
+)

@@ -21,26 +21,36 @@ function moved(before: BoundedLoads, after: BoundedLoads): number {
 
 test('no node is the primary of more than ⌈c·m/n⌉ keys', () => {
   fc.assert(
-    fc.property(memberships(8, { weighted: false }), keySets(97), balance, (members, someKeys, c) => {
-      const placement = boundedLoads(members, someKeys, { balance: c, virtualNodes: 2 })
-      expect(capacityRespected(placement)).toBeNull()
-      const most = Math.max(...loadsOf(placement, someKeys).values())
-      expect(most).toBeLessThanOrEqual(Math.ceil((c * someKeys.length) / members.length))
-    }),
+    fc.property(
+      memberships(8, { weighted: false }),
+      keySets(97),
+      balance,
+      (members, someKeys, c) => {
+        const placement = boundedLoads(members, someKeys, { balance: c, virtualNodes: 2 })
+        expect(capacityRespected(placement)).toBeNull()
+        const most = Math.max(...loadsOf(placement, someKeys).values())
+        expect(most).toBeLessThanOrEqual(Math.ceil((c * someKeys.length) / members.length))
+      },
+    ),
   )
 })
 
 test('with weights no node has more than ⌈c·m·w/W⌉', () => {
   fc.assert(
-    fc.property(memberships(8, { weighted: true }), keySets(60), balance, (members, someKeys, c) => {
-      const placement = boundedLoads(members, someKeys, { balance: c, virtualNodes: 2 })
-      expect(capacityRespected(placement)).toBeNull()
-      const total = members.reduce((sum, { weight = 1 }) => sum + weight, 0)
-      for (const { id, weight = 1 } of members) {
-        expect(placement.capacity(id)).toBe(Math.ceil((c * someKeys.length * weight) / total))
-        expect(placement.load(id)).toBe(loadsOf(placement, someKeys).get(id))
-      }
-    }),
+    fc.property(
+      memberships(8, { weighted: true }),
+      keySets(60),
+      balance,
+      (members, someKeys, c) => {
+        const placement = boundedLoads(members, someKeys, { balance: c, virtualNodes: 2 })
+        expect(capacityRespected(placement)).toBeNull()
+        const total = members.reduce((sum, { weight = 1 }) => sum + weight, 0)
+        for (const { id, weight = 1 } of members) {
+          expect(placement.capacity(id)).toBe(Math.ceil((c * someKeys.length * weight) / total))
+          expect(placement.load(id)).toBe(loadsOf(placement, someKeys).get(id))
+        }
+      },
+    ),
   )
 })
 
@@ -60,7 +70,8 @@ test('with c = 1 every node has exactly its share', () => {
 test('with spare capacity everywhere it equals the hash ring', () => {
   const ring = hashRing(nodes(5))
   const placement = boundedLoads(nodes(5), keys(50), { balance: 5 })
-  for (const key of [...keys(50), 'another']) expect(placement.place(key, 3)).toEqual(ring.place(key, 3))
+  for (const key of [...keys(50), 'another'])
+    expect(placement.place(key, 3)).toEqual(ring.place(key, 3))
 })
 
 test('a key whose node is full goes clockwise to the first node with room', () => {
@@ -87,7 +98,11 @@ test('the order of insertions does not matter', () => {
         (placement, key) => placement.insert(key),
         boundedLoads(nodes(4), [], options),
       )
-      const afterRemoval = boundedLoads(nodes(4), [...someKeys, 'gone', ...someKeys], options).remove('gone')
+      const afterRemoval = boundedLoads(
+        nodes(4),
+        [...someKeys, 'gone', ...someKeys],
+        options,
+      ).remove('gone')
       for (const key of someKeys) {
         expect(oneByOne.place(key, 2)).toEqual(atOnce.place(key, 2))
         expect(afterRemoval.place(key, 2)).toEqual(atOnce.place(key, 2))
@@ -127,5 +142,7 @@ test('an invalid balance is rejected', () => {
       expect.objectContaining({ code: 'invalid-value' }),
     )
   }
-  expect(() => boundedLoads(nodes(2), []).capacity('n3')).toThrow("Expected the id of a member, got 'n3'.")
+  expect(() => boundedLoads(nodes(2), []).capacity('n3')).toThrow(
+    "Expected the id of a member, got 'n3'.",
+  )
 })

@@ -18,10 +18,15 @@ import {
 import { cases } from '../../../cases.ts'
 import { keys, memberships, nodes } from './memberships.ts'
 
-type Check = (build: PlacementFactory, members: readonly Member[], someKeys: readonly string[]) => Breach
+type Check = (
+  build: PlacementFactory,
+  members: readonly Member[],
+  someKeys: readonly string[],
+) => Breach
 
 const checks: Record<string, Check> = {
-  'replication factor': (build, members, someKeys) => replicationFactor(build(members), someKeys, 3),
+  'replication factor': (build, members, someKeys) =>
+    replicationFactor(build(members), someKeys, 3),
   'same members, same placement': (build, members, someKeys) =>
     sameMembersSamePlacement(build, members, someKeys, 3),
   'bounded movement': (build, members, someKeys) => {
@@ -58,7 +63,8 @@ describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {
 test('the correct twin violates none of them', () => {
   fc.assert(
     fc.property(members, (some) => {
-      for (const check of Object.values(checks)) expect(check(build(null), some, keys(600))).toBeNull()
+      for (const check of Object.values(checks))
+        expect(check(build(null), some, keys(600))).toBeNull()
     }),
     { numRuns: cases(40) },
   )

@@ -4,7 +4,10 @@ import { hashRing } from '../../../../src/protocols/consistent-hashing/placement
 import type { RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 import { keys, memberships, nodes } from './memberships.ts'
 
-/** The share of the ring that each node owns, by the lengths of its arcs: no sample of keys, no sampling error. */
+/**
+ * The share of the ring that each node owns, by the lengths of its arcs: no sample of keys, no
+ * sampling error.
+ */
 function shares(ring: RingPlacement): Map<string, number> {
   const owned = new Map(ring.nodes.map((node) => [node, 0]))
   for (const { from, to, nodes: owners } of ring.ranges(1)) {
@@ -28,7 +31,8 @@ test.each([
   '%i virtual nodes give shares with a standard error of %d, 99 in 100 between %d and %d of the mean (Lamping & Veach 2014)',
   (virtualNodes, published, least, most) => {
     const ring = hashRing(nodes(1_000), { virtualNodes })
-    // Four standard deviations of an estimate from 1,000 samples of a Gamma(v) variable, whose kurtosis is 3 + 6/v.
+    // Four standard deviations of an estimate from 1,000 samples of a Gamma(v) variable, whose
+    // kurtosis is 3 + 6/v.
     const tolerance = 4 * Math.sqrt((2 + 6 / virtualNodes) / 4_000)
     expect(Math.abs(standardError(ring) / published - 1)).toBeLessThan(tolerance)
     const relative = [...shares(ring).values()].map((share) => share * 1_000)
@@ -51,7 +55,8 @@ test('a node of weight w has w times the virtual nodes and about w times the sha
 })
 
 test('the number of virtual nodes is rounded to the nearest', () => {
-  const count = (weight: number) => hashRing([{ id: 'n1', weight }], { virtualNodes: 10 }).virtualNodeCount
+  const count = (weight: number) =>
+    hashRing([{ id: 'n1', weight }], { virtualNodes: 10 }).virtualNodeCount
   expect([0.06, 0.24, 0.25, 0.34, 0.36].map(count)).toEqual([1, 2, 3, 3, 4])
 })
 
@@ -85,7 +90,8 @@ test('an empty ring is one range with no nodes', () => {
 
 test('a key is placed where its position is', () => {
   const ring = hashRing(nodes(7))
-  for (const key of keys(100)) expect(ring.place(key, 3)).toEqual(ring.placeAt(ring.position(key), 3))
+  for (const key of keys(100))
+    expect(ring.place(key, 3)).toEqual(ring.placeAt(ring.position(key), 3))
 })
 
 test('the replicas of a key are the next distinct nodes clockwise (Dynamo §4.3)', () => {

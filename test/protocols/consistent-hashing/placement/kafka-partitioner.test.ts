@@ -10,10 +10,14 @@ test('the partition is the lower 31 bits of murmur2 modulo the number of partiti
 
 test('every key has a partition', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 1, max: 100 }), (key, partitions) => {
-      const partition = kafkaPartition(key, partitions)
-      expect(Number.isInteger(partition) && partition >= 0 && partition < partitions).toBe(true)
-    }),
+    fc.property(
+      fc.string({ unit: 'binary' }),
+      fc.integer({ min: 1, max: 100 }),
+      (key, partitions) => {
+        const partition = kafkaPartition(key, partitions)
+        expect(Number.isInteger(partition) && partition >= 0 && partition < partitions).toBe(true)
+      },
+    ),
   )
 })
 

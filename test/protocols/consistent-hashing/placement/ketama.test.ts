@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
-import { ketama, ketamaHash } from '../../../../src/protocols/consistent-hashing/placement/ketama.ts'
+import {
+  ketama,
+  ketamaHash,
+} from '../../../../src/protocols/consistent-hashing/placement/ketama.ts'
 import { nodes } from './memberships.ts'
 
 test('two servers of the weights 600 and 400 have 192 and 128 of 320 points, as in libketama', () => {
@@ -26,21 +29,34 @@ test('the key "test" hashes to 3446378249 and lies on the point 3454255383 of th
 })
 
 test('eight equal servers take the keys that libketama gives them', () => {
-  const ring = ketama(Array.from({ length: 8 }, (_, index) => ({ id: `10.0.1.${index + 1}:11211` })))
-  const known = { 137470: 2, 137703: 3, 137936: 1, 138169: 6, 138402: 8, 138635: 7, 138868: 2, 139101: 4 }
+  const ring = ketama(
+    Array.from({ length: 8 }, (_, index) => ({ id: `10.0.1.${index + 1}:11211` })),
+  )
+  const known = {
+    137470: 2,
+    137703: 3,
+    137936: 1,
+    138169: 6,
+    138402: 8,
+    138635: 7,
+    138868: 2,
+    139101: 4,
+  }
   for (const [key, server] of Object.entries(known)) {
     expect(ring.place(key, 1)).toEqual([`10.0.1.${server}:11211`])
   }
 })
 
 test('equal servers have 160 points each, however the share is rounded', () => {
-  for (let count = 1; count <= 60; count++) expect(ketama(nodes(count)).virtualNodeCount).toBe(160 * count)
+  for (let count = 1; count <= 60; count++)
+    expect(ketama(nodes(count)).virtualNodeCount).toBe(160 * count)
 })
 
 test('points are counted in single precision, as libketama does', () => {
   const weights = [371, 29, 100, 100, 100]
   const ring = ketama(weights.map((weight, index) => ({ id: `n${index}`, weight })))
-  // In double precision n0 had 371/700 · 40 · 5 = 106 digests, were it not for the float below it: 105.
+  // In double precision n0 had 371/700 · 40 · 5 = 106 digests, were it not for the float below it:
+  // 105.
   expect(ring.virtualNodeCount).toBe(4 * (105 + 8 + 28 + 28 + 28))
 })
 

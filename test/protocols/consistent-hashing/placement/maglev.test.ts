@@ -18,7 +18,10 @@ function entriesPerNode(placement: MaglevPlacement): number[] {
 /** Returns the fraction of table entries (0 to 1) that change although their node did not leave. */
 function disruptedShare(before: MaglevPlacement, leaver: string): number {
   const after = table(before.leave(leaver))
-  return table(before).filter((node, index) => node !== leaver && node !== after[index]).length / after.length
+  return (
+    table(before).filter((node, index) => node !== leaver && node !== after[index]).length /
+    after.length
+  )
 }
 
 test('fills the table of the sample in the paper, before and after B1 is removed (table 1)', () => {
@@ -33,9 +36,9 @@ test('fills the table of the sample in the paper, before and after B1 is removed
 
 test("has Envoy's tables", () => {
   const hosts = Array.from({ length: 6 }, (_, index) => ({ id: `127.0.0.1:${90 + index}` }))
-  expect(table(maglev(hosts, { tableSize: 7 })).map((host) => Number(host.slice(-2)) - 90)).toEqual([
-    2, 4, 0, 1, 5, 0, 3,
-  ])
+  expect(table(maglev(hosts, { tableSize: 7 })).map((host) => Number(host.slice(-2)) - 90)).toEqual(
+    [2, 4, 0, 1, 5, 0, 3],
+  )
   const named = hosts.map(({ id }) => ({ id: id.slice(-2) }))
   expect(table(maglev(named, { tableSize: 7 })).map((host) => Number(host) - 90)).toEqual([
     2, 5, 0, 3, 4, 1, 0,
@@ -44,15 +47,18 @@ test("has Envoy's tables", () => {
 
 test("has Envoy's weighted table", () => {
   const hosts = [{ id: '127.0.0.1:90' }, { id: '127.0.0.1:91', weight: 2 }]
-  expect(table(maglev(hosts, { tableSize: 17 })).map((host) => Number(host.slice(-2)) - 90)).toEqual([
-    1, 0, 0, 1, 0, 1, 1, 0, 1, 1, 1, 1, 1, 0, 1, 0, 1,
-  ])
+  expect(
+    table(maglev(hosts, { tableSize: 17 })).map((host) => Number(host.slice(-2)) - 90),
+  ).toEqual([1, 0, 0, 1, 0, 1, 1, 0, 1, 1, 1, 1, 1, 0, 1, 0, 1])
 })
 
-test.each([2, 3, 7, 50, 251])('the shares of %i equal nodes differ by one entry at most', (count) => {
-  const entries = entriesPerNode(maglev(nodes(count), { tableSize: 1_009 }))
-  expect(Math.max(...entries) - Math.min(...entries)).toBeLessThanOrEqual(1)
-})
+test.each([2, 3, 7, 50, 251])(
+  'the shares of %i equal nodes differ by one entry at most',
+  (count) => {
+    const entries = entriesPerNode(maglev(nodes(count), { tableSize: 1_009 }))
+    expect(Math.max(...entries) - Math.min(...entries)).toBeLessThanOrEqual(1)
+  },
+)
 
 test('with more than 100 entries a node the shares differ by at most 1 % of the mean (§3.4)', () => {
   const entries = entriesPerNode(maglev(nodes(100), { tableSize: 10_007 }))
@@ -96,7 +102,9 @@ test('the replicas are the next distinct nodes in the table', () => {
 
 test('invalid table sizes are rejected', () => {
   for (const tableSize of [1, 8, 2.5, Number.NaN]) {
-    expect(() => maglev(nodes(1), { tableSize })).toThrow(expect.objectContaining({ code: 'invalid-value' }))
+    expect(() => maglev(nodes(1), { tableSize })).toThrow(
+      expect.objectContaining({ code: 'invalid-value' }),
+    )
   }
   expect(() => maglev(nodes(1), { tableSize: 5_000_077 })).toThrow('a prime of at most 5000011')
   expect(() => maglev(nodes(8), { tableSize: 7 })).toThrow(

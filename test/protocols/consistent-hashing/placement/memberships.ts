@@ -19,9 +19,14 @@ const id = fc.oneof(
 )
 
 /** One to `max` members with distinct ids, in any order. */
-export function memberships(max: number, { weighted }: { weighted: boolean }): fc.Arbitrary<Member[]> {
+export function memberships(
+  max: number,
+  { weighted }: { weighted: boolean },
+): fc.Arbitrary<Member[]> {
   const weight = fc.constantFrom(0.5, 1, 1, 2, 3)
-  const member = weighted ? fc.oneof(fc.record({ id }), fc.record({ id, weight })) : fc.record({ id })
+  const member = weighted
+    ? fc.oneof(fc.record({ id }), fc.record({ id, weight }))
+    : fc.record({ id })
   return fc.uniqueArray(member, { minLength: 1, maxLength: max, selector: (entry) => entry.id })
 }
 

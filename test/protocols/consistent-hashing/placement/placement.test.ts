@@ -14,30 +14,47 @@ const replicas = fc.integer({ min: 1, max: 5 })
 describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted }) => {
   test('same members, same placement', () => {
     fc.assert(
-      fc.property(memberships(8, { weighted }), keySets(30), replicas, (members, someKeys, count) => {
-        expect(sameMembersSamePlacement(build, members, someKeys, count)).toBeNull()
-      }),
+      fc.property(
+        memberships(8, { weighted }),
+        keySets(30),
+        replicas,
+        (members, someKeys, count) => {
+          expect(sameMembersSamePlacement(build, members, someKeys, count)).toBeNull()
+        },
+      ),
       { numRuns: cases(100) },
     )
   })
 
   test('replication factor: replicas are distinct members, as many as asked for or as there are', () => {
     fc.assert(
-      fc.property(memberships(8, { weighted }), keySets(30), replicas, (members, someKeys, count) => {
-        expect(replicationFactor(build(members), someKeys, count)).toBeNull()
-      }),
+      fc.property(
+        memberships(8, { weighted }),
+        keySets(30),
+        replicas,
+        (members, someKeys, count) => {
+          expect(replicationFactor(build(members), someKeys, count)).toBeNull()
+        },
+      ),
       { numRuns: cases(100) },
     )
   })
 
   test('a shorter list of replicas is a prefix of a longer one', () => {
     fc.assert(
-      fc.property(memberships(8, { weighted }), keySets(10), replicas, (members, someKeys, count) => {
-        const placement = build(members)
-        for (const key of someKeys) {
-          expect(placement.place(key, count)).toEqual(placement.place(key, count + 1).slice(0, count))
-        }
-      }),
+      fc.property(
+        memberships(8, { weighted }),
+        keySets(10),
+        replicas,
+        (members, someKeys, count) => {
+          const placement = build(members)
+          for (const key of someKeys) {
+            expect(placement.place(key, count)).toEqual(
+              placement.place(key, count + 1).slice(0, count),
+            )
+          }
+        },
+      ),
       { numRuns: cases(100) },
     )
   })
@@ -72,7 +89,9 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
   test('malformed members, replica counts, joins and leaves are rejected with an explanation', () => {
     const placement = build(nodes(2))
     expect(() => build([{ id: 'n1' }, { id: 'n1' }])).toThrow(
-      new UsageError("Expected the members to have distinct ids, got 'n1' twice; give each node its own id."),
+      new UsageError(
+        "Expected the members to have distinct ids, got 'n1' twice; give each node its own id.",
+      ),
     )
     expect(() => build([{ id: '' }])).toThrow(expect.objectContaining({ code: 'invalid-value' }))
     expect(() => build([{ id: 'n1', weight: 0 }])).toThrow(

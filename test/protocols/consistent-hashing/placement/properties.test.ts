@@ -7,7 +7,10 @@ import {
   createMembership,
   sortIntoBuckets,
 } from '../../../../src/protocols/consistent-hashing/placement/membership.ts'
-import type { Member, Placement } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
+import type {
+  Member,
+  Placement,
+} from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
 import {
   boundedMovement,
   capacityRespected,
@@ -112,7 +115,8 @@ describe('jump', () => {
           const [without, withMember] = createJoinPair('jump', members, { id: last })
           expect(monotonicity(without, withMember, someKeys, replicas)).toBeNull()
           expect(monotonicity(withMember, without, someKeys, replicas)).toBeNull()
-          if (without.nodes.length > 0) expect(boundedMovement(without, withMember, someKeys)).toBeNull()
+          if (without.nodes.length > 0)
+            expect(boundedMovement(without, withMember, someKeys)).toBeNull()
         },
       ),
     )
@@ -158,11 +162,15 @@ describe('modulo', () => {
   test('a join of one node to n moves n/(n + 1) of all keys', () => {
     const four = algorithms.modulo!.build(nodes(4))
     const five = four.join({ id: 'n5' })
-    const moved = keys(10_000).filter((key) => four.place(key, 1)[0] !== five.place(key, 1)[0]).length
+    const moved = keys(10_000).filter(
+      (key) => four.place(key, 1)[0] !== five.place(key, 1)[0],
+    ).length
     // 8,000 ± 5 standard deviations of a binomial count.
     expect(moved).toBeGreaterThan(7_800)
     expect(moved).toBeLessThan(8_200)
-    expect(boundedMovement(four, five, keys(10_000))).toContain('keys move on the way from 4 to 5 members')
+    expect(boundedMovement(four, five, keys(10_000))).toContain(
+      'keys move on the way from 4 to 5 members',
+    )
   })
 })
 
@@ -228,7 +236,9 @@ describe('a property finds', () => {
         ['k'],
         2,
       ),
-    ).toBe("The primary of key 'k' (on n1, n2, then on n2, n1) moves from n1 to n2, which both stay.")
+    ).toBe(
+      "The primary of key 'k' (on n1, n2, then on n2, n1) moves from n1 to n2, which both stay.",
+    )
     expect(
       monotonicity(
         two,

@@ -10,7 +10,9 @@ test('a node wins in proportion to its weight (Schindelhauer & Schomaker 2005)',
   const loads = loadsOf(placement, keys(count))
   for (const [id, weight] of Object.entries(weights)) {
     const share = weight / 10
-    expect(Math.abs(loads.get(id)! - count * share)).toBeLessThan(5 * Math.sqrt(count * share * (1 - share)))
+    expect(Math.abs(loads.get(id)! - count * share)).toBeLessThan(
+      5 * Math.sqrt(count * share * (1 - share)),
+    )
   }
 })
 

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import { createMembership } from '../../../../src/protocols/consistent-hashing/placement/membership.ts'
 import type { Member } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
-import { areSameNodes, RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
+import {
+  areSameNodes,
+  RingPlacement,
+} from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 
 /** Creates a ring of positions 0 to 99, on which a key's position is its numeric value. */
 function ring(virtualNodes: Record<string, number[]>): RingPlacement {

@@ -19,24 +19,34 @@ function createRing(members: Parameters<typeof hashRing>[0]): RingPlacement {
 
 test('transfers name exactly the keys whose nodes change, with the nodes before and after', () => {
   fc.assert(
-    fc.property(memberships(8, { weighted: true }), replicas, keySets(200), (members, count, someKeys) => {
-      const before = createRing(members.slice(1))
-      const after = createRing(members.slice(0, -1))
-      const changes = transfers(before, after, count)
-      for (const key of someKeys) {
-        const found = changes.filter((range) => contains(range, after.position(key)))
-        const from = before.place(key, count)
-        const to = after.place(key, count)
-        if (from.join() === to.join()) expect(found).toEqual([])
-        else expect(found.map((change) => [change.before, change.after])).toEqual([[from, to]])
-      }
-    }),
+    fc.property(
+      memberships(8, { weighted: true }),
+      replicas,
+      keySets(200),
+      (members, count, someKeys) => {
+        const before = createRing(members.slice(1))
+        const after = createRing(members.slice(0, -1))
+        const changes = transfers(before, after, count)
+        for (const key of someKeys) {
+          const found = changes.filter((range) => contains(range, after.position(key)))
+          const from = before.place(key, count)
+          const to = after.place(key, count)
+          if (from.join() === to.join()) expect(found).toEqual([])
+          else expect(found.map((change) => [change.before, change.after])).toEqual([[from, to]])
+        }
+      },
+    ),
   )
 })
 
 test('a range holds its first position and not its last', () => {
   const range = { from: 10, to: 12 }
-  expect([9, 10, 11, 12].map((position) => contains(range, position))).toEqual([false, true, true, false])
+  expect([9, 10, 11, 12].map((position) => contains(range, position))).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ])
 })
 
 test('nothing is transferred between equal rings', () => {
@@ -61,18 +71,23 @@ test("with one replica, a join transfers exactly the new node's ranges to it", (
 
 test('a node holds the ranges it owns, and those it replicates', () => {
   fc.assert(
-    fc.property(memberships(6, { weighted: true }), replicas, keySets(50), (members, count, someKeys) => {
-      const ring = createRing(members)
-      const node = ring.nodes[0]!
-      const owned = rangesOwnedBy(ring, node)
-      const held = rangesHeldBy(ring, node, count)
-      for (const key of someKeys) {
-        const holders = ring.place(key, count)
-        const position = ring.position(key)
-        expect(owned.some((range) => contains(range, position))).toBe(holders[0] === node)
-        expect(held.some((range) => contains(range, position))).toBe(holders.includes(node))
-      }
-    }),
+    fc.property(
+      memberships(6, { weighted: true }),
+      replicas,
+      keySets(50),
+      (members, count, someKeys) => {
+        const ring = createRing(members)
+        const node = ring.nodes[0]!
+        const owned = rangesOwnedBy(ring, node)
+        const held = rangesHeldBy(ring, node, count)
+        for (const key of someKeys) {
+          const holders = ring.place(key, count)
+          const position = ring.position(key)
+          expect(owned.some((range) => contains(range, position))).toBe(holders[0] === node)
+          expect(held.some((range) => contains(range, position))).toBe(holders.includes(node))
+        }
+      },
+    ),
   )
 })
 

@@ -17,7 +17,8 @@ import { expect, test } from 'vitest'
 import { cases } from '../../../cases.ts'
 
 const masterLease = seconds(2)
-const replica = (min: number, max: number) => multiPaxos({ masterLease, leaderTimeout: [ms(min), ms(max)] })
+const replica = (min: number, max: number) =>
+  multiPaxos({ masterLease, leaderTimeout: [ms(min), ms(max)] })
 
 test('a master stays leader when two replicas return with higher ballots', () => {
   const returning = scenario({
@@ -44,7 +45,8 @@ test('all replicas follow a leader within one lease of the end of a partition', 
     until: seconds(8) + masterLease,
     holds: [multiPaxosLeader()],
   })
-  for (let seed = 1; seed <= cases(300); seed++) expect(simulate(healing, { seed }).violations).toEqual([])
+  for (let seed = 1; seed <= cases(300); seed++)
+    expect(simulate(healing, { seed }).violations).toEqual([])
 })
 
 test('a new leader that is a quorum by itself proposes the values that it knows to be chosen', () => {

@@ -14,7 +14,13 @@ import {
   seconds,
   UsageError,
 } from '../../../../src/lightcone.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../../problems/scripted-log-client.ts'
+import {
+  append,
+  getResponses,
+  read,
+  register,
+  scriptedClient,
+} from '../../../problems/scripted-log-client.ts'
 
 /** n1 leads from 200 ms on, as the others wait longer. */
 function createSimulation(
@@ -92,7 +98,12 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
         [ms(1_400), 'n2', read],
         [ms(1_400), 'n3', read],
       ],
-      [at(ms(400), { type: 'partition', cut: { shape: 'groups', groups: [['n1'], ['n2', 'n3']] } })],
+      [
+        at(ms(400), {
+          type: 'partition',
+          cut: { shape: 'groups', groups: [['n1'], ['n2', 'n3']] },
+        }),
+      ],
     )
     run.runUntil(ms(1_399))
     expect(responses(run)).toHaveLength(2)
@@ -108,7 +119,11 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
     for (let sequence = 1; sequence <= 30; sequence++)
       requests.push([ms(400 + 10 * sequence), 'n1', append(sequence)])
     for (const threshold of [1_000, 8]) {
-      const run = createSimulation(requests, [at(ms(350), isolate('n3', { lasts: ms(600) }))], threshold)
+      const run = createSimulation(
+        requests,
+        [at(ms(350), isolate('n3', { lasts: ms(600) }))],
+        threshold,
+      )
       run.runUntil(ms(949))
       expect(node(run, 'n3').lastApplied).toBeLessThan(5)
       run.runUntil(ms(1_400))

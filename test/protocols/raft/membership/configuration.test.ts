@@ -40,14 +40,22 @@ test('a value is reached by a majority when more than half of the voters have it
 })
 
 test('a joint configuration needs a majority of the old and one of the new servers (§6)', () => {
-  const joint: Configuration = { voters: ['n3', 'n4', 'n5'], outgoing: ['n1', 'n2', 'n3'], learners: [] }
+  const joint: Configuration = {
+    voters: ['n3', 'n4', 'n5'],
+    outgoing: ['n1', 'n2', 'n3'],
+    learners: [],
+  }
   expect(isMajority(joint, ['n1', 'n2', 'n3'])).toBe(false)
   expect(isMajority(joint, ['n3', 'n4', 'n5'])).toBe(false)
   expect(isMajority(joint, ['n1', 'n3', 'n4'])).toBe(true)
 })
 
 test('a learner has no vote (dissertation §4.2.1)', () => {
-  const configuration: Configuration = { voters: ['n1', 'n2', 'n3'], outgoing: null, learners: ['n4', 'n5'] }
+  const configuration: Configuration = {
+    voters: ['n1', 'n2', 'n3'],
+    outgoing: null,
+    learners: ['n4', 'n5'],
+  }
   expect(isMajority(configuration, ['n1', 'n4', 'n5'])).toBe(false)
 })
 
@@ -67,7 +75,9 @@ test('a new server that has not caught up holds the change up, not the cluster (
 
 test('any leader completes a joint configuration, whether or not it began it (§6)', () => {
   const joint: Configuration = { voters: ['n2', 'n3'], outgoing: ['n1', 'n2'], learners: [] }
-  expect(nextConfiguration(joint, null, 'joint', () => false)).toEqual(createConfiguration(['n2', 'n3']))
+  expect(nextConfiguration(joint, null, 'joint', () => false)).toEqual(
+    createConfiguration(['n2', 'n3']),
+  )
 })
 
 for (const change of ['joint', 'single-server'] as const)

@@ -51,26 +51,37 @@ test('a server added after the others started replaces one of them (§6)', () =>
         server,
         (states) =>
           states.length === 3 &&
-          states.every(({ commitIndex }) => commitIndex > 5 && commitIndex === states[0]!.commitIndex),
+          states.every(
+            ({ commitIndex }) => commitIndex > 5 && commitIndex === states[0]!.commitIndex,
+          ),
       ),
     ],
   })
   for (let seed = 1; seed <= 10; seed++) expect(simulate(replaced, { seed }).violations).toEqual([])
 })
 
-test.each(['administrator', 'n7'])('a request to add %s, which is not a server, is refused', (member) => {
-  const steps = [{ at: seconds(1), request: { type: 'changeMembership', members: ['n1', member] } }] as const
-  const asked = scenario({
-    title: 'No server',
-    nodes: {
-      ...cluster(3, raft()),
-      administrator: raftAdministrator({ servers: ['n1', 'n2', 'n3'], steps }),
-    },
-    until: seconds(2),
-    holds: [eventually('refused', raftAdministrator, (all) => all.every(({ refused }) => refused === 1))],
-  })
-  expect(simulate(asked, { seed: 1 }).violations).toEqual([])
-})
+test.each(['administrator', 'n7'])(
+  'a request to add %s, which is not a server, is refused',
+  (member) => {
+    const steps = [
+      { at: seconds(1), request: { type: 'changeMembership', members: ['n1', member] } },
+    ] as const
+    const asked = scenario({
+      title: 'No server',
+      nodes: {
+        ...cluster(3, raft()),
+        administrator: raftAdministrator({ servers: ['n1', 'n2', 'n3'], steps }),
+      },
+      until: seconds(2),
+      holds: [
+        eventually('refused', raftAdministrator, (all) =>
+          all.every(({ refused }) => refused === 1),
+        ),
+      ],
+    })
+    expect(simulate(asked, { seed: 1 }).violations).toEqual([])
+  },
+)
 
 const three = ['n1', 'n2', 'n3']
 const four = [...three, 'n4']
@@ -89,7 +100,12 @@ test('a learner on a slow link is promoted while clients keep writing (dissertat
     title: 'A distant server joins',
     nodes: {
       ...cluster(4, raft({ members: three, snapshotThreshold: 10_000 })),
-      client: logClient({ servers: three, operations: 500, thinkTime: [0, ms(1)], reads: 'command' }),
+      client: logClient({
+        servers: three,
+        operations: 500,
+        thinkTime: [0, ms(1)],
+        reads: 'command',
+      }),
       administrator: change(four),
     },
     network: { latency: constant(ms(1)), links: { 'n4>n1': slow, 'n4>n2': slow, 'n4>n3': slow } },

@@ -79,9 +79,9 @@ test('leader append-only: detects a leader that deletes or replaces an entry, an
 
 test('log matching: detects different entries or predecessors at the same index and term (Figure 3)', () => {
   const before = ['n1', { log: noOps(1, 2) }] as const
-  expect(verdict(logMatching, before, ['n2', { log: [...noOps(1), { term: 2, type: 'register' }] }])).toMatch(
-    /^n2 has .* at index 2, where n1 has/,
-  )
+  expect(
+    verdict(logMatching, before, ['n2', { log: [...noOps(1), { term: 2, type: 'register' }] }]),
+  ).toMatch(/^n2 has .* at index 2, where n1 has/)
   expect(verdict(logMatching, before, ['n2', { log: noOps(2, 2) }])).toMatch(
     /n2 has an entry of term 2, and n1 one of term 1/,
   )
@@ -89,7 +89,10 @@ test('log matching: detects different entries or predecessors at the same index 
 })
 
 test('leader completeness: detects a later leader without a committed entry, before and after the commit (Figure 3)', () => {
-  const commits = ['n1', { currentTerm: 2, role: leaderRole, log: noOps(1, 2), commitIndex: 2 }] as const
+  const commits = [
+    'n1',
+    { currentTerm: 2, role: leaderRole, log: noOps(1, 2), commitIndex: 2 },
+  ] as const
   const later = (...terms: number[]) =>
     ['n2', { currentTerm: 3, role: leaderRole, log: noOps(...terms) }] as const
   expect(verdict(leaderCompleteness, commits, later(1, 1, 3))).toMatch(
@@ -103,10 +106,12 @@ test('leader completeness: detects a later leader without a committed entry, bef
 
 test('state machine safety: detects different entries applied at the same index (Figure 3)', () => {
   const first = ['n1', { log: noOps(1, 2), lastApplied: 2 }] as const
-  expect(verdict(raftStateMachineSafety, first, ['n2', { log: noOps(1, 1), lastApplied: 2 }])).toMatch(
-    /at index 2/,
-  )
-  expect(verdict(raftStateMachineSafety, first, ['n2', { log: noOps(1, 1), lastApplied: 1 }])).toBeNull()
+  expect(
+    verdict(raftStateMachineSafety, first, ['n2', { log: noOps(1, 1), lastApplied: 2 }]),
+  ).toMatch(/at index 2/)
+  expect(
+    verdict(raftStateMachineSafety, first, ['n2', { log: noOps(1, 1), lastApplied: 1 }]),
+  ).toBeNull()
 })
 
 test('state machine safety: entries are compared as data, whether or not they are one object', () => {
@@ -118,10 +123,12 @@ test('state machine safety: entries are compared as data, whether or not they ar
     command: value,
   })
   const first: [string, Partial<RaftServer>] = ['n1', { log: [entry(1)], lastApplied: 1 }]
-  expect(verdict(raftStateMachineSafety, first, ['n2', { log: [entry(1)], lastApplied: 1 }])).toBeNull()
-  expect(verdict(raftStateMachineSafety, first, ['n2', { log: [entry(2)], lastApplied: 1 }])).toMatch(
-    /^n2 applied .*"command":2.* at index 1, where n1 had applied .*"command":1/,
-  )
+  expect(
+    verdict(raftStateMachineSafety, first, ['n2', { log: [entry(1)], lastApplied: 1 }]),
+  ).toBeNull()
+  expect(
+    verdict(raftStateMachineSafety, first, ['n2', { log: [entry(2)], lastApplied: 1 }]),
+  ).toMatch(/^n2 applied .*"command":2.* at index 1, where n1 had applied .*"command":1/)
 })
 
 test.each([commitsOlderTermByCount, countsVotesAsAList, matchIndexFromLastRequest])(

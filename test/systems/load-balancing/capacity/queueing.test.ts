@@ -41,7 +41,9 @@ test('percentiles are continuous where exactly one server is spare', () => {
 })
 
 test('constant work halves the wait', () => {
-  expect([work, 0].map((deviation) => mg1Mean({ rate: 0.5, work, deviation }) / work)).toEqual([2, 1.5])
+  expect([work, 0].map((deviation) => mg1Mean({ rate: 0.5, work, deviation }) / work)).toEqual([
+    2, 1.5,
+  ])
 })
 
 test.each([
@@ -52,15 +54,20 @@ test.each([
   expect(twoChoicesMean({ rate: 100 * load, work, servers: 100 }) / work).toBeCloseTo(time, 5)
 })
 
-test.each([1, 200, 1_000_000])('for %i requests a second, one server fewer misses the goal', (rate) => {
-  const demand = { rate, work: ms(50) }
-  const enough = serversFor({ ...demand, percentile: 99, below: ms(240) })
-  expect([enough - 1, enough].map((servers) => mmc({ ...demand, servers }).percentile(99) < ms(240))).toEqual(
-    [false, true],
-  )
-})
+test.each([1, 200, 1_000_000])(
+  'for %i requests a second, one server fewer misses the goal',
+  (rate) => {
+    const demand = { rate, work: ms(50) }
+    const enough = serversFor({ ...demand, percentile: 99, below: ms(240) })
+    expect(
+      [enough - 1, enough].map((servers) => mmc({ ...demand, servers }).percentile(99) < ms(240)),
+    ).toEqual([false, true])
+  },
+)
 
 test('an overloaded queue has no steady state, and no number of servers beats the service time', () => {
   expect(mmc({ rate: 1, work }).percentile(50)).toBe(Number.POSITIVE_INFINITY)
-  expect(() => serversFor({ rate: 1, work, percentile: 99, below: work })).toThrow('above 4605171 µs')
+  expect(() => serversFor({ rate: 1, work, percentile: 99, below: work })).toThrow(
+    'above 4605171 µs',
+  )
 })

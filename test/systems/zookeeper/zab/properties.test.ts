@@ -151,7 +151,10 @@ const violations: readonly (readonly [Property, string, Step, Step])[] = [
     primaryIntegrity,
     'n2 leads epoch 2 without 1.2, which was delivered',
     ['n1', delivered([1, 1], [1, 2])],
-    ['n2', { ...delivered([1, 1], [1, 2]), lastCommitted: 1, currentEpoch: 2, role: leads('broadcast') }],
+    [
+      'n2',
+      { ...delivered([1, 1], [1, 2]), lastCommitted: 1, currentEpoch: 2, role: leads('broadcast') },
+    ],
   ],
   [
     leaderLogCompleteness,
@@ -188,7 +191,10 @@ it.each<[string, Property, Scenario]>([
 
 it.each([
   [{ snapCount: 0 }, /^Expected zab\(\{ snapCount \}\) to be a whole number, 1 or more/],
-  [{ bug: 'none' }, /^Expected zab\(\{ bug \}\) to be one of tells-what-it-applied, .*, got 'none'\.$/],
+  [
+    { bug: 'none' },
+    /^Expected zab\(\{ bug \}\) to be one of tells-what-it-applied, .*, got 'none'\.$/,
+  ],
   [{ tick: 0.5 }, /^Expected zab\(\{ tick \}\) to be a time in whole µs, 1 or more/],
   [{ syncLimit: 1 }, /^Expected zab\(\{ syncLimit \}\) to be a whole number, 2 or more, got 1\.$/],
 ])('invalid options are refused: %j', (options, message) => {

@@ -52,7 +52,11 @@ const watcher = defineNode<Watcher, { type: 'word' }, WatcherOptions, 'speak'>('
 })
 
 const ticks = fc.integer({ min: 1, max: 3 }).map((count) => count * tick)
-const watching = fc.record({ waits: fc.tuple(ticks, ticks), silenceTimeout: ticks, isStrict: fc.boolean() })
+const watching = fc.record({
+  waits: fc.tuple(ticks, ticks),
+  silenceTimeout: ticks,
+  isStrict: fc.boolean(),
+})
 
 function pair(a: WatcherOptions, b: WatcherOptions, parts: Partial<Scenario> = {}): Scenario {
   return scenario({
@@ -101,10 +105,16 @@ describe('a search with a clock', () => {
   })
 
   it('fires a timer at any tick within its range, and at no other', () => {
-    const options = { waits: [[ms(15), ms(45)], ms(10)], silenceTimeout: ms(10), isStrict: false } as const
+    const options = {
+      waits: [[ms(15), ms(45)], ms(10)],
+      silenceTimeout: ms(10),
+      isStrict: false,
+    } as const
     const first = new Set<string>()
     const model = pair(options, options)
-    verify(model, { visit: ({ nodes }) => first.add((nodes.a!.state as Watcher).seen.split(' ')[1] ?? '') })
+    verify(model, {
+      visit: ({ nodes }) => first.add((nodes.a!.state as Watcher).seen.split(' ')[1] ?? ''),
+    })
     const spoke = [...first].filter((event) => event.startsWith('speak')).sort()
     expect(spoke).toEqual(['speak@2', 'speak@3', 'speak@4'])
     // A timer that is out of budget stops time.
@@ -125,10 +135,14 @@ describe('a search with a clock', () => {
     const bounds = (verifyBounds: Scenario['verify']) => () =>
       verify(pair(options, options, { verify: verifyBounds }))
     expect(bounds({ clock: { tick, until: 0 } })).toThrow(/verify.clock.until .* in whole µs/)
-    expect(bounds({ clock: { tick, until: seconds(1) } })).toThrow(/to stop a tick before the scenario ends/)
+    expect(bounds({ clock: { tick, until: seconds(1) } })).toThrow(
+      /to stop a tick before the scenario ends/,
+    )
     expect(bounds({ synchronous: true, clock: { tick, until: tick } })).toThrow(
       /no verify.synchronous .* with a clock/,
     )
-    expect(bounds({ mayEnd: () => true, clock: { tick, until: tick } })).toThrow(/Expected no mayEnd where/)
+    expect(bounds({ mayEnd: () => true, clock: { tick, until: tick } })).toThrow(
+      /Expected no mayEnd where/,
+    )
   })
 })

@@ -63,7 +63,13 @@ const counting = (looksTooLate: boolean) =>
     title: 'Entries are counted when they are on the disk',
     nodes: { n1: counter({ looksTooLate }) },
     until: seconds(1),
-    holds: [always('every counted entry is there', counter, ([state]) => state!.counted <= state!.entries)],
+    holds: [
+      always(
+        'every counted entry is there',
+        counter,
+        ([state]) => state!.counted <= state!.entries,
+      ),
+    ],
     verify: { crashes: 2, timeouts: 3 },
   })
 
@@ -78,5 +84,7 @@ it('an fsync covers what was written before it, and no more', () => {
 
 it('rejects files together with a clock', () => {
   const timed = { ...counting(false), verify: { clock: { tick: ms(10), until: ms(50) } } }
-  expect(() => verify(timed)).toThrow(/without ctx.disk .* Leave out clock, synchronous and symmetry/)
+  expect(() => verify(timed)).toThrow(
+    /without ctx.disk .* Leave out clock, synchronous and symmetry/,
+  )
 })

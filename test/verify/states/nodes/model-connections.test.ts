@@ -98,7 +98,11 @@ describe('in a search, a connection', () => {
 
   it('can lose any suffix of what a crashed node sent', () => {
     const all = outcomes('+ab', { breaks: 0, crashes: 1, mayCrash: ['n1'] })
-    expect(all.filter((heard) => heard.includes('reset'))).toEqual(['|a b reset', '|a reset', '|reset'])
+    expect(all.filter((heard) => heard.includes('reset'))).toEqual([
+      '|a b reset',
+      '|a reset',
+      '|reset',
+    ])
   })
 
   it('breaks at either end first, and at most as often as the bounds allow', () => {
@@ -119,13 +123,17 @@ describe('in a search, a connection', () => {
       const holds = [eventually('n1 hears something', talker, ([n1]) => n1!.heard.length > 0)]
       return verify(scenario({ ...talk(script, bounds), holds })).verdict
     }
-    expect(verifyReply('+A', { breaks: 1, crashes: 1, restarts: 0, mayCrash: ['n2'] })).toBe('verified')
+    expect(verifyReply('+A', { breaks: 1, crashes: 1, restarts: 0, mayCrash: ['n2'] })).toBe(
+      'verified',
+    )
     expect(verifyReply('+a', { breaks: 1 })).toBe('violated')
   })
 
   it('is rejected with a set network or symmetry', () => {
     expect(() => outcomes('+', { breaks: 0, network: 'set' })).toThrow("write network: 'unordered'")
-    expect(() => outcomes('+', { breaks: 0, symmetry: [['n1', 'n2']] })).toThrow('leave symmetry out')
+    expect(() => outcomes('+', { breaks: 0, symmetry: [['n1', 'n2']] })).toThrow(
+      'leave symmetry out',
+    )
   })
 })
 

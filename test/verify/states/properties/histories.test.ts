@@ -1,12 +1,20 @@
 import fc from 'fast-check'
-import { checkLinearizability, defineNode, type History, type Property, registerModel } from 'lightcone'
+import {
+  checkLinearizability,
+  defineNode,
+  type History,
+  type Property,
+  registerModel,
+} from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { Histories } from '../../../../src/verify/states/properties/histories.ts'
 import { LocalStates } from '../../../../src/verify/states/nodes/local-states.ts'
 import type { HistoryStep } from '../../../../src/verify/states/nodes/recording-context.ts'
+import { Histories } from '../../../../src/verify/states/properties/histories.ts'
 import { cases } from '../../../cases.ts'
 
-const client = defineNode<{ none: null }, { type: 'none' }>('client', { initial: () => ({ none: null }) })
+const client = defineNode<{ none: null }, { type: 'none' }>('client', {
+  initial: () => ({ none: null }),
+})
 const model = registerModel({ initial: 0 })
 
 /** Random client events: a client with a pending operation returns, and any other invokes one. */
@@ -74,7 +82,10 @@ describe('model-checker histories', () => {
           }
         }
         const verdictOf = (history: History) =>
-          checkLinearizability(history as Parameters<typeof checkLinearizability>[0], model as never).verdict
+          checkLinearizability(
+            history as Parameters<typeof checkLinearizability>[0],
+            model as never,
+          ).verdict
         expect(verdictOf(checked.at(-1)!)).toBe(verdictOf(truth))
         expect(checked.at(-1)).toHaveLength(truth.length)
       }),
@@ -86,11 +97,18 @@ describe('model-checker histories', () => {
     const local = new LocalStates({ c0: client(), c1: client() }, {}, [], { dropsUnhandled: true })
     const histories = new Histories(local, [])
     const invoke = (node: number) =>
-      local.histories.getOrAdd(`invoke ${node}`, () => [{ type: 'invoke', operation: 0, input: node }])
+      local.histories.getOrAdd(`invoke ${node}`, () => [
+        { type: 'invoke', operation: 0, input: node },
+      ])
     const done = (node: number) =>
-      local.histories.getOrAdd(`return ${node}`, () => [{ type: 'return', operation: 0, outcome: 'ok' }])
+      local.histories.getOrAdd(`return ${node}`, () => [
+        { type: 'return', operation: 0, outcome: 'ok' },
+      ])
     const historyAfter = (...steps: (readonly [number, number])[]) =>
-      steps.reduce((history, [node, step]) => histories.next(history, node, step), histories.initial)
+      steps.reduce(
+        (history, [node, step]) => histories.next(history, node, step),
+        histories.initial,
+      )
     const first = historyAfter([0, invoke(0)], [1, invoke(1)])
     expect(historyAfter([1, invoke(1)], [0, invoke(0)])).toBe(first)
     expect(historyAfter([0, invoke(0)], [1, invoke(1)], [0, done(0)])).toBe(

@@ -2,9 +2,13 @@ import { expect, it } from 'vitest'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
 import { ms } from '../../../../src/kernel/time.ts'
 import { planOf } from '../../../../src/simulation/scenario/plan.ts'
-import { applyChanges } from '../../../../src/viewer/model/what-if/changes.ts'
-import { type ChangeOption, listChangeOptions, type MenuTarget } from '../../../../src/viewer/model/what-if/change-options.ts'
 import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
+import {
+  type ChangeOption,
+  listChangeOptions,
+  type MenuTarget,
+} from '../../../../src/viewer/model/what-if/change-options.ts'
+import { applyChanges } from '../../../../src/viewer/model/what-if/changes.ts'
 import { rumourWorld } from '../../../browser/rumour-world.ts'
 
 const live = liveScenario(rumourWorld, null)
@@ -13,16 +17,22 @@ const run = createShownRun('original', live.record(plan), live)
 const { timeline, flights } = run
 const at = (target: MenuTarget) => listChangeOptions(run, target, plan)
 const labels = (target: MenuTarget) =>
-  Object.fromEntries(at(target).map(({ subject, options }) => [subject, options.map(({ label }) => label)]))
+  Object.fromEntries(
+    at(target).map(({ subject, options }) => [subject, options.map(({ label }) => label)]),
+  )
 const after = ({ change }: ChangeOption) => live.record(applyChanges(plan, [change], live))
 
 it('an event has options for its fault, message and node', () => {
-  const crash = [...timeline.entryKinds.keys()].findIndex((entry) => timeline.kind(entry) === 'crash')
+  const crash = [...timeline.entryKinds.keys()].findIndex(
+    (entry) => timeline.kind(entry) === 'crash',
+  )
   expect(labels({ type: 'event', entry: crash })).toEqual({
     'crash n2 for 150 ms': ['It does not happen'],
     n2: ['It starts again'],
   })
-  const flight = flights.find(({ status, from, to }) => status === 'delivered' && from === 0 && to === 2)!
+  const flight = flights.find(
+    ({ status, from, to }) => status === 'delivered' && from === 0 && to === 2,
+  )!
   expect(labels({ type: 'event', entry: flight.end })).toEqual({
     'n1 → n3 rumour': ['It is lost', 'It takes 100 ms longer', 'n1 → n3 is cut from here on'],
     n3: ['It crashes', 'It pauses', 'It is cut off'],
@@ -38,7 +48,8 @@ it("a point on a lane has options for that node's current state", () => {
 
 it('each option produces a different run', () => {
   const lost = flights.find(
-    ({ status, end }) => status === 'lost' && (timeline.detail(end) as { reason: string }).reason === 'loss',
+    ({ status, end }) =>
+      status === 'lost' && (timeline.detail(end) as { reason: string }).reason === 'loss',
   )!
   const delivered = flights.find(({ status, from, to }) => status === 'delivered' && from !== to)!
   const offers = [lost, delivered].flatMap((flight) => at({ type: 'flight', flight }))

@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
 import { recordRun } from '../../../../src/explore/recording/recording.ts'
-import { toPin } from '../../../../src/simulation/transport/pinned-network.ts'
 import { planOf } from '../../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../../src/simulation/simulate.ts'
+import { toPin } from '../../../../src/simulation/transport/pinned-network.ts'
+import { Timeline } from '../../../../src/viewer/model/timeline.ts'
 import {
   applyChanges,
   type Change,
@@ -13,7 +14,6 @@ import {
 } from '../../../../src/viewer/model/what-if/changes.ts'
 import { findDivergence } from '../../../../src/viewer/model/what-if/divergence.ts'
 import { pinSentMessage } from '../../../../src/viewer/model/what-if/pins.ts'
-import { Timeline } from '../../../../src/viewer/model/timeline.ts'
 import { rumourWorld } from '../../../browser/rumour-world.ts'
 
 const plan = planOf(rumourWorld, 4)

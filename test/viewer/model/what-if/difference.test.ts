@@ -5,10 +5,14 @@ import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts
 import { ms } from '../../../../src/kernel/time.ts'
 import { planOf } from '../../../../src/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../../src/simulation/scenario/scenario.ts'
+import {
+  computeLaneMarks,
+  inferStatus,
+  type NodeStatus,
+} from '../../../../src/viewer/model/lane-marks.ts'
+import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
 import { applyChanges, type Change } from '../../../../src/viewer/model/what-if/changes.ts'
 import { describeDifference } from '../../../../src/viewer/model/what-if/difference.ts'
-import { computeLaneMarks, inferStatus, type NodeStatus } from '../../../../src/viewer/model/lane-marks.ts'
-import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
 
 function differenceAfter(scenario: Scenario, change: Change, divergedAt: number): string[] {
   const live = liveScenario(scenario, null)
@@ -17,7 +21,10 @@ function differenceAfter(scenario: Scenario, change: Change, divergedAt: number)
     const run = createShownRun('', live.record(one), live)
     return {
       run,
-      marks: computeLaneMarks(run, (_node, state) => inferStatus(state) ?? getFirstTransactionStatus(state)),
+      marks: computeLaneMarks(
+        run,
+        (_node, state) => inferStatus(state) ?? getFirstTransactionStatus(state),
+      ),
     }
   })
   return describeDifference(after!, before!, divergedAt)
@@ -43,7 +50,9 @@ it('reports that a property now holds, and the change of leader', () => {
 
 it("reports a new violation and, without a leader, the nodes' final roles", () => {
   const [violated, ends, ...more] = differenceAfter(commitWorld, crash('alice', 1), 1)
-  expect(violated).toMatch(/^Now non-blocking is violated, at 200 ms: no decision within 30 ms: carol is/)
+  expect(violated).toMatch(
+    /^Now non-blocking is violated, at 200 ms: no decision within 30 ms: carol is/,
+  )
   expect(ends).toBe(
     'In the end alice is idle instead of commit, bob is uncertain instead of commit, and 1 more.',
   )

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import raftWorld from '../../../../scenarios/raft/bugs/forgets-its-vote.ts'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
 import { planOf } from '../../../../src/simulation/scenario/plan.ts'
-import { createFuturePlan } from '../../../../src/viewer/model/what-if/future.ts'
+import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
 import {
   describeTurningPoint,
   type FailureSample,
@@ -11,7 +11,7 @@ import {
   futuresPerSample,
   sampleFailureProbability,
 } from '../../../../src/viewer/model/what-if/failure-probability.ts'
-import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
+import { createFuturePlan } from '../../../../src/viewer/model/what-if/future.ts'
 
 const live = liveScenario(raftWorld, null)
 const run = createShownRun('', live.record(planOf(raftWorld, 1)), live)
@@ -35,7 +35,9 @@ it('finds when the failure became inevitable, and the most decisive event', asyn
 it('handles failures that are inevitable from the start or avoidable until the end', async () => {
   const describe = async (fails: boolean) => {
     let known: readonly FailureSample[] = []
-    for await (const samples of sampleFailureProbability(run, live, async (plans) => plans.map(() => fails)))
+    for await (const samples of sampleFailureProbability(run, live, async (plans) =>
+      plans.map(() => fails),
+    ))
       known = samples
     return known
   }

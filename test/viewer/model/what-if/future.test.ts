@@ -4,9 +4,9 @@ import { recordRun } from '../../../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../../../src/explore/recording/rewinder.ts'
 import { ms } from '../../../../src/kernel/time.ts'
 import { type Plan, planOf } from '../../../../src/simulation/scenario/plan.ts'
-import { createFuturePlan } from '../../../../src/viewer/model/what-if/future.ts'
-import { findDivergence } from '../../../../src/viewer/model/what-if/divergence.ts'
 import { Timeline } from '../../../../src/viewer/model/timeline.ts'
+import { findDivergence } from '../../../../src/viewer/model/what-if/divergence.ts'
+import { createFuturePlan } from '../../../../src/viewer/model/what-if/future.ts'
 import { rumourWorld } from '../../../browser/rumour-world.ts'
 
 const live = liveScenario(rumourWorld, null)
@@ -20,7 +20,9 @@ it.each([
   ['a plan without chance', pinned],
 ])('a future of %s is identical up to the branch point, and differs by seed', (_, base) => {
   const past = live.record(base)
-  const futures = ['1', '2'].map((seed) => live.record(createFuturePlan(past, moment, live.plan(seed))))
+  const futures = ['1', '2'].map((seed) =>
+    live.record(createFuturePlan(past, moment, live.plan(seed))),
+  )
   for (const future of futures) {
     const divergence = findDivergence(new Timeline(past), new Timeline(future))!
     expect(future.journal.at[divergence]).toBeGreaterThan(moment)

@@ -5,7 +5,10 @@ const table = Uint16Array.from({ length: 256 }, (_, byte) => {
   return register
 })
 
-/** CRC16/XMODEM of the bytes from `from` up to but not including `to` (Redis Cluster specification, appendix A). */
+/**
+ * CRC16/XMODEM of the bytes from `from` up to but not including `to` (Redis Cluster specification,
+ * appendix A).
+ */
 export function crc16(bytes: Uint8Array, from: number, to: number): number {
   let crc = 0
   for (let offset = from; offset < to; offset++) {

@@ -11,7 +11,10 @@ const MIX_2 = new Word64(0xc4ceb9fe, 0x1a85ec53)
 const block = new Word64()
 const byteWord = new Word64()
 
-/** How the bytes after the last block of 16 are widened: as C++ does, or as Java does if `& 0xff` is forgotten. */
+/**
+ * How the bytes after the last block of 16 are widened: as C++ does, or as Java does if `& 0xff` is
+ * forgotten.
+ */
 export type TailBytes = 'unsigned' | 'signed'
 
 function readBlock(bytes: Uint8Array, from: number, to: number, tail: TailBytes): Word64 {
@@ -23,14 +26,17 @@ function readBlock(bytes: Uint8Array, from: number, to: number, tail: TailBytes)
   return block
 }
 
-/** The finalizer of MurmurHash3 x64: a bijection in which every input bit moves every output bit with p ≈ ½. */
+/**
+ * The finalizer of MurmurHash3 x64: a bijection in which every input bit moves every output bit
+ * with p ≈ ½.
+ */
 export function mix64(word: Word64): Word64 {
   return word.xorShiftRight(33).multiply(MIX_1).xorShiftRight(33).multiply(MIX_2).xorShiftRight(33)
 }
 
 /**
- * MurmurHash3 x64_128 of the first `length` bytes (Appleby, SMHasher): the first 64 bits into `first`, the others
- * into `second`. The seed is an unsigned 32-bit integer.
+ * MurmurHash3 x64_128 of the first `length` bytes (Appleby, SMHasher): the first 64 bits into
+ * `first`, the others into `second`. The seed is an unsigned 32-bit integer.
  */
 export function murmur3(
   bytes: Uint8Array,

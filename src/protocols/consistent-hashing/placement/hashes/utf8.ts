@@ -1,13 +1,16 @@
 import { invalidValue } from '../../../../options/messages.ts'
 
-/** The bytes of the text encoded last; only the first `length` that `encodeUtf8` returned are meaningful. */
+/**
+ * The bytes of the text encoded last; only the first `length` that `encodeUtf8` returned are
+ * meaningful.
+ */
 export let utf8Bytes = new Uint8Array(256)
 
 const REPLACEMENT_CHARACTER = 0xfffd
 
 /**
- * Encodes `text` as UTF-8 into `utf8Bytes`, which the next call overwrites, and returns the number of bytes.
- * A lone surrogate becomes U+FFFD, as in the Encoding Standard.
+ * Encodes `text` as UTF-8 into `utf8Bytes`, which the next call overwrites, and returns the number
+ * of bytes. A lone surrogate becomes U+FFFD, as in the Encoding Standard.
  * @throws UsageError for anything but a string. Every key is hashed through this function.
  */
 export function encodeUtf8(text: string): number {

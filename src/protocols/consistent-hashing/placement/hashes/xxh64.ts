@@ -11,7 +11,12 @@ const lane = new Word64()
 const seedWord = new Word64()
 
 function readUint32(bytes: Uint8Array, offset: number): number {
-  return bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24)
+  return (
+    bytes[offset]! |
+    (bytes[offset + 1]! << 8) |
+    (bytes[offset + 2]! << 16) |
+    (bytes[offset + 3]! << 24)
+  )
 }
 
 function readLane(bytes: Uint8Array, offset: number): Word64 {
@@ -49,8 +54,8 @@ function consumeStripes(bytes: Uint8Array, length: number, hash: Word64): number
 }
 
 /**
- * XXH64 of the first `length` bytes, into `hash` (Collet, *xxHash fast digest algorithm*, version 0.1.1).
- * The seed is an unsigned 32-bit integer.
+ * XXH64 of the first `length` bytes, into `hash` (Collet, *xxHash fast digest algorithm*, version
+ * 0.1.1). The seed is an unsigned 32-bit integer.
  */
 export function xxh64(bytes: Uint8Array, length: number, seed: number, hash: Word64): Word64 {
   seedWord.set(0, seed)
@@ -72,5 +77,10 @@ export function xxh64(bytes: Uint8Array, length: number, seed: number, hash: Wor
     hash.xor(lane.set(0, bytes[offset]!).multiply(PRIME_5)).rotateLeft(11).multiply(PRIME_1)
   }
 
-  return hash.xorShiftRight(33).multiply(PRIME_2).xorShiftRight(29).multiply(PRIME_3).xorShiftRight(32)
+  return hash
+    .xorShiftRight(33)
+    .multiply(PRIME_2)
+    .xorShiftRight(29)
+    .multiply(PRIME_3)
+    .xorShiftRight(32)
 }

@@ -1,7 +1,8 @@
 /**
- * The SMHasher verification value of a hash (Appleby, SMHasher, `VerificationTest`): the keys {}, {0}, {0, 1}, …,
- * {0, …, 254} are hashed with the seeds 256, 255, …, 1, then the hashes' bytes with the seed 0; the first four bytes
- * are the value. It covers every length of tail, every seed path and many blocks.
+ * The SMHasher verification value of a hash (Appleby, SMHasher, `VerificationTest`): the keys {},
+ * {0}, {0, 1}, …, {0, …, 254} are hashed with the seeds 256, 255, …, 1, then the hashes' bytes with
+ * the seed 0; the first four bytes are the value. It covers every length of tail, every seed path
+ * and many blocks.
  */
 export function verificationValue(hash: (bytes: Uint8Array, seed: number) => bigint[]): number {
   const hashes: number[] = []

@@ -11,7 +11,10 @@ function encoded(text: string): number[] {
 }
 
 test('encodes as TextEncoder does, lone surrogates included', () => {
-  const unit = fc.oneof(fc.integer({ min: 0, max: 0xffff }), fc.integer({ min: 0xd7ff, max: 0xe000 }))
+  const unit = fc.oneof(
+    fc.integer({ min: 0, max: 0xffff }),
+    fc.integer({ min: 0xd7ff, max: 0xe000 }),
+  )
   fc.assert(
     fc.property(fc.array(unit), (units) => {
       const text = String.fromCharCode(...units)
