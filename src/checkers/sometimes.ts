@@ -46,13 +46,13 @@ export function sometimes<State>(
       let goal = prepareEvaluation(kind, holds, nodes)
       return {
         changed(node) {
-          if (reached === 0 && goal.answer(node)) reached = 1
+          if (reached === 0 && isReached(goal.answer(node))) reached = 1
           return null
         },
         missed: (node) => goal.missed?.(node),
         regrouped({ isThere }) {
           goal = prepareEvaluation(kind, holds, nodes)
-          if (reached === 0 && !isThere && goal.answer(null)) reached = 1
+          if (reached === 0 && !isThere && isReached(goal.answer(null))) reached = 1
           return null
         },
         isAttentive: () => reached === 0,
@@ -60,4 +60,9 @@ export function sometimes<State>(
       }
     },
   }
+}
+
+/** A string is a predicate's failure message, as in `always`, so it does not count as reached. */
+function isReached(result: unknown): boolean {
+  return typeof result !== 'string' && Boolean(result)
 }

@@ -83,3 +83,14 @@ it('sometimes reports whether a state was reached, or how often a label was note
   expect(noted.ended!({ at: 0, history: [], notes: new Map([['elected', 3]]) })).toBeNull()
   expect(noted.exercised()).toBe(3)
 })
+
+it("sometimes is not reached by a predicate's failure message", () => {
+  const nodes = views(1)
+  const property = sometimes('two', counter, ([first]) => first.count === 2 || 'not yet')
+  const monitor = property.monitor(nodes)
+  monitor.changed(nodes[0], 0)
+  expect(monitor.exercised()).toBe(0)
+  nodes[0].state = { count: 2 }
+  monitor.changed(nodes[0], 0)
+  expect(monitor.exercised()).toBe(1)
+})
