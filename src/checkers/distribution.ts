@@ -50,7 +50,7 @@ export function percentile(name: string, measure: string, percent: number, bound
     throw invalid(
       `Expected percentile('${name}', '${measure}', percent, …) with one above 0 and up to 100, such as 99, got ${String(percent)}.`,
     )
-  const statisticName = percent === 50 ? 'the median' : `the ${percent}th percentile`
+  const statisticName = percent === 50 ? 'the median' : `the ${formatOrdinal(percent)} percentile`
   return createDistributionProperty(name, measure, bound, statisticName, (series) =>
     series.percentile(percent),
   )
@@ -178,4 +178,10 @@ export function formatEstimate({ mean: middle, error }: Estimate, unit: string):
   return error === null
     ? formatQuantity(middle, unit)
     : `${formatQuantity(middle, unit)} ± ${formatQuantity(error, unit, 2)}`
+}
+
+/** Formats 1 as `1st`, 12 as `12th` and 99.9 as `99.9th`. */
+function formatOrdinal(value: number): string {
+  const isTeen = value > 10 && value < 14
+  return `${value}${(!isTeen && ['st', 'nd', 'rd'][(value % 10) - 1]) || 'th'}`
 }

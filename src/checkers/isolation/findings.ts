@@ -120,7 +120,7 @@ export class Findings {
       level,
       reason,
       anomalies: names.flatMap((name) =>
-        this.examplesByName.get(name)!.map(({ transactions, cycle, explanation }) => ({
+        (this.examplesByName.get(name) ?? []).map(({ transactions, cycle, explanation }) => ({
           name,
           forbidden: forbidden.includes(name),
           operations: transactions.map((transaction) => history[transaction]!),

@@ -174,3 +174,12 @@ describe('the verdict', () => {
     )
   })
 })
+
+it('counts anomalies without examples when `examples` is 0', () => {
+  const history = inSequence('failed ax1', 'rx1')
+  expect(checkListAppend(history, { level: 'serializable', examples: 0 })).toMatchObject({
+    verdict: 'invalid',
+    counts: { G1a: 1 },
+    anomalies: [],
+  })
+})
