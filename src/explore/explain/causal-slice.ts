@@ -5,6 +5,7 @@
 // by node, type, time and occurrence count.
 
 import { cloneGraph } from '../../data/clone.ts'
+import { assert } from '../../kernel/errors.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { InterceptedEvent, Interceptor } from '../../simulation/interceptor.ts'
@@ -41,6 +42,10 @@ export function computeCausalSlice(
 ): ReadonlySet<number> | undefined {
   if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined
   const candidates = listSuppressibleEvents(scenario, events)
+  assert(
+    new Set(candidates.map(({ name }) => name)).size === candidates.length,
+    'each event of a run has a unique name',
+  )
   const programs = Object.values(scenario.nodes).filter(
     ({ definition }) => definition.isReal,
   ).length

@@ -1,3 +1,4 @@
+import { assert } from '../../kernel/errors.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { IdImporter } from '../shards/portable-states.ts'
 import { type Action, actions, isMessageStep, type SleepSet } from '../states/action.ts'
@@ -134,6 +135,7 @@ export class SleepSets implements SleepSet {
     const layer = isNextLevel ? this.next : this.current
     for (let cursor = 0; cursor < records.length; cursor += sleepSetHeader + records[cursor]!) {
       const stateIndex = records[cursor + 1]! - layer.first
+      assert(stateIndex >= 0, 'a saved sleep set belongs to a state of its level')
       layer.offsets.items[stateIndex] = layer.steps.length
       layer.counts.items[stateIndex] = records[cursor]!
       for (let index = 0; index < records[cursor]!; index++)

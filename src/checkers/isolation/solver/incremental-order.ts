@@ -1,3 +1,4 @@
+import { assert } from '../../../kernel/errors.ts'
 import { PriorityQueue } from '../../priority-queue.ts'
 
 /** The `reason` of a permanent edge. */
@@ -97,6 +98,7 @@ export class IncrementalOrder {
     const isUnplaced = (vertex: number) => this.inDegree[vertex]! > 0
     const walk = new Map<number, number>()
     let vertex = this.inDegree.findIndex((count) => count > 0)
+    assert(vertex >= 0, 'the last sort found a cycle')
     while (!walk.has(vertex)) {
       walk.set(vertex, walk.size)
       let edge = this.firstIncoming[vertex]!
@@ -187,7 +189,7 @@ export class IncrementalOrder {
     return found
   }
 
-  /** Reconstructs the path found by the last `#searchForward`. */
+  /** Reconstructs the path found by the last `searchForward`. */
   private tracePath(start: number, end: number): ClosedCycle {
     const reasons: number[] = []
     const vertices = [end]

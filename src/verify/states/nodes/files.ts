@@ -1,3 +1,4 @@
+import { assert } from '../../../kernel/errors.ts'
 import type { Disk } from '../../../node/context.ts'
 import { fsyncTimer } from '../../../simulation/scenario/timer-pins.ts'
 
@@ -72,6 +73,7 @@ export function listDiskTimers(files: Files): string[] {
 
 /** Completes a file's oldest fsync, and returns the name of its completion handler. */
 export function completeFsync(file: ModelFile): string {
+  assert(file.syncs.length > 0, 'an fsync is pending')
   const [completion, covered] = file.syncs.shift()!
   flush(file, covered)
   return completion
