@@ -65,7 +65,7 @@ const processPrototype = {
   getgid: () => UID,
   getegid: () => UID,
   memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-  cpuUsage: () => ({ UID: 0, system: 0 }),
+  cpuUsage: () => ({ user: 0, system: 0 }),
   exit: (code?: number) =>
     currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
   reallyExit: (code = 0) => currentProcess().exit(code),
@@ -164,7 +164,7 @@ export const os = {
   freemem: () => 4 * gibibyte,
   availableParallelism: () => 1,
   cpus: () => [
-    { model: 'simulated', speed: 3_000, times: { UID: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
+    { model: 'simulated', speed: 3_000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
   ],
   userInfo: () => ({ uid: UID, gid: UID, username: 'node', homedir: home, shell: null }),
   networkInterfaces: () => ({
