@@ -11,7 +11,9 @@ const entries = [
   'index',
   'lightcone',
   'course',
-  ...readdirSync('src/entries').map((file) => `entries/${file.slice(0, -'.ts'.length)}`),
+  ...readdirSync('src/entries')
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => `entries/${file.slice(0, -'.ts'.length)}`),
   'learn/exercises/graded',
   'testing/fast-check',
   'testing/vitest',

@@ -67,14 +67,14 @@ export { orderedSequential } from './checkers/ordered-sequential.ts'
 export type { Follower, Predicate, StatesOf } from './checkers/predicate.ts'
 export {
   type Answer,
+  type DistributionVerdict,
   type Ending,
-  type Judgement,
   type Monitor,
   type NodeView,
   type Property,
   undecided,
 } from './checkers/property.ts'
-export { alike } from './checkers/replicas/alike.ts'
+export { allEqual } from './checkers/replicas/all-equal.ts'
 export { convergent, type Replicated } from './checkers/replicas/convergent.ts'
 export { serializable } from './checkers/serializable.ts'
 export { sometimes } from './checkers/sometimes.ts'
@@ -100,7 +100,6 @@ export {
   addNode,
   alterMessage,
   at,
-  type Blow,
   type ConditionalFault,
   clockDrift,
   clockJump,
@@ -114,6 +113,7 @@ export {
   heal,
   type Intrusion,
   isolate,
+  type NodeFaultFactory,
   type Outage,
   type Place,
   partition,
@@ -278,7 +278,7 @@ export type { StateMachine } from './problems/state-machine.ts'
 export { transactionalRegisters } from './problems/transactional-registers.ts'
 export { fixedVote, type TransactionalResource } from './problems/transactional-resource.ts'
 export { scenario } from './simulation/define-scenario.ts'
-export type { Danger, Peril } from './simulation/faults/fault-coverage.ts'
+export type { FaultCoverageKind, FaultCoveragePoint } from './simulation/faults/fault-coverage.ts'
 export type { Violation } from './simulation/properties/lazy-message.ts'
 // Runs
 export { noCrash, type PropertyReport } from './simulation/properties/property-checker.ts'

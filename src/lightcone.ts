@@ -1,5 +1,6 @@
 /** `lightcone`: the engine, plus Raft, Paxos, the commit protocols and consistent hashing. */
 export * from './entries/consistent-hashing.ts'
+export * from './entries/deprecated/aliases.ts'
 export * from './entries/paxos.ts'
 export * from './entries/raft.ts'
 export * from './entries/three-phase-commit.ts'

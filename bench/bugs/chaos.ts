@@ -1,6 +1,5 @@
 import {
   acceptor,
-  administrator,
   type ConsistentHashingBug,
   chaos,
   clockSkews,
@@ -34,6 +33,7 @@ import {
   type Scenario,
   scenario,
   seconds,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -235,7 +235,7 @@ function storeChaos(bug: string, planted: BugOption): Scenario {
     nodes: {
       membership: membershipService({ members, ...options }),
       ...cluster(6, storeNode({ membership: 'membership', ...options })),
-      administrator: administrator({
+      administrator: storeAdministrator({
         membership: 'membership',
         changes: { members, others, least: 3, count: 5, every: [ms(100), ms(1_500)] },
       }),

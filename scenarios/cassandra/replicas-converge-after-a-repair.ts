@@ -1,5 +1,5 @@
 import {
-  alike,
+  allEqual,
   chaos,
   cluster,
   eventuallyAlways,
@@ -40,7 +40,7 @@ export default scenario({
     eventuallyAlways(
       'replicas converge',
       cassandra,
-      alike(({ rows }: CassandraNode) => rows),
+      allEqual(({ rows }: CassandraNode) => rows),
     ),
   ],
   reaches: [sometimes('a repair finds a difference')],

@@ -11,8 +11,8 @@ import {
   sometimes,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -27,7 +27,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership' })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [{ after: seconds(1), leave: 'n4' }],
     }),

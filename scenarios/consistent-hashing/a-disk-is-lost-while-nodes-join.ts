@@ -14,8 +14,8 @@ import {
   wipe,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -56,7 +56,7 @@ export default scenario({
     membership: membershipService({ members: servers.slice(0, 4) }),
     ...cluster(6, storeNode({ membership: 'membership', repairEvery: seconds(1) })),
     // The second and third changes queue behind the first.
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [
         { after: ms(500), join: { id: 'n5' } },

@@ -9,8 +9,8 @@ import {
   sometimes,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
+  storeAdministrator,
   storeLiveness,
   storeNode,
   storeSafety,
@@ -24,7 +24,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: servers.slice(0, 4) }),
     ...cluster(5, storeNode({ membership: 'membership', replicas: 1 })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [{ after: ms(1_000), join: { id: 'n5', weight: 3 } }],
     }),

@@ -9,9 +9,9 @@ import {
   sometimes,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
   type PlacementName,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -27,7 +27,7 @@ export const createJoinScenario = (title: string, placement: PlacementName) =>
     nodes: {
       membership: membershipService({ members: servers.slice(0, 5) }),
       ...cluster(6, storeNode({ membership: 'membership', placement })),
-      administrator: administrator({
+      administrator: storeAdministrator({
         membership: 'membership',
         changes: [{ after: ms(800), join: { id: 'n6' } }],
       }),

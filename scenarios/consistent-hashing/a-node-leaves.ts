@@ -9,8 +9,8 @@ import {
   sometimes,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -25,7 +25,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership' })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [{ after: ms(800), leave: 'n2' }],
     }),

@@ -8,9 +8,9 @@ import {
   seconds,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
   movementBounded,
+  storeAdministrator,
   storeLiveness,
   storeNode,
   storeSafety,
@@ -23,7 +23,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: servers.slice(0, 5) }),
     ...cluster(6, storeNode({ membership: 'membership', placement: 'modulo' })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [{ after: ms(800), join: { id: 'n6' } }],
     }),

@@ -10,8 +10,8 @@ import {
   sometimes,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -27,7 +27,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members }),
     ...cluster(6, storeNode({ membership: 'membership' })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: { members, others, least: 3, count: 5, every: [ms(100), ms(1_500)] },
     }),

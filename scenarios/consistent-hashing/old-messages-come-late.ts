@@ -13,9 +13,9 @@ import {
   uniform,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
   preferenceList,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -55,7 +55,7 @@ export default scenario({
       8,
       storeNode({ membership: 'membership', replicas: 4, readQuorum: 3, writeQuorum: 3 }),
     ),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: guests.flatMap((id) => [
         { after: ms(100), join: { id } },

@@ -12,10 +12,10 @@ import {
   seconds,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
   movementBounded,
   type PlacementName,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -71,7 +71,7 @@ export default scenario(defaults, (parameters) => {
     nodes: {
       membership: membershipService({ members, replicas, ...bug }),
       ...cluster(servers.length, storeNode({ membership: 'membership', ...options })),
-      administrator: administrator({
+      administrator: storeAdministrator({
         membership: 'membership',
         changes: { members, others, least: replicas, count: changes, every: [ms(10), ms(600)] },
       }),

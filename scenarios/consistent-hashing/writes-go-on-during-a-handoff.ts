@@ -10,8 +10,8 @@ import {
   uniform,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
+  storeAdministrator,
   storeInvariants,
   storeLiveness,
   storeNode,
@@ -26,7 +26,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: ['n1', 'n2', 'n3'], replicas: 1 }),
     ...cluster(7, storeNode({ membership: 'membership', replicas: 1 })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: joiners.map((id) => ({ after: ms(500), join: { id } })),
     }),

@@ -1,5 +1,5 @@
 import {
-  alike,
+  allEqual,
   at,
   cluster,
   crash,
@@ -38,7 +38,7 @@ export default scenario({
     eventuallyAlways(
       'all have the same tree',
       zookeeper,
-      alike(({ tree }: ZookeeperServer) => tree),
+      allEqual(({ tree }: ZookeeperServer) => tree),
     ),
   ],
   reaches: [sometimes('a follower is sent a snapshot')],

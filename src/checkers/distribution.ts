@@ -5,7 +5,7 @@ import { formatQuantity } from '../metrics/format-quantity.ts'
 import type { Measures, Series } from '../metrics/series.ts'
 import * as is from '../options/checks.ts'
 import { invalid } from '../options/messages.ts'
-import type { Judgement, Property } from './property.ts'
+import type { DistributionVerdict, Property } from './property.ts'
 
 /** The expected range of a statistic: below a limit, above a limit, or near a value. */
 export type Bound = {
@@ -149,7 +149,7 @@ function checkSamples(
   unit: string,
   { from, to, describe }: Range,
   subject: string,
-): Judgement {
+): DistributionVerdict {
   if (values.length === 0)
     return {
       answer: 'undecided',

@@ -24,7 +24,7 @@ import {
  * So the workload has to stop early enough for the system to settle.
  *
  * @example
- * eventuallyAlways('replicas converge', replica, alike(({ value }) => value))
+ * eventuallyAlways('replicas converge', replica, allEqual(({ value }) => value))
  */
 export function eventuallyAlways<State>(
   name: string,

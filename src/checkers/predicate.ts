@@ -66,7 +66,7 @@ export function createEvaluator(
 
 /**
  * Binds a predicate to the nodes that are present now. Evaluation is incremental only for
- * predicates that support it (`each`, `summed`, `alike`); a plain function gets all states every
+ * predicates that support it (`each`, `summed`, `allEqual`); a plain function gets all states every
  * time.
  */
 export function prepareEvaluation(

@@ -34,7 +34,7 @@ export interface Ending {
 }
 
 /** The verdict on a statistical property, computed across many runs. */
-export interface Judgement {
+export interface DistributionVerdict {
   readonly answer: 'holds' | 'violated' | 'undecided'
   /** `null` when nothing was measured. */
   readonly estimate: Estimate | null
@@ -148,7 +148,7 @@ export interface Property {
    */
   readonly unread?: 'holds' | 'nothing at risk'
   /** For `distribution` properties: computes the verdict from one sample per seed. */
-  readonly judge?: (values: readonly number[], unit: string) => Judgement
+  readonly judge?: (values: readonly number[], unit: string) => DistributionVerdict
   /** Creates the monitor for one run. */
   monitor(nodes: WatchedNodes): Monitor
   /** The form used by the model checker. Without it, the property is checked in simulation only. */

@@ -5,8 +5,8 @@
 export {
   type Administrator,
   type AdministratorOptions,
-  administrator,
   type RandomMembershipChanges,
+  storeAdministrator,
   type TimedMembershipChange,
 } from '../protocols/consistent-hashing/administrator.ts'
 export {
@@ -67,13 +67,13 @@ export type {
   PlacementFactory,
 } from '../protocols/consistent-hashing/placement/placement.ts'
 export {
-  type Breach,
   boundedMovement,
   capacityRespected,
   disruption,
   loadSpread,
   loadsOf,
   monotonicity,
+  type PlacementViolation,
   type Places,
   replicationFactor,
   sameMembersSamePlacement,
@@ -120,3 +120,4 @@ export {
 } from '../protocols/consistent-hashing/store-properties.ts'
 export type { StoreNode } from '../protocols/consistent-hashing/store-state.ts'
 export type { View } from '../protocols/consistent-hashing/view.ts'
+export { administrator, type Breach } from './deprecated/aliases.ts'

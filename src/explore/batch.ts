@@ -2,14 +2,14 @@
 // declares. Merging is order-independent, so the result does not depend on how seeds were divided
 // among workers.
 
-import type { Judgement, Property } from '../checkers/property.ts'
+import type { DistributionVerdict, Property } from '../checkers/property.ts'
 import { listPossibleKinds } from '../faults/generator.ts'
 import { faultLabel, nodesMinByKind } from '../faults/label.ts'
 import type { Micros } from '../kernel/time.ts'
 import { DigestSum } from '../kernel/trace-hash.ts'
 import { dropWarmUp } from '../metrics/series.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
-import type { Peril } from '../simulation/faults/fault-coverage.ts'
+import type { FaultCoveragePoint } from '../simulation/faults/fault-coverage.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
 import type { IgnoredMessages } from '../simulation/recording/statistics.ts'
 import { getFaultContext, type Plan } from '../simulation/scenario/plan.ts'
@@ -76,7 +76,7 @@ export interface Batch {
   readonly properties: Readonly<Record<string, PropertyTally>>
   readonly ignored: IgnoredMessages
   /** Fault coverage, including guided runs. */
-  readonly perils: readonly Peril[]
+  readonly perils: readonly FaultCoveragePoint[]
   /** Metrics recorded after the warm-up period. */
   readonly measures: Readonly<Record<string, MetricTally>>
   /** Unexpected violations, sorted by seed and capped at `failuresMax`. */
@@ -294,7 +294,7 @@ export interface BatchVerdict {
   /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
   readonly neverMet: readonly string[]
   /** Results of the statistical properties over all seeds. */
-  readonly judgements: Readonly<Record<string, Judgement>>
+  readonly judgements: Readonly<Record<string, DistributionVerdict>>
   /** Statistical properties with too little data for a decision. */
   readonly open: readonly string[]
 }
@@ -337,8 +337,11 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   }
 }
 
-function checkStatisticalProperties(scenario: Scenario, batch: Batch): Record<string, Judgement> {
-  const judgements: Record<string, Judgement> = {}
+function checkStatisticalProperties(
+  scenario: Scenario,
+  batch: Batch,
+): Record<string, DistributionVerdict> {
+  const judgements: Record<string, DistributionVerdict> = {}
   for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
     if (judge === undefined) continue
     const { unit = '', runs = [] } = batch.properties[name]?.measured ?? {}

@@ -1,4 +1,4 @@
-import type { Danger, Peril } from '../simulation/faults/fault-coverage.ts'
+import type { FaultCoverageKind, FaultCoveragePoint } from '../simulation/faults/fault-coverage.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 
 /** With fewer opportunities than this, a missed coverage point is probably just bad luck. */
@@ -14,7 +14,7 @@ const namesMax = 3
  */
 export function describeCoverageGaps(
   { faults, violates }: Scenario,
-  points: readonly Peril[],
+  points: readonly FaultCoveragePoint[],
 ): string[] {
   if (violates.length > 0 || !faults.some((source) => 'generate' in source)) return []
   const missed = points
@@ -23,7 +23,7 @@ export function describeCoverageGaps(
       (a, b) =>
         priorityOrder.indexOf(a.danger) - priorityOrder.indexOf(b.danger) || b.chances - a.chances,
     )
-  const isFirst = ({ danger, kind }: Peril, index: number) =>
+  const isFirst = ({ danger, kind }: FaultCoveragePoint, index: number) =>
     missed.findIndex((other) => other.danger === danger && other.kind === kind) === index
   return missed
     .filter(isFirst)
@@ -38,7 +38,7 @@ export function describeCoverageGaps(
 
 /** In order of importance. */
 const warningFormatters: Readonly<
-  Record<Danger, (kind: string, subject: string, chances: number) => string>
+  Record<FaultCoverageKind, (kind: string, subject: string, chances: number) => string>
 > = {
   'operation after': () => 'no client invoked an operation after the faults had ended',
   'operation struck': (_, __, chances) =>
@@ -59,8 +59,10 @@ const priorityOrder = Object.keys(warningFormatters)
  * Sums the counts of each coverage point. The result is sorted by name, so it does not depend on
  * merge order.
  */
-export function mergeFaultCoverage(lists: readonly (readonly Peril[])[]): Peril[] {
-  const sums = new Map<string, { point: Peril; met: number; chances: number }>()
+export function mergeFaultCoverage(
+  lists: readonly (readonly FaultCoveragePoint[])[],
+): FaultCoveragePoint[] {
+  const sums = new Map<string, { point: FaultCoveragePoint; met: number; chances: number }>()
   for (const points of lists)
     for (const point of points) {
       const name = `${point.danger}/${point.kind}/${point.what}`

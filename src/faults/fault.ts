@@ -131,18 +131,18 @@ const endpointsShape = { from: is.name(), to: is.name() }
  * A fault constructor that accepts a node or a failure domain: `crash('n1')`,
  * `crash({ rack: 'r1' })`.
  */
-export interface Blow {
+export interface NodeFaultFactory {
   (place: Place, options?: DurationOptions): Fault<never>
   <Id extends string>(node: Id, options?: DurationOptions): Fault<Id>
 }
 
-const createFaultFactory = (type: 'crash' | 'wipe' | 'pause'): Blow =>
+const createFaultFactory = (type: 'crash' | 'wipe' | 'pause'): NodeFaultFactory =>
   ((target: string | Place, options: DurationOptions = {}): Fault => {
     checkDurationOptions(options, `${type}()`)
     return typeof target === 'object'
       ? { type: 'outage', fault: type, place: target, ...options }
       : { type, node: target, ...options }
-  }) as Blow
+  }) as NodeFaultFactory
 
 /**
  * Crashes a node, which loses its volatile state and timers. With `lasts`, it restarts after that
@@ -150,7 +150,7 @@ const createFaultFactory = (type: 'crash' | 'wipe' | 'pause'): Blow =>
  * @example
  * faults: [at(ms(120), crash('n1', { lasts: ms(300) }))]
  */
-export const crash: Blow = createFaultFactory('crash')
+export const crash: NodeFaultFactory = createFaultFactory('crash')
 /** Restarts a crashed node with the contents of its disk. */
 export const restart = <Id extends string>(node: Id): Fault<Id> => ({ type: 'restart', node })
 /** Starts a node that was declared with `later`, or that was removed earlier. */
@@ -171,7 +171,7 @@ export const removeNode = <Id extends string>(
  * Suspends a node, as a long garbage collection would. On resuming, it handles the queued events in
  * order.
  */
-export const pause: Blow = createFaultFactory('pause')
+export const pause: NodeFaultFactory = createFaultFactory('pause')
 /** Ends a pause. */
 export const resume = <Id extends string>(node: Id): Fault<Id> => ({ type: 'resume', node })
 /**
@@ -189,7 +189,7 @@ export const slow = <Id extends string>(
   ...checkDurationOptions(options, 'slow()'),
 })
 /** Crashes a node and erases its disk. With `lasts`, it restarts empty after that time. */
-export const wipe: Blow = createFaultFactory('wipe')
+export const wipe: NodeFaultFactory = createFaultFactory('wipe')
 /**
  * Restarts a node as version `to` of the scenario's `versions`, after `lasts` µs of downtime (0 by
  * default).
@@ -247,7 +247,10 @@ export const partitionRing = <const Id extends string>(
   ...checkDurationOptions(options, 'partitionRing()'),
 })
 /** Cuts a node, or a failure domain, from all other nodes. */
-export const isolate: Blow = ((target: string | Place, options: DurationOptions = {}): Fault =>
+export const isolate: NodeFaultFactory = ((
+  target: string | Place,
+  options: DurationOptions = {},
+): Fault =>
   typeof target === 'object'
     ? {
         type: 'outage',
@@ -259,7 +262,7 @@ export const isolate: Blow = ((target: string | Place, options: DurationOptions 
         type: 'partition',
         cut: { shape: 'isolate', node: target },
         ...checkDurationOptions(options, 'isolate()'),
-      }) as Blow
+      }) as NodeFaultFactory
 /** Holds messages on these links, and delivers them when the clog ends. */
 export const clog = <const Id extends string>(
   from: readonly Id[],

@@ -13,7 +13,7 @@ import { abbreviateValue } from './abbreviate-value.ts'
 import { assembleRun, type RunComponents } from './assemble.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { withDeterminismGuard } from './determinism-guard.ts'
-import type { Peril } from './faults/fault-coverage.ts'
+import type { FaultCoveragePoint } from './faults/fault-coverage.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
@@ -61,7 +61,7 @@ export interface Run {
    */
   readonly sent?: readonly SentMessage[]
   /** With `perils`: the run's fault coverage. */
-  readonly perils?: readonly Peril[]
+  readonly perils?: readonly FaultCoveragePoint[]
   /** With `record`: the run's trace. */
   readonly trace?: Trace
 }

@@ -4,7 +4,7 @@ import { always } from '../../src/checkers/always.ts'
 import { each } from '../../src/checkers/each.ts'
 import { eventually } from '../../src/checkers/eventually.ts'
 import type { Answer, NodeView, Property } from '../../src/checkers/property.ts'
-import { alike } from '../../src/checkers/replicas/alike.ts'
+import { allEqual } from '../../src/checkers/replicas/all-equal.ts'
 import { sometimes } from '../../src/checkers/sometimes.ts'
 import { summed } from '../../src/checkers/summed.ts'
 import { upgrade } from '../../src/faults/fault.ts'
@@ -61,7 +61,7 @@ const predicates: Record<string, Holds> = {
       return count < 7
     }),
   each: each(({ count }, { id }) => count < 8 || `${id} has ${count}`),
-  alike: alike(({ count }) => Math.max(count, 6)),
+  allEqual: allEqual(({ count }) => Math.max(count, 6)),
   summed: summed(
     ({ count }) => ({ all: count, [`had ${count}`]: 1 }),
     ({ all, 'had 8': high = 0 }) => (all! < 400 && high < 2) || `${high} have 8, and all ${all}`,

@@ -9,7 +9,9 @@ export const entryPoints = [
   'lightcone.ts',
   'course.ts',
   'testing/fast-check.ts',
-  ...readdirSync(`${sources}entries`).map((file) => `entries/${file}`),
+  ...readdirSync(`${sources}entries`)
+    .filter((file) => file.endsWith('.ts'))
+    .map((file) => `entries/${file}`),
 ]
   // The probe functions take no options.
   .filter((file) => file !== 'entries/probe.ts')

@@ -1,5 +1,5 @@
 import {
-  alike,
+  allEqual,
   always,
   alwaysWithMemory,
   cluster,
@@ -79,7 +79,7 @@ describe('liveness in run and verify', () => {
       },
       on: { set: (state, { value }) => (state.value = value) },
     })
-    const converge = alike(({ value }) => value)
+    const converge = allEqual(({ value }) => value)
     const parts = { nodes: cluster(2, replica()), holds: [property('converge', replica, converge)] }
     // They are equal for a moment, when one has received the other's value.
     expect(verdicts(parts)).toEqual(property === eventually ? pass : fail)

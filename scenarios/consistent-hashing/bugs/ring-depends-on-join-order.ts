@@ -8,10 +8,10 @@ import {
   seconds,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
   movementBounded,
   sameMembersPlaceAlike,
+  storeAdministrator,
   storeLiveness,
   storeNode,
   storeSafety,
@@ -24,7 +24,7 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership', bug: 'ring-depends-on-join-order' })),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [
         { after: ms(500), leave: 'n2' },

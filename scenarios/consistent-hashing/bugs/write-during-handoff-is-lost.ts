@@ -9,10 +9,10 @@ import {
   uniform,
 } from 'lightcone'
 import {
-  administrator,
   membershipService,
   noAcknowledgedStoreWriteLost,
   registersLinearizable,
+  storeAdministrator,
   storeNode,
   storeSafety,
 } from 'lightcone/consistent-hashing'
@@ -27,7 +27,7 @@ export default scenario({
       4,
       storeNode({ membership: 'membership', replicas: 1, bug: 'write-during-handoff-is-lost' }),
     ),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       // With this weight, n4 takes most of the keys.
       changes: [{ after: ms(100), join: { id: 'n4', weight: 8 } }],

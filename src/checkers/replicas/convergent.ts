@@ -18,7 +18,7 @@ export interface Replicated<State> {
 /**
  * The safety property of strong eventual consistency (Shapiro, Preguiça, Baquero & Zawirski 2011):
  * replicas that have applied the same updates have the same state, whenever and in whatever order
- * they applied them. To check that all updates arrive, add `eventuallyAlways(…, alike(…))`.
+ * they applied them. To check that all updates arrive, add `eventuallyAlways(…, allEqual(…))`.
  */
 export function convergent<State>(
   name: string,

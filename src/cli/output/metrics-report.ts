@@ -1,5 +1,5 @@
 import { formatEstimate } from '../../checkers/distribution.ts'
-import type { Judgement } from '../../checkers/property.ts'
+import type { DistributionVerdict } from '../../checkers/property.ts'
 import { type Batch, evaluateBatch } from '../../explore/batch.ts'
 import { aggregateMetric, type MetricOverview } from '../../explore/metric-summary.ts'
 import { formatQuantity } from '../../metrics/format-quantity.ts'
@@ -50,7 +50,7 @@ function formatRow(
 
 function formatPropertyResult(
   name: string,
-  { answer, sentence }: Judgement,
+  { answer, sentence }: DistributionVerdict,
   isExpectedToFail: boolean,
 ): string {
   const isAsExpected = answer === (isExpectedToFail ? 'violated' : 'holds')

@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Peril } from '../../simulation/faults/fault-coverage.ts'
+import type { FaultCoveragePoint } from '../../simulation/faults/fault-coverage.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { drawParameters, selectVariant } from '../../simulation/scenario/swarm.ts'
 import { simulate } from '../../simulation/simulate.ts'
@@ -13,7 +13,7 @@ import { LateDeliveryRun } from './late-delivery-run.ts'
 export interface GuidedRunResult {
   readonly events: number
   /** Fault coverage, if requested. */
-  readonly faultCoverage: readonly Peril[]
+  readonly faultCoverage: readonly FaultCoveragePoint[]
   /** The replayed run that violates a property; `null` if no violation was found. */
   readonly failingRun: Run | null
 }

@@ -56,7 +56,7 @@ export function extractCompletions(): SiteNames {
   const entries = [...files['/lightcone/lightcone.d.ts']!.matchAll(/'\.\/(.+)\.ts'/g)]
   const exports = entries.flatMap(([, entry]) => [
     ...files[`/lightcone/${entry}.d.ts`]!.matchAll(
-      /^export (?!type).*\{(.+)\} from '\.\.?\/(.+)\.ts'/gm,
+      /^export (?!type).*\{(.+)\} from '\.\.?\/(?!deprecated\/)(.+)\.ts'/gm,
     ),
   ])
   return {

@@ -23,7 +23,7 @@ export interface RandomMembershipChanges {
   readonly every: readonly [min: Micros, max: Micros]
 }
 
-/** Options for `administrator`. */
+/** Options for `storeAdministrator`. */
 export interface AdministratorOptions {
   /** The name of the membership service's node. */
   readonly membership: NodeId
@@ -46,7 +46,7 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
       const planned = 'members' in changes ? generateChanges(changes, random) : changes
       for (const change of planned) {
         const node = 'join' in change ? change.join.id : change.leave
-        is.node(nodes)(node, 'each node in administrator({ changes })')
+        is.node(nodes)(node, 'each node in storeAdministrator({ changes })')
       }
       return planned
     },
@@ -85,12 +85,12 @@ const checkOptions = is.options<AdministratorOptions>(
 )
 
 /** Requests joins and leaves, as an administrator does in Dynamo (DeCandia et al. 2007, §4.8.1). */
-export const administrator = withParsedOptions(definition, (options: AdministratorOptions) => {
-  const { changes } = checkOptions(options, 'administrator()')
+export const storeAdministrator = withParsedOptions(definition, (options: AdministratorOptions) => {
+  const { changes } = checkOptions(options, 'storeAdministrator()')
   if ('members' in changes)
     is.ensure(
       changes.members.length + changes.others.length > changes.least,
-      'Expected administrator({ changes }) to have nodes that may join or leave, got no more members and ' +
+      'Expected storeAdministrator({ changes }) to have nodes that may join or leave, got no more members and ' +
         `others than the least number of members, ${changes.least}.`,
     )
   return options

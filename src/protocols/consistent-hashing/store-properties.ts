@@ -11,9 +11,9 @@ import { type MembershipService, membershipService } from './membership-service.
 import { getPartitioning, type Partitioning, type Repartitioning } from './partitioning.ts'
 import type { Member } from './placement/placement.ts'
 import {
-  type Breach,
   boundedMovement,
   loadSpread,
+  type PlacementViolation,
   replicationFactor,
 } from './placement/properties.ts'
 import { getRepartitioning, preferenceList } from './preference-list.ts'
@@ -62,7 +62,7 @@ function createViewProperty<Memory extends object>(
 /** Creates a property that checks the repartitioning of each new view once. */
 function createViewChangeProperty(
   name: string,
-  findViolation: (change: Repartitioning) => Breach,
+  findViolation: (change: Repartitioning) => PlacementViolation,
 ): Property {
   return createViewProperty(
     name,

@@ -9,7 +9,7 @@ import type { MessageType } from '../transport/message-types.ts'
 /**
  * A kind of fault coverage point: a situation that must occur for faults to exercise recovery code.
  */
-export type Danger =
+export type FaultCoverageKind =
   /** A persistent field held data when its node restarted. */
   | 'field kept'
   /** A message was in flight when its sender crashed. */
@@ -26,8 +26,8 @@ export type Danger =
 /**
  * A fault coverage point: how often it was hit (`met`), out of how many opportunities (`chances`).
  */
-export interface Peril {
-  readonly danger: Danger
+export interface FaultCoveragePoint {
+  readonly danger: FaultCoverageKind
   /** The node kind involved; `''` if it applies to any. */
   readonly kind: string
   /** The field or message type involved; `''` if not applicable. */
@@ -139,12 +139,17 @@ export class FaultCoverageTracker {
   }
 
   /** Returns the coverage points of the finished run. */
-  getCoverage(instances: readonly NodeInstance[]): Peril[] {
+  getCoverage(instances: readonly NodeInstance[]): FaultCoveragePoint[] {
     const { faultCount, operationsBeforeHealing: before } = this
     const { history, types } = this.recorder
-    const points: Peril[] = []
-    const add = (danger: Danger, kind: string, what: string, met: number, chances: number) =>
-      points.push({ danger, kind, what, met, chances })
+    const points: FaultCoveragePoint[] = []
+    const add = (
+      danger: FaultCoverageKind,
+      kind: string,
+      what: string,
+      met: number,
+      chances: number,
+    ) => points.push({ danger, kind, what, met, chances })
     for (const [
       kind,
       {

@@ -2,7 +2,7 @@ import { always } from '../../checkers/always.ts'
 import { each } from '../../checkers/each.ts'
 import { eventuallyAlways } from '../../checkers/eventually-always.ts'
 import type { NodeView, Property } from '../../checkers/property.ts'
-import { alike } from '../../checkers/replicas/alike.ts'
+import { allEqual } from '../../checkers/replicas/all-equal.ts'
 import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
@@ -272,6 +272,6 @@ export function replicasConverge(data: CrdtOptions['data']): Property {
   return eventuallyAlways(
     'replicas converge',
     replica,
-    alike((state: CrdtReplica) => type.value(state.data)),
+    allEqual((state: CrdtReplica) => type.value(state.data)),
   )
 }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import {
   type AdministratorOptions,
-  administrator,
   cluster,
   crash,
   membershipService,
@@ -9,6 +8,7 @@ import {
   planOf,
   scenario,
   seconds,
+  storeAdministrator,
   storeNode,
   type TimedMembershipChange,
   UsageError,
@@ -26,7 +26,7 @@ function planChanges(
     nodes: {
       membership: membershipService({ members }),
       ...cluster(5, storeNode({ membership: 'membership' })),
-      admin: administrator({ membership: 'membership', changes }),
+      admin: storeAdministrator({ membership: 'membership', changes }),
     },
     until: seconds(1),
   })
@@ -73,6 +73,8 @@ describe('an administrator', () => {
   })
 
   it('is a client, so fault generators skip it', () => {
-    expect(administrator({ membership: 'membership', changes: [] }).definition.client).toBe(true)
+    expect(storeAdministrator({ membership: 'membership', changes: [] }).definition.client).toBe(
+      true,
+    )
   })
 })

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { FaultGenerator } from '../../../src/faults/generator.ts'
 import {
-  administrator,
   allReachTheLastView,
   at,
   chaos,
@@ -21,6 +20,7 @@ import {
   scenario,
   seconds,
   simulate,
+  storeAdministrator,
   storeLiveness,
   storeNode,
   storeSafety,
@@ -53,7 +53,7 @@ function createStressScenario({
     nodes: {
       membership: membershipService({ members, replicas: store.replicas ?? 3 }),
       ...cluster(6, storeNode({ membership: 'membership', ...store })),
-      administrator: administrator({
+      administrator: storeAdministrator({
         membership: 'membership',
         changes: { members, others, least: 3, count: changes, every: [ms(100), ms(1_500)] },
       }),
@@ -105,7 +105,7 @@ describe('the store without planted bugs', () => {
       nodes: {
         membership: membershipService({ members }),
         ...cluster(6, storeNode({ membership: 'membership', repairEvery: seconds(5) })),
-        administrator: administrator({
+        administrator: storeAdministrator({
           membership: 'membership',
           changes: { members, others, least: 3, count: 8, every: [ms(50), ms(900)] },
         }),

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import {
-  administrator,
   allReachTheLastView,
   cluster,
   everyKeyOnItsReplicas,
@@ -13,6 +12,7 @@ import {
   scenario,
   seconds,
   simulate,
+  storeAdministrator,
   storeLiveness,
   storeNode,
   storeSafety,
@@ -29,7 +29,7 @@ function run(property: Property, store: Partial<StoreOptions> = {}): Run {
         storeNode({ membership: 'membership', ...store }),
       ]),
     ),
-    administrator: administrator({
+    administrator: storeAdministrator({
       membership: 'membership',
       changes: [{ after: seconds(1), join: { id: 'n5' } }],
     }),

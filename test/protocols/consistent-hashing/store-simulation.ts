@@ -1,7 +1,6 @@
 import { wipe } from '../../../src/faults/fault.ts'
 import type { Micros } from '../../../src/kernel/time.ts'
 import {
-  administrator,
   type Fault,
   type FaultGenerator,
   keyValueClient,
@@ -14,6 +13,7 @@ import {
   type StoreOptions,
   scenario,
   seconds,
+  storeAdministrator,
   storeNode,
   type TimedMembershipChange,
   type View,
@@ -72,7 +72,7 @@ export function createStoreSimulation(options: StoreSimulationOptions): Simulati
     probe: probe({ script }),
   }
   for (const id of servers) nodes[id] = storeNode({ membership: 'membership', ...store })
-  if (changes) nodes.administrator = administrator({ membership: 'membership', changes })
+  if (changes) nodes.administrator = storeAdministrator({ membership: 'membership', changes })
   for (let i = 1; i <= clients; i++) nodes[`c${i}`] = keyValueClient({ servers, operations: 15 })
   return new Simulation(
     scenario({

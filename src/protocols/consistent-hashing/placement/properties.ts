@@ -4,7 +4,7 @@ import type { Member, Placement, PlacementFactory } from './placement.ts'
 import { areSameNodes } from './ring.ts'
 
 /** A violation message, or `null` if the property holds. */
-export type Breach = string | null
+export type PlacementViolation = string | null
 
 /** The part of a placement that is needed to look up keys. */
 export type Places = Pick<Placement, 'nodes' | 'place'>
@@ -38,7 +38,7 @@ export function sameMembersSamePlacement(
   members: readonly Member[],
   keys: readonly string[],
   replicas: number,
-): Breach {
+): PlacementViolation {
   const reference = build(members)
   const half = members.length >>> 1
   const variants: [how: string, placement: Placement][] = [
@@ -69,7 +69,7 @@ export function replicationFactor(
   placement: Places,
   keys: readonly string[],
   replicas: number,
-): Breach {
+): PlacementViolation {
   const expected = Math.min(replicas, placement.nodes.length)
   for (const key of keys) {
     const nodes = placement.place(key, replicas)
@@ -95,7 +95,7 @@ export function monotonicity(
   after: Places,
   keys: readonly string[],
   replicas: number,
-): Breach {
+): PlacementViolation {
   const previousNodes = new Set(before.nodes)
   const currentNodes = new Set(after.nodes)
   for (const key of keys) {
@@ -165,7 +165,7 @@ export function boundedMovement(
   after: Placement,
   keys: readonly string[],
   options: MovementOptions = {},
-): Breach {
+): PlacementViolation {
   const { disrupted = 0, surprise = SURPRISE } = checkMovementOptions(options, 'boundedMovement()')
   let share = disrupted
   for (const node of after.nodes)
@@ -191,7 +191,7 @@ export function loadSpread(
   placement: Placement,
   keys: readonly string[],
   surprise: number = SURPRISE,
-): Breach {
+): PlacementViolation {
   const loads = loadsOf(placement, keys)
   for (const node of placement.nodes) {
     const bound = computeCountBound(keys.length, placement.shareBound(node, surprise), surprise)
@@ -218,7 +218,7 @@ export function loadsOf(placement: Places, keys: readonly string[]): ReadonlyMap
  */
 export function capacityRespected(
   placement: Pick<BoundedLoads, 'nodes' | 'keys' | 'place' | 'capacity'>,
-): Breach {
+): PlacementViolation {
   const loads = loadsOf(placement, placement.keys)
   for (const node of placement.nodes) {
     const load = loads.get(node) ?? 0

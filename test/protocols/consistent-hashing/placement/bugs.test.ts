@@ -10,8 +10,8 @@ import type {
   PlacementFactory,
 } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
 import {
-  type Breach,
   boundedMovement,
+  type PlacementViolation,
   replicationFactor,
   sameMembersSamePlacement,
 } from '../../../../src/protocols/consistent-hashing/placement/properties.ts'
@@ -22,7 +22,7 @@ type Check = (
   build: PlacementFactory,
   members: readonly Member[],
   someKeys: readonly string[],
-) => Breach
+) => PlacementViolation
 
 const checks: Record<string, Check> = {
   'replication factor': (build, members, someKeys) =>

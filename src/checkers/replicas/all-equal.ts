@@ -8,9 +8,9 @@ import { fingerprintState } from './replica-fingerprints.ts'
  * re-evaluated.
  *
  * @example
- * eventuallyAlways('all stores converge', store, alike(({ entries }) => entries))
+ * eventuallyAlways('all stores converge', store, allEqual(({ entries }) => entries))
  */
-export function alike<State>(view: (state: State) => unknown): Predicate<State, true | string> {
+export function allEqual<State>(view: (state: State) => unknown): Predicate<State, true | string> {
   const follow = (nodes: readonly NodeView<State>[]) => {
     const texts: string[] = []
     /** The first node's fingerprint. `differing` holds the nodes that have another. */
@@ -19,7 +19,7 @@ export function alike<State>(view: (state: State) => unknown): Predicate<State, 
     return (changed: readonly number[]) => {
       for (const index of changed) {
         const { state, id } = nodes[index]!
-        texts[index] = fingerprintState(view(state), () => `what alike(…) reads of ${id}`)
+        texts[index] = fingerprintState(view(state), () => `what allEqual(…) reads of ${id}`)
       }
       const hasFirstChanged = texts[0] !== undefined && texts[0] !== first
       if (hasFirstChanged) first = texts[0]!
