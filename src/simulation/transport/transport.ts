@@ -131,9 +131,9 @@ export class Transport {
         end.inFlightCount++
         if (arrival === Infinity) continue
         this.eventList.schedule(arrival, entryKinds.segment, -1, {
-          what: 'arrival',
+          kind: 'arrival',
           end,
-          losses: end.lossCount,
+          lossCount: end.lossCount,
         })
       }
     }
