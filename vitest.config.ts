@@ -32,6 +32,8 @@ export default defineConfig(({ mode }) => ({
     include:
       mode === 'exhaustive' ? ['test/exhaustive/*.test.ts', ...runInPart()] : ['test/**/*.test.ts'],
     tags: [{ name: 'long', description: 'Takes seconds: left to npm run test:exhaustive.' }],
+    // Commands that fail on purpose must not print annotations when the tests run in CI.
+    env: { GITHUB_ACTIONS: 'false' },
     setupFiles: ['test/fast-check.ts'],
     // Files share their process: to load the engine anew for each takes as long as all the rest.
     // test/tidy/ sees to it that no file leaves anything behind there.

@@ -18,7 +18,7 @@ import { Unavailable } from './programs.ts'
 
 const main = 'node_modules/lightcone/dist/cli/main.js'
 const exercise = 'messages/a-lost-message'
-const run = { command: `node ${main} run lock.ts`, verdict: /violated mutual exclusion/ }
+const run = { command: `node ${main} run lock.ts`, verdict: /violated 'mutual exclusion'/ }
 
 interface Mode {
   readonly command: string

@@ -86,6 +86,7 @@ function describeArrayChanges(
   while (common < before.length && common < after.length && same(common)) common++
   if (common === before.length)
     return after.slice(common).map((item) => `${path} + ${shortJson(item, 60)}`)
+  if (after.length === 0) return [describeReplacement(before, after, path)]
   if (common === after.length)
     return [`${path}: the last ${before.length - common} of ${before.length} removed`]
   if (before.length === after.length && depth < depthMax)

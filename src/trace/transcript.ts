@@ -4,6 +4,7 @@ import { formatTime } from '../kernel/time.ts'
 import type { TraceEvent } from './journal.ts'
 import { formatMessage } from './message-text.ts'
 import { shortJson } from './short-json.ts'
+import { formatViolationEvent } from './violation-text.ts'
 
 /** Lazily formats one line per event: `412.3 ms  n2 ← n1  appendEntries {term: 3}`. */
 export function* formatTranscript(events: Iterable<TraceEvent>): Generator<string> {
@@ -54,10 +55,8 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       return `${node}  asks for ${shortJson(detail)}`
     case 'return':
       return `${node}  got ${shortJson(detail)}`
-    case 'violation': {
-      const { property, message } = detail as { property: string; message: string }
-      return `✗ ${property}: ${message}`
-    }
+    case 'violation':
+      return formatViolationEvent(detail as { property: string; message: string })
     default:
       return kind satisfies never
   }

@@ -178,11 +178,13 @@ describe('lightcone run', () => {
     const args = ['run', 'odd/never-strikes.ts', '--seeds', '3']
     const lenient = await command.run(args)
     expect(lenient.code).toBe(0)
-    expect(lenient.out).toMatch(/✓ odd\/never-strikes.*not exercised: fault crash\n$/s)
+    expect(lenient.out).toMatch(
+      /✓ odd\/never-strikes.*not exercised: fault crash\n\nScenarios: 1 passed/s,
+    )
     const strict = await command.run([...args, '--strict'])
     expect(strict.code).toBe(2)
     expect(strict.out).toMatch(
-      /\? odd\/never-strikes.*Exits with 2 because of --strict: in 1 of 1 scenarios something was not exercised\.\n$/s,
+      /\? odd\/never-strikes.*Exits with 2 because of --strict: in 1 of 1 scenario something was not exercised\.\n\nScenarios: 1 undecided/s,
     )
   })
 })
@@ -248,7 +250,7 @@ describe('a project', () => {
       from: 'clocks/deep',
     })
     expect(out).toMatch(
-      /^✗ clocks\/fast .*Saved as \.\.\/\.\.\/corpus\/clocks\/fast\/few-ticks-\w+\.json/s,
+      /^✗ clocks\/fast, .*Saved as \.\.\/\.\.\/corpus\/clocks\/fast\/few-ticks-\w+\.json/s,
     )
     expect((await project.run(['run', 'clocks/fast.ts', '--seeds', '1'])).out).toContain(
       '✗ corpus/clocks/fast/few-ticks-',
@@ -265,7 +267,13 @@ describe('a project', () => {
       64,
       expect.stringContaining('npx lightcone run raft/leader-crashes'),
     ])
-    const { code, out } = await project.run(['run', 'transaction-commit', '--seeds', '200'])
+    const { code, out } = await project.run([
+      'run',
+      'transaction-commit',
+      '--seeds',
+      '200',
+      '--verbose',
+    ])
     expect([code, out]).toEqual([
       0,
       expect.stringContaining('✓ transaction-commit/two-phase-commit-is-consistent'),

@@ -116,7 +116,7 @@ describe('a queue', { timeout: 300_000 }, () => {
     const [run, one] = [queued('run often --seeds 1000000000'), worker()]
     await run.waitForStderr('To see it again')
     expect(run.err).toMatch(
-      /✗ often, seed \d+: few starts does not hold.*often, seed 38, shrunk by a worker/s,
+      /✗ often, seed \d+: 'few starts' does not hold.*often, seed 38, shrunk by a worker/s,
     )
     expect((await one.signal('SIGTERM').ended).code).toBe(0)
     await run.waitForStderr('It was stopped')
@@ -213,7 +213,7 @@ it('resumes with new seeds after being killed, and logs exactly the runs that we
   )
   expect([code, out]).toEqual([
     1,
-    expect.stringContaining('New failures:\n  often: few starts does not hold in'),
+    expect.stringContaining("New failures:\n  often: 'few starts' does not hold in"),
   ])
   expect(`${command.read('ledger.html')}`).toMatch(/Failures.*Coverage.*Speed/s)
   const entries = await read()

@@ -37,7 +37,7 @@ beforeAll(() => {
 function expectCommandAndImport(consumer: Consumer): void {
   consumer.write('lock.ts', fixed)
   expect(consumer.run('npx', 'lightcone', 'run', 'lock.ts', '--seeds', '3')).toContain(
-    '1 of 1 scenarios',
+    'Scenarios: 1 passed',
   )
   const code = `import { simulate } from 'lightcone'; console.log(typeof simulate)`
   expect(consumer.run('node', '--input-type=module', '--eval', code)).toBe('function\n')
@@ -174,7 +174,7 @@ describe('installed with third-party packages', () => {
     const options = ['--seeds', '20', '--strategy', 'random', '--check-determinism']
     expect(
       consumer.run('npx', 'lightcone', 'run', 'examples/packages/scenarios', ...options),
-    ).toMatch(/^(\d+) of \1 scenarios/m)
+    ).toMatch(/^Scenarios: (\d+) passed \(\1\)/m)
   })
 })
 

@@ -9,6 +9,7 @@ it.each([
     ['term: 1 → 2', 'votedFor: null → "n1"'],
   ],
   [{ log: [1] }, { log: [1, { term: 2 }] }, ['log + {term: 2}']],
+  [{ deferred: ['n2'] }, { deferred: [] }, ['deferred: ["n2"] → []']],
   [{ log: [1, 2, 3] }, { log: [1] }, ['log: the last 2 of 3 removed']],
   [{ log: [1, 2] }, { log: [1, 3] }, ['log[1]: 2 → 3']],
   [{ log: [1, 2] }, { log: [4, 5, 6] }, ['log: [1, 2] → [4, 5, 6]']],

@@ -15,7 +15,7 @@ import { createInterruptSignal } from '../interruption.ts'
 import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
 import { formatDemoTimeline } from '../output/demo-trace.ts'
-import { formatCount } from '../output/number-format.ts'
+import { formatCount, pluralize } from '../output/number-format.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { openInBrowser } from '../pages/browser.ts'
 import { requireReportName, writeReport } from '../pages/html-report.ts'
@@ -81,7 +81,7 @@ export async function demoCommand(
   progressLine.clear()
   const { before, after, plan } = explanation
   printIndented(
-    `${before.faults} partitions → ${after.faults}, ${before.operations} operations → ${after.operations}, ${before.pins} random delays → ${after.pins}`,
+    `${pluralize(before.faults, 'partition')} → ${after.faults}, ${before.operations} operations → ${after.operations}, ${before.pins} random delays → ${after.pins}`,
   )
 
   printStep(3, 'Explain the minimal counterexample.')

@@ -15,13 +15,16 @@ import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type { ExplainTask, ShrinkProgress } from '../../runner/workers/explain-worker.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import { getSeedArgs } from '../options/parameters.ts'
 import { selectRun } from '../options/run-selection.ts'
 import { console } from '../output/console.ts'
+import { pluralize } from '../output/number-format.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName, writeReport } from '../pages/html-report.ts'
 
 export interface ExplainCommandOptions {
   readonly seed?: string
+  readonly param?: readonly string[]
   readonly property?: string
   /** Other failing seeds, comma-separated. */
   readonly also?: string
@@ -47,7 +50,7 @@ export async function explainCommand(
 ): Promise<ExitCode> {
   const budget = parseTime(options.budget) / 1000
   if (options.report !== undefined) requireReportName(options.report)
-  const { scenario, file, seed, failure } = await selectRun(name, args, options.seed)
+  const { scenario, file, seed, failure } = await selectRun(name, args, options)
   const interrupt = new AbortController()
   process.once('SIGINT', () => interrupt.abort())
   const progressLine = new ProgressLine(process.stderr)
@@ -70,7 +73,7 @@ export async function explainCommand(
       onProgress: ({ size: { faults, operations, nodes, pins }, trials }) =>
         progressLine.show(
           () =>
-            `${trials} plans tried: ${faults} faults, ${operations} operations, ${nodes} nodes, ${pins} messages left (Ctrl-C to stop)`,
+            `${pluralize(trials, 'plan')} tried: ${pluralize(faults, 'fault')}, ${pluralize(operations, 'operation')}, ${pluralize(nodes, 'node')}, ${pluralize(pins, 'message')} left (Ctrl-C to stop)`,
         ),
     },
   )
@@ -78,7 +81,7 @@ export async function explainCommand(
   if (explanation === null) {
     console.log(
       failure
-        ? `${failure.property} holds now: the failure of ${file.name} is gone.`
+        ? `'${failure.property}' holds now: the failure of ${file.name} is gone.`
         : `Seed ${seed} of ${file.name} violates nothing.`,
     )
     return exitCodes.ok
@@ -92,8 +95,11 @@ export async function explainCommand(
   )
   const usedOtherSeed = explanation.instead !== null
   if (usedOtherSeed) {
-    const seedArgs = seed === null ? [] : ['--seed', seed, '--property', property]
-    const explainCommandText = formatCommand('explain', name, ...args, ...seedArgs, '--alone')
+    const seedArgs =
+      seed === null
+        ? [name, ...args]
+        : [...getSeedArgs({ ...file, name }, seed), '--property', property]
+    const explainCommandText = formatCommand('explain', ...seedArgs, '--alone')
     console.log(
       `\nTo have ${seed === null ? 'the saved failure' : `seed ${seed}`} itself explained:\n  ${explainCommandText}`,
     )

@@ -11,6 +11,7 @@ import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseExportTarget } from '../options/export-target.ts'
+import { getSeedArgs } from '../options/parameters.ts'
 import type { ReplayTarget } from '../options/run-selection.ts'
 import { selectRun } from '../options/run-selection.ts'
 import { colorize } from '../output/colors.ts'
@@ -22,6 +23,7 @@ import { parseWhatIf, runWhatIf, type WhatIfOptions } from './what-if-command.ts
 
 export interface ReplayCommandOptions extends WhatIfOptions {
   readonly seed?: string
+  readonly param?: readonly string[]
   readonly until?: string
   readonly expectPass?: true
   readonly export?: string
@@ -73,7 +75,9 @@ async function replay(
   const holdsNow = failure && until === null && run.verdict === 'passed'
   const lines = [
     ...(holdsNow ? [colorize('green', `✓ ${failure.property} holds now.`)] : []),
-    ...run.violations.flatMap(describeViolation),
+    ...run.violations.flatMap((violation, index) =>
+      describeViolation(violation, run.causes[index]),
+    ),
     formatRunSummary(run, until !== null),
     ...describeIgnoredMessages(scenario, run.stats.ignored),
   ]
@@ -113,7 +117,10 @@ async function expectPass(
   const target = await resolveReplayTarget(name, args, options)
   const run = await executeReplay(target, { until: null, exportTo: null, transcript: false })
   console.log(
-    [...run.violations.flatMap(describeViolation), formatRunSummary(run, false)].join('\n'),
+    [
+      ...run.violations.flatMap((violation) => describeViolation(violation)),
+      formatRunSummary(run, false),
+    ].join('\n'),
   )
   if (run.verdict === 'violated') return exitCodes.violated
   return run.verdict === 'passed' ? exitCodes.ok : exitCodes.bisectSkip
@@ -124,7 +131,7 @@ async function resolveReplayTarget(
   args: readonly string[],
   options: ReplayCommandOptions,
 ): Promise<ReplayTarget> {
-  return { ...(await selectRun(name, args, options.seed)), stall: parseTime(options.stall) / 1000 }
+  return { ...(await selectRun(name, args, options)), stall: parseTime(options.stall) / 1000 }
 }
 
 function executeReplay(
@@ -154,7 +161,7 @@ async function writeReplayReport(
     plan,
     property: failure?.property ?? null,
     explanation: null,
-    commands: [formatCommand('replay', ...(failure ? [name] : [file.name, '--seed', `${seed}`]))],
+    commands: [formatCommand('replay', ...(failure ? [name] : getSeedArgs(file, `${seed}`)))],
   }
   console.log(`\n${await writeReport(task, report, { scenario, stall })}`)
 }
@@ -166,7 +173,7 @@ function getExplainArgs(
   seed: string | null,
   property: string,
 ): string[] {
-  return failure ? [name] : [file.name, '--seed', `${seed}`, '--property', property]
+  return failure ? [name] : [...getSeedArgs(file, `${seed}`), '--property', property]
 }
 
 function describeDrift(

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { shortJson } from '../../trace/short-json.ts'
+import { formatViolationEvent } from '../../trace/violation-text.ts'
 import { type Choice, Stepper } from '../../verify/stepper.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { colorize } from '../output/colors.ts'
@@ -54,6 +55,6 @@ function prompt({ depth }: Stepper): void {
 function printEffects({ changes, violations }: Choice): void {
   console.log('')
   for (const change of changes) console.log(`      ${change}`)
-  for (const { property, message } of violations)
-    console.log(colorize('red', `      ✗ ${property}: ${message || 'does not hold'}`))
+  for (const violation of violations)
+    console.log(colorize('red', `      ${formatViolationEvent(violation)}`))
 }

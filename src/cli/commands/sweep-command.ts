@@ -15,6 +15,7 @@ import type { SeedRange } from '../../runner/campaign/seed-range.ts'
 import { type LoadedScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import { withParameters } from '../../simulation/scenario/parameters.ts'
 import type { Parameters } from '../../simulation/scenario/scenario.ts'
+import { formatMessageSuffix } from '../../trace/violation-text.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { createInterruptSignal } from '../interruption.ts'
 import { requireOutputPath } from '../options/export-target.ts'
@@ -143,7 +144,9 @@ function describeFailure({ file, trouble, batch }: ScenarioOutcome): string[] {
   if (trouble !== null) return [`${where}, seed ${trouble.seed}: ${trouble.sentence}`]
   const [failure] = batch.failures
   if (failure === undefined) return []
-  return [`${where}, ${failure.property} does not hold in seed ${failure.seed}: ${failure.message}`]
+  return [
+    `${where}, '${failure.property}' does not hold in seed ${failure.seed}${formatMessageSuffix(failure)}`,
+  ]
 }
 
 function formatParameters(parameters: Parameters): string {

@@ -72,7 +72,7 @@ export async function runWhatIf(
             ? colorize('yellow', `? ${name} is not decided then.`)
             : colorize('green', `✓ ${name} holds then.`),
         ),
-      ...run.violations.flatMap(describeViolation),
+      ...run.violations.flatMap((violation) => describeViolation(violation)),
       formatRunSummary(run, false),
       '',
       ...(difference === null

@@ -8,7 +8,7 @@ import type { UiCommandOptions } from '../commands/ui-command.ts'
 import type { WorkerCommandOptions } from '../commands/worker-command.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { parseSeedOptions } from '../options/seeds.ts'
-import { collectValues, STALL_OPTION, withExitCode } from './shared-options.ts'
+import { collectValues, PARAM_OPTION, STALL_OPTION, withExitCode } from './shared-options.ts'
 
 /** Registers the commands that run scenarios over many seeds. */
 export function addRunCommands(program: Command): void {
@@ -18,6 +18,7 @@ export function addRunCommands(program: Command): void {
     .argument('[scenarios...]', 'files, folders, or names under scenarios/ (default: all)')
     .option('--seeds <count or A..B>', 'number or range of seeds', '100')
     .option('--seed <seed>', 'run only this seed')
+    .option(...PARAM_OPTION)
     .option(
       '--strategy <name>',
       'adversary: seeds, then adversarial runs; random: seeds only',
@@ -30,6 +31,9 @@ export function addRunCommands(program: Command): void {
     .option('--jobs <threads>', 'worker threads (default: one per core)')
     .option('--until <time>', 'end each run early, such as 500ms or 10s')
     .option('--json', 'print one JSON object per line')
+    .option('--verbose', 'list every scenario, metric and coverage warning')
+    .option('--reporter <name>', 'default, junit or github-actions (repeatable)', collectValues)
+    .option('--output-file <file>', 'write the JUnit report here instead of to standard output')
     .option('--check-determinism', 'run every seed twice, and name the first event that differs')
     .option('--strict', 'exit 2 if a fault was never injected or a property was never exercised')
     .option(
@@ -83,6 +87,9 @@ export function addRunCommands(program: Command): void {
     .description('combine the results of all shards into one report')
     .argument('<parts...>', 'the result files of all shards, or folders that contain them')
     .option('--json', 'print one JSON object per line')
+    .option('--verbose', 'as for run')
+    .option('--reporter <name>', 'as for run', collectValues)
+    .option('--output-file <file>', 'as for run')
     .option('--strict', 'as for run')
     .option('--report <file>', 'as for run')
     .option('--export <file>', 'as for run')

@@ -7,7 +7,7 @@ import type { MutateCommandOptions } from '../commands/mutate-command.ts'
 import type { ReplayCommandOptions } from '../commands/replay-command.ts'
 import type { VerifyCommandOptions } from '../commands/verify-command.ts'
 import { DEFAULT_REDUCTIONS, OPT_IN_REDUCTIONS } from '../options/reductions.ts'
-import { collectValues, STALL_OPTION, withExitCode } from './shared-options.ts'
+import { collectValues, PARAM_OPTION, STALL_OPTION, withExitCode } from './shared-options.ts'
 
 /** Registers the commands that analyse one failure, scenario or protocol. */
 export function addDebugCommands(program: Command): void {
@@ -20,6 +20,7 @@ export function addDebugCommands(program: Command): void {
       'where to find the scenario of a saved failure (default: look it up by name)',
     )
     .option('--seed <seed>', 'the seed to replay')
+    .option(...PARAM_OPTION)
     .option(
       '--until <moment>',
       'stop at 412ms, at event "#120" or at "n2 crashes", and show the nodes',
@@ -63,6 +64,7 @@ export function addDebugCommands(program: Command): void {
       'where to find the scenario of a saved failure (default: look it up by name)',
     )
     .option('--seed <seed>', 'the failing seed')
+    .option(...PARAM_OPTION)
     .option('--property <name>', 'the violated property to explain (default: the first)')
     .option(
       '--also <seeds>',

@@ -13,7 +13,7 @@ export function withExitCode<Args extends unknown[]>(
 }
 
 /** Commander reducer for repeatable options. */
-export function collectValues(value: string, previous: readonly string[]): string[] {
+export function collectValues(value: string, previous: readonly string[] = []): string[] {
   return [...previous, value]
 }
 
@@ -22,4 +22,10 @@ export const STALL_OPTION = [
   '--stall <time>',
   'watchdog timeout for a handler that does not return',
   '10s',
+] as const
+
+export const PARAM_OPTION = [
+  '--param <name=value>',
+  'set a parameter of the scenario (repeatable)',
+  collectValues,
 ] as const

@@ -7,6 +7,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { findScenarioFiles, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { loadScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { applyParamOptions } from './parameters.ts'
 import { requireSeed } from './seeds.ts'
 
 /**
@@ -45,7 +46,7 @@ export interface ReplayTarget extends SelectedRun {
 export async function selectRun(
   name: string,
   args: readonly string[],
-  seed: string | undefined,
+  { seed, param = [] }: { readonly seed?: string; readonly param?: readonly string[] },
 ): Promise<SelectedRun> {
   const failure = parseSavedFailure(name)
   if (failure === null) {
@@ -54,11 +55,19 @@ export async function selectRun(
       throw new UsageError(
         `Expected one scenario with --seed, got '${name}' and ${args.join(', ')}.`,
       )
-    return { ...(await loadSingleScenario(name)), seed: requiredSeed, failure }
+    return {
+      ...applyParamOptions(await loadSingleScenario(name), param),
+      seed: requiredSeed,
+      failure,
+    }
   }
   if (seed !== undefined)
     throw new UsageError(
       `Expected a saved failure or --seed, got both; name the scenario '${failure.scenario}' for another seed of it.`,
+    )
+  if (param.length > 0)
+    throw new UsageError(
+      'Expected a saved failure or --param, got both; a saved failure contains its parameters.',
     )
   return { ...(await findFailureScenario(failure, args)), seed: null, failure }
 }

@@ -161,9 +161,10 @@ function formatLoggedFailure(
   { property, seed, count, status }: ScenarioSummary['failures'][number],
 ): string[] {
   if (status === 'gone') return [`  ${scenario}: ${property} held in ${formatCount(seeds)} seeds`]
-  if (seed === ALL_SEEDS) return [`  ${scenario}: ${property} does not hold of all seeds together`]
+  if (seed === ALL_SEEDS)
+    return [`  ${scenario}: '${property}' does not hold of all seeds together`]
   return [
-    `  ${scenario}: ${property} does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}`,
+    `  ${scenario}: '${property}' does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}`,
     // A guided run has no seed. It is replayed from its corpus file instead.
     ...(seed.startsWith('game')
       ? []

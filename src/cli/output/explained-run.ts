@@ -1,19 +1,20 @@
 import { formatTime } from '../../kernel/time.ts'
 import type { Run } from '../../simulation/simulation.ts'
+import { getMessage } from '../../trace/violation-text.ts'
 import { colorize } from './colors.ts'
+import { formatCount, pluralize } from './number-format.ts'
 
-/** Formats a violation: the property, node, time, message and top stack frames. */
-export function describeViolation({
-  property,
-  node,
-  at,
-  message,
-  stack,
-}: Run['violations'][number]): string[] {
+/**
+ * Formats a violation: the property, node, time, message and top stack frames.
+ * @param cause shown instead of the violation's message
+ */
+export function describeViolation(violation: Run['violations'][number], cause?: string): string[] {
+  const { property, node, at, stack } = violation
+  const text = cause ?? getMessage(violation)
   const where = node === null ? '' : ` at ${node}`
   return [
     colorize('red', `✗ ${property} is violated${where} after ${formatTime(at)}:`),
-    message.replace(/^/gm, '  '),
+    text.replace(/^/gm, '  '),
     ...(stack?.split('\n').slice(1, 6) ?? []),
   ]
 }
@@ -40,7 +41,7 @@ export function formatRunSummary(
   const faults = Object.entries(stats.faults).map(([kind, count]) => `${kind} ${count}`)
   const { added = 0, removed = 0 } = stats.nodes ?? {}
   const nodes = added + removed > 0 ? `; nodes: ${added} added, ${removed} removed` : ''
-  return `${verdict === 'undecided' && stoppedEarly ? 'ended early' : verdict} after ${formatTime(endedAt)}: ${events} events, ${sent} messages sent, ${delivered} delivered; faults: ${faults.join(', ') || 'none'}${nodes}; hash ${hash}`
+  return `${verdict === 'undecided' && stoppedEarly ? 'ended early' : verdict} after ${formatTime(endedAt)}: ${pluralize(events, 'event')}, ${pluralize(sent, 'message')} sent, ${formatCount(delivered)} delivered; faults: ${faults.join(', ') || 'none'}${nodes}; hash ${hash}`
 }
 
 const MAX_OPERATIONS_SHOWN = 20

@@ -28,6 +28,23 @@ export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): strin
   })
 }
 
+/** Lists the statistical properties that are undecided or contradict the scenario. */
+export function formatStatisticalProblems({
+  scenario,
+  batch,
+  file,
+  complete,
+}: ScenarioOutcome): string[] {
+  if (!complete) return []
+  const { judgements, violated, notShown, open } = evaluateBatch(scenario, batch)
+  return [...violated, ...notShown, ...open].flatMap((name) => {
+    const judgement = Object.hasOwn(judgements, name) ? judgements[name] : undefined
+    if (judgement === undefined) return []
+    const mark = open.includes(name) ? colorize('yellow', '?') : colorize('red', '✗')
+    return `${mark} ${file.name}, '${name}': ${judgement.sentence}`
+  })
+}
+
 /** Summarizes the distribution of every metric, by name. */
 export function summarizeMetrics({ measures }: Batch): Record<string, MetricOverview> {
   return Object.fromEntries(
@@ -60,5 +77,5 @@ function formatPropertyResult(
       : isAsExpected
         ? colorize('green', '✓')
         : colorize('red', '✗')
-  return `  ${mark} ${name}${isExpectedToFail && isAsExpected ? ' does not hold, as expected' : ''}: ${sentence}`
+  return `  ${mark} ${name}${isExpectedToFail && isAsExpected ? ' (expected failure)' : ''}: ${sentence}`
 }

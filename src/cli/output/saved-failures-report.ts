@@ -1,21 +1,16 @@
 import type { UnreadableFile } from '../../corpus/corpus.ts'
 import { hasExpectedOutcome, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { hasOwnMessage } from '../../trace/violation-text.ts'
 import { colorize } from './colors.ts'
 
-/** Formats the outcomes of the saved failures that were replayed at the start of a run. */
+/** Lists the saved failures that are unreadable or had an unexpected outcome. */
 export function formatSavedReport(
   outcomes: readonly SavedOutcome[],
   unreadable: readonly UnreadableFile[] = [],
 ): string[] {
   const unexpected = outcomes.filter((outcome) => !hasExpectedOutcome(outcome))
-  const total = outcomes.length
-  const expected = total - unexpected.length
-  const count = unexpected.length > 0 ? `${expected} of ${total}` : total
   return [
-    ...(total > 0
-      ? [`${count} saved ${total === 1 ? 'failure' : 'failures'} replayed first, as expected`]
-      : []),
     ...unexpected.flatMap(formatUnexpectedOutcome),
     ...unreadable.map(({ reason }) => `${colorize('yellow', '?')} ${reason}`),
   ]
@@ -35,10 +30,12 @@ function formatUnexpectedOutcome({
       `  ${formatCommand('corpus', 'prune')}`,
     ]
   if (declared)
-    return [`${colorize('red', '✗')} ${path}: ${property} holds, but is expected to be violated`]
+    return [`${colorize('red', '✗')} ${path}: '${property}' holds, but is expected to be violated`]
   return [
-    `${colorize('red', '✗')} ${path}: ${property} still does not hold`,
-    ...(message ?? '').split('\n').map((line) => `  ${line}`),
+    `${colorize('red', '✗')} ${path}: '${property}' still does not hold`,
+    ...(message !== null && hasOwnMessage({ property, message })
+      ? [message.replace(/^/gm, '  ')]
+      : []),
     `  ${formatCommand('replay', path)}`,
   ]
 }

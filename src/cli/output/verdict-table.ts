@@ -1,38 +1,80 @@
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
-import { type Batch, type BatchVerdict, evaluateBatch, firstFailures } from '../../explore/batch.ts'
+import { type Batch, evaluateBatch, type Failure, firstFailures } from '../../explore/batch.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
 import { hasProperties } from '../../simulation/scenario/scenario.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { getSeedArgs } from '../options/parameters.ts'
 import { colorize } from './colors.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
-import { formatCount } from './number-format.ts'
+import { pluralize } from './number-format.ts'
+import { quoteNames } from './quote.ts'
 
 export interface TableOptions {
-  /** How many scenarios were to run; an interrupted run has fewer outcomes. */
-  readonly scenarios: number
   /** The saved failures that were replayed first. */
   readonly saved: readonly SavedOutcome[]
   /** Whether a scenario with an unexercised fault or property is marked as undecided. */
   readonly strict: boolean
+  /** Whether to list every scenario, metric and warning. */
+  readonly verbose: boolean
 }
 
 export type Status = 'passed' | 'failed' | 'undecided'
 
-/** One row for each scenario, and a summary line. */
+export const STATUS_COLORS = { passed: 'green', failed: 'red', undecided: 'yellow' } as const
+const STATUS_ICONS = { passed: '✓', failed: '✗', undecided: '?' }
+
+/** Formats one line for each row of {@link groupRows}. */
 export function formatVerdictTable(
   outcomes: readonly ScenarioOutcome[],
   options: TableOptions,
-): string {
-  const width = Math.max(8, ...outcomes.map(({ file }) => file.name.length))
-  const rows = outcomes.map((outcome) => {
-    const { batch, file } = outcome
-    const counts = `${batch.seeds} seeds`.padStart(11)
-    const text = formatResult(outcome, findUnexpected(outcome, options.saved).length)
-    return `${statusIcon(outcome, options)} ${file.name.padEnd(width)} ${counts}  ${text}`
+): string[] {
+  const cells = groupRows(outcomes, options).map((row) => {
+    const first = row[0]!
+    const seeds = row.reduce((sum, { batch }) => sum + batch.seeds, 0)
+    return {
+      status: getReportedStatus(first, options),
+      name: row.length === 1 ? first.file.name : getFolder(first),
+      seeds: pluralize(seeds, 'seed'),
+      text: row.length === 1 ? formatResult(first, options) : formatFolderResult(row),
+    }
   })
-  return [...rows, '', formatTotals(outcomes, options)].join('\n')
+  const nameWidth = Math.max(...cells.map(({ name }) => name.length))
+  const seedsWidth = Math.max(...cells.map(({ seeds }) => seeds.length))
+  return cells.map(
+    ({ status, name, seeds, text }) =>
+      `${colorize(STATUS_COLORS[status], STATUS_ICONS[status])} ${name.padEnd(nameWidth)}  ${seeds.padStart(seedsWidth)}  ${text}`,
+  )
+}
+
+/**
+ * Divides scenarios into rows: first those that did not pass, one per row, then the rest by folder.
+ * A scenario that checks no property keeps its row, which says so.
+ */
+export function groupRows(
+  outcomes: readonly ScenarioOutcome[],
+  options: TableOptions,
+): ScenarioOutcome[][] {
+  const rows = new Map<string | ScenarioOutcome, ScenarioOutcome[]>()
+  const statuses = outcomes.map((outcome) => getReportedStatus(outcome, options))
+  for (const status of ['failed', 'undecided', 'passed'])
+    for (const outcome of outcomes.filter((_, index) => statuses[index] === status)) {
+      const collapses = status === 'passed' && !options.verbose && hasProperties(outcome.scenario)
+      const key = (collapses && getFolder(outcome)) || outcome
+      rows.set(key, [...(rows.get(key) ?? []), outcome])
+    }
+  return [...rows.values()]
+}
+
+/** Returns the folder with its trailing slash; empty for a scenario at the top level. */
+function getFolder({ file: { name } }: ScenarioOutcome): string {
+  return name.slice(0, name.lastIndexOf('/') + 1)
+}
+
+function formatFolderResult(row: readonly ScenarioOutcome[]): string {
+  const expected = row.filter(({ scenario }) => scenario.violates.length > 0).length
+  return `${row.length} scenarios${expected > 0 ? ` (${pluralize(expected, 'expected failure')})` : ''}`
 }
 
 /**
@@ -54,17 +96,20 @@ function findUnexpected({ file }: ScenarioOutcome, saved: readonly SavedOutcome[
   return saved.filter((entry) => entry.scenario === file.name && !hasExpectedOutcome(entry))
 }
 
-function statusIcon(outcome: ScenarioOutcome, { saved, strict }: TableOptions): string {
+/** Like {@link getStatus}, but under `--strict` a pass with something unexercised is undecided. */
+export function getReportedStatus(
+  outcome: ScenarioOutcome,
+  { saved, strict }: TableOptions,
+): Status {
   const status = getStatus(outcome, saved)
-  if (status === 'failed') return colorize('red', '✗')
   const isVacuous = strict && evaluateBatch(outcome.scenario, outcome.batch).notExercised.length > 0
-  return status === 'undecided' || isVacuous ? colorize('yellow', '?') : colorize('green', '✓')
+  return status === 'passed' && isVacuous ? 'undecided' : status
 }
 
-function formatResult(
-  { scenario, batch, trouble, complete }: ScenarioOutcome,
-  unexpectedSaved: number,
-): string {
+/** Describes a scenario's result in one line. */
+export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions): string {
+  const { scenario, batch, trouble, complete } = outcome
+  const unexpectedSaved = findUnexpected(outcome, saved).length
   if (trouble?.type === 'difference')
     return `seed ${trouble.seed} is nondeterministic: ${trouble.sentence}`
   if (trouble !== null)
@@ -73,14 +118,14 @@ function formatResult(
   const parts: string[] = []
   if (verdict.violated.length > 0)
     parts.push(
-      `violated ${verdict.violated.join(', ')}${batch.failed > 0 ? ` (${batch.failed} seeds)` : ''}`,
+      `violated ${quoteNames(verdict.violated)}${batch.failed > 0 ? ` (${pluralize(batch.failed, 'run')})` : ''}`,
     )
   if (batch.undecided > 0) parts.push(`${batch.undecided} undecided`)
-  if (verdict.open.length > 0) parts.push(`not decided: ${verdict.open.join(', ')}`)
+  if (verdict.open.length > 0) parts.push(`not decided: ${quoteNames(verdict.open)}`)
   if (complete && verdict.notShown.length > 0)
-    parts.push(`no seed violates ${verdict.notShown.join(', ')}, which is expected to fail`)
+    parts.push(`no seed violates ${quoteNames(verdict.notShown)}, which is expected to fail`)
   if (complete && verdict.notReached.length > 0)
-    parts.push(`no seed reaches ${verdict.notReached.join(', ')}`)
+    parts.push(`no seed reaches ${quoteNames(verdict.notReached)}`)
   if (unexpectedSaved > 0)
     parts.push(
       `${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`,
@@ -105,34 +150,24 @@ function formatPassed(held: number, expectedViolations: readonly string[]): stri
   const holds = `${held} ${held === 1 ? 'property holds' : 'properties hold'}`
   return expectedViolations.length === 0
     ? holds
-    : `expected failure: ${expectedViolations.join(', ')}${held > 0 ? `; ${holds}` : ''}`
+    : `expected failure: ${quoteNames(expectedViolations)}${held > 0 ? `; ${holds}` : ''}`
 }
 
-function formatTotals(
-  outcomes: readonly ScenarioOutcome[],
-  { scenarios, saved }: TableOptions,
-): string {
-  const passedCount = outcomes.filter((outcome) => getStatus(outcome, saved) === 'passed').length
-  const seeds = outcomes.reduce((sum, { batch }) => sum + batch.seeds, 0)
-  const events = outcomes.reduce((sum, { batch }) => sum + batch.events, 0)
-  const guidedRuns = outcomes.reduce((sum, { batch }) => sum + batch.games, 0)
-  const guidedSuffix = guidedRuns === 0 ? '' : `; plus ${guidedRuns} adversarial runs`
-  return `${passedCount} of ${scenarios} scenarios passed (${seeds} runs, ${formatCount(events)} events${guidedSuffix})`
-}
-
-/**
- * Lists each scenario's unexercised properties and the fault coverage points that were never hit.
- */
+/** Lists the properties that were never evaluated and the faults that were never injected. */
 export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) => {
-    const { notExercised, neverMet }: BatchVerdict = evaluateBatch(scenario, batch)
-    return [
-      ...(notExercised.length === 0
-        ? []
-        : [`${file.name}: not exercised: ${notExercised.join(', ')}`]),
-      ...neverMet.map((message) => `${file.name}: ${message}`),
-    ]
+    const names = evaluateBatch(scenario, batch).notExercised.map((name) =>
+      Object.hasOwn(batch.properties, name) ? `'${name}'` : name,
+    )
+    return names.length === 0 ? [] : [`${file.name}: not exercised: ${names.join(', ')}`]
   })
+}
+
+/** Lists the fault coverage points that were never hit. */
+export function formatCoverageGaps(outcomes: readonly ScenarioOutcome[]): string[] {
+  return outcomes.flatMap(({ scenario, batch, file }) =>
+    evaluateBatch(scenario, batch).neverMet.map((message) => `${file.name}: ${message}`),
+  )
 }
 
 /** Lists the message types that nodes ignored because they have no handler. */
@@ -152,8 +187,7 @@ export function formatStrictReport(outcomes: readonly ScenarioOutcome[]): string
   return vacuous === 0
     ? []
     : [
-        '',
-        `Exits with ${exitCodes.undecided} because of --strict: in ${vacuous} of ${outcomes.length} scenarios something was not exercised.`,
+        `Exits with ${exitCodes.undecided} because of --strict: in ${vacuous} of ${pluralize(outcomes.length, 'scenario')} something was not exercised.`,
       ]
 }
 
@@ -162,7 +196,7 @@ export function formatCoverageReport(outcomes: readonly ScenarioOutcome[]): stri
   return outcomes.flatMap(({ file, novelty }) => {
     if (novelty === null) return []
     return [
-      `${file.name}: ${novelty.runs} seeds reached ${novelty.stateCount} situations; a further seed would reach a new one with a probability of about ${percentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${percentage(novelty.probabilityWithin(1_000))}`,
+      `${file.name}: ${pluralize(novelty.runs, 'seed')} reached ${pluralize(novelty.stateCount, 'abstract state')}; a further seed would reach a new one with a probability of about ${percentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${percentage(novelty.probabilityWithin(1_000))}`,
     ]
   })
 }
@@ -175,28 +209,30 @@ function percentage(probability: number): string {
 /**
  * Lists the first failing seed of each unexpected violation, with commands to replay and explain
  * it.
- * @param replayWarnings for each scenario, the reason why its first failure does not reproduce, or
- *   `null`
+ * @param replayWarning the reason why the first failure does not reproduce, or `null`
+ * @param describe returns the text under a failure's heading
  */
 export function formatFailureReport(
-  outcomes: readonly ScenarioOutcome[],
-  replayWarnings: readonly (string | null)[],
+  { batch, file }: ScenarioOutcome,
+  replayWarning: string | null,
+  describe: (failure: Failure) => string,
 ): string[] {
-  return outcomes.flatMap(({ batch, file }, row) => {
-    const warning = replayWarnings[row] ?? null
-    return firstFailures(batch).flatMap(({ seed, property, node, at, message, plan }, index) => [
+  return firstFailures(batch).flatMap((failure, index) => {
+    const { seed, property, node, at, plan } = failure
+    const args = getSeedArgs(file, seed)
+    return [
       '',
-      `${file.name}, ${plan ? '' : 'seed '}${seed}: ${property} does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
-      ...message.split('\n').map((line) => `  ${line}`),
-      ...(index === 0 && warning !== null ? [`  ${warning}`] : []),
+      `${colorize('red', '✗')} ${file.name}, ${plan ? '' : 'seed '}${seed}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
+      describe(failure).replace(/^/gm, '  '),
+      ...(index === 0 && replayWarning !== null ? [`  ${replayWarning}`] : []),
       // A guided run has no seed. It is replayed from its corpus file instead.
       ...(plan
         ? []
         : [
-            `  ${formatCommand('replay', file.name, '--seed', seed)}`,
-            `  ${formatCommand('explain', file.name, '--seed', seed, '--property', property, ...getAlsoArgs(batch, property))}`,
+            `  ${formatCommand('replay', ...args)}`,
+            `  ${formatCommand('explain', ...args, '--property', property, ...getAlsoArgs(batch, property))}`,
           ]),
-    ])
+    ]
   })
 }
 

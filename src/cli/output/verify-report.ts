@@ -12,13 +12,15 @@ import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { formatMessageSuffix } from '../../trace/violation-text.ts'
 import type { Counterexample } from '../../verify/counterexample.ts'
 import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import { deadlock } from '../../verify/states/checked-model.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { colorize } from './colors.ts'
-import { formatCount } from './number-format.ts'
+import { formatCount, pluralize } from './number-format.ts'
+import { quoteNames } from './quote.ts'
 import { formatStep } from './step-text.ts'
 
 /** Formats a search's progress as one line. */
@@ -60,7 +62,7 @@ export function formatVerification(
     const isExplained = explanation?.violation.property === violation.property
     const isExpected = expected.has(violation.property)
     lines.push(
-      `  ${violation.property}, violated after ${violation.depth} steps: ${violation.message}`,
+      `  '${violation.property}' is violated after ${pluralize(violation.depth, 'step')}${formatMessageSuffix(violation)}`,
     )
     if (!isExpected && !isExplained) lines.push(...formatCounterexample(violation))
     if (!violation.replays && violation.property !== deadlock)
@@ -94,17 +96,17 @@ function formatVerdict(scenario: Scenario, verification: Verification): string {
     return `verified within its bounds (${formatBounds(scenario)})${caveats.join('')}`
   }
   if (verdict === 'shown')
-    return `expected failure: ${violations.map(({ property }) => property).join(', ')}`
+    return `expected failure: ${quoteNames(violations.map(({ property }) => property))}`
   const expected = new Set(scenario.violates.map(({ name }) => name))
   const broken = violations.map(({ property }) => property).filter((name) => !expected.has(name))
   const unreached = Object.keys(reached).filter((name) => reached[name] === null)
   return [
-    ...(broken.length > 0 ? [`violated ${broken.join(', ')}`] : []),
+    ...(broken.length > 0 ? [`violated ${quoteNames(broken)}`] : []),
     ...(broken.length === 0 && notShown.length > 0
-      ? [`nothing violates ${notShown.join(', ')} within the bounds, but a violation is expected`]
+      ? [`nothing violates ${quoteNames(notShown)} within the bounds, but a violation is expected`]
       : []),
     ...(broken.length === 0 && unreached.length > 0
-      ? [`nothing reaches ${unreached.join(', ')} within the bounds`]
+      ? [`nothing reaches ${quoteNames(unreached)} within the bounds`]
       : []),
   ].join('; ')
 }
@@ -114,7 +116,7 @@ function formatUndecided({ exhausted, unsettled }: Verification): string {
   if (exhausted === 'walks') return 'undecided: random walks cover only part of the state space'
   const names = Object.keys(unsettled)
   const suffix =
-    names.length === 0 ? '' : ` before it was clear whether ${names.join(', ')} eventually holds`
+    names.length === 0 ? '' : ` before it was clear whether ${quoteNames(names)} eventually holds`
   if (exhausted === 'within')
     return `undecided: the search needed states that within excludes${suffix}`
   if (exhausted === 'synchronous')
@@ -172,8 +174,8 @@ function formatSearchStats(verification: Verification, elapsedMs: number): strin
   const perSecond = Math.round((generated * 1000) / Math.max(1, elapsedMs))
   const estimate = verification.verdict === 'undecided' ? formatEstimate(verification) : ''
   return [
-    `${walks === null ? '' : `${formatCount(walks)} walks: `}${formatCount(states)} states${queued > 0 ? ` (${formatCount(queued)} not expanded)` : ''}, ${formatCount(generated)} steps${unchanged ? ` (${formatCount(unchanged)} of them change nothing)` : ''}, depth ${depth}, ${formatCount(ends)} terminal states`,
-    `${(elapsedMs / 1000).toFixed(1)} s (${formatCount(perSecond)} steps/s), ${formatMegabytes(bytes)}, ${formatCount(handlerRuns)} handler calls`,
+    `${walks === null ? '' : `${pluralize(walks, 'walk')}: `}${pluralize(states, 'state')}${queued > 0 ? ` (${formatCount(queued)} not expanded)` : ''}, ${pluralize(generated, 'step')}${unchanged ? ` (${formatCount(unchanged)} of them ${unchanged === 1 ? 'changes' : 'change'} nothing)` : ''}, depth ${depth}, ${pluralize(ends, 'terminal state')}`,
+    `${(elapsedMs / 1000).toFixed(1)} s (${formatCount(perSecond)} steps/s), ${formatMegabytes(bytes)}, ${pluralize(handlerRuns, 'handler call')}`,
     ...(estimate === '' ? [] : [estimate]),
     `operations of seed ${seed}; hash collision probability: p < ${collision.toExponential(0)}`,
   ].join('; ')

@@ -6,6 +6,7 @@ import type { TraceEvent } from '../../trace/journal.ts'
 import { formatMessage } from '../../trace/message-text.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import { formatRequester } from '../../trace/transcript.ts'
+import { formatViolationEvent } from '../../trace/violation-text.ts'
 import type { AnnotatedEvent } from './causal-trace.ts'
 
 /** Formats an event without its time: `n2 gets requestVote {term: 3} from n1 (election.ts:67)`. */
@@ -69,10 +70,8 @@ export function formatEventSummary(
       if (outcome !== 'ok') return `${node} is refused`
       return output === undefined ? `${node} is done` : `${node} is answered ${shortJson(output)}`
     }
-    case 'violation': {
-      const { property, message } = detail as { property: string; message: string }
-      return `✗ ${property}: ${message}`
-    }
+    case 'violation':
+      return formatViolationEvent(detail as { property: string; message: string })
     default:
       return `${node ?? ''} ${kind} ${shortJson(detail)}`.trim()
   }

@@ -3,6 +3,7 @@ import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
+import { hasOwnMessage } from '../../trace/violation-text.ts'
 import { createSavedTrail } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
@@ -22,10 +23,13 @@ import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from './event-text.ts'
 import { findNecessaryEntries, findNecessaryMessages } from './necessity.ts'
 import { formatScript } from './script.ts'
+import { describeCause } from './states-read.ts'
 
 /** A minimized counterexample with its causal trace. */
 export interface Explanation {
   readonly violation: Violation
+  /** The states that the predicate read, if it returned `false` instead of a message. */
+  readonly statesRead?: string
   /**
    * The seed that was used instead of the given one because it shrank further, such as `seed 7`;
    * otherwise `null`.
@@ -107,6 +111,9 @@ export function explain(
   const nodes = shrunk.plan.nodes ?? Object.keys(scenario.nodes)
   return {
     violation,
+    ...(!hasOwnMessage(violation) && {
+      statesRead: describeCause(scenario, shrunk.plan, violation, options.vitals),
+    }),
     instead: shrunk.from === plan ? null : describeOrigin(shrunk.from),
     plan: shrunk.plan,
     hash: annotatedRun.run.hash,

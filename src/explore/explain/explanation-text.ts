@@ -25,16 +25,19 @@ export function explanationText(
   options: ExplanationTextOptions = {},
 ): string {
   const { full } = is.settings({ full: is.boolean(false) })(options, 'explanationText()')
-  const { violation, script, necessary, story, diagram, omitted, brief } = explanation
+  const { violation, script, necessary, story, diagram, omitted, brief, statesRead } = explanation
   const badge = (line: string) => (necessary.includes(line.split(':')[0]!) ? '! ' : '  ')
   const marked = script.map((line) => badge(line) + line)
-  const omittedNote = `${omitted} events omitted that do not affect the failure`
+  const omittedNote =
+    omitted === 1
+      ? '1 event omitted that does not affect the failure'
+      : `${omitted} events omitted that do not affect the failure`
   // The heading already shows the violation's full message.
   const storyLines = story.map((line) =>
     /^ *[\d.]+ \S+ {2}✗ /.test(line) ? line.split('\n')[0]! : line,
   )
   const fullText = [
-    formatHeading(violation, violation.message),
+    formatHeading(violation, statesRead ?? violation.message),
     formatSection(`Counterexample (${describeShrinking(explanation)}):`, marked),
     formatSection(`What happens (${omittedNote}):`, storyLines),
     diagram.map(indent).join('\n'),
@@ -43,7 +46,7 @@ export function explanationText(
   const count = `${brief.events} of ${story.length} events; lightcone explain --full shows all; ${omittedNote}`
   const message = firstLines(violation.message, 6).map((line) => truncateLine(line))
   const short = [
-    formatHeading(violation, message.join('\n')),
+    formatHeading(violation, statesRead ?? message.join('\n')),
     formatSection(
       `Counterexample (${describeShrinking(explanation)}):`,
       abbreviateScript(marked, brief.parts),
@@ -73,10 +76,11 @@ function describeShrinking({
   minimal,
   trials,
 }: Explanation): string {
+  const [from, to] = [formatPlanSize(before, 'messages'), formatPlanSize(after, 'pinned messages')]
   const details = [
     ...(instead === null ? [] : [`of ${instead}, which shrinks further`]),
-    `shrunk from ${formatPlanSize(before, 'messages')} to ${formatPlanSize(after, 'pinned messages')}`,
-    `${trials} plans tried`,
+    ...(from === to ? [] : [`shrunk from ${from} to ${to}`]),
+    `${trials} ${trials === 1 ? 'plan' : 'plans'} tried`,
   ]
   if (!minimal) details.push('stopped early')
   if (necessary.length > 0) details.push('! marks what the failure needs')

@@ -1,5 +1,6 @@
 import * as is from '../../options/checks.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { formatMessageSuffix } from '../../trace/violation-text.ts'
 import { verify } from '../../verify/verify.ts'
 import type { Answer, Exercise, Grading, Verdict } from './exercise.ts'
 import { explainFailure } from './failing-run.ts'
@@ -86,7 +87,7 @@ function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict
   if (!violation.replays)
     return {
       passed: false,
-      found: `'${violation.property}' does not hold: ${violation.message}.\n${summary}.`,
+      found: `'${violation.property}' does not hold${formatMessageSuffix(violation)}.\n${summary}.`,
       run: null,
     }
   const { run, reason } = explainFailure(

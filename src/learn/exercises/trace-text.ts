@@ -50,7 +50,6 @@ export function simplifyLine(line: string): string {
   return line
     .replace(/, by (?:fault|pin|condition)#\d+/, '')
     .replace(/(?:fault|condition)#\d+: /, 'fault: ')
-    .replace(/✗ (.+): \1 does not hold$/, '✗ $1')
     .replace(/: timeout wake-up/, ' has waited')
     .replace(/ {3}wake-up$/, '   has waited')
 }

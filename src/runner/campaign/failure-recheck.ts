@@ -52,7 +52,7 @@ export async function checkReproducible(
   const isolatedRun = await runIsolated()
   if (isSame(isolatedRun)) return null
   const difference =
-    findViolation(isolatedRun) === undefined ? `${property} holds` : 'the trace differs'
+    findViolation(isolatedRun) === undefined ? `'${property}' holds` : 'the trace differs'
   const isStable = (await runIsolated()).hash === isolatedRun.hash
   return isStable
     ? `This does not replay: in an isolated run, ${difference}. So the protocol keeps something outside its state, such as a counter, a cache or a Set in a module, which carries over from one run to the next. Keep it in the state that initial returns; run --check-determinism names the first difference.`

@@ -7,5 +7,5 @@ export function formatRunName(seed: string | number): string {
 
 /** Formats a failure as one line, for printing before the final report. */
 export function formatFailureLine(scenario: string, { seed, property }: Failure): string {
-  return `✗ ${scenario}, ${formatRunName(seed)}: ${property} does not hold`
+  return `✗ ${scenario}, ${formatRunName(seed)}: '${property}' does not hold`
 }

@@ -4,7 +4,7 @@ import { isFile } from '../../corpus/project.ts'
 import { quoteShellArgument } from '../../corpus/shell-command.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import { withParameters } from '../../simulation/scenario/parameters.ts'
+import { pinParameters } from '../../simulation/scenario/parameters.ts'
 import { isScenario, type Scenario } from '../../simulation/scenario/scenario.ts'
 import { libraryRoot, publicModules } from '../package-paths.ts'
 import { ModuleLoader } from './module-loader.ts'
@@ -45,7 +45,7 @@ export async function loadFreshScenario(file: ScenarioFile): Promise<Scenario | 
 }
 
 function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scenario {
-  return parameters === undefined ? scenario : withParameters(scenario, parameters)
+  return parameters === undefined ? scenario : pinParameters(scenario, parameters)
 }
 
 /**

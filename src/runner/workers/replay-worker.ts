@@ -1,5 +1,6 @@
 import { deserialize, serialize } from '../../data/serialize.ts'
 import { formatScript } from '../../explore/explain/script.ts'
+import { describeCause } from '../../explore/explain/states-read.ts'
 import { type Breakpoint, runTo } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { classifyReplay, restrictToFailure } from '../../explore/replay/replay.ts'
@@ -29,6 +30,8 @@ export interface ReplayResult
   /** How the run differs from the saved one, if that can be determined. */
   readonly drift: string | null
   readonly script: readonly string[]
+  /** For each violation, its message or the states that it read. Empty without a transcript. */
+  readonly causes: readonly string[]
   /** Number of planned faults that were scheduled before the run ended. */
   readonly dueFaults: number
   /** Node states at `until`. */
@@ -75,6 +78,9 @@ export default defineScenarioWorker(
     return {
       ...{ verdict, violations, events, endedAt, hash, stats, nodes },
       drift: drift?.sentence ?? null,
+      causes: task.transcript
+        ? violations.map((violation) => describeCause(scenario, plan, violation, vitals))
+        : [],
       script: formatScript(scenario, plan),
       dueFaults: plan.faults.filter(({ at }) => at <= endedAt).length,
       lines: run.trace!.events.length,

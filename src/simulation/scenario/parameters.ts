@@ -16,6 +16,16 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
   return { ...built, swarm: Object.fromEntries(drawn) }
 }
 
+/**
+ * Like `withParameters`, but every plan records the values, so that a saved failure replays on the
+ * original scenario.
+ */
+export function pinParameters(scenario: Scenario, values: Parameters): Scenario {
+  const variant = withParameters(scenario, values)
+  const pinned = Object.entries(values).map(([name, value]) => [name, [value]] as const)
+  return { ...variant, swarm: { ...variant.swarm, ...Object.fromEntries(pinned) } }
+}
+
 /** @throws UsageError for an unknown parameter, or a value of another type than its default. */
 export function checkParameters(
   {

@@ -86,7 +86,7 @@ it('exits with 1 if a property is violated at some value', async () => {
   ])
   expect([code, out]).toEqual([
     1,
-    expect.stringContaining('With dice=40, no more than 30 does not hold in seed 1'),
+    expect.stringContaining("With dice=40, 'no more than 30' does not hold in seed 1"),
   ])
 })
 

@@ -69,7 +69,7 @@ afterAll(() => command.remove())
 describe('lightcone verify', () => {
   it('checks the scenarios that have bounds, and exits 0 if all pass', async () => {
     const { code, out } = await command.run(['verify'])
-    expect(out).toMatch(/✓ counters\/get-high {2}expected failure: below 2/)
+    expect(out).toMatch(/✓ counters\/get-high {2}expected failure: 'below 2'/)
     expect(out).toMatch(
       /✓ counters\/stay-low {2}verified within its bounds \(network: unordered, timeouts: 2 at each node\)/,
     )
@@ -83,8 +83,8 @@ describe('lightcone verify', () => {
   it('exits 1 with a violation that it explains, and a token that replays it', async () => {
     const { code, out } = await command.run(['verify', 'odd/broken.ts'])
     expect(code).toBe(1)
-    expect(out).toMatch(/✗ odd\/broken {2}violated below 2/)
-    expect(out).toMatch(/below 2, violated after 4 steps: 2 reached/)
+    expect(out).toMatch(/✗ odd\/broken {2}violated 'below 2'/)
+    expect(out).toMatch(/'below 2' is violated after 4 steps: 2 reached/)
     expect(out).toMatch(/Counterexample \(shrunk from/)
     const [, token] = /npx lightcone replay (lc1_\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
@@ -137,7 +137,7 @@ describe('lightcone verify', () => {
   it('prints a liveness counterexample with its cycle', async () => {
     const { code, out } = await command.run(['verify', 'odd/never.ts'])
     expect(code).toBe(1)
-    expect(out).toMatch(/✗ odd\/never {2}violated one counts to two/)
+    expect(out).toMatch(/✗ odd\/never {2}violated 'one counts to two'/)
     expect(out).toMatch(/never so, as the last \d+ steps can be repeated for ever: nobody has/)
     expect(out).toMatch(/ {4}and then for ever\n +\d+ {2}(timeout|deliver) n/)
     const [, token] = /npx lightcone replay (lc1_\S+)/.exec(out)!

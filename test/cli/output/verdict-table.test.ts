@@ -22,7 +22,7 @@ function getExplainCommand(seeds: number) {
     complete: true,
     novelty: null,
   }
-  return formatFailureReport([outcome], []).at(-1)
+  return formatFailureReport(outcome, null, () => '').at(-1)
 }
 
 it('passes other failing seeds to explain if failures are rare', () => {

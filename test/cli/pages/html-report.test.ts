@@ -68,7 +68,7 @@ describe('--report', () => {
       '--report',
       'run.html',
     ])
-    const [, seed] = /seed (\d+): few ticks does not hold/.exec(out)!
+    const [, seed] = /seed (\d+): 'few ticks' does not hold/.exec(out)!
     expect(out).toMatch(/HTML report: file:.*run\.html$/m)
     expect(readOrigin('run.html')).toMatchObject({
       scenario: 'clock/it-ticks',

@@ -50,7 +50,7 @@ it('a failure among twenty gossiping nodes fits on one screen, unless full outpu
   expect(brief.length).toBeLessThanOrEqual(45)
   expect(Math.max(...brief.slice(6).map(({ length }) => length))).toBeLessThan(150)
   expect(brief[0]).toBe(full[0])
-  expect(brief.join('\n')).toMatch(/✗ nobody knows everybody: /)
+  expect(brief.join('\n')).toMatch(/✗ nobody knows everybody$/m)
 })
 
 type Beat = { type: 'heartbeat' }
@@ -103,7 +103,7 @@ it('repeated message losses are collapsed into one line', () => {
   expect(explanation.brief.story).toEqual([
     ' 10 ms  n2 never gets heartbeat from n1 (39 times, until 390 ms)',
     '400 ms  n2: timeout look: suspects: false → true',
-    '400 ms  ✗ nobody is suspected: nobody is suspected does not hold',
+    '400 ms  ✗ nobody is suspected',
   ])
 })
 

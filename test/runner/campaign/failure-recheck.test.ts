@@ -61,9 +61,9 @@ it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
       '--no-corpus',
     ])
     expect(code).toBe(1)
-    expect(out).toContain(`${name}, seed 2: all stored does not hold`)
+    expect(out).toContain(`${name}, seed 2: 'all stored' does not hold`)
     expect(out).toContain(
-      '  This does not replay: in an isolated run, all stored holds. So the protocol keeps something outside its state,',
+      "  This does not replay: in an isolated run, 'all stored' holds. So the protocol keeps something outside its state,",
     )
   },
 )
@@ -71,7 +71,7 @@ it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
 it('a reproducible failure gets no warning', async () => {
   const { code, out } = await command.run(['run', 'fails.ts', '--seeds', '3', '--no-corpus'])
   expect(code).toBe(1)
-  expect(out).toContain('fails, seed 1: all stored does not hold')
+  expect(out).toContain("fails, seed 1: 'all stored' does not hold")
   expect(out).not.toContain('replay:')
 })
 

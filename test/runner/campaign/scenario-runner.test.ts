@@ -73,7 +73,7 @@ describe('lightcone run --strategy', () => {
       for (const name of ['blink', 'more/blink'])
         command.write(`scenarios/${folder}/${name}.ts`, lamps(100 + index))
     const alone = await run(...folders, '--seeds', '3', '--jobs', '1')
-    expect(alone.err).toContain('16 of 16 scenarios')
+    expect(alone.err).toContain('Scenarios: 16 passed')
     expect(await run(...folders, '--seeds', '3', '--jobs', '2')).toEqual(alone)
   })
 
@@ -89,7 +89,9 @@ describe('lightcone run --strategy', () => {
   it('saves a failure found by the adversary and replays it', { tags: 'long' }, async () => {
     const found = await command.run(['run', 'raft/compares-length', '--seeds', '300'])
     expect(found.code).toBe(1)
-    expect(found.out).toMatch(/raft\/compares-length, game \d+: leader completeness does not hold/)
+    expect(found.out).toMatch(
+      /raft\/compares-length, game \d+: 'leader completeness' does not hold/,
+    )
     const [, path] = /npx lightcone replay (corpus\/\S+)/.exec(found.out) ?? []
     const replayed = await command.run(['replay', path!])
     expect(replayed.code).toBe(1)

@@ -53,7 +53,7 @@ describe('a run that did not finish is never green', () => {
     command.write('slow.ts', ticking("writeSync(2, '.'); block(60_000)"))
     const args = ['run', 'slow.ts', '--seeds', '2', '--jobs', '2', '--no-corpus']
     const { code, out } = await command.run(args, { onStderr: (kill) => kill('SIGINT') })
-    expect(out).toMatch(/^\? slow +0 seeds +stopped\n\n0 of 1 scenarios/)
+    expect(out).toMatch(/^\? slow +0 seeds +stopped\n.*^Scenarios: 1 undecided/ms)
     expect(code).toBe(130)
   })
 
@@ -70,7 +70,7 @@ describe('a run that did not finish is never green', () => {
       .map(Number)
     const passing = `${[1, 2, 3, 4, 5, 6].find((seed) => !failing.includes(seed))}`
     const { code, out } = await run('--seed', passing)
-    expect(out).toMatch(/^✗ rare +1 seeds +1 saved failure does not pass\n\n0 of 1 scenarios/)
+    expect(out).toMatch(/^✗ rare +1 seed +1 saved failure does not pass\n\nScenarios: 1 failed/m)
     expect(code).toBe(1)
     expect((await run('--seed', passing, '--json')).out).toContain('"asDeclared":false')
   })

@@ -117,7 +117,7 @@ export const runContinuously: RunMode = async (
   // Poll, because a single timer is limited to 24 days.
   const clock = setInterval(() => Date.now() - startTime >= time && timeUp.abort(), 100)
   const code = await session
-    .conclude(outcomes(), { ...settings, scenarios: scenarios.length, seeds: null })
+    .conclude(outcomes(), { ...settings, seeds: null })
     .finally(() => clearInterval(clock))
 
   const since = Math.min(startTime, Date.now() - day)

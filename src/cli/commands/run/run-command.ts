@@ -5,6 +5,7 @@ import { LocalWorkers } from '../../../runner/campaign/seed-pool.ts'
 import { countSeeds } from '../../../runner/campaign/seed-range.ts'
 import type { ExitCode } from '../../exit-codes.ts'
 import { parseOptionalJobs } from '../../options/jobs.ts'
+import { applyParamOptions } from '../../options/parameters.ts'
 import { loadScenarios } from '../../options/scenario-arguments.ts'
 import { parseSeedOptions, parseUntilQuiet } from '../../options/seeds.ts'
 import type { RunMode } from './run-mode.ts'
@@ -32,7 +33,10 @@ export async function runCommand(
     ...(options.until !== undefined && { until: parseTime(options.until) }),
   }
   const mode = await selectMode(options)
-  const request = { scenarios: await loadScenarios(args), seeds, options, session, settings }
+  const scenarios = (await loadScenarios(args)).map((loaded) =>
+    applyParamOptions(loaded, options.param),
+  )
+  const request = { scenarios, seeds, options, session, settings }
   if (options.queue !== undefined)
     return (await import('./queued-run.ts')).runOnQueue(options.queue, request, mode)
   try {
@@ -52,5 +56,5 @@ const runAll: RunMode = async ({ scenarios, seeds, session, settings }, workers)
   await session.begin(scenarios)
   const progress = session.createProgressReporter({ runs: scenarios.length * countSeeds(seeds) })
   const outcomes = runFolders(scenarios, { ...settings, workers, seeds, progress })
-  return session.conclude(outcomes, { ...settings, scenarios: scenarios.length, seeds })
+  return session.conclude(outcomes, { ...settings, seeds })
 }

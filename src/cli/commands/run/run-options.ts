@@ -6,6 +6,8 @@ export interface RunCommandOptions extends ReportingOptions {
   readonly seeds: string
   /** Only this seed. */
   readonly seed?: string
+  /** Each is `name=value`. */
+  readonly param?: readonly string[]
   readonly strategy: string
   /** `true` selects the default probability. */
   readonly untilQuiet?: string | true
@@ -48,7 +50,16 @@ const OPTION_CONFLICTS: readonly (readonly [
     ['for', 'untilQuiet'],
     "shards can't agree on when to stop; use --queue, or say how many --seeds",
   ],
-  ['shard', ['report', 'export'], 'give the latter to merge, which knows the first failure'],
+  [
+    'shard',
+    ['report', 'export', 'reporter'],
+    'give the latter to merge, which knows the first failure',
+  ],
+  [
+    'param',
+    ['shard', 'queue', 'for'],
+    'export withParameters(scenario, { … }) from a file of its own, and run that',
+  ],
   ['part', ['json'], 'with --json, the part goes to standard output'],
   ['queue', ['jobs'], 'give --jobs to each worker'],
   [

@@ -1,11 +1,13 @@
-import { readCorpus, type UnreadableFile } from '../../../corpus/corpus.ts'
+import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
+import { readCorpus, type SavedFailure, type UnreadableFile } from '../../../corpus/corpus.ts'
 import {
   hasExpectedOutcome,
   isInconclusive,
   type SavedOutcome,
 } from '../../../corpus/replay-saved.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
-import { type Batch, evaluateBatch } from '../../../explore/batch.ts'
+import { type Batch, evaluateBatch, type Failure } from '../../../explore/batch.ts'
+import { describeCause } from '../../../explore/explain/states-read.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import { formatTime, parseTime } from '../../../kernel/time.ts'
 import type { ScenarioOutcome } from '../../../runner/campaign/campaign.ts'
@@ -13,30 +15,33 @@ import { checkReproducible } from '../../../runner/campaign/failure-recheck.ts'
 import { replaySavedFailures, saveFailures } from '../../../runner/campaign/saved-failures.ts'
 import { countSeeds, type SeedRange } from '../../../runner/campaign/seed-range.ts'
 import type { ScenarioFile } from '../../../runner/loader/scenario-files.ts'
-import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
+import { type LoadedScenario, loadScenario } from '../../../runner/loader/scenario-loader.ts'
 import { exportRun } from '../../../runner/reports/run-export.ts'
 import { type Plan, planOf } from '../../../simulation/scenario/plan.ts'
+import { getMessage, hasOwnMessage } from '../../../trace/violation-text.ts'
 import { type ExitCode, exitCodes } from '../../exit-codes.ts'
 import { createInterruptSignal, STDOUT_CLOSED } from '../../interruption.ts'
 import { parseExportTarget } from '../../options/export-target.ts'
+import { getSeedArgs } from '../../options/parameters.ts'
+import { parseReporters, type ReporterOptions, type Reporters } from '../../options/reporters.ts'
 import { console } from '../../output/console.ts'
-import { formatMetricsReport, summarizeMetrics } from '../../output/metrics-report.ts'
+import { summarizeMetrics } from '../../output/metrics-report.ts'
+import { pluralize } from '../../output/number-format.ts'
 import { ProgressLine } from '../../output/progress-line.ts'
-import { formatSavedReport } from '../../output/saved-failures-report.ts'
 import {
-  formatCoverageReport,
-  formatFailureReport,
-  formatIgnoredReport,
-  formatStrictReport,
-  formatVacuityReport,
-  formatVerdictTable,
-  getStatus,
-} from '../../output/verdict-table.ts'
+  formatRunDetails,
+  formatRunTotals,
+  listTestResults,
+  type RunReport,
+} from '../../output/run-report.ts'
+import { formatFailureReport, getStatus } from '../../output/verdict-table.ts'
 import { requireReportName, writeReport } from '../../pages/html-report.ts'
+import { formatAnnotations } from '../../reporters/github-actions.ts'
+import { formatJunit } from '../../reporters/junit.ts'
 
 /** The reporting options shared by `run` and `merge`. */
-export interface ReportingOptions {
-  readonly json?: true
+export interface ReportingOptions extends ReporterOptions {
+  readonly verbose?: true
   readonly strict?: true
   readonly report?: string | undefined
   readonly export?: string
@@ -48,7 +53,6 @@ export interface ReportingOptions {
 
 /** The amount of work that was requested. */
 interface RunScope {
-  readonly scenarios: number
   /** `null` for a time-limited run. */
   readonly seeds: SeedRange | null
   readonly until?: Micros
@@ -67,6 +71,9 @@ export class RunSession {
   private readonly options: ReportingOptions
   private readonly exportTo: ReturnType<typeof parseExportTarget>
   private readonly progressLine = new ProgressLine(process.stderr)
+  private readonly reporters: Reporters
+  private readonly startTime = Date.now()
+  private scenarios: readonly LoadedScenario[] = []
   private unreadable: readonly UnreadableFile[] = []
 
   /** @throws UsageError for invalid options. */
@@ -75,6 +82,7 @@ export class RunSession {
     this.exportTo = parseExportTarget(options)
     this.stall = parseTime(options.stall) / 1000
     if (options.report !== undefined) requireReportName(options.report)
+    this.reporters = parseReporters(options)
   }
 
   /** Replays the saved failures. From this point on, Ctrl-C still produces a report. */
@@ -82,13 +90,16 @@ export class RunSession {
     const { options } = this
     const corpus =
       options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
+    this.scenarios = scenarios
     this.unreadable = corpus.unreadable
     createInterruptSignal(this.controller)
     for (const loaded of scenarios) {
       if (this.signal.aborted) break
-      const saved = corpus.saved.filter(({ failure }) => failure.scenario === loaded.file.name)
+      const saved = await selectSavedFailures(corpus.saved, loaded.file)
       if (saved.length === 0) continue
-      this.progressLine.show(() => `${saved.length} saved failures first: ${loaded.file.name}`)
+      this.progressLine.show(
+        () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,
+      )
       const savedOutcomes = await replaySavedFailures(loaded, saved, this.stall)
       if (options.json) for (const outcome of savedOutcomes) print({ type: 'saved', ...outcome })
       this.replayed.push(...savedOutcomes)
@@ -112,10 +123,10 @@ export class RunSession {
     console.error(text)
   }
 
-  /** Prints report text, to standard error if `--json` is set. */
+  /** Prints report text, to standard error if standard output carries JSON or XML. */
   printReport(text: string): void {
     this.progressLine.clear()
-    if (this.options.json) console.error(text)
+    if (this.options.json || this.reporters.junit?.path === null) console.error(text)
     else console.log(text)
   }
 
@@ -149,9 +160,10 @@ export class RunSession {
   /** Waits for the outcomes, saves what failed, and reports. */
   async conclude(
     pending: AsyncIterable<ScenarioOutcome>,
-    { scenarios, seeds, until }: RunScope,
+    { seeds, until }: RunScope,
   ): Promise<ExitCode> {
     const { options, stall, replayed, unreadable, exportTo, signal: interrupted } = this
+    const scenarios = this.scenarios.length
     const outcomes: ScenarioOutcome[] = []
     for await (const arrived of pending) {
       // All its seeds may be done while its guided runs were cut short.
@@ -163,30 +175,40 @@ export class RunSession {
     const replayWarnings = interrupted.aborted
       ? []
       : await checkFailuresReproduce(outcomes, { until, stall })
-    const saved = options.corpus === false ? [] : saveFailures(outcomes, replayed, options.corpus)
+    const failures = outcomes.map((outcome, row) => {
+      const saved =
+        options.corpus === false ? [] : saveFailures([outcome], replayed, options.corpus)
+      const warning = replayWarnings[row] ?? null
+      // Finding the states reruns the plan without a watchdog, so it must be known to reproduce.
+      const canRerun = !interrupted.aborted && outcome.trouble === null && warning === null
+      const describe = (failure: Failure) => {
+        if (!canRerun || hasOwnMessage(failure)) return getMessage(failure)
+        const plan = failure.plan ?? planOf(outcome.scenario, failure.seed)
+        return describeCause(
+          outcome.scenario,
+          { ...plan, ...(until !== undefined && { until }) },
+          failure,
+        )
+      }
+      return [...formatFailureReport(outcome, warning, describe), ...saved]
+    })
     const strict = options.strict ?? false
     const isComplete = outcomes.length === scenarios && outcomes.every(({ complete }) => complete)
     const verdictCode = computeExitCode(outcomes, replayed, unreadable, strict)
     const code = adjustExitCodeIfIncomplete(interrupted, verdictCode, isComplete)
-    const report = [
-      formatVerdictTable(outcomes, { scenarios, saved: replayed, strict }),
-      ...formatMetricsReport(outcomes),
-      ...formatSavedReport(replayed, unreadable),
-      ...formatVacuityReport(outcomes),
-      ...formatIgnoredReport(outcomes),
-      ...formatCoverageReport(outcomes),
-      ...formatFailureReport(outcomes, replayWarnings),
-      ...saved,
-      ...(strict && code === exitCodes.undecided ? formatStrictReport(outcomes) : []),
-    ].join('\n')
-    this.printReport(report)
+    const report: RunReport = {
+      ...{ scenarios: this.scenarios, outcomes, failures, saved: replayed, unreadable },
+      ...{ strict, verbose: options.verbose ?? false, code },
+    }
+    this.runReporters(report)
+    this.printReport(`${formatRunDetails(report)}\n\n${formatRunTotals(report)}`.trimStart())
     if (options.report !== undefined && outcomes.length > 0) {
       const { file, scenario, seed, guidedPlan } = selectRunToShow(outcomes, seeds?.first ?? 1)
       const plan = {
         ...(guidedPlan ?? planOf(scenario, seed)),
         ...(until !== undefined && { until }),
       }
-      const commands = guidedPlan ? [] : [formatCommand('replay', file.name, '--seed', `${seed}`)]
+      const commands = guidedPlan ? [] : [formatCommand('replay', ...getSeedArgs(file, seed))]
       const task = { file, plan, property: null, explanation: null, commands }
       this.printReport(await writeReport(task, options.report, { scenario, stall }))
     }
@@ -204,6 +226,31 @@ export class RunSession {
       )
     return code
   }
+
+  private runReporters(report: RunReport): void {
+    const { junit, githubActions } = this.reporters
+    if (junit === null && !githubActions) return
+    const results = listTestResults(report)
+    if (githubActions) for (const line of formatAnnotations(results)) this.printReport(line)
+    if (junit === null) return
+    const xml = formatJunit(results, Date.now() - this.startTime)
+    if (junit.path === null) process.stdout.write(xml)
+    else writeFileAtomically(junit.path, [Buffer.from(xml)], 'the JUnit report')
+  }
+}
+
+/** Returns a scenario's saved failures, except those found with other values than `--param` sets. */
+async function selectSavedFailures(
+  corpus: readonly SavedFailure[],
+  { name, path, parameters }: ScenarioFile,
+): Promise<SavedFailure[]> {
+  const saved = corpus.filter(({ failure }) => failure.scenario === name)
+  if (parameters === undefined) return saved
+  const defaults = (await loadScenario({ name, path })).variable?.parameters
+  return saved.filter(({ failure }) => {
+    const values = { ...defaults, ...failure.plan.parameters }
+    return Object.entries(parameters).every(([key, value]) => values[key] === value)
+  })
 }
 
 /** The abort reason when the run cannot continue. */

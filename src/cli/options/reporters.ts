@@ -1,0 +1,58 @@
+import { mkdirSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { requireWritable } from '../../corpus/atomic-write.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import { didYouMean } from '../../kernel/nearest.ts'
+
+const REPORTER_NAMES = ['default', 'junit', 'github-actions']
+
+export interface ReporterOptions {
+  readonly json?: true
+  readonly reporter?: readonly string[]
+  readonly outputFile?: string
+}
+
+/** The reports to produce besides the text report. */
+export interface Reporters {
+  /** A `path` of `null` means standard output. */
+  readonly junit: { readonly path: string | null } | null
+  readonly githubActions: boolean
+}
+
+/**
+ * Selects the reporters, and creates the folder of the output file. As in vitest, annotations are
+ * automatic under GitHub Actions unless a reporter is named.
+ * @throws UsageError for an unknown reporter, or an output that cannot be written.
+ */
+export function parseReporters({ json, reporter = [], outputFile }: ReporterOptions): Reporters {
+  for (const name of reporter)
+    if (!REPORTER_NAMES.includes(name))
+      throw new UsageError(
+        `Expected --reporter to be one of ${REPORTER_NAMES.join(', ')}, got '${name}'.${didYouMean(name, REPORTER_NAMES)}`,
+      )
+  const hasJunit = reporter.includes('junit')
+  if (outputFile !== undefined && !hasJunit)
+    throw new UsageError('Expected --output-file together with --reporter junit, got it alone.')
+  if (hasJunit && json && outputFile === undefined)
+    throw new UsageError(
+      'Expected --json or --reporter junit on standard output, got both: add --output-file junit.xml.',
+    )
+  if (outputFile !== undefined) prepareOutputFile(outputFile)
+  const isAutomatic = reporter.length === 0 && !json && process.env.GITHUB_ACTIONS === 'true'
+  return {
+    junit: hasJunit ? { path: outputFile ?? null } : null,
+    githubActions: isAutomatic || reporter.includes('github-actions'),
+  }
+}
+
+function prepareOutputFile(path: string): void {
+  if (path === '') throw new UsageError('Expected --output-file to name a file, got nothing.')
+  try {
+    mkdirSync(dirname(path), { recursive: true })
+  } catch (error) {
+    throw new UsageError(
+      `Expected --output-file in a folder that can be created, got '${path}': ${(error as Error).message}.`,
+    )
+  }
+  requireWritable(path, '--output-file')
+}

@@ -1,0 +1,137 @@
+// The report of `run` and `merge`, in the order that vitest uses: failures, then one line per
+// scenario or folder, then a summary.
+
+import type { UnreadableFile } from '../../corpus/corpus.ts'
+import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
+import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import type { TestResult } from '../reporters/test-result.ts'
+import { colorize } from './colors.ts'
+import { formatMetricsReport, formatStatisticalProblems } from './metrics-report.ts'
+import { formatCount, pluralize } from './number-format.ts'
+import { formatSavedReport } from './saved-failures-report.ts'
+import {
+  formatCoverageGaps,
+  formatCoverageReport,
+  formatIgnoredReport,
+  formatResult,
+  formatStrictReport,
+  formatVacuityReport,
+  formatVerdictTable,
+  getReportedStatus,
+  groupRows,
+  STATUS_COLORS,
+  type TableOptions,
+} from './verdict-table.ts'
+
+/** Everything that a finished or interrupted run has to report. */
+export interface RunReport extends TableOptions {
+  /** The scenarios that were to run; an interrupted run has fewer outcomes. */
+  readonly scenarios: readonly LoadedScenario[]
+  readonly outcomes: readonly ScenarioOutcome[]
+  /** For each outcome, the lines about its failing seeds. */
+  readonly failures: readonly (readonly string[])[]
+  readonly unreadable: readonly UnreadableFile[]
+  readonly code: ExitCode
+}
+
+/** Formats everything but the summary. */
+export function formatRunDetails(report: RunReport): string {
+  const { outcomes, failures, saved, unreadable, strict, verbose, code } = report
+  return [
+    formatSavedReport(saved, unreadable),
+    ...outcomes.map((outcome, row) => [...failures[row]!, ...formatStatisticalProblems(outcome)]),
+    formatVerdictTable(outcomes, report),
+    verbose ? formatMetricsReport(outcomes) : [],
+    [...splitWarnings(report).shown, ...formatCoverageReport(outcomes)],
+    strict && code === exitCodes.undecided ? formatStrictReport(outcomes) : [],
+  ]
+    .map(joinLines)
+    .filter((section) => section !== '')
+    .join('\n\n')
+}
+
+export function formatRunTotals(report: RunReport): string {
+  const { scenarios, outcomes, saved, verbose } = report
+  const statuses = outcomes.map((outcome) => getReportedStatus(outcome, report))
+  const counts = (['failed', 'undecided', 'passed'] as const).flatMap((status) => {
+    const count = statuses.filter((other) => other === status).length
+    return count === 0 ? [] : [colorize(STATUS_COLORS[status], `${count} ${status}`)]
+  })
+  if (outcomes.length < scenarios.length)
+    counts.push(`${scenarios.length - outcomes.length} not run`)
+  const sum = (count: (batch: ScenarioOutcome['batch']) => number) =>
+    outcomes.reduce((total, { batch }) => total + count(batch), 0)
+  const guidedRuns = sum(({ games }) => games)
+  const runs = [
+    pluralize(
+      sum(({ seeds }) => seeds),
+      'seed',
+    ),
+    ...(guidedRuns > 0 ? [`${formatCount(guidedRuns)} adversarial`] : []),
+    ...(saved.length > 0 ? [pluralize(saved.length, 'saved failure')] : []),
+  ]
+  const events = sum(({ events, eventsOfGames }) => events + eventsOfGames)
+  const hiddenCounts = {
+    warning: splitWarnings(report).hidden.length,
+    metric: verbose ? 0 : sum(({ measures }) => Object.keys(measures).length),
+  }
+  const hidden = Object.entries(hiddenCounts).flatMap(([noun, count]) =>
+    count === 0 ? [] : [pluralize(count, noun)],
+  )
+  return [
+    `Scenarios: ${counts.join(' | ')} (${scenarios.length})`,
+    `     Runs: ${runs.join(', ')} (${pluralize(events, 'event')})`,
+    ...(hidden.length > 0 ? [`   Hidden: ${hidden.join(', ')} (show with --verbose)`] : []),
+  ].join('\n')
+}
+
+/**
+ * A scenario that has its own line shows the warnings that may mean a vacuous pass. The others need
+ * `--verbose`.
+ */
+function splitWarnings(report: RunReport): { shown: string[]; hidden: string[] } {
+  const [shown, hidden]: [string[], string[]] = [[], []]
+  for (const row of groupRows(report.outcomes, report)) {
+    const vacuity = [...formatVacuityReport(row), ...formatIgnoredReport(row)]
+    if (row.length === 1) shown.push(...vacuity)
+    else hidden.push(...vacuity)
+    if (report.verbose) shown.push(...formatCoverageGaps(row))
+    else hidden.push(...formatCoverageGaps(row))
+  }
+  return { shown, hidden }
+}
+
+/** Lists the results for CI reporters. They all pass only if the exit code is 0. */
+export function listTestResults(report: RunReport): TestResult[] {
+  const { scenarios, outcomes, failures, saved, unreadable, code } = report
+  const results = scenarios.map(({ file: { name, path } }): TestResult => {
+    const row = outcomes.findIndex(({ file }) => file.path === path)
+    const outcome = outcomes[row]
+    if (outcome === undefined)
+      return { name, path, status: 'undecided', summary: 'not run', details: '' }
+    const details = joinLines([
+      ...formatSavedReport(saved.filter(({ scenario }) => scenario === name)),
+      ...failures[row]!,
+      ...formatStatisticalProblems(outcome),
+      ...formatVacuityReport([outcome]),
+    ])
+    const status = getReportedStatus(outcome, report)
+    return { name, path, status, summary: formatResult(outcome, report), details }
+  })
+  const createRunError = (name: string, summary: string): TestResult => ({
+    name,
+    path: null,
+    status: 'undecided',
+    summary,
+    details: '',
+  })
+  results.push(...unreadable.map(({ reason }) => createRunError('saved failures', reason)))
+  if (code !== exitCodes.ok && results.every(({ status }) => status === 'passed'))
+    results.push(createRunError('run', `stopped early with exit code ${code}`))
+  return results
+}
+
+function joinLines(lines: readonly string[]): string {
+  return lines.join('\n').replace(/^\n+/, '')
+}

@@ -1,0 +1,62 @@
+import { relative } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import type { TestResult } from './test-result.ts'
+
+/**
+ * Formats results as JUnit XML, with one test case per scenario. An undecided scenario is an
+ * `error` rather than `skipped`, which CI systems would count as a success.
+ */
+export function formatJunit(results: readonly TestResult[], elapsedMs: number): string {
+  const count = (status: TestResult['status']) =>
+    results.filter((result) => result.status === status).length
+  const totals = formatAttributes({
+    name: 'lightcone',
+    tests: results.length,
+    failures: count('failed'),
+    errors: count('undecided'),
+    time: (elapsedMs / 1000).toFixed(3),
+  })
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites ${totals}>`,
+    `  <testsuite ${totals}>`,
+    ...results.flatMap(formatTestCase),
+    '  </testsuite>',
+    '</testsuites>',
+    '',
+  ].join('\n')
+}
+
+function formatTestCase({ name, path, status, summary, details }: TestResult): string[] {
+  const file = path === null ? null : relative(process.cwd(), path).replaceAll('\\', '/')
+  const attributes = formatAttributes({
+    classname: file ?? 'lightcone',
+    name,
+    ...(file !== null && { file }),
+  })
+  const tag = status === 'failed' ? 'failure' : 'error'
+  const body =
+    status === 'passed'
+      ? `<system-out>${escapeText(summary)}</system-out>`
+      : `<${tag} ${formatAttributes({ message: summary, type: status })}>${escapeText(details || summary)}</${tag}>`
+  return [`    <testcase ${attributes}>`, `      ${body}`, '    </testcase>']
+}
+
+function formatAttributes(attributes: Readonly<Record<string, string | number>>): string {
+  return Object.entries(attributes)
+    .map(([name, value]) => `${name}="${escapeText(`${value}`).replace(/["\t\n]/g, toReference)}"`)
+    .join(' ')
+}
+
+/** The characters that XML 1.0 (§2.2) forbids even as references, including lone surrogates. */
+const forbiddenCharacter = /[^\t\n\r -\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu
+
+function escapeText(text: string): string {
+  return stripVTControlCharacters(text)
+    .replace(forbiddenCharacter, '\uFFFD')
+    .replace(/[&<>\r]/g, toReference)
+}
+
+function toReference(character: string): string {
+  return `&#${character.charCodeAt(0)};`
+}

@@ -1,0 +1,127 @@
+// Shows the states behind a predicate that returned only `false`. The failing plan runs once more
+// with a probe around the property's monitor, so ordinary runs pay nothing, and the violation and
+// its stored forms do not change.
+
+import type { Property, WatchedNodes } from '../../checkers/property.ts'
+import { classify, isObject } from '../../data/kind.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import { getMessage, hasOwnMessage } from '../../trace/violation-text.ts'
+import { restrictToProperty } from '../shrink/trial-runner.ts'
+
+const nodesMax = 7
+const stateLengthMax = 80
+
+/**
+ * Describes a violation of a plan: by the property's own message, or else by the states that the
+ * property read.
+ */
+export function describeCause(
+  declared: Scenario,
+  plan: Plan,
+  violation: { readonly property: string; readonly message: string },
+  vitals?: Int32Array,
+): string {
+  if (hasOwnMessage(violation)) return violation.message
+  const scenario = restrictToProperty(selectVariant(declared, plan), violation.property)
+  let lines: readonly string[] = []
+  const holds = scenario.holds.map((property) =>
+    withProbe(property, (nodes, changed) => {
+      lines = formatStates(property, nodes, changed)
+    }),
+  )
+  simulate({ ...scenario, holds }, { plan, ...(vitals && { vitals }) })
+  return lines.length === 0
+    ? getMessage(violation)
+    : ['The predicate returned false for:', ...lines].join('\n')
+}
+
+/** Calls `onFalse` with the index of the changed node when the monitor reports no message. */
+function withProbe(
+  property: Property,
+  onFalse: (nodes: WatchedNodes, changed: number) => void,
+): Property {
+  return {
+    ...property,
+    monitor(nodes) {
+      const monitor = property.monitor(nodes)
+      const probes = (['changed', 'regrouped'] as const).flatMap((name) => {
+        const notify = monitor[name]?.bind(monitor)
+        if (notify === undefined) return []
+        const probe: typeof notify = (node, now) => {
+          const message = notify(node, now)
+          if (message === '') onFalse(nodes, node.index)
+          return message
+        }
+        return [[name, probe] as const]
+      })
+      return Object.assign(monitor, Object.fromEntries(probes))
+    },
+  }
+}
+
+/** Formats one line per node. Of many nodes, it keeps the changed one and the most unusual. */
+function formatStates(property: Property, nodes: WatchedNodes, changed: number): string[] {
+  const fields = findFieldsRead(property, nodes)
+  const rows = nodes
+    .filter(({ kind, isThere }) => isThere !== false && property.kinds.includes(kind))
+    .map(({ id, index, kind, up, state }) => ({
+      index,
+      name: up ? id : `${id} (down)`,
+      text: formatState(state, fields.get(kind)),
+    }))
+  const counts = new Map<string, number>()
+  for (const { text } of rows) counts.set(text, (counts.get(text) ?? 0) + 1)
+  const rank = ({ index, text }: (typeof rows)[number]) =>
+    index === changed ? 0 : counts.get(text)!
+  const shown = [...rows]
+    .sort((a, b) => rank(a) - rank(b) || a.index - b.index)
+    .slice(0, rows.length > nodesMax ? nodesMax - 1 : nodesMax)
+    .sort((a, b) => a.index - b.index)
+  const width = Math.max(0, ...shown.map(({ name }) => name.length))
+  return [
+    ...shown.map(({ name, text }) => `  ${name.padEnd(width)}  ${text}`),
+    ...(shown.length < rows.length ? [`  … and ${rows.length - shown.length} more nodes`] : []),
+  ]
+}
+
+/** Omits the fields that were not read, if those are known. */
+function formatState(state: unknown, fields: ReadonlySet<PropertyKey> | undefined): string {
+  if (fields === undefined || !isRecord(state)) return shortJson(state, stateLengthMax)
+  const entries = Object.entries(state)
+  const read = entries.filter(([name]) => fields.has(name))
+  if (read.length === 0 || read.length === entries.length) return shortJson(state, stateLengthMax)
+  return shortJson(Object.fromEntries(read), stateLengthMax).replace(/\}$/, ', …}')
+}
+
+/**
+ * Evaluates an invariant on proxies of the states, and returns the top-level fields that it read,
+ * by node kind. Empty if the property is not an invariant over one state.
+ */
+function findFieldsRead({ rule }: Property, nodes: WatchedNodes): Map<string, Set<PropertyKey>> {
+  const fields = new Map<string, Set<PropertyKey>>()
+  if (rule?.type !== 'state') return fields
+  const views = nodes.map(({ id, index, kind, up, isThere = true, state }) => {
+    const read = fields.get(kind) ?? new Set()
+    fields.set(kind, read)
+    const get = (target: object, name: PropertyKey) => {
+      read.add(name)
+      return Reflect.get(target, name)
+    }
+    const watched = isRecord(state) ? new Proxy(state, { get }) : state
+    return { id, index, kind, up, isThere, state: watched }
+  })
+  try {
+    if (rule.begin(views)() === false) return fields
+  } catch {
+    // The predicate does not accept proxies, as with `structuredClone`. Show whole states.
+  }
+  return new Map()
+}
+
+function isRecord(value: unknown): value is object {
+  return isObject(value) && classify(value) === 'record'
+}

@@ -1,0 +1,27 @@
+interface ViolationText {
+  readonly property: string
+  readonly message: string
+}
+
+/**
+ * Whether the property described its violation. A predicate that returns `false` gets a default
+ * message, which is part of stored failures but only repeats the property's name.
+ */
+export function hasOwnMessage({ property, message }: ViolationText): boolean {
+  return message !== '' && message !== `${property} does not hold`
+}
+
+/** Returns the text to show under a heading that already names the property. */
+export function getMessage(violation: ViolationText): string {
+  return hasOwnMessage(violation) ? violation.message : 'The predicate returned false.'
+}
+
+/** Returns `: message`, or nothing for the default message. */
+export function formatMessageSuffix(violation: ViolationText): string {
+  return hasOwnMessage(violation) ? `: ${violation.message}` : ''
+}
+
+/** Formats a violation as a line of a trace. */
+export function formatViolationEvent(violation: ViolationText): string {
+  return `✗ ${violation.property}${formatMessageSuffix(violation)}`
+}

@@ -1,0 +1,117 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { BuiltCommand } from '../../built-command.ts'
+
+const counter = (list: string, limit: number, rest = '') => `
+import { always, at, crash, defineNode, ms, scenario } from 'lightcone'
+const counter = defineNode('counter', {
+  initial: () => ({ count: 0, unread: 'x' }),
+  boot(state, ctx) { state.count = ctx.options.step; ctx.measure('count', state.count) },
+})
+const small = always('small', counter, (all) => all.every(({ count }) => count < ${limit}))
+export default scenario({ step: 1, label: 'a' }, ({ step }) => ({
+  title: 'A counter', nodes: { n1: counter({ step }) }, until: ms(10), ${list}: [small], ${rest}
+}))`
+
+let command: BuiltCommand
+const run = (line: string, env: Record<string, string> = {}) =>
+  command.run(['run', '--seeds', '1', '--jobs', '1', ...line.split(' ')], { env })
+
+beforeAll(() => {
+  command = new BuiltCommand()
+  command.write('good/a.ts', counter('holds', 5))
+  command.write('good/b.ts', counter('violates', 1))
+  command.write('wrong.ts', counter('holds', 1))
+  command.write('vacuous.ts', counter('holds', 5, "faults: [at(ms(5), crash('n1'))]"))
+})
+
+afterAll(() => command.remove())
+
+describe('the report', () => {
+  it('has failures first, one line per passing folder, and a summary last', async () => {
+    const { code, out } = await run('good wrong.ts --no-corpus')
+    expect(code).toBe(1)
+    expect(out).toMatchInlineSnapshot(`
+      "✗ wrong, seed 1: 'small' does not hold at n1, after 0 µs
+        The predicate returned false for:
+          n1  {count: 1, …}
+        npx lightcone replay wrong --seed 1
+        npx lightcone explain wrong --seed 1 --property small
+
+      ✗ wrong   1 seed  violated 'small' (1 run)
+      ✓ good/  2 seeds  2 scenarios (1 expected failure)
+
+      Scenarios: 1 failed | 2 passed (3)
+           Runs: 3 seeds (3 events)
+         Hidden: 3 metrics (show with --verbose)
+      "
+    `)
+  })
+
+  it('lists every scenario and metric with --verbose', async () => {
+    const { out } = await run('good --verbose')
+    expect(out).toMatch(/✓ good\/a .*✓ good\/b +1 seed +expected failure: 'small'.*median/s)
+    expect(out).not.toContain('Hidden')
+  })
+})
+
+describe('--reporter', () => {
+  it('junit prints only XML to standard output', async () => {
+    const { code, out, err } = await run('good wrong.ts --no-corpus --reporter junit')
+    expect(code).toBe(1)
+    expect(out).toMatch(/^<\?xml .*tests="3" failures="1" errors="0".*<\/testsuites>\n$/s)
+    expect(out).toContain('npx lightcone replay wrong --seed 1')
+    expect(err).toContain('Scenarios: 1 failed | 2 passed (3)')
+  })
+
+  it('junit writes a file, with an error for what --strict rejects', async () => {
+    const { code } = await run(
+      'vacuous.ts --until 1ms --strict --json --reporter junit --output-file out/junit.xml',
+    )
+    expect(code).toBe(2)
+    expect(`${command.read('out/junit.xml')}`).toMatch(/errors="1".*not exercised: fault crash/s)
+  })
+
+  it('github-actions is automatic in GitHub Actions, except with --json or another reporter', async () => {
+    const env = { GITHUB_ACTIONS: 'true', GITHUB_WORKSPACE: '' }
+    const { out } = await run('good wrong.ts --no-corpus', env)
+    expect(out.match(/^::.*?::/gm)).toEqual([
+      "::error file=wrong.ts,title=wrong%3A violated 'small' (1 run)::",
+    ])
+    for (const option of ['--json', '--reporter default']) {
+      const { out, err } = await run(`wrong.ts --no-corpus ${option}`, env)
+      expect(out + err).not.toContain('::error')
+    }
+    const both = await run('wrong.ts --no-corpus --json --reporter github-actions')
+    expect([both.out.includes('::error'), both.err.includes('::error')]).toEqual([false, true])
+  })
+})
+
+describe('--param', () => {
+  it('is carried by the printed commands and by the saved failure', async () => {
+    const { code, out } = await run('good/a.ts --param step=7 --param label=3 --corpus saved')
+    expect(code).toBe(1)
+    const printed = /npx lightcone (replay .*)/.exec(out)![1]!
+    expect(printed).toBe('replay good/a --seed 1 --param step=7 --param label=3')
+    const path = /Saved as (\S+),/.exec(out)![1]!
+    for (const args of [printed.split(' '), ['replay', path]]) {
+      const replayed = await command.run(args)
+      expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('{count: 7, …}')])
+    }
+    expect((await run('good/a.ts --corpus saved')).code).toBe(1)
+    expect((await run('good/a.ts --corpus saved --param step=2')).code).toBe(0)
+  })
+})
+
+it.each([
+  ['--param stpe=1', "Did you mean 'step'?"],
+  ['--param step=many', 'to be a number'],
+  ['--param step', 'a name and a value'],
+  ['--param step=1 --param step=2', 'twice'],
+  ['--param step=1 --shard 1/2', '--param or --shard'],
+  ['--reporter junti', "Did you mean 'junit'?"],
+  ['--reporter junit --json', '--output-file'],
+  ['--output-file a.xml', '--reporter junit'],
+])('%s is a usage error', async (options, message) => {
+  const { code, err } = await run(`good/a.ts ${options}`)
+  expect([code, err]).toEqual([64, expect.stringContaining(message)])
+})

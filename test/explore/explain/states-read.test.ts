@@ -1,0 +1,51 @@
+import { always, defineNode, explain, explanationText, ms, scenario, simulate } from 'lightcone'
+import { expect, it } from 'vitest'
+import { describeCause } from '../../../src/explore/explain/states-read.ts'
+
+interface State {
+  holds: boolean
+  log: string
+}
+
+const client = defineNode('client', {
+  initial: (): State => ({ holds: false, log: 'x'.repeat(500) }),
+  boot(state, ctx) {
+    state.holds = ctx.self === 'n20' || ctx.self === 'n40'
+  },
+})
+const nodes = Object.fromEntries(Array.from({ length: 50 }, (_, index) => [`n${index}`, client()]))
+const isExclusive = (all: readonly State[]) => all.filter(({ holds }) => holds).length < 2
+
+function fail(predicate: (all: readonly State[]) => boolean | string) {
+  const holds = [always('exclusive', client, predicate)]
+  const world = scenario({ title: 'Two holders', nodes, until: ms(1), holds })
+  const { plan, violations } = simulate(world, { seed: 1 })
+  return { world, plan, lines: describeCause(world, plan, violations[0]!).split('\n') }
+}
+
+it('shows the fields that were read, preferring the nodes that differ from the rest', () => {
+  const { lines } = fail(isExclusive)
+  expect(lines).toHaveLength(8)
+  expect(lines.slice(-3)).toEqual([
+    '  n20  {holds: true, …}',
+    '  n40  {holds: true, …}',
+    '  … and 44 more nodes',
+  ])
+})
+
+it('shows truncated whole states if the predicate rejects proxies', () => {
+  const { lines } = fail((all) => isExclusive(structuredClone(all)))
+  expect(lines[1]).toMatch(/^ {2}n0 +\{holds: false, log: "x{50,80}…$/)
+})
+
+it("keeps a predicate's own message", () => {
+  expect(fail((all) => isExclusive(all) || 'two holders').lines).toEqual(['two holders'])
+})
+
+it('an explanation shows the states instead of repeating the name', () => {
+  const { world, plan } = fail(isExclusive)
+  const explanation = explain(world, plan, 'exclusive')
+  expect(explanation.violation.message).toBe('exclusive does not hold')
+  expect(explanationText(explanation)).toContain('n40  {holds: true, …}')
+  expect(explanationText(explanation)).not.toContain('does not hold')
+})
