@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { type RolldownPluginOption, rolldown } from 'rolldown'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
@@ -107,7 +108,8 @@ const entry = '\0entry'
 const answerName = 'your-file.ts'
 
 function createAnswerPlugin(checkerPath: string, text: string): RolldownPluginOption {
-  const folder = resolve(dirname(checkerPath), '../..')
+  // The bundler reports importers by their real paths.
+  const folder = resolve(dirname(realpathSync(checkerPath)), '../..')
   return {
     name: 'answer',
     resolveId(id, importer) {

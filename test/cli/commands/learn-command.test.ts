@@ -1,3 +1,5 @@
+import { symlinkSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { BuiltCommand } from '../built-command.ts'
 import { ctrlC, inTerminal } from '../terminal.ts'
@@ -67,6 +69,19 @@ describe('lightcone learn', () => {
     expect(third).toMatchObject({ code: 1, out: expect.stringContaining('Lamp two') })
     const { out } = await command.run(['learn', ...course, '--folder', 'mine', '--list'])
     expect(out).toMatch(/1 of 2 done[\s\S]*✓ light\/one[\s\S]*→ {3}light\/two/)
+  })
+
+  it('accepts a course folder that is a symlink', async () => {
+    command.write('real/course.md', '# Lamps\n\n## Light\n\n- [One](light/one)\n')
+    command.write('real/light/checker.ts', checkerSource)
+    command.write('real/light/one/judge.ts', "export { default } from '../checker.ts'\n")
+    command.write('real/light/one/exercise.md', text('Lamp one'))
+    command.write('real/light/one/solution.ts', solution)
+    symlinkSync(join(command.folder, 'real'), join(command.folder, 'linked'), 'junction')
+    const linked = ['learn', '--course', 'linked']
+    const { out } = await command.run([...linked, '--folder', 'linked-answers'])
+    expect(out).toContain("✗ 'the lamp is lit' does not hold.")
+    expect(await command.run([...linked, '--site', 'linked-site'])).toMatchObject({ code: 0 })
   })
 
   it('reports type errors first if TypeScript is installed', async () => {
