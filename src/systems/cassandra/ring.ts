@@ -68,23 +68,23 @@ export function membersAfterMove({ members, moving }: Ring): readonly NodeId[] {
 
 /** Replica placement for a fixed set of members. Instances are cached and shared between nodes. */
 export class Topology {
-  private readonly ring: RingPlacement
-  private readonly locate: LocateNode
-  private readonly replicaCache = new Map<string, readonly NodeId[]>()
+  readonly #ring: RingPlacement
+  readonly #locate: LocateNode
+  readonly #replicaCache = new Map<string, readonly NodeId[]>()
   /** Replication factor by site. */
   readonly factors: ReadonlyMap<string, number>
-  private readonly racks: ReadonlyMap<string, number>
+  readonly #racks: ReadonlyMap<string, number>
 
   constructor(
     members: readonly NodeId[],
     locate: LocateNode,
     { replication, virtualNodes }: RingSettings,
   ) {
-    this.ring = hashRing(
+    this.#ring = hashRing(
       members.map((id) => ({ id })),
       { virtualNodes },
     )
-    this.locate = locate
+    this.#locate = locate
     const racks = new Map<string, Set<string>>()
     for (const member of members) {
       const { site, rack } = locate(member)
@@ -92,7 +92,7 @@ export class Topology {
       if (known === undefined) racks.set(site, new Set([rack]))
       else known.add(rack)
     }
-    this.racks = new Map([...racks].map(([site, { size }]) => [site, size]))
+    this.#racks = new Map([...racks].map(([site, { size }]) => [site, size]))
     const siteFactor = (site: string) =>
       typeof replication === 'number' ? replication : (replication[site] ?? 0)
     this.factors = new Map([...racks.keys()].sort().map((site) => [site, siteFactor(site)]))
@@ -103,23 +103,23 @@ export class Topology {
    * takes each site's quota, preferring racks that have no replica yet.
    */
   replicas(key: string): readonly NodeId[] {
-    let replicas = this.replicaCache.get(key)
+    let replicas = this.#replicaCache.get(key)
     if (replicas === undefined) {
-      replicas = this.selectReplicas(this.ring.place(key, Math.max(1, this.ring.nodes.length)))
-      if (this.replicaCache.size >= 2_000) this.replicaCache.clear()
-      this.replicaCache.set(key, replicas)
+      replicas = this.#selectReplicas(this.#ring.place(key, Math.max(1, this.#ring.nodes.length)))
+      if (this.#replicaCache.size >= 2_000) this.#replicaCache.clear()
+      this.#replicaCache.set(key, replicas)
     }
     return replicas
   }
 
-  private selectReplicas(clockwise: readonly NodeId[]): readonly NodeId[] {
+  #selectReplicas(clockwise: readonly NodeId[]): readonly NodeId[] {
     const remaining = new Map(this.factors)
     const rackRepeatsLeft = new Map(
-      [...remaining].map(([site, factor]) => [site, factor - this.racks.get(site)!]),
+      [...remaining].map(([site, factor]) => [site, factor - this.#racks.get(site)!]),
     )
     const racks = new Set<string>()
     return clockwise.filter((node) => {
-      const { site, rack } = this.locate(node)
+      const { site, rack } = this.#locate(node)
       if (remaining.get(site)! <= 0) return false
       const rackKey = formatValue([site, rack])
       if (racks.has(rackKey)) {

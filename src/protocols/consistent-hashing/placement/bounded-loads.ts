@@ -58,12 +58,12 @@ export class BoundedLoads implements Placement {
   readonly nodes: readonly string[]
   /** The distinct keys. */
   readonly keys: readonly string[]
-  private readonly options: BoundedLoadsOptions
-  private readonly balance: number
-  private readonly ring: RingPlacement
-  private readonly loads: Int32Array
+  readonly #options: BoundedLoadsOptions
+  readonly #balance: number
+  readonly #ring: RingPlacement
+  readonly #loads: Int32Array
   /** The virtual node that each key is assigned to. */
-  private readonly virtualNodeByKey = new Map<string, number>()
+  readonly #virtualNodeByKey = new Map<string, number>()
 
   constructor(
     members: readonly Member[],
@@ -72,32 +72,32 @@ export class BoundedLoads implements Placement {
   ) {
     const { balance = 1.25, ...ringOptions } = checkOptions(options, 'boundedLoadsPlacement()')
     checkKeys(keys, 'the keys of boundedLoadsPlacement()')
-    this.options = options
-    this.balance = balance
-    this.ring = hashRing(members, ringOptions)
-    this.members = this.ring.members
-    this.nodes = this.ring.nodes
+    this.#options = options
+    this.#balance = balance
+    this.#ring = hashRing(members, ringOptions)
+    this.members = this.#ring.members
+    this.nodes = this.#ring.nodes
     this.keys = sortByPriority(keys)
-    this.loads = new Int32Array(this.nodes.length)
+    this.#loads = new Int32Array(this.nodes.length)
     if (this.nodes.length === 0) return
-    const capacities = this.computeCapacities(this.keys.length)
+    const capacities = this.#computeCapacities(this.keys.length)
     for (const key of this.keys) {
-      const virtualNode = this.findFirstWithRoom(key, capacities)
-      this.virtualNodeByKey.set(key, virtualNode)
-      this.loads[this.ring.ownerOf(virtualNode)]!++
+      const virtualNode = this.#findFirstWithRoom(key, capacities)
+      this.#virtualNodeByKey.set(key, virtualNode)
+      this.#loads[this.#ring.ownerOf(virtualNode)]!++
     }
   }
 
   /** How many keys `id` may be the primary of. */
   capacity(id: string): number {
-    return this.computeCapacities(this.keys.length)[
+    return this.#computeCapacities(this.keys.length)[
       this.nodes.indexOf(getMember(this.members, id).id)
     ]!
   }
 
   /** How many keys `id` is the primary of. */
   load(id: string): number {
-    return this.loads[this.nodes.indexOf(getMember(this.members, id).id)]!
+    return this.#loads[this.nodes.indexOf(getMember(this.members, id).id)]!
   }
 
   /** A key that is not in `keys` is placed as if it were inserted last. */
@@ -105,45 +105,45 @@ export class BoundedLoads implements Placement {
     const count = clampReplicaCount(replicas, this.nodes.length)
     if (count === 0) return []
     const virtualNode =
-      this.virtualNodeByKey.get(key) ??
-      this.findFirstWithRoom(key, this.computeCapacities(this.keys.length + 1))
-    return this.ring.replicasFrom(virtualNode, count)
+      this.#virtualNodeByKey.get(key) ??
+      this.#findFirstWithRoom(key, this.#computeCapacities(this.keys.length + 1))
+    return this.#ring.replicasFrom(virtualNode, count)
   }
 
   /** Returns a new placement with `key` added. */
   insert(key: string): BoundedLoads {
-    return new BoundedLoads(this.members, [...this.keys, key], this.options)
+    return new BoundedLoads(this.members, [...this.keys, key], this.#options)
   }
 
   /** Returns a new placement with `key` removed. */
   remove(key: string): BoundedLoads {
     const rest = this.keys.filter((other) => other !== key)
-    return new BoundedLoads(this.members, rest, this.options)
+    return new BoundedLoads(this.members, rest, this.#options)
   }
 
   join(member: Member): BoundedLoads {
-    return new BoundedLoads(addMember(this.members, member), this.keys, this.options)
+    return new BoundedLoads(addMember(this.members, member), this.keys, this.#options)
   }
 
   leave(id: string): BoundedLoads {
-    return new BoundedLoads(removeMember(this.members, id), this.keys, this.options)
+    return new BoundedLoads(removeMember(this.members, id), this.keys, this.#options)
   }
 
   shareBound(id: string): number {
     return this.keys.length === 0 ? 1 : Math.min(1, this.capacity(id) / this.keys.length)
   }
 
-  private computeCapacities(keys: number): readonly number[] {
+  #computeCapacities(keys: number): readonly number[] {
     const total = sumWeights(this.members)
-    return this.members.map(({ weight }) => Math.ceil((this.balance * keys * weight) / total))
+    return this.members.map(({ weight }) => Math.ceil((this.#balance * keys * weight) / total))
   }
 
-  private findFirstWithRoom(key: string, capacities: readonly number[]): number {
-    let virtualNode = this.ring.successor(this.ring.position(key))
+  #findFirstWithRoom(key: string, capacities: readonly number[]): number {
+    let virtualNode = this.#ring.successor(this.#ring.position(key))
     for (;;) {
-      const node = this.ring.ownerOf(virtualNode)
-      if (this.loads[node]! < capacities[node]!) return virtualNode
-      virtualNode = (virtualNode + 1) % this.ring.virtualNodeCount
+      const node = this.#ring.ownerOf(virtualNode)
+      if (this.#loads[node]! < capacities[node]!) return virtualNode
+      virtualNode = (virtualNode + 1) % this.#ring.virtualNodeCount
     }
   }
 }

@@ -61,30 +61,30 @@ export class JumpPlacement implements Placement {
   readonly algorithm = 'jump'
   readonly members: Membership
   readonly nodes: readonly string[]
-  private readonly buckets: readonly string[]
-  private readonly states: Word64[] = [new Word64()]
-  private readonly jumps: number[] = []
+  readonly #buckets: readonly string[]
+  readonly #states: Word64[] = [new Word64()]
+  readonly #jumps: number[] = []
 
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     requireEqualWeights(this.members, 'jump hash')
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.buckets = sortIntoBuckets(this.members)
+    this.#buckets = sortIntoBuckets(this.members)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    const count = clampReplicaCount(replicas, this.buckets.length)
+    const count = clampReplicaCount(replicas, this.#buckets.length)
     const replicaNodes: string[] = []
-    this.start(key, count)
+    this.#start(key, count)
     for (;;) {
-      const rank = this.findEarliestJump(count)
-      const bucket = this.jumps[rank]!
-      if (bucket === undefined || bucket >= this.buckets.length) return replicaNodes
+      const rank = this.#findEarliestJump(count)
+      const bucket = this.#jumps[rank]!
+      if (bucket === undefined || bucket >= this.#buckets.length) return replicaNodes
       // While there are fewer buckets than replicas, the displaced node moves to the position that
       // has just opened.
       if (bucket < count && rank < bucket) replicaNodes[bucket] = replicaNodes[rank]!
-      replicaNodes[rank] = this.buckets[bucket]!
-      this.advance(bucket, count)
+      replicaNodes[rank] = this.#buckets[bucket]!
+      this.#advance(bucket, count)
     }
   }
 
@@ -101,28 +101,28 @@ export class JumpPlacement implements Placement {
     return 1 / this.nodes.length
   }
 
-  private start(key: string, count: number): void {
+  #start(key: string, count: number): void {
     for (let rank = 0; rank < count; rank++) {
-      keyHash(key, rank, (this.states[rank] ??= new Word64()))
-      this.jumps[rank] = rank
+      keyHash(key, rank, (this.#states[rank] ??= new Word64()))
+      this.#jumps[rank] = rank
     }
   }
 
   /**
    * Returns the replica rank whose next jump is to the lowest bucket. Ties go to the lowest rank.
    */
-  private findEarliestJump(count: number): number {
+  #findEarliestJump(count: number): number {
     let earliest = 0
     for (let rank = 1; rank < count; rank++) {
-      if (this.jumps[rank]! < this.jumps[earliest]!) earliest = rank
+      if (this.#jumps[rank]! < this.#jumps[earliest]!) earliest = rank
     }
     return earliest
   }
 
-  private advance(bucket: number, count: number): void {
+  #advance(bucket: number, count: number): void {
     for (let rank = 0; rank < count; rank++) {
-      if (this.jumps[rank] === bucket) {
-        this.jumps[rank] = rank + nextJump(this.states[rank]!, bucket - rank)
+      if (this.#jumps[rank] === bucket) {
+        this.#jumps[rank] = rank + nextJump(this.#states[rank]!, bucket - rank)
       }
     }
   }

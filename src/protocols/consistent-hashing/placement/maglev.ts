@@ -93,7 +93,7 @@ export class MaglevPlacement implements Placement {
   readonly members: Membership
   readonly nodes: readonly string[]
   readonly tableSize: number
-  private readonly table: Int32Array
+  readonly #table: Int32Array
 
   constructor(members: readonly Member[], options: MaglevOptions = {}) {
     const { tableSize = TABLE_SIZE } = checkOptions(options, 'maglevPlacement()')
@@ -112,12 +112,12 @@ export class MaglevPlacement implements Placement {
       skip: keyHash(id, 1, hash).modulo(tableSize - 1) + 1,
       weight: weight / total,
     }))
-    this.table = preferences.length === 0 ? new Int32Array() : populate(preferences, tableSize)
+    this.#table = preferences.length === 0 ? new Int32Array() : populate(preferences, tableSize)
   }
 
   /** Returns the node at table index `index`, from 0 to M − 1. */
   entry(index: number): string {
-    const node = this.nodes[this.table[index]!]
+    const node = this.nodes[this.#table[index]!]
     if (node === undefined) {
       throw new UsageError(
         `Expected an entry of the table, from 0 to ${this.tableSize - 1}, got ${index}.`,
@@ -132,7 +132,7 @@ export class MaglevPlacement implements Placement {
     if (count === 0) return replicaNodes
     let entry = keyHash(key, 0, hash).modulo(this.tableSize)
     for (;;) {
-      const node = this.nodes[this.table[entry]!]!
+      const node = this.nodes[this.#table[entry]!]!
       if (!replicaNodes.includes(node)) replicaNodes.push(node)
       if (replicaNodes.length === count) return replicaNodes
       entry = entry + 1 === this.tableSize ? 0 : entry + 1

@@ -22,17 +22,17 @@ export class ModuloPlacement implements Placement {
   readonly algorithm = 'modulo'
   readonly members: Membership
   readonly nodes: readonly string[]
-  private readonly buckets: readonly string[]
+  readonly #buckets: readonly string[]
 
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     requireEqualWeights(this.members, 'hash mod n')
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.buckets = sortIntoBuckets(this.members)
+    this.#buckets = sortIntoBuckets(this.members)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    const buckets = this.buckets
+    const buckets = this.#buckets
     const count = clampReplicaCount(replicas, buckets.length)
     const replicaNodes: string[] = []
     if (count === 0) return replicaNodes

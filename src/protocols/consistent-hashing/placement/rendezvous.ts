@@ -33,25 +33,25 @@ export class RendezvousPlacement implements Placement {
   readonly algorithm = 'rendezvous'
   readonly members: Membership
   readonly nodes: readonly string[]
-  private readonly nodeHashes: readonly Word64[]
+  readonly #nodeHashes: readonly Word64[]
   /** Scratch space for `place`: the scores of the best nodes so far, parallel to its result. */
-  private readonly scores: Float64Array
+  readonly #scores: Float64Array
 
   constructor(members: readonly Member[]) {
     this.members = createMembership(members)
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.nodeHashes = this.nodes.map((id) => keyHash(id, 0, new Word64()))
-    this.scores = new Float64Array(this.nodes.length)
+    this.#nodeHashes = this.nodes.map((id) => keyHash(id, 0, new Word64()))
+    this.#scores = new Float64Array(this.nodes.length)
   }
 
   place(key: string, replicas: number): readonly string[] {
     const count = clampReplicaCount(replicas, this.nodes.length)
-    const scores = this.scores
+    const scores = this.#scores
     const replicaNodes: string[] = []
     // Keys use a different seed from nodes, so that a key equal to a node id does not XOR to zero.
     keyHash(key, 1, hash)
     for (let index = 0; index < this.nodes.length; index++) {
-      mix64(mixed.copy(hash).xor(this.nodeHashes[index]!))
+      mix64(mixed.copy(hash).xor(this.#nodeHashes[index]!))
       const score = -this.members[index]!.weight / ln(toUnitInterval(mixed))
       let rank = replicaNodes.length < count ? replicaNodes.length : count
       for (; rank > 0 && scores[rank - 1]! < score; rank--) {

@@ -46,13 +46,13 @@ export class RingPlacement implements Placement {
   readonly nodes: readonly string[]
   readonly circumference: number
   /** The positions of all virtual nodes, ascending. */
-  private readonly positions: Float64Array
+  readonly #positions: Float64Array
   /** For every virtual node, the index of its physical node in `nodes`. */
-  private readonly owners: Int32Array
-  private readonly definition: RingDefinition
+  readonly #owners: Int32Array
+  readonly #definition: RingDefinition
 
   constructor(definition: RingDefinition) {
-    this.definition = definition
+    this.#definition = definition
     this.algorithm = definition.algorithm
     this.members = definition.members
     this.nodes = Object.freeze(definition.members.map(({ id }) => id))
@@ -68,17 +68,17 @@ export class RingPlacement implements Placement {
       return positions.map((position) => ({ position, owner }))
     })
     points.sort((a, b) => a.position - b.position || a.owner - b.owner)
-    this.positions = Float64Array.from(points, ({ position }) => position)
-    this.owners = Int32Array.from(points, ({ owner }) => owner)
+    this.#positions = Float64Array.from(points, ({ position }) => position)
+    this.#owners = Int32Array.from(points, ({ owner }) => owner)
   }
 
   /** Returns the position of `key` on the ring. */
   position(key: string): number {
-    return this.definition.position(key)
+    return this.#definition.position(key)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    return this.placeAt(this.definition.position(key), replicas)
+    return this.placeAt(this.#definition.position(key), replicas)
   }
 
   /** As `place`, for the keys at `position`. */
@@ -99,7 +99,7 @@ export class RingPlacement implements Placement {
         ranges[ranges.length - 1] = { ...last, to }
       else ranges.push({ from, to, nodes })
     }
-    for (const [point, position] of this.positions.entries()) {
+    for (const [point, position] of this.#positions.entries()) {
       append(position + 1, this.replicasFrom(point, count))
     }
     append(this.circumference, count === 0 ? [] : this.replicasFrom(0, count))
@@ -107,11 +107,11 @@ export class RingPlacement implements Placement {
   }
 
   join(member: Member): RingPlacement {
-    return this.definition.rebuild(addMember(this.members, member))
+    return this.#definition.rebuild(addMember(this.members, member))
   }
 
   leave(id: string): RingPlacement {
-    return this.definition.rebuild(removeMember(this.members, id))
+    return this.#definition.rebuild(removeMember(this.members, id))
   }
 
   /**
@@ -122,18 +122,18 @@ export class RingPlacement implements Placement {
    */
   shareBound(id: string, surprise: number): number {
     const owner = this.nodes.indexOf(getMember(this.members, id).id)
-    const points = this.owners.reduce((count, other) => (other === owner ? count + 1 : count), 0)
+    const points = this.#owners.reduce((count, other) => (other === owner ? count + 1 : count), 0)
     const excess = Math.sqrt((2 * surprise) / points) + surprise / points
-    return Math.min(1, (points / this.positions.length) * (1 + excess))
+    return Math.min(1, (points / this.#positions.length) * (1 + excess))
   }
 
   get virtualNodeCount(): number {
-    return this.positions.length
+    return this.#positions.length
   }
 
   /** Returns the index of the first virtual node at or after `position`, wrapping around to 0. */
   successor(position: number): number {
-    const positions = this.positions
+    const positions = this.#positions
     let low = 0
     let high = positions.length
     while (low < high) {
@@ -146,7 +146,7 @@ export class RingPlacement implements Placement {
 
   /** Returns the index in `nodes` of a virtual node's physical node. `virtualNode` wraps around. */
   ownerOf(virtualNode: number): number {
-    return this.owners[virtualNode % this.owners.length]!
+    return this.#owners[virtualNode % this.#owners.length]!
   }
 
   /**

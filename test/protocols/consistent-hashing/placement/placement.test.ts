@@ -26,6 +26,14 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
     )
   })
 
+  test('lookups do not change what equality and JSON see of a placement', () => {
+    const [members] = fc.sample(memberships(8, { weighted }), { seed: 1, numRuns: 1 })
+    const [used, fresh] = [build(members!), build(members!)]
+    used.place('key', 3)
+    expect(used).toEqual(fresh)
+    expect(Object.values(used).filter((value) => ArrayBuffer.isView(value))).toEqual([])
+  })
+
   test('replication factor: replicas are distinct members, as many as asked for or as there are', () => {
     fc.assert(
       fc.property(
