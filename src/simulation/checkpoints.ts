@@ -54,6 +54,11 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
     )
   }
 
+  /** @deprecated Use {@link objectCount}. */
+  get objects(): number {
+    return this.objectCount
+  }
+
   /** The true time, µs. */
   get now(): number {
     return this.saved.now
@@ -95,6 +100,11 @@ export class Checkpoints<Sim extends Copyable<Sim>> {
    */
   findLatest(condition: (checkpoint: Checkpoint<Sim>) => boolean): Checkpoint<Sim> | null {
     return this.checkpoints.findLast(condition) ?? null
+  }
+
+  /** @deprecated Use {@link findLatest}. */
+  latest(condition: (checkpoint: Checkpoint<Sim>) => boolean): Checkpoint<Sim> | null {
+    return this.findLatest(condition)
   }
 
   private take(position: number, simulation: Sim): void {

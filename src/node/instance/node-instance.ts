@@ -92,6 +92,11 @@ export class NodeInstance implements RunningNode {
     return (this.status & statusBits.down) === 0
   }
 
+  /** @deprecated Use {@link isMember}. */
+  get isThere(): boolean {
+    return this.isMember
+  }
+
   get paused(): boolean {
     return (this.status & statusBits.paused) !== 0
   }
@@ -220,6 +225,11 @@ export class NodeInstance implements RunningNode {
   trackDurability(): void {
     this.durable ??= this.snapshotPersistent()
     this.setStatus(statusBits.tracksDurability, true)
+  }
+
+  /** @deprecated Use {@link snapshotPersistent}. */
+  persistentFields(): Snapshot {
+    return this.snapshotPersistent()
   }
 
   /** Takes a snapshot of the current persistent fields. */
