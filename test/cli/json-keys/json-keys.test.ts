@@ -1,0 +1,18 @@
+import { afterAll, expect, test } from 'vitest'
+import { BuiltCommand } from '../built-command.ts'
+import { commands, files, listKeyPaths } from './commands.ts'
+import released from './released.json' with { type: 'json' }
+
+// released.json holds the keys that the released build printed. Keys may be added, but a missing
+// one breaks the programs that read the output, and the type checker cannot see that.
+
+const command = new BuiltCommand()
+for (const [path, text] of Object.entries(files)) command.write(path, text)
+afterAll(() => command.remove())
+
+test.each(commands)('lightcone %s keeps its JSON keys', async (...[line, file]) => {
+  const { out } = await command.run(line.split(' '))
+  const current = listKeyPaths(file === undefined ? out : command.read(file).toString())
+  const expected = (released as Record<string, string[]>)[line]!
+  expect(expected.filter((path) => !current.includes(path))).toEqual([])
+})
