@@ -12,7 +12,7 @@ function runInPart(): string[] {
   return files.filter(
     (file) =>
       file.endsWith('.test.ts') &&
-      /tags: 'long'| from '(?:fast-check|.*\/(?:cases|passing|planted-bugs)\.ts)'/.test(
+      /tags: 'long'| from '(?:fast-check|.*\/(?:cases|passing-scenarios|planted-bugs)\.ts)'/.test(
         readFileSync(file, 'utf8'),
       ),
   )

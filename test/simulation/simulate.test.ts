@@ -119,7 +119,9 @@ it('a lazy trace throws if the rerun diverges', () => {
   })
   const world = scenario({ title: 'A life outside', nodes: { n1: forgetful() }, until: seconds(1) })
   const { trace } = simulate(world, { seed: 1, record: true })
-  expect(() => trace!.events.at(0)).toThrow(/^Expected the run to go the same way again/)
+  expect(() => trace!.events.at(0)).toThrow(
+    /^Expected the run to be identical when it was repeated/,
+  )
 })
 
 it('every message of a random protocol is accounted for: sent + duplicated = delivered + dropped + in flight', () => {

@@ -146,7 +146,9 @@ function describeCasesImport({ type, source: from }: SyntaxNode, { path }: Sourc
   return type === 'ImportDeclaration' &&
     isNode(from) &&
     /\/cases\.ts$/.test(`${from.value}`) &&
-    !/\.test\.ts$|^test\/(fast-check|scenarios\/passing|systems\/planted-bugs)\.ts$/.test(path)
+    !/\.test\.ts$|^test\/(fast-check|scenarios\/passing-scenarios|systems\/planted-bugs)\.ts$/.test(
+      path,
+    )
     ? 'tries a part of the cases, which only a test file may; have it pass their number'
     : null
 }

@@ -439,12 +439,12 @@ describe('verify', () => {
 
   it('reports the depth at which a situation is first reached', () => {
     const both = sometimes('both were told', counter, (states) =>
-      states.every(({ value: model }) => model > 0),
+      states.every(({ value }) => value > 0),
     )
     const reached = verify(counters({ timeouts: 1 }, { reaches: [both, sometimes('told')] }))
     expect(reached).toMatchObject({
       verdict: 'verified',
-      reached: { 'both were told': 4, model: 1 },
+      reached: { 'both were told': 4, told: 1 },
     })
     for (const order of ['breadth', 'depth', 'deepening'] as const) {
       const { witnesses } = verify(
@@ -464,7 +464,7 @@ describe('verify', () => {
     const never = verify(counters({ timeouts: 0 }, { reaches: [both, sometimes('told')] }))
     expect(never).toMatchObject({
       verdict: 'violated',
-      reached: { 'both were told': null, model: null },
+      reached: { 'both were told': null, told: null },
     })
   })
 

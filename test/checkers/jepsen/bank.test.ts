@@ -37,10 +37,7 @@ describe('a bank', () => {
     expect(explanation).toContain(message)
   })
 
-  it.each([[[]], [['is unknown given only the reads %j']]])(
-    'shows nothing by the reads %j alone',
-    (reads) => {
-      expect(checkReads(reads).verdict).toBe('unknown')
-    },
-  )
+  it.each([[[]], [['{0 50, 1 50}']]])('is unknown given only the reads %j', (reads) => {
+    expect(checkReads(reads).verdict).toBe('unknown')
+  })
 })

@@ -63,14 +63,14 @@ describe('logs', () => {
     [
       'poll-skip',
       [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]'), poll(1, '[2 2]')],
-      'the first 1 at 1',
+      'starting with 1 at 1',
     ],
     [
       'int-nonmonotonic-poll',
       [...sent(2), poll(1, '[1 1]', '[0 0]')],
       'got 0 at 0 of x after 1 at 1',
     ],
-    ['int-poll-skip', [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]', '[2 2]')], 'passed over 1'],
+    ['int-poll-skip', [...sent(3), poll(2, '[1 1]'), poll(1, '[0 0]', '[2 2]')], 'skipping 1'],
     [
       'nonmonotonic-send',
       [send(0, 1, 5), send(0, 2, 4), poll(1, '[4 2]', '[5 1]')],

@@ -21,7 +21,9 @@ describe('lightcone diff', () => {
     expect(out).toMatch(
       /^A: seed 1: violates few balls after 1 s, \d+ events, hash \w{16}\nB: seed 2: /,
     )
-    expect(out).toMatch(/Their scripts differ:\n {2}only A {2}the network is [^\n]* seed 1\n/)
+    expect(out).toMatch(
+      /Their scripts differ:\n {2}only A {2}the scenario's random network, with seed 1\n/,
+    )
     expect(out).toMatch(/\n {2}only A {2}fault#1: at [^\n]+ crash n2 for [^\n]+\n/)
     expect(out).toMatch(/\n {2}only B {2}fault#1: at [^\n]+ crash n2 for [^\n]+\n/)
     expect(out).toMatch(

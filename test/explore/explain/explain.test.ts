@@ -48,7 +48,7 @@ describe('explain', () => {
     expect(text).toContain('\n  ! fault#2: at 350 ms crash n3 for 100 µs\n')
     expect(text).toContain('\n    every message takes 1 ms\n')
     expect(text).toMatch(
-      /\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! without/,
+      /\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! marks what/,
     )
   })
 

@@ -16,7 +16,7 @@ it.each<[string, Breakpoint]>([
   expect(parseBreakpoint(text)).toEqual(breakpoint)
 })
 
-it.each(['%j is not a valid breakpoint', '#0', '', ' ', '#1.5'])('%j is none', (text) => {
+it.each(['120', '#0', '', ' ', '#1.5'])('%j is not a valid breakpoint', (text) => {
   expect(() => parseBreakpoint(text)).toThrow(UsageError)
 })
 

@@ -143,8 +143,8 @@ describe('chaos', () => {
     expect(silent).toEqual([])
   })
 
-  it.each(['generates %s if included', 'clockJump', 'clockDrift', ...diskFaultKinds] as const)(
-    'draws %s if told',
+  it.each(['wipe', 'clockJump', 'clockDrift', ...diskFaultKinds] as const)(
+    'generates %s if included',
     (kind) => {
       const generator = chaos({ include: [kind] })
       expect(generator.kinds).toContain(kind)

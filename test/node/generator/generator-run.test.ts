@@ -255,7 +255,7 @@ describe('a generator node', () => {
     }
     for (const body of Object.values(forgets))
       expect(run({ a: program(body) }).violations[0]!.message).toMatch(
-        /a ctx\.call\(…\) at program\.test\.ts:\d+ was called without it, which does nothing; write yield\* ctx\.call/,
+        /a ctx\.call\(…\) at generator-run\.test\.ts:\d+ was called without it, which does nothing; write yield\* ctx\.call/,
       )
   })
 

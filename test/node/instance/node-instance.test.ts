@@ -233,7 +233,7 @@ describe('entries', () => {
     const [violation] = run({ persist: ms(1) }).violations
     expect(violation).toMatchObject({ property: 'no-crash', node: 'store' })
     expect(violation!.message).toContain("Cannot assign to read only property 'value'")
-    expect(violation!.stack).toContain('host.test.ts')
+    expect(violation!.stack).toContain('node-instance.test.ts')
   })
 })
 

@@ -39,8 +39,8 @@ it.each([
   },
 )
 
-it.each(['rejects the shard %s', '5/4', '3', '/4', '1/0', '1.5/4', '1/99999999999'])(
-  'takes %s for no shard',
+it.each(['0/4', '5/4', '3', '/4', '1/0', '1.5/4', '1/99999999999'])(
+  'rejects the shard %s',
   (text) => {
     expect(() => parseShard(text)).toThrow(`got '${text}'`)
   },

@@ -88,7 +88,7 @@ describe('system contracts', () => {
     expect(checkHistory('kafka', [...sent, ...polled('[5 "a"]')]).verdict).toBe('valid')
     const twice = [...sent, ...polled('[5 "a"] [6 "a"]')]
     expect(checkHistory('kafka', twice).explanation).toMatch(
-      /^duplicate: .* \(1 time\)\.\n"a" stands in 0 at 5, 6\.$/,
+      /^duplicate: .* \(1 time\)\.\n"a" appears in 0 at 5, 6\.$/,
     )
     expect(checkHistory('kafka', twice, { assume: 'duplicate' }).verdict).toBe('valid')
     expect(checkHistory('kafka', [...sent, ...polled('')], { assume: 'drained' }).verdict).toBe(

@@ -123,7 +123,7 @@ describe('a violation caused by mutating a sent message names the node responsib
     expect(violation).toMatchObject({ property: property.name, node: property.kinds[0] })
     expect(violation!.message).toMatch(
       new RegExp(
-        `\nThis is caused by ${who} \\(changed-messages\\.test\\.ts:\\d+\\): .* Change a copy`,
+        `\nThis is caused by ${who} \\(message-mutation\\.test\\.ts:\\d+\\): .* Change a copy`,
       ),
     )
     // A recorded run gives the same diagnosis.
@@ -160,6 +160,6 @@ describe('a harmless message mutation', () => {
     }).violations
     expect(violation).toMatchObject({ property: 'no-crash', node: 'taker', at: ms(6) })
     expect(violation!.message).toContain('messages may be frozen')
-    expect(violation!.stack).toContain('changed-messages.test.ts')
+    expect(violation!.stack).toContain('message-mutation.test.ts')
   })
 })

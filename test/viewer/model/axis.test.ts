@@ -9,8 +9,8 @@ import { rumourWorld } from '../../browser/rumour-world.ts'
 const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 1)))
 const anEntry = fc.nat(timeline.length - 1)
 
-it.each(['the %s axis never places a later entry further left', 'order'] as const)(
-  'by %s puts later entries no further left',
+it.each(['time', 'order'] as const)(
+  'the %s axis never places a later entry further left',
   (kind) => {
     const axis = new Axis(timeline, kind)
     for (let entry = 1; entry < timeline.length; entry++)
@@ -18,21 +18,18 @@ it.each(['the %s axis never places a later entry further left', 'order'] as cons
   },
 )
 
-it.each(['the %s axis finds an entry at its position', 'order'] as const)(
-  'by %s finds an entry where it has put it',
-  (kind) => {
-    const axis = new Axis(timeline, kind)
-    fc.assert(
-      fc.property(anEntry, (entry) => {
-        const position = axis.entryPosition(entry)
-        expect(axis.entryPosition(axis.entryAt(position))).toBe(position)
-        const before = axis.firstEntryFrom(position)
-        expect(axis.entryPosition(before)).toBe(position)
-        expect(axis.countBetween(axis.entryPosition(0) - 1, position)).toBeGreaterThan(before)
-      }),
-    )
-  },
-)
+it.each(['time', 'order'] as const)('the %s axis finds an entry at its position', (kind) => {
+  const axis = new Axis(timeline, kind)
+  fc.assert(
+    fc.property(anEntry, (entry) => {
+      const position = axis.entryPosition(entry)
+      expect(axis.entryPosition(axis.entryAt(position))).toBe(position)
+      const before = axis.firstEntryFrom(position)
+      expect(axis.entryPosition(before)).toBe(position)
+      expect(axis.countBetween(axis.entryPosition(0) - 1, position)).toBeGreaterThan(before)
+    }),
+  )
+})
 
 it('the order axis spaces steps evenly and round-trips times', () => {
   const axis = new Axis(timeline, 'order')
