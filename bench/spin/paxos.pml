@@ -1,7 +1,7 @@
 /*
  * Single-decree Paxos (Lamport 2001, §2.2) of two proposers and three acceptors, with the states and steps of
  * src/protocols/paxos: each proposer makes one proposal of its own name, each handler is one step, and every message
- * arrives once. Messages that would change nothing are left under way. A proposer's only ballot is its number, 1 or 2;
+ * arrives once. Messages that would change nothing stay in flight. A proposer's only ballot is its number, 1 or 2;
  * 0 is none.
  */
 #define idle 0
@@ -9,29 +9,29 @@
 #define proposing 2
 #define abandoned 3
 
-/* A proposal as a number: 0 is none, 1 and 2 are of ballot 1, 3 and 4 of ballot 2, the odd ones of value 1. */
+/* A proposal as a number: 0 is none, 1 and 2 have ballot 1, 3 and 4 have ballot 2; odd ones have value 1. */
 #define proposal(ballot, value) (2 * ((ballot) - 1) + (value))
 #define valueOf(proposal) (2 - ((proposal) & 1))
 
-/* By acceptor, from 0 on. */
+/* Indexed by acceptor, from 0. */
 byte promised[3];
 byte accepted[3];
 
-/* By proposer, whose number is its ballot. */
+/* Indexed by proposer, whose number is its ballot. */
 byte phase[3];
-/* Who has promised first (acceptors from 1 on; 0 is nobody), and what it had accepted. */
+/* The first acceptor to promise (numbered from 1; 0 is none), and the proposal it had accepted. */
 byte first[3];
 byte firstProposal[3];
-/* The value that it proposes, while messages say so. */
+/* The proposed value, while messages that carry it are in flight. */
 byte value[3];
 
-/* What is under way. By proposer: to which acceptors, by bits. */
+/* Messages in flight. Per proposer: a bit set of the destination acceptors. */
 byte prepare[3];
 byte accept[3];
-/* By acceptor and proposer: 1 more than what had been accepted. */
+/* Per acceptor and proposer: the previously accepted proposal, plus 1. */
 byte promise[9];
 #define promiseOf(acceptor, proposer) promise[3 * (acceptor) + (proposer)]
-/* By acceptor: how many rejections of ballot 1; nobody rejects ballot 2. */
+/* Per acceptor: the number of rejections of ballot 1. Ballot 2 is never rejected. */
 byte rejected[3];
 
 active proctype Paxos() {
@@ -77,7 +77,7 @@ end:
        :: promised[a] <= p -> \
             promised[a] = p; \
             accepted[a] = proposal(p, value[p]); \
-            /* P2b (§2.2): where a value is chosen, no other is accepted in a higher ballot. */ \
+            /* P2b (§2.2): once a value is chosen, no other is accepted in a higher ballot. */ \
             assert(accepted[b] == 0 || accepted[b] != accepted[c] || accepted[b] > 2 * p \
               || valueOf(accepted[b]) == value[p]) \
        :: else -> rejected[a]++ \

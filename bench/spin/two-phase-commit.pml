@@ -1,6 +1,6 @@
 /*
  * Two-phase commit of N resource managers as Gray & Lamport specify it (2006, §3), with the states and steps of
- * src/protocols/transaction-commit: each handler is one step, and what was sent stays in the network. Steps that
+ * src/protocols/transaction-commit: each handler is one step, and sent messages stay in the network. Steps that
  * change nothing are left out.
  */
 #define everyone ((1 << N) - 1)
@@ -12,12 +12,12 @@
 
 /* A resource manager's state. */
 byte manager[N];
-/* Resource managers by bits: whose `prepared` was sent, and whose has arrived. */
+/* Bit sets of the resource managers whose `prepared` was sent, and was received. */
 byte sent, counted;
-/* The transaction manager's state, and so what it has sent to all. */
+/* The transaction manager's state, which also determines what it has broadcast. */
 byte decision;
 
-/* TCConsistent (§2), looked at where it can come to be violated. */
+/* TCConsistent (§2), checked at the steps that could violate it. */
 inline becomes(state, other) {
   manager[_pid] = state;
   do

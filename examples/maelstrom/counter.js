@@ -2,8 +2,6 @@
 // Only a write is sure to see seq-kv's latest state, so a read also increments the version.
 import { call, serve, update } from './node.js'
 
-// Only what changes the store is certain to see its latest state: so a read counts up the version
-// too.
 const add = (delta) =>
   update('seq-kv', 'counter', (counter) => {
     counter.version = (counter.version ?? 0) + 1

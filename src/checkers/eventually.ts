@@ -116,8 +116,8 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
       lostAt !== null
         ? `true at the start, false from ${formatTime(lostAt)} on, and not true again in ${span}`
         : healedAt === 0
-          ? `never so in ${span}`
-          : `not so in the ${span} after healAt (${formatTime(healedAt!)})`
+          ? `never true in ${span}`
+          : `not true in the ${span} after healAt (${formatTime(healedAt!)})`
     return reason ? `${text}: ${reason}` : text
   }
   const isAttentive = () => holdsSinceStart || (healedAt !== null && !fulfilled)

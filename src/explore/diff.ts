@@ -42,7 +42,7 @@ export function differenceOf(
     const right = b.events.at(index) ?? null
     if (left === null || right === null) {
       const [ended, continuing] = left === null ? names : [names[1], names[0]]
-      const sentence = `${formatSharedPrefix(index)}, ${ended} it ends, and ${continuing} comes ${formatEvent((left ?? right)!)}.`
+      const sentence = `${formatSharedPrefix(index)}, ${ended} the run ends, and ${continuing} the next event is ${formatEvent((left ?? right)!)}.`
       return { index, a: left, b: right, differs: 'end', sentence }
     }
     const difference = compare(left, right, names)
@@ -117,14 +117,14 @@ function compare(
   [inA, inB]: readonly [string, string],
 ): Difference | null {
   const common = { index: a.index, a, b }
-  const both = `${inA} comes ${formatEvent(a)}, ${inB} ${formatEvent(b)}`
+  const both = `${inA} the next event is ${formatEvent(a)}, ${inB} ${formatEvent(b)}`
   const prefix = formatSharedPrefix(a.index)
   for (const differs of ['kind', 'node', 'peer'] as const)
     if (a[differs] !== b[differs])
       return {
         ...common,
         differs,
-        sentence: `${prefix}, another ${fieldLabels[differs]}: ${both}.`,
+        sentence: `${prefix}, a different ${fieldLabels[differs]}: ${both}.`,
       }
   const path = findDifferingPath(a.detail, b.detail)
   if (path !== null) {
@@ -138,16 +138,16 @@ function compare(
       ...common,
       differs: 'detail',
       path: formatPath(path),
-      sentence: `${prefix}, another ${label}${values}: ${both}.`,
+      sentence: `${prefix}, a different ${label}${values}: ${both}.`,
     }
   }
   if (a.at !== b.at)
-    return { ...common, differs: 'time', sentence: `${prefix}, another time: ${both}.` }
+    return { ...common, differs: 'time', sentence: `${prefix}, a different time: ${both}.` }
   if (a.cause !== b.cause)
     return {
       ...common,
       differs: 'cause',
-      sentence: `${prefix}, another cause (${formatEventNumber(a.cause)} or ${formatEventNumber(b.cause)}) of ${formatEvent(a)}.`,
+      sentence: `${prefix}, a different cause (${formatEventNumber(a.cause)} or ${formatEventNumber(b.cause)}) of ${formatEvent(a)}.`,
     }
   return null
 }

@@ -10,7 +10,7 @@ import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
 export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds {
   if (bounds === null)
     throw new UsageError(
-      `Expected the scenario '${title}' to say within what bounds it is to be verified, such as verify: { crashes: 1, timeouts: 2 }, got none.`,
+      `Expected the scenario '${title}' to declare bounds for verification, such as verify: { crashes: 1, timeouts: 2 }, got none.`,
     )
   return bounds
 }
@@ -32,7 +32,7 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
       )
     if (definition.run !== null)
       throw new UsageError(
-        `Expected the nodes of '${title}' to be made by defineNode when it is verified, but ${id} (${kind}) is a program, which can't be copied where it waits; write its steps as handlers.`,
+        `Expected the nodes of '${title}' to be made by defineNode when it is verified, but ${id} (${kind}) is a program, which can't be copied while it is suspended; write its steps as handlers.`,
       )
   }
   const shared = Object.entries(machines).find(([, { nodes: colocated }]) => colocated.length > 1)
@@ -47,7 +47,7 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
   ] as const)
     if (isSet)
       throw new UsageError(
-        `Expected the scenario '${title}' to do without ${name} when it is verified, because the model checker assumes instant handlers and exact clocks; leave ${name} out.`,
+        `Expected the scenario '${title}' not to use ${name} when it is verified, because the model checker assumes instant handlers and exact clocks; leave ${name} out.`,
       )
   for (const property of [...scenario.holds, ...scenario.violates, ...scenario.reaches])
     requireRule(property, title)
@@ -101,7 +101,7 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
   const end = healAt ?? until
   if (clock.until + clock.tick > end)
     throw new UsageError(
-      `Expected the clock of '${title}' to stop a tick before ${healAt === null ? 'the scenario ends' : 'faults do'} (${formatTime(end)}), got ${formatTime(clock.until)}; let the one end sooner, or the other later.`,
+      `Expected the clock of '${title}' to stop a tick before ${healAt === null ? 'the scenario ends' : 'faults do'} (${formatTime(end)}), got ${formatTime(clock.until)}; stop the clock sooner, or move that time later.`,
     )
 }
 

@@ -224,7 +224,9 @@ function repeatWithout(
 ): Verification {
   const reductions = { ...options.reductions, [reduction]: false }
   const method =
-    reduction === 'layout' ? 'keeping apart states that differ only in that' : 'without symmetry'
+    reduction === 'layout'
+      ? 'without merging states that differ only in that respect'
+      : 'without symmetry'
   const verification = runSearch(scenario, { ...options, reductions })
   return { repeated: `${reason}, so the search was repeated ${method}`, ...verification }
 }

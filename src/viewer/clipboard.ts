@@ -5,7 +5,7 @@ import type { Viewer } from './viewer.ts'
 export async function copyLink(viewer: Viewer): Promise<void> {
   const url = location.href.replace(/#.*$/, '') + getCurrentFragment(viewer)
   const hint = location.protocol === 'file:' ? 'The link works for anyone who has this file.' : ''
-  await copy(viewer, url, `The address is copied. ${hint}`)
+  await copy(viewer, url, `Link copied. ${hint}`)
 }
 
 /** Copies text and shows a notice of success or failure. */

@@ -87,11 +87,11 @@ export const keyBindings: readonly KeyBinding[] = [
     description: 'previous violation',
     run: goToStop('violation', -1),
   },
-  { keys: ['s'], label: 'S', description: 'next step of the story', run: goToTraceStep(1) },
+  { keys: ['s'], label: 'S', description: 'next step of the causal trace', run: goToTraceStep(1) },
   {
     keys: ['S'],
     label: 'Shift+S',
-    description: 'previous step of the story',
+    description: 'previous step of the causal trace',
     run: goToTraceStep(-1),
   },
   {
@@ -138,7 +138,7 @@ export const keyBindings: readonly KeyBinding[] = [
   {
     keys: ['l'],
     label: 'L',
-    description: 'light cones of the chosen event on and off',
+    description: 'toggle the light cones of the selected event',
     run: (viewer) => {
       viewer.display.showsCone.value = !viewer.display.showsCone.value
     },
@@ -184,19 +184,19 @@ export const keyBindings: readonly KeyBinding[] = [
   {
     keys: ['t'],
     label: 'T',
-    description: 'the lane of this event to the top',
+    description: 'move the lane of this event to the top',
     run: withCurrentLane((viewer, id) => moveLane(viewer, id, 0)),
   },
   {
     keys: [','],
     label: ',',
-    description: 'its lane up',
+    description: 'move its lane up',
     run: withCurrentLane((viewer, id) => shiftLane(viewer, id, -1)),
   },
   {
     keys: ['.'],
     label: '.',
-    description: 'its lane down',
+    description: 'move its lane down',
     run: withCurrentLane((viewer, id) => shiftLane(viewer, id, 1)),
   },
   { keys: ['i'], label: 'I', description: 'hide its lane', run: withCurrentLane(hideLane) },
@@ -204,7 +204,7 @@ export const keyBindings: readonly KeyBinding[] = [
   {
     keys: ['b'],
     label: 'B',
-    description: 'big letters, for a projector',
+    description: 'large text, for a projector',
     run: (viewer) => {
       viewer.display.isLarge.value = !viewer.display.isLarge.value
     },
@@ -212,7 +212,7 @@ export const keyBindings: readonly KeyBinding[] = [
   {
     keys: ['k'],
     label: 'K',
-    description: 'the legend: all that is drawn',
+    description: 'show the legend',
     run: (viewer) => {
       viewer.display.showsLegend.value = !viewer.display.showsLegend.value
     },
@@ -241,7 +241,7 @@ export const keyBindings: readonly KeyBinding[] = [
     keys: ['/'],
     label: '/',
     description:
-      'search the events; Enter or ↓ leads to the next, Shift+Enter or ↑ to the one before',
+      'search the events; Enter or ↓ goes to the next match, Shift+Enter or ↑ to the previous one',
     run: (viewer) => {
       viewer.display.panel.value = 'events'
       viewer.isSearching.value = true
@@ -256,7 +256,7 @@ export const keyBindings: readonly KeyBinding[] = [
       viewer.menuAnchor.value = null
     },
   },
-  { keys: ['y'], label: 'Y', description: 'copy the address of what you see', run: copyLink },
+  { keys: ['y'], label: 'Y', description: 'copy a link to this view', run: copyLink },
   {
     keys: ['?'],
     label: '?',

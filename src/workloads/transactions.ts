@@ -29,7 +29,9 @@ export function transfers(
   )
   const accounts = [...participantByAccount.keys()]
   if (accounts.length < 2)
-    throw invalid(`Expected transfers({ … }) between two accounts or more, got ${accounts.length}.`)
+    throw invalid(
+      `Expected transferTransactions({ … }) between two accounts or more, got ${accounts.length}.`,
+    )
   return {
     name: 'transfers',
     next(random) {

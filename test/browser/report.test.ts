@@ -230,7 +230,7 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
 
   await page.getByRole('button', { name: 'When did it become inevitable?' }).click()
   await page.getByRole('button', { name: 'From 249.755 ms on, 19 of 20 futures fail.' }).waitFor()
-  await page.getByRole('button', { name: 'See it go well' }).click()
+  await page.getByRole('button', { name: 'Show a passing run' }).click()
   expect(await banner.textContent()).toContain('Nothing is violated any more.')
   expect(problems).toEqual([])
   await page.close()

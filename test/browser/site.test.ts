@@ -94,14 +94,14 @@ test('a course opens from disk and grades answers in the page', async () => {
   expect(await submitAnswer("import 'node:fs'")).toContain(
     "an answer imports 'lightcone', and nothing else",
   )
-  expect(await submitAnswer('export const takes: number = 6')).toContain('So it happens')
+  expect(await submitAnswer('export const takes: number = 6')).toContain('That is what happens')
   await page.getByRole('button', { name: 'Inspect this run' }).click()
   await page.frameLocator('iframe').getByRole('heading', { name: 'A question' }).waitFor()
   await page.getByRole('button', { name: 'Back to the exercise' }).click()
   expect(await page.getByText('round trip').count()).toBe(1)
   await page.getByRole('link', { name: 'A small course' }).click()
   await page.reload()
-  await expect.poll(() => page.getByText('All is done').count()).toBe(1)
+  await expect.poll(() => page.getByText('All exercises are done').count()).toBe(1)
   expect(problems).toEqual([])
 })
 

@@ -161,7 +161,7 @@ describe('eventually', () => {
     run.count(1, ms(6))
     run.heal(ms(10))
     expect(run.end(ms(40))).toBe(
-      'not so in the 30 ms after healAt (10 ms): n1 waits for three, has 1',
+      'not true in the 30 ms after healAt (10 ms): n1 waits for three, has 1',
     )
   })
 
@@ -170,7 +170,7 @@ describe('eventually', () => {
     run.heal(ms(10))
     expect(run.count(2, ms(25))).toBeNull()
     expect(run.count(3, ms(31))).toBe(
-      'not so in the 20 ms after healAt (10 ms): n1 waits for three, has 2',
+      'not true in the 20 ms after healAt (10 ms): n1 waits for three, has 2',
     )
     const atLast = startMonitor(ms(20))
     atLast.heal(ms(10))
@@ -181,7 +181,7 @@ describe('eventually', () => {
     const run = startMonitor(ms(20))
     run.heal(ms(10))
     expect(run.end(ms(50))).toBe(
-      'not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0',
+      'not true in the 20 ms after healAt (10 ms): n1 waits for three, has 0',
     )
   })
 
@@ -192,7 +192,7 @@ describe('eventually', () => {
     const full = startMonitor(ms(20))
     full.heal(ms(10))
     expect(full.end(ms(30))).toBe(
-      'not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0',
+      'not true in the 20 ms after healAt (10 ms): n1 waits for three, has 0',
     )
   })
 
@@ -228,11 +228,11 @@ describe('eventually', () => {
         node: null,
         at: ms(100),
         event: 11,
-        message: 'never so in 100 ms: has 10',
+        message: 'never true in 100 ms: has 10',
       },
     ])
     expect(run(11, { healAt: ms(60) }).violations[0]!.message).toBe(
-      'not so in the 40 ms after healAt (60 ms): has 10',
+      'not true in the 40 ms after healAt (60 ms): has 10',
     )
     expect(run(11, { until: ms(50) }).verdict).toBe('undecided')
   })

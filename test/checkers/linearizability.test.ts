@@ -97,7 +97,7 @@ describe('registers', () => {
     expect(result.violation!.explanation).toBe(
       [
         'Not linearizable (register): no order of the operations explains "read → 1" by q, which returned at 9.',
-        'All that returned before can be explained, and leaves 2.',
+        'The operations that returned earlier are linearizable, and leave 2.',
         'The smallest part of the history that fails:',
         '  p  write 1   0–1',
         '  p  write 2   4–5',

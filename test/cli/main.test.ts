@@ -207,7 +207,7 @@ describe('a folder that also contains other files', () => {
 
   it.each([
     ['mixed/vitest.config.ts', 'export default scenario({ … })'],
-    ['mixed/names.ts/x', "got 'mixed/names.ts/x', which is none"],
+    ['mixed/names.ts/x', "got 'mixed/names.ts/x', which does not exist"],
     ['mixed/it-prints.test.ts', 'npx vitest run mixed/it-prints.test.ts'],
     ['broken', 'In broken/it-has-a-typo.ts: '],
     ['mistaken.ts', "got 'lightcone/rafts'. Did you mean 'lightcone/raft'? (line:column 1:"],

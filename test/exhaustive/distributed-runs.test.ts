@@ -107,7 +107,7 @@ describe('a queue', { timeout: 300_000 }, () => {
     for (let killed = 0; killed < 2; killed++)
       await (await suspendWhileBusy(worker())).signal('SIGKILL').ended
     worker()
-    await run.waitForStderr('is silent')
+    await run.waitForStderr('is not responding')
     sleeper.signal('SIGCONT')
     expect(await run.ended).toMatchObject({ code: 0, out: (await cli(`${line} --jobs 1`)).out })
   })

@@ -51,7 +51,7 @@ describe('the first difference names', () => {
       differs: 'detail',
       path: 'log[0].at',
       sentence:
-        'After 1 shared event, another message (log[0].at: 1 or 2): in A comes "n2 ← n1 ask {term: 3, log: [{at: 1}]}" at 5 ms, in B "n2 ← n1 ask {term: 3, log: [{at: 2}]}" at 6 ms.',
+        'After 1 shared event, a different message (log[0].at: 1 or 2): in A the next event is "n2 ← n1 ask {term: 3, log: [{at: 1}]}" at 5 ms, in B "n2 ← n1 ask {term: 3, log: [{at: 2}]}" at 6 ms.',
     })
   })
 

@@ -157,7 +157,7 @@ describe('non-blocking, in the model checker', () => {
       {
         property: 'non-blocking',
         message:
-          'never again so, as the last 4 steps can be repeated for ever: alice is blocked on coordinator.1.1, waiting for coordinator (down), bob; bob is blocked on coordinator.1.1, waiting for coordinator (down), alice',
+          'never true again, as the last 4 steps can be repeated for ever: alice is blocked on coordinator.1.1, waiting for coordinator (down), bob; bob is blocked on coordinator.1.1, waiting for coordinator (down), alice',
         depth: 9,
         replays: true,
       },
@@ -291,7 +291,7 @@ describe('AC5, in the model checker', () => {
         {
           property: 'AC5 all decide after repair',
           message:
-            'never again so, as nothing more has to happen: voter is blocked on t, waiting for chair',
+            'never true again, as no further step is required: voter is blocked on t, waiting for chair',
           cycle: null,
           replays: true,
         },

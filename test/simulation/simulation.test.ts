@@ -377,7 +377,7 @@ describe('stepping', () => {
     const run = simulation.finish()
     expect(run).toEqual(simulate(world, { seed: 1 }))
     expect(run.violations).toMatchObject([
-      { property: 'served', at: seconds(1), message: 'never so in 1 s' },
+      { property: 'served', at: seconds(1), message: 'never true in 1 s' },
     ])
   })
 

@@ -47,7 +47,7 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
   ['primary-backup', primaryBackup, ms(500), ['n1|primary|7|', 'n2|backup|7|']],
   ['snapshots', snapshots, ms(310), ['n1: records', '{balance: 39}|n2: [{amount: 1}]|n1 n2|']],
   ['recovery', recovery, ms(500), ['n1|96|0 19 39 63|']],
-  ['streams', streams, ms(210), ['sink: stopped', 'counter2|1|2|']],
+  ['streams', streams, ms(210), ['sink: runs', 'counter2|1|2|']],
   ['authentication', authentication, ms(450), ['alice: key 1', 'alice → bob|', 'too old|']],
   ['search', search, ms(550), ['root: root', 's1r1|on probation|', 's1r2|serves|']],
   ['hdfs', hdfs, ms(3_900), ['nn1: active', 'd3 down', '/log blk_1|1002|2|2|stale|2|']],

@@ -144,7 +144,7 @@ describe('a client of a replicated log', () => {
     expect(violations).toHaveLength(1)
     expect(violations[0]!.property).toBe('every operation returns')
     expect(violations[0]!.message).toMatch(
-      /^never so in 60 s: c1 waits for s[123] with \d+ to go, c2 waits for s[123] with \d+ to go$/,
+      /^never true in 60 s: c1 waits for s[123] with \d+ to go, c2 waits for s[123] with \d+ to go$/,
     )
   })
 

@@ -27,6 +27,7 @@ describe('transfers', () => {
 
   it('need two accounts', () => {
     expect(() => transfers({ north: ['n1'] })).toThrow(UsageError)
+    expect(() => transfers({ north: ['n1'] })).toThrow('transferTransactions(')
   })
 })
 

@@ -1,4 +1,4 @@
-// Judges a history of registers: <file> <times>. Prints how many operations were found linearizable.
+// Checks a history of registers: <file> <times>. Prints how many operations were found linearizable.
 package main
 
 import (

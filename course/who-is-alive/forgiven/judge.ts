@@ -50,6 +50,6 @@ const world = (spec: NodeSpec<{ suspects: string[] }>) => (property: Property) =
 
 export default findTheBug({
   correct: world(member()),
-  bugs: { 'who was once suspected is never trusted again': world(grudgingMember()) },
+  bugs: { 'a suspected member is never trusted again': world(grudgingMember()) },
   seeds: 30,
 })

@@ -104,7 +104,7 @@ export function checkCycles(
     (SESSION_MODELS.includes(level) && (findings.violates(level) || checkAxioms()))
   let undecidedReason = !isSettled && !findings.violates(model) ? search() : null
   if (!isSettled && findings.violates(model) && !findings.violates(level))
-    undecidedReason = `The history satisfies ${findProvenLevel(settings)}, and does not satisfy ${model}; ${level} lies between, and no cycle tells whether it is satisfied.`
+    undecidedReason = `The history satisfies ${findProvenLevel(settings)}, and does not satisfy ${model}; ${level} lies between them, and no cycle decides whether it is satisfied.`
   return findings.toResult(history, {
     level,
     checkedModels: listCheckedModels(orders),

@@ -78,7 +78,7 @@ export function describeCycle(
     ),
     ...elideMiddle(steps.length, (i) => {
       const { kind, from, to, because } = steps[i]!
-      return `${i === steps.length - 1 ? 'But ' : ''}T${from + 1} precedes T${to + 1} (${kind}), for ${because}.`
+      return `${i === steps.length - 1 ? 'But ' : ''}T${from + 1} precedes T${to + 1} (${kind}), because ${because}.`
     }),
   ]
   return { transactions: members, cycle: steps, explanation: lines.join('\n') }
@@ -102,12 +102,11 @@ function formatEdgeKind(kind: number): Dependency['kind'] {
 }
 
 const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
-  G0: 'each transaction overwrote the one before it, in a circle',
-  G1c: 'information flowed in a circle',
-  'G-single':
-    'a transaction saw some of the effects of others and missed some that came before those',
+  G0: 'each transaction overwrote the previous one, in a cycle',
+  G1c: 'information flowed in a cycle',
+  'G-single': 'a transaction saw some effects of other transactions but missed earlier ones',
   'G-nonadjacent': 'transactions saw states in orders that contradict each other',
-  'G2-item': 'each transaction missed what another wrote, in a circle',
+  'G2-item': 'each transaction missed a write of another, in a cycle',
   'fractured-read':
     'no commit order lets every transaction see all writes of those it saw directly',
   'causality-violation': 'no commit order lets every transaction see all writes in its causal past',

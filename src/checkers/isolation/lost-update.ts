@@ -49,7 +49,7 @@ export function findLostUpdates(
         writers.length > shown.length ? ` So did ${writers.length - shown.length} more.` : ''
       return {
         transactions: writers,
-        explanation: `lost-update: transactions updated one version without knowing of each other.\n${lines.join('\n')}\nAll read ${formatItem(keys[k])} = ${formatItem(read ?? (write === 'append' ? [] : null))} and then wrote ${formatItem(keys[k])}.${more}`,
+        explanation: `lost-update: transactions updated the same version without seeing each other's writes.\n${lines.join('\n')}\nAll read ${formatItem(keys[k])} = ${formatItem(read ?? (write === 'append' ? [] : null))} and then wrote ${formatItem(keys[k])}.${more}`,
       }
     })
   }

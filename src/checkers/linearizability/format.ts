@@ -70,7 +70,7 @@ export function describeViolation<State, Input, Output>(
   return [
     `Not linearizable (${object}): no order of the operations explains ` +
       `"${describeOperation(stuck, model)}" by ${stuck.process}, which returned at ${stuck.returned}.`,
-    `All that returned before can be explained, and leaves ${states.join(', or ')}.`,
+    `The operations that returned earlier are linearizable, and leave ${states.join(', or ')}.`,
     isMinimal
       ? 'The smallest part of the history that fails:'
       : 'A part of the history that fails (perhaps not the smallest):',
@@ -89,7 +89,7 @@ function formatRows<State, Input, Output>(
   return operations.map(({ process, outcome, invoked, returned }, i) => {
     const end =
       outcome === 'indeterminate'
-        ? '…  may have happened, or not'
+        ? '…  may or may not have happened'
         : `${returned}${outcome === 'failed' ? '  failed' : ''}`
     return `  ${process.padEnd(processWidth)}  ${descriptions[i]!.padEnd(descriptionWidth)}  ${invoked}–${end}`
   })

@@ -220,7 +220,7 @@ function checkDelivery(
         if (sendCount === 0 && hasFailed)
           findings.add('G1a', () => `${describe()}, though its send had failed.`)
         else if (sendCount === 0)
-          findings.add('garbage-read', () => `${describe()}, which nobody sent.`)
+          findings.add('garbage-read', () => `${describe()}, which was never sent.`)
         if (sender === operationIndex)
           findings.add('precommitted-read', () => `${describe()}, which it was still sending.`)
       }
@@ -229,7 +229,7 @@ function checkDelivery(
       const log = logs.get(record.log)!
       if (log.getValue(record.value).isPolled) continue
       const describe = () =>
-        `${nameOperation(operationIndex)} sent ${formatRecord(record)} to ${record.log}, and nobody got it`
+        `${nameOperation(operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
       if (record.offset !== null && record.offset < log.highestPolled)
         findings.add(
           'lost-write',

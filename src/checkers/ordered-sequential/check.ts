@@ -119,7 +119,7 @@ function checkOrder(
     else if (f === 'sync' && priorWrite !== undefined && zxid < priorWrite.zxid)
       report(
         () =>
-          `${describeAt(operationIndex)} does not reach ${describeAt(priorWrite.operationIndex)}, which was done before it began.`,
+          `${describeAt(operationIndex)} does not reach ${describeAt(priorWrite.operationIndex)}, which completed before it began.`,
       )
   }
 }

@@ -114,6 +114,6 @@ function parseZxid({ output }: Operation, location: string): number {
     : Number.NaN
   if (Number.isSafeInteger(counter) && Number.isSafeInteger(packed)) return packed
   throw new UsageError(
-    `Expected ${location} to return its place in the order of writes, { zxid: 7 }, got ${formatValue(output)}. A history without zxids can be checked as rw-register, strong-session-serializable.`,
+    `Expected ${location} to return its position in the order of writes, { zxid: 7 }, got ${formatValue(output)}. A history without zxids can be checked as rw-register, strong-session-serializable.`,
   )
 }

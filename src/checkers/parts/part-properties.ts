@@ -227,5 +227,5 @@ function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
 /** Prefixes a violation message with its group's name. */
 function prefixWithGroup(group: string, message: string | null): string | null {
   if (message === null || group === '') return message
-  return message === '' ? `not so in ${group}` : `${group}: ${message}`
+  return message === '' ? `false in ${group}` : `${group}: ${message}`
 }

@@ -46,7 +46,7 @@ export function checkConvergence(history: History): HistoryVerdict {
   if (compared > 0)
     return {
       verdict: 'valid',
-      explanation: `${compared} reads found the state that others had after the same updates.`,
+      explanation: `${compared} reads matched the state of other reads after the same updates.`,
       details,
     }
   const explanation =

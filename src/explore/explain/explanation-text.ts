@@ -1,6 +1,7 @@
 import { formatTime } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import { formatRunName } from '../adversary/run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import { lineLengthMax, truncateLine } from './brief.ts'
 import type { Explanation } from './explain.ts'
@@ -78,7 +79,9 @@ function describeShrinking({
 }: Explanation): string {
   const [from, to] = [formatPlanSize(before, 'messages'), formatPlanSize(after, 'pinned messages')]
   const details = [
-    ...(instead === null ? [] : [`of ${instead}, which shrinks further`]),
+    ...(instead === null
+      ? []
+      : [`of ${formatRunName(instead.replace(/^seed /, ''))}, which shrinks further`]),
     ...(from === to ? [] : [`shrunk from ${from} to ${to}`]),
     `${trials} ${trials === 1 ? 'plan' : 'plans'} tried`,
   ]

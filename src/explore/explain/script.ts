@@ -99,7 +99,7 @@ function describeOperation(operation: unknown): string {
 function describeCondition({ faults }: Scenario, index: number): string {
   const source = faults[index]
   if (source === undefined || !('when' in source))
-    return `the fault ${index} of the scenario, which is no condition`
+    return `the fault ${index} of the scenario, which is not conditional`
   const { when, delay, fault } = source
   return `when ${collapseSource(String(when))}${delay ? `, ${formatTime(delay)} later` : ''}: ${describeFault(fault)}`
 }

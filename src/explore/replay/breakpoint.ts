@@ -56,7 +56,7 @@ export function runTo(simulation: Simulation, breakpoint: Breakpoint): void {
   const events = `it has ${journal.length} events, and ends after ${formatTime(simulation.now)}`
   throw new UsageError(
     'event' in breakpoint
-      ? `Expected the run to come to event #${breakpoint.event}, but ${events}.`
+      ? `Expected the run to reach event #${breakpoint.event}, but ${events}.`
       : `Expected an event of the run to read '${breakpoint.text}', but none does; ${events}.`,
   )
 }

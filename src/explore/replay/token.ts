@@ -43,7 +43,7 @@ export function parseToken(token: string): FailureRecord {
   const body = token.slice(prefix.length, -6)
   if (!isToken(token) || computeChecksum(body) !== token.slice(-6))
     throw new UsageError(
-      `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not fit; was it cut off when it was copied?`,
+      `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not match; was it cut off when it was copied?`,
     )
   const [engine, scenario, property, hash, plan, ...trail] = deserialize(decode(body)) as unknown[]
   const [events, every, hashes] = trail

@@ -16,7 +16,7 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
         <div class="standing">
           {next && (
             <a class="primary" href={`#${next.name}`}>
-              {hasStarted ? 'Go on' : 'Begin'}: {next.title}
+              {hasStarted ? 'Continue' : 'Begin'}: {next.title}
             </a>
           )}
           <p>
@@ -25,7 +25,9 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
               max={exercises.length}
               aria-label="Exercises that are done"
             />
-            {next === null ? 'All is done.' : `${doneCount.value} of ${exercises.length} done`}
+            {next === null
+              ? 'All exercises are done.'
+              : `${doneCount.value} of ${exercises.length} done`}
           </p>
         </div>
       </header>

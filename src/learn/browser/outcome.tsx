@@ -56,7 +56,7 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
             </a>
           ) : (
             <a class="primary" href="#contents">
-              All is done
+              All exercises are done
             </a>
           )}
         </section>

@@ -10,7 +10,7 @@ export function Page({ classroom }: { classroom: Classroom }) {
     return (
       <main class="contents">
         <p role="alert">{error}</p>
-        <a href="#contents">To the contents</a>
+        <a href="#contents">Back to contents</a>
       </main>
     )
   return lesson === null ? (

@@ -48,7 +48,7 @@ export function breakIt(options: BreakItOptions): Exercise {
       if (violation === undefined)
         return {
           passed: false,
-          found: 'It withstands that: all that should hold does. Watch:',
+          found: 'It withstands that: all properties hold. Here is the run:',
           run: createDemoRun('world', scenario),
         }
       const { property } = violation
@@ -63,7 +63,7 @@ export function breakIt(options: BreakItOptions): Exercise {
           : explainFailure(['world', scenario], plan, property, grading)
       const summary = `Broken, with ${faults.length === 1 ? 'one fault' : `${faults.length} faults`}.`
       const minimality =
-        faults.length <= fewest ? 'It takes no fewer.' : `${fewest} would do: which?`
+        faults.length <= fewest ? 'That is the minimum.' : `It can be done with ${fewest}: how?`
       return { passed: true, found: `${summary} ${minimality}\n${reason}`, run }
     },
   }

@@ -36,8 +36,8 @@ export function predict(options: PredictOptions): Exercise {
         passed: wrong.length === 0,
         found:
           wrong.length === 0
-            ? 'So it happens:'
-            : `It happens otherwise: ${wrong.join(', ')}. Watch:`,
+            ? 'That is what happens:'
+            : `Not quite: ${wrong.join(', ')}. Here is the run:`,
         run: createDemoRun('world', world),
       }
     },

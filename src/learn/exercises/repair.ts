@@ -49,13 +49,13 @@ export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
       if (missed.length > 0)
         return {
           passed: false,
-          found: `Nothing goes wrong, but too little happens: in ${runs} runs, it never came to '${missed.join("', '")}'.`,
+          found: `No property is violated, but there is too little progress: in ${runs} runs, it never came to '${missed.join("', '")}'.`,
           run: null,
         }
       return scenario.verify === null
         ? {
             passed: true,
-            found: runs === 1 ? 'It holds.' : `All ${runs} runs uphold it.`,
+            found: runs === 1 ? 'It holds.' : `All ${runs} runs pass.`,
             run: null,
           }
         : modelCheck(scenario, runs, grading)
@@ -75,15 +75,14 @@ function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict
   const search = verify(scenario, { bounds: { states: maxStates, ...scenario.verify } })
   const [violation] = search.violations
   if (violation === undefined) {
-    const extent =
-      search.verdict === 'verified' ? 'everything that can happen' : 'much of what can happen'
+    const extent = search.verdict === 'verified' ? 'an exhaustive search' : 'a partial search'
     return {
       passed: true,
-      found: `All ${runs} runs uphold it, and so does ${extent} within bounds: ${search.states} states.`,
+      found: `All ${runs} runs pass, and so does ${extent} within bounds: ${search.states} states.`,
       run: null,
     }
   }
-  const summary = `${runs} runs uphold it, but a search through everything that can happen finds a way`
+  const summary = `${runs} runs pass, but model checking finds a counterexample`
   if (!violation.replays)
     return {
       passed: false,

@@ -77,7 +77,7 @@ export function findExercise({ exercises }: CourseFolder, name: string): Exercis
   if (found.length === 1) return found[0]!
   const names = exercises.flatMap((exercise) => [exercise.name, exercise.name.replace(/^.*\//, '')])
   throw new UsageError(
-    `Expected the name of an exercise, got '${name}', which ${found.length === 0 ? 'is none' : `may be ${found.map((exercise) => exercise.name).join(' or ')}`}.${didYouMean(name, names)}`,
+    `Expected the name of an exercise, got '${name}', which ${found.length === 0 ? 'does not exist' : `may be ${found.map((exercise) => exercise.name).join(' or ')}`}.${didYouMean(name, names)}`,
   )
 }
 

@@ -33,7 +33,7 @@ export async function findMatchingFiles(
 ): Promise<ScenarioFile[]> {
   if (engine !== engineVersion())
     throw new UsageError(
-      `Expected lightcone ${engine}, as the run has it, got ${engineVersion()}; install from the same lockfile everywhere.`,
+      `Expected lightcone ${engine}, which the run uses, got ${engineVersion()}; install from the same lockfile everywhere.`,
     )
   const files = []
   for (const { name, code } of scenarios) {
@@ -42,7 +42,7 @@ export async function findMatchingFiles(
     const match = candidates[hashes.indexOf(code)]
     if (match === undefined)
       throw new UsageError(
-        `Expected the code of '${name}' to have the hash ${code}, as the run has it, got ${hashes[0]}; check out the same commit everywhere.`,
+        `Expected the code of '${name}' to have the hash ${code}, which the run uses, got ${hashes[0]}; check out the same commit everywhere.`,
       )
     files.push({ name, path: match.path })
   }

@@ -39,7 +39,7 @@ export async function* readLines(
   read: (path: string) => AsyncIterable<Uint8Array> = createReadStream,
 ): AsyncGenerator<{ readonly text: string; readonly location: string }> {
   if (!isFile(path))
-    throw new UsageError(`Expected ${description}, got '${path}', which is no file.`)
+    throw new UsageError(`Expected ${description}, got '${path}', which is not a file.`)
   const input = Readable.from(decodeText(read(path)))
   let number = 0
   try {

@@ -234,7 +234,7 @@ export class QueueWorkers implements Workers {
     const { session, url, wait } = this.options
     for (const [worker, { lastHeartbeatAt }] of this.workers)
       if ((this.now - lastHeartbeatAt) * HEARTBEAT_MS >= LEASE_MS)
-        this.removeWorker(worker, 'is silent; its jobs go to others.')
+        this.removeWorker(worker, 'is not responding; its jobs are reassigned.')
     const ticksWithoutWorker = this.now++ - this.lastWorkerSeenAt
     if (ticksWithoutWorker === GRACE_HEARTBEATS && this.workers.size === 0)
       session.warn(

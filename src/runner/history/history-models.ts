@@ -264,9 +264,7 @@ function summarizeIsolationResult(result: IsolationResult): HistoryVerdict {
   const explanation = [
     reason,
     ...shown.map((anomaly) => anomaly.explanation),
-    ...(ruledOut.length > 0
-      ? [`Ruled out: ${ruledOut.join(', ')}, and all that is stronger.`]
-      : []),
+    ...(ruledOut.length > 0 ? [`Ruled out: ${ruledOut.join(', ')}, and all stronger models.`] : []),
   ].join('\n')
   const explanations = anomalies.map(({ name, forbidden, explanation: text }) => ({
     name,

@@ -72,7 +72,7 @@ export function requireProjectFiles(): FoundFile[] {
   if (files.length > 0) return files
   throw new UsageError(
     [
-      `Expected scenarios in the folder ${relative(process.cwd(), scenarioFolder())}, where those of a project are, got none. Instead:`,
+      `Expected scenarios in the folder ${relative(process.cwd(), scenarioFolder())}, the default for a project, got none. Instead:`,
       `  ${formatCommand('run', 'lock.ts')}              runs a file of your own`,
       `  ${formatCommand('new', 'lock')}                 writes a first one`,
       `  ${formatCommand('run', 'raft/leader-crashes')}  runs one that comes with lightcone`,
@@ -88,7 +88,7 @@ function resolveArgument(argument: string): FoundFile[] {
   if (path === undefined) {
     const names = [...listProjectFiles(), ...listBuiltInFiles()].map(({ name }) => name)
     throw new UsageError(
-      `Expected a scenario, a file or a folder, got '${argument}', which is none (seen from ${process.cwd()}).${didYouMean(argument, names)}`,
+      `Expected a scenario, a file or a folder, got '${argument}', which does not exist (relative to ${process.cwd()}).${didYouMean(argument, names)}`,
     )
   }
   if (isFile(path)) return [{ ...toScenarioFile(path), isNamed: true }]

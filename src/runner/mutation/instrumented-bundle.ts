@@ -93,7 +93,7 @@ export async function instrumentScenarios(
     if (usageMessage !== undefined)
       throw new UsageError(`Expected protocols that are written for lightcone, but ${usageMessage}`)
     throw new UsageError(
-      `Expected the code to be such as can be packed, as mutants are planted in it, but: ${error instanceof Error ? error.message : String(error)}`,
+      `Expected code that can be bundled, in order to plant mutants in it, but: ${error instanceof Error ? error.message : String(error)}`,
     )
   }
 }

@@ -118,7 +118,7 @@ export class MutationCampaign {
       return await (await this.pool).run(fullTask, { signal: controller.signal })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY')
-        abortReason = 'it takes all memory'
+        abortReason = 'it runs out of memory'
       else if (!controller.signal.aborted) throw error
       return { abortReason, runsStarted: new Int32Array(watchdogBuffer)[watchdogLayout.runsAt]! }
     } finally {

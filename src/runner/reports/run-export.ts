@@ -1,3 +1,4 @@
+import { formatRunName } from '../../explore/adversary/run-name.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
@@ -35,11 +36,7 @@ export async function exportRun(
     stall,
     nodes: Object.keys(scenario.nodes),
   })
-  return formatExportMessage(
-    `${guidedPlan ? '' : 'seed '}${seed} of ${file.name}`,
-    run.lines,
-    exportTo,
-  )
+  return formatExportMessage(`${formatRunName(seed)} of ${file.name}`, run.lines, exportTo)
 }
 
 export function formatExportMessage(

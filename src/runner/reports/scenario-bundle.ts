@@ -86,7 +86,7 @@ export async function bundleScenario(
   } catch (error) {
     return {
       code: null,
-      problem: `The code could not be packed into the page: ${describeBundleError(error as BuildError)}.`,
+      problem: `The code could not be bundled into the page: ${describeBundleError(error as BuildError)}.`,
     }
   }
 }

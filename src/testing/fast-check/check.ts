@@ -4,6 +4,7 @@ import { saveFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
 import { version } from '../../corpus/version.ts'
 import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
+import { formatRunName } from '../../explore/adversary/run-name.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
@@ -135,7 +136,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     const guidedFailure =
       isGuided && !found.interrupted ? context.guidedRuns.runWithinBudget(found.seed) : null
     if (guidedFailure === null) return
-    const summary = `All ${found.numRuns} plans pass, but the adversarial run ${guidedFailure.plan.seed} that followed them fails.`
+    const summary = `All ${found.numRuns} plans pass, but ${formatRunName(guidedFailure.plan.seed)}, which followed them, fails.`
     throw explainViolation(context, guidedFailure.plan, summary) ?? new Error(summary)
   }
   if (found.counterexample === null) throw new Error(fc.defaultReportMessage(found))

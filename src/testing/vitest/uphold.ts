@@ -3,6 +3,7 @@ import type { Property } from '../../checkers/property.ts'
 import { saveFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
 import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
+import { formatRunName } from '../../explore/adversary/run-name.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -259,7 +260,7 @@ function checkSeeds(
       : (stop: () => boolean) => findOtherFailures(scenario, plan, violated, { stop })
     const found = isOfSeed
       ? `${failed} of ${seedCount} ${failed === 1 ? 'fails' : 'fail'}; the shortest run is that of seed ${plan.seed}.`
-      : `None of ${seedCount} fails, but the adversarial run ${plan.seed} that followed them does.`
+      : `None of ${seedCount} fails, but ${formatRunName(plan.seed)}, which followed them, does.`
     const failing = { scenario, plan, property: violated, found, isOfSeed, isDeclared, others }
     let cached: ExplainedFailure | null = null
     const failure = () => {

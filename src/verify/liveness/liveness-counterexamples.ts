@@ -46,8 +46,8 @@ export function findLivenessViolations(
       type === 'stay'
         ? 'does not stay true'
         : hasHeld || type === 'progress'
-          ? 'never again so'
-          : 'never so'
+          ? 'never true again'
+          : 'never true'
     endless.push(
       createLassoCounterexample(scenario, property.name, { how, reason }, path, seed, operations),
     )
@@ -83,7 +83,7 @@ function createLassoCounterexample(
     cycleSteps.length === 1
       ? 'the last step can be repeated'
       : `the last ${cycleSteps.length} steps can be repeated`
-  const ending = cycle === null ? 'nothing more has to happen' : `${repetition} for ever`
+  const ending = cycle === null ? 'no further step is required' : `${repetition} for ever`
   return {
     property,
     message: `${how}, as ${ending}${reason && `: ${reason}`}`,

@@ -57,7 +57,7 @@ export class Symmetry {
     const mappings = listPermutations(groups, local.ids)
     if (mappings.length >= permutationLimit)
       throw new UsageError(
-        `Expected symmetry among so few nodes that there are at most ${permutationLimit} ways to exchange them, got ${mappings.length + 1}; leave some nodes out.`,
+        `Expected a symmetry with at most ${permutationLimit} permutations, got ${mappings.length + 1}; leave some nodes out.`,
       )
     const renamings = mappings.map((to) => new Renaming(to, local.ids))
     this.local = local
@@ -280,7 +280,7 @@ function requireSameSetup(renaming: Renaming, local: LocalStates): void {
     const haveSameOptions = equal(sortNames(renaming.apply(spec.options)), sortNames(other.options))
     if (spec.kind === other.kind && haveSameOptions) continue
     throw new UsageError(
-      `Expected symmetry among nodes that are set up alike, but ${local.ids[node]} is ${spec.kind} with ${formatValue(spec.options)} and ${local.ids[target]} is ${other.kind} with ${formatValue(other.options)}; leave one of them out.`,
+      `Expected symmetry among identically configured nodes, but ${local.ids[node]} is ${spec.kind} with ${formatValue(spec.options)} and ${local.ids[target]} is ${other.kind} with ${formatValue(other.options)}; leave one of them out.`,
     )
   }
 }
@@ -346,6 +346,6 @@ function requireEquivariance(
   if (isSame) return other
   const [node, target] = [local.ids[source.node]!, local.ids[renaming.to[source.node]!]!]
   throw new UsageError(
-    `Expected nodes of a symmetry to do the same under each other's names, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,
+    `Expected nodes of a symmetry to behave identically when their names are swapped, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,
   )
 }

@@ -10,7 +10,7 @@ export function callPredicate<Result>(name: string, predicate: () => Result): Re
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(
-      `Expected '${name}' to answer for every state, but it threw ${String(error)}; it must accept any state that a handler leaves, and the restart state of a crashed node.`,
+      `Expected '${name}' to return a result for every state, but it threw ${String(error)}; it must accept any state that a handler leaves, and the restart state of a crashed node.`,
       { cause: error },
     )
   }

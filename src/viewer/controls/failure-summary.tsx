@@ -58,7 +58,7 @@ export function FailureSummary() {
           </button>
           <p aria-live="polite">
             {current === null
-              ? `How it came about, in ${traceSteps.length} steps`
+              ? `Causal trace, in ${traceSteps.length} steps`
               : traceSteps[current]!.text}
           </p>
         </div>

@@ -126,7 +126,7 @@ export function PlaybackControls() {
           </button>
           <button
             type="button"
-            title="Draw time to scale, or give every event the same room (O)"
+            title="Draw time to scale, or space events evenly (O)"
             aria-pressed={viewer.viewport.axisKind.value === 'order'}
             onClick={() => viewer.viewport.switchAxis()}
           >

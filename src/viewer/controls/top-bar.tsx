@@ -42,8 +42,8 @@ export function TopBar() {
         <SchemeSwitch />
         <button
           type="button"
-          title="Big letters, for a projector (B)"
-          aria-label="Big letters"
+          title="Large text, for a projector (B)"
+          aria-label="Large text"
           aria-pressed={viewer.display.isLarge.value}
           onClick={() => {
             viewer.display.isLarge.value = !viewer.display.isLarge.value
@@ -73,14 +73,14 @@ function ReplayBadge() {
   if (replayHash === null) return null
   if (replayHash === viewer.runs.original.recording.hash)
     return (
-      <span class="reproduced" title="This browser has run it again and come to the same hash">
-        ✓ run again here
+      <span class="reproduced" title="This browser replayed the run and got the same hash">
+        ✓ replayed here
       </span>
     )
   return (
     <span class="badge bad" role="alert">
-      this browser comes to another run, {replayHash}: the recording is shown, its states are not to
-      be trusted
+      the replay in this browser has the hash {replayHash}: the recording is shown, but its states
+      are unreliable
     </span>
   )
 }

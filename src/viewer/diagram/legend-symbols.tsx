@@ -28,11 +28,11 @@ const eventSymbols: Readonly<Partial<Record<EventKind, LegendSymbol>>> = {
   },
   synced: { meaning: 'is on disk', icon: <rect x="10" y="4" width="6" height="6" {...outline} /> },
   worked: {
-    meaning: 'has done work',
+    meaning: 'finishes work',
     icon: <rect x="10" y="4" width="6" height="6" {...outline} />,
   },
   note: {
-    meaning: 'notes something',
+    meaning: 'logs a note',
     icon: <path d="M10 13 V2 L18 4.5 L10 7" stroke="var(--ink)" fill="var(--accent)" />,
   },
   fault: {

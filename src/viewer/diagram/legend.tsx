@@ -24,7 +24,7 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
         viewer.display.showsLegend.value = event.currentTarget.open
       }}
     >
-      <summary title="What is drawn, and hide and show messages (K)">Legend</summary>
+      <summary title="Legend and message filters (K)">Legend</summary>
       <div class="rows">
         {epochs.length > 0 && (
           <p class="epochs">

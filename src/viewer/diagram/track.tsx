@@ -185,7 +185,7 @@ export function Track({
               height: `${lanes.value.height * zoom.value}px`,
             }}
             role="img"
-            aria-label={`The ${run.name} run as a diagram; the panel Events has the same as a table.`}
+            aria-label={`The ${run.name} run as a diagram; the Events panel shows the same data as a table.`}
           />
           <Overlay scene={scene} hovered={hovered} isMain={isMain} />
         </div>

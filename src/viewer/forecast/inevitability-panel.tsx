@@ -69,7 +69,7 @@ function PassingFutureButton({ at, passingSeed }: FailureSample & { passingSeed:
       type="button"
       onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}
     >
-      See it go well
+      Show a passing run
     </button>
   )
 }

@@ -38,7 +38,7 @@ export function computeBands(timeline: Timeline): Band[] {
     if (comes)
       open.push({
         kind: 'down',
-        label: `${id} is not there yet`,
+        label: `${id} has not been added yet`,
         from: 0,
         nodes: [node],
         entry: 0,
@@ -50,7 +50,7 @@ export function computeBands(timeline: Timeline): Band[] {
     const node = timeline.entryNodes[entry]!
     if (kind === 'crash') {
       close((band) => band.kind === 'down' && band.nodes[0] === node, from)
-      const state = timeline.detail(entry) === 'removed' ? 'has gone' : 'is down'
+      const state = timeline.detail(entry) === 'removed' ? 'was removed' : 'is down'
       open.push({
         kind: 'down',
         label: `${nodes[node]} ${state}`,

@@ -44,7 +44,7 @@ export function FailureExplanation({
               viewer.viewport.fit()
             }}
           >
-            Look at it
+            Show this run
           </button>
         </p>
       )}

@@ -24,7 +24,7 @@ export function HistoryPanel() {
     <div class="history">
       <p>
         {recording.history.length} operations: {counts.ok} returned, {counts.failed} failed,{' '}
-        {counts.indeterminate} without a response, which may have taken effect or not.
+        {counts.indeterminate} without a response, which may or may not have taken effect.
       </p>
       {pictures.length > 1 && (
         <p>
@@ -118,8 +118,8 @@ function LinearizationOrder({
       {stuck && (
         <div class="stuck">
           <p>
-            Here every order gets stuck. It leaves {stuck.states.join(', or ')}, which does not
-            allow:
+            No order can continue from here. This prefix leaves {stuck.states.join(', or ')}, which
+            does not allow:
           </p>
           {renderOperation(stuck)}
         </div>

@@ -33,7 +33,7 @@ export function PartitionForm({
       >
         {isValid
           ? `Cut {${[...side.value].join(' ')} | ${others.join(' ')}}`
-          : 'Cut the chosen from the others'}
+          : 'Partition the selected nodes from the rest'}
       </button>
     </div>
   )

@@ -46,10 +46,10 @@ export function Search({ count, matchIndex }: { count: number; matchIndex: numbe
       </output>
       {hasQuery && (
         <>
-          <button type="button" aria-label="Previous found" onClick={() => viewer.goToMatch(-1)}>
+          <button type="button" aria-label="Previous match" onClick={() => viewer.goToMatch(-1)}>
             ↑
           </button>
-          <button type="button" aria-label="Next found" onClick={() => viewer.goToMatch(1)}>
+          <button type="button" aria-label="Next match" onClick={() => viewer.goToMatch(1)}>
             ↓
           </button>
         </>

@@ -28,7 +28,7 @@ function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
     else
       for (const key of Object.keys({ ...state.items.byKey, ...state.leases }))
         recordVersion(key, 0)
-  if (latest.size === 0) return <p class="empty">No key has been asked for.</p>
+  if (latest.size === 0) return <p class="empty">No key has been requested.</p>
   const lastWritten = [...latest].sort((a, b) => b[1] - a[1]).slice(0, keysMax)
   return (
     <table class="grid">

@@ -9,7 +9,7 @@ import { type GridRow, StateGrid } from './shared/state-grid.tsx'
  * checkpointing.
  */
 export default {
-  title: 'Turns at checkpoints',
+  title: 'Checkpoint leases',
   kinds: ['checkpointing-replica'],
   getStatus: getNestedRaftStatus,
   Panel: CheckpointLeases,
@@ -32,7 +32,7 @@ function CheckpointLeases({ nodes }: { nodes: readonly ViewedNode[] }) {
   })
   return (
     <StateGrid
-      headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Knows as complete']}
+      headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Known complete']}
       rows={rows}
     />
   )

@@ -7,10 +7,10 @@ export default {
   title: 'Tasks of the stream',
   kinds: ['stream-task'],
   getStatus(state) {
-    const { isRunning, blocked, attempt } = state as StreamTask
+    const { isDeployed, blocked, attempt } = state as StreamTask
     const isAligning = blocked.length > 0
     return {
-      role: !isRunning ? 'stopped' : isAligning ? 'aligns' : 'runs',
+      role: !isDeployed ? 'stopped' : isAligning ? 'aligns' : 'runs',
       epoch: String(attempt),
       strong: isAligning,
     }

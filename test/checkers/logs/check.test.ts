@@ -43,8 +43,16 @@ describe('logs', () => {
       'x holds 2 at 0',
     ],
     ['duplicate', [send(0, 1), poll(1, '[1 1]', '[2 1]')], '1 appears in x at 1, 2.'],
-    ['lost-write', [...sent(3), poll(1, '[0 0]', '[2 2]')], 'sent 1 at 1 to x, and nobody got it'],
-    ['garbage-read', [send(0, 1), poll(1, '[1 1]', '[2 7]')], 'got 7 at 2 of x, which nobody sent'],
+    [
+      'lost-write',
+      [...sent(3), poll(1, '[0 0]', '[2 2]')],
+      'sent 1 at 1 to x, and it was never polled',
+    ],
+    [
+      'garbage-read',
+      [send(0, 1), poll(1, '[1 1]', '[2 7]')],
+      'got 7 at 2 of x, which was never sent',
+    ],
     [
       'G1a',
       [[0, 'fail', 'send', '[[:send :x 1]]'], poll(1, '[0 1]')],

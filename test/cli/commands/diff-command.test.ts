@@ -27,7 +27,7 @@ describe('lightcone diff', () => {
     expect(out).toMatch(/\n {2}only A {2}fault#1: at [^\n]+ crash n2 for [^\n]+\n/)
     expect(out).toMatch(/\n {2}only B {2}fault#1: at [^\n]+ crash n2 for [^\n]+\n/)
     expect(out).toMatch(
-      /\n\nAfter 4 shared events, another message \(word: \d+ or \d+\): in A comes "n2 ← n1 ball [^\n]+\n\n/,
+      /\n\nAfter 4 shared events, a different message \(word: \d+ or \d+\): in A the next event is "n2 ← n1 ball [^\n]+\n\n/,
     )
     const tail = out.trim().split('\n').slice(-6)
     expect(tail.map((line) => line.slice(0, 7))).toEqual([
@@ -93,7 +93,7 @@ describe('lightcone diff', () => {
       expect.stringMatching(/^ {2}only A {2}fault#1: at .* crash n2 for /),
     ])
     expect(out).toMatch(
-      /\d shared events, another kind of event: in A comes "✂ crash n2 for [^"]+" at /,
+      /\d shared events, a different kind of event: in A the next event is "✂ crash n2 for [^"]+" at /,
     )
     expect((await command.run(['diff', 'ball.ts', '1', 'failure.json'])).code).toBe(64)
   })

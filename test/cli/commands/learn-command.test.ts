@@ -120,7 +120,7 @@ describe('lightcone learn', () => {
   })
 
   it.each([
-    [['tow'], "got 'tow', which is none. Did you mean"],
+    [['tow'], "got 'tow', which does not exist. Did you mean"],
     [
       ['--course', 'elsewhere'],
       'a folder with a course.md that lists its exercises, got elsewhere',

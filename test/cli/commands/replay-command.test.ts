@@ -149,7 +149,7 @@ describe('lightcone replay with a modified plan', () => {
       /^What if: without fault#1\n\n✓ balls are counted holds then\.\npassed after /,
     )
     expect(out).toContain(
-      'After 5 shared events, another kind of event: in the old run comes "✂ crash n2 for 100 µs" at 20 ms, in the new ',
+      'After 5 shared events, a different kind of event: in the old run the next event is "✂ crash n2 for 100 µs" at 20 ms, in the new ',
     )
     expect(out).toMatch(
       /\n {6}#5 .*\nold {3}#6 +20 ms {2}✂ crash n2 for 100 µs\n(old.*\n)+new {3}#6 /,

@@ -138,7 +138,7 @@ describe('lightcone verify', () => {
     const { code, out } = await command.run(['verify', 'odd/never.ts'])
     expect(code).toBe(1)
     expect(out).toMatch(/✗ odd\/never {2}violated 'one counts to two'/)
-    expect(out).toMatch(/never so, as the last \d+ steps can be repeated for ever: nobody has/)
+    expect(out).toMatch(/never true, as the last \d+ steps can be repeated for ever: nobody has/)
     expect(out).toMatch(/ {4}and then for ever\n +\d+ {2}(timeout|deliver) n/)
     const [, token] = /npx lightcone replay (lc1_\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
@@ -352,9 +352,7 @@ describe('lightcone verify', () => {
 
   it('refuses a scenario without bounds, and mistyped bounds', async () => {
     const bare = await command.run(['verify', 'counters/without-bounds'])
-    expect(bare.err).toMatch(
-      /to say within what bounds it is to be verified, such as verify: \{ crashes: 1/,
-    )
+    expect(bare.err).toMatch(/to declare bounds for verification, such as verify: \{ crashes: 1/)
     expect(bare.code).toBe(64)
     const mistyped = await command.run(['verify', 'odd/broken.ts', '--states', 'many'])
     expect(mistyped.err).toMatch(/Expected --states to be a whole number/)

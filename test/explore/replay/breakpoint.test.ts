@@ -58,7 +58,7 @@ describe('runTo advances', () => {
       /Expected an event of the run to read 'no such thing', but none does; it has \d+ events/,
     )
     expect(() => runUpTo({ event: 1_000_000 })).toThrow(
-      /to come to event #1000000, but it has \d+ events/,
+      /to reach event #1000000, but it has \d+ events/,
     )
   })
 })

@@ -88,7 +88,7 @@ describe('the properties of the store', () => {
   it('require every key on its replicas, which fails without anti-entropy', () => {
     expect(getFirstMessage(run(everyKeyOnItsReplicas()))).toBeNull()
     expect(getFirstMessage(run(everyKeyOnItsReplicas(), { repairEvery: seconds(60) }))).toMatch(
-      /not so in the 2 s after healAt \(\d+ s\): n\d lacks the version of k that n[12] has/,
+      /not true in the 2 s after healAt \(\d+ s\): n\d lacks the version of k that n[12] has/,
     )
   })
 

@@ -166,7 +166,7 @@ describe('machine settings', () => {
     [
       'placement',
       { network: { topology: worldWide({ n1: 'sydney', n2: 'oregon' }) } },
-      "'m1' to be in one place, got sydney and oregon",
+      "'m1' to be at one site, got sydney and oregon",
     ],
     ['clocks', { clocks: { n1: {}, n2: {} } }, 'to name one of n1, n2, as they share the clock'],
     ['links', { network: { links: { 'n2>n1': {} } } }, "got 'n2>n1' within 'm1'"],

@@ -238,7 +238,7 @@ describe('a liveness property', () => {
     const [violation] = violations
     expect(violation).toMatchObject({
       property: 'everyone has had the token',
-      message: 'never so, as the last 4 steps can be repeated for ever: n3 has not',
+      message: 'never true, as the last 4 steps can be repeated for ever: n3 has not',
       replays: true,
     })
     const { steps, cycle } = violation!
@@ -264,7 +264,7 @@ describe('a liveness property', () => {
     expect(verdict).toBe('violated')
     expect(violations).toMatchObject([
       {
-        message: 'never so, as nothing more has to happen: nobody has',
+        message: 'never true, as no further step is required: nobody has',
         cycle: null,
         depth: 0,
         replays: true,

@@ -65,8 +65,8 @@ it('shows a node as down before it is added and after it is removed', () => {
   expect(
     computeBands(new Timeline(recording)).filter(({ nodes: [node] }) => node === 1),
   ).toMatchObject([
-    { kind: 'down', label: 'n2 is not there yet', from: 0, to: ms(100), nodes: [1] },
-    { kind: 'down', label: 'n2 has gone', from: ms(300), nodes: [1] },
+    { kind: 'down', label: 'n2 has not been added yet', from: 0, to: ms(100), nodes: [1] },
+    { kind: 'down', label: 'n2 was removed', from: ms(300), nodes: [1] },
   ])
 })
 

@@ -1,4 +1,4 @@
-/// The number at a place of the command line.
+/// Parses the command-line argument at the given index as a number.
 pub fn argument(place: usize) -> usize {
     std::env::args().nth(place).unwrap().parse().unwrap()
 }

@@ -69,7 +69,7 @@ function findInvalidReads(
       const element = formatItem(registry.values[aborted])
       findings.add('G1a', () => ({
         transactions: [transaction, writer],
-        explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, in which ${element} was appended by T2, which failed.`,
+        explanation: `G1a: a transaction read a write of a failed transaction.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, in which ${element} was appended by T2, which failed.`,
       }))
     }
 
@@ -82,7 +82,7 @@ function findInvalidReads(
       const writer = registry.writer(last)
       findings.add('G1b', () => ({
         transactions: [transaction, writer],
-        explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, which ends with T2's append of ${formatItem(list.at(-1))}; T2 appended more to ${name} thereafter.`,
+        explanation: `G1b: a transaction read an intermediate write of another transaction.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, which ends with T2's append of ${formatItem(list.at(-1))}; T2 appended more to ${name} thereafter.`,
       }))
     }
 
@@ -100,7 +100,7 @@ function findInvalidReads(
       reportedGarbage.add(key)
       findings.add('garbage-read', () => ({
         transactions: [transaction],
-        explanation: `garbage-read: a transaction read what nobody wrote.\nT1 is ${describe(transaction)}.\nNo transaction appended ${formatItem(list[garbage])} to ${name}.`,
+        explanation: `garbage-read: a transaction read a value that was never written.\nT1 is ${describe(transaction)}.\nNo transaction appended ${formatItem(list[garbage])} to ${name}.`,
       }))
     }
 
@@ -157,7 +157,7 @@ function findDirtyUpdates(
       aborted = null
       findings.add('dirty-update', () => ({
         transactions: [from, writer],
-        explanation: `dirty-update: a committed transaction built on what a failed one left.\nT1 is ${describeTransaction(transactions, from)}.\nT2 is ${describeTransaction(transactions, writer)}.\nT2 appended ${formatItem(registry.values[element])} to ${formatItem(transactions.keys[key])} after ${formatItem(registry.values[first])}, which T1 had appended and which should have been undone.`,
+        explanation: `dirty-update: a committed transaction built on a write of a failed transaction.\nT1 is ${describeTransaction(transactions, from)}.\nT2 is ${describeTransaction(transactions, writer)}.\nT2 appended ${formatItem(registry.values[element])} to ${formatItem(transactions.keys[key])} after ${formatItem(registry.values[first])}, which T1 had appended and which should have been undone.`,
       }))
     }
   }
@@ -182,7 +182,7 @@ function findInternalAnomalies(transactions: Transactions, findings: Findings): 
         if (read.get(k)?.has(toIdentity(value[row]))) {
           findings.add('future-read', () => ({
             transactions: [transaction],
-            explanation: `future-read: a transaction read what it wrote only later.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[k])} before it appended it.`,
+            explanation: `future-read: a transaction read one of its own later writes.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[k])} before it appended it.`,
           }))
         }
         const own = appended.get(k)
@@ -201,7 +201,7 @@ function findInternalAnomalies(transactions: Transactions, findings: Findings): 
           before === undefined ? `a list that ends with ${formatItem(own)}` : formatItem(expected)
         findings.add('internal', () => ({
           transactions: [transaction],
-          explanation: `internal: a transaction read something at odds with what it did before.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${wanted}, but it read ${formatItem(list)}.`,
+          explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${wanted}, but it read ${formatItem(list)}.`,
         }))
       }
       lastReads.set(k, list)

@@ -140,7 +140,7 @@ function createEdgeExplainer(
         return `${fromName} read ${name} as ${formatItem(read.list)} and so missed ${toName}'s append of ${appended}`
       }
     }
-    assert(false, `no dependency of data leads from operation ${from} to operation ${to}`)
+    assert(false, `no data dependency leads from operation ${from} to operation ${to}`)
   }
 }
 

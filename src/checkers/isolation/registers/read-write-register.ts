@@ -310,6 +310,6 @@ function createEdgeExplainer(
         return `${fromName} ${verb} ${name} = ${value(before)} and ${toName} wrote ${value(b.written)}, which came later: ${evidence(step, transactions.operations, formatName)}`
       }
     }
-    assert(false, `no dependency of data leads from operation ${from} to operation ${to}`)
+    assert(false, `no data dependency leads from operation ${from} to operation ${to}`)
   }
 }

@@ -54,7 +54,7 @@ export function findRegisterAnomalies(
         if (read.has(version)) {
           findings.add('future-read', () => ({
             transactions: [transaction],
-            explanation: `future-read: a transaction read what it wrote only later.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${valueText} before it wrote that.`,
+            explanation: `future-read: a transaction read one of its own later writes.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${valueText} before it wrote that.`,
           }))
         }
         state.set(k, version)
@@ -66,7 +66,7 @@ export function findRegisterAnomalies(
         isInternalReported = true
         findings.add('internal', () => ({
           transactions: [transaction],
-          explanation: `internal: a transaction read something at odds with what it did before.\nT1 is ${describe(transaction)}.\nBy its own reads and writes ${name} was ${formatItem(registry.values[expected])}, but it read ${valueText}.`,
+          explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and writes ${name} was ${formatItem(registry.values[expected])}, but it read ${valueText}.`,
         }))
       }
       if (expected === undefined) read.add(version)
@@ -77,7 +77,7 @@ export function findRegisterAnomalies(
       if (writer === NO_TRANSACTION && failed !== NO_TRANSACTION) {
         findings.add('G1a', () => ({
           transactions: [transaction, failed],
-          explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${describe(transaction)}.\nT2 is ${describe(failed)}.\nT1 read ${name} = ${valueText}, which T2 wrote, and T2 failed.`,
+          explanation: `G1a: a transaction read a write of a failed transaction.\nT1 is ${describe(transaction)}.\nT2 is ${describe(failed)}.\nT1 read ${name} = ${valueText}, which T2 wrote, and T2 failed.`,
         }))
       } else if (
         writer !== NO_TRANSACTION &&
@@ -86,7 +86,7 @@ export function findRegisterAnomalies(
       ) {
         findings.add('G1b', () => ({
           transactions: [transaction, writer],
-          explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${valueText}; T2 wrote that, but then wrote ${name} again.`,
+          explanation: `G1b: a transaction read an intermediate write of another transaction.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${valueText}; T2 wrote that, but then wrote ${name} again.`,
         }))
       } else if (
         writer === NO_TRANSACTION &&
@@ -97,7 +97,7 @@ export function findRegisterAnomalies(
         reportedGarbage.add(version)
         findings.add('garbage-read', () => ({
           transactions: [transaction],
-          explanation: `garbage-read: a transaction read what nobody wrote.\nT1 is ${describe(transaction)}.\nNo transaction wrote ${valueText} to ${name}.`,
+          explanation: `garbage-read: a transaction read a value that was never written.\nT1 is ${describe(transaction)}.\nNo transaction wrote ${valueText} to ${name}.`,
         }))
       }
     }

@@ -140,14 +140,14 @@ function cyclicVersions(
   const members = [...new Set(steps.flatMap(({ shownBy }) => shownBy))].sort((a, b) => a - b)
   const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
   const lines = [
-    `cyclic-versions: the versions of ${formatItem(transactions.keys[key])} would come before themselves.`,
+    `cyclic-versions: the versions of ${formatItem(transactions.keys[key])} are ordered in a cycle.`,
     ...members.map(
       (member) => `${names.get(member)} is ${describeTransaction(transactions, member)}.`,
     ),
     ...steps.map((step, i) => {
       const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
       const named = (transaction: number) => names.get(transaction)!
-      return `${i === steps.length - 1 ? 'But ' : ''}${versions}, for ${evidence(step, transactions.operations, named)}.`
+      return `${i === steps.length - 1 ? 'But ' : ''}${versions}, because ${evidence(step, transactions.operations, named)}.`
     }),
   ]
   return { transactions: members, explanation: lines.join('\n') }
@@ -164,15 +164,15 @@ export function evidence(
     case 'initial-state':
       return 'the earlier one is the initial value'
     case 'writes-follow-reads':
-      return `${named(first!)} read the one before it wrote the other`
+      return `${named(first!)} read the former before it wrote the latter`
     case 'sequential-keys':
-      return `process ${history[first!]!.process} accessed the one in ${named(first!)} before the other in ${named(second!)}`
+      return `process ${history[first!]!.process} accessed the former in ${named(first!)} before the latter in ${named(second!)}`
     case 'linearizable-keys':
-      return `${named(first!)}, which accessed the one, returned before ${named(second!)}, which accessed the other, was invoked`
+      return `${named(first!)}, which accessed the former, returned before ${named(second!)}, which accessed the latter, was invoked`
     case 'session':
-      return `process ${history[first!]!.process} wrote the one in ${named(first!)} before the other in ${named(second!)}`
+      return `process ${history[first!]!.process} wrote the former in ${named(first!)} before the latter in ${named(second!)}`
     case 'real-time':
-      return `${named(first!)}, which wrote the one, returned before ${named(second!)}, which wrote the other, was invoked`
+      return `${named(first!)}, which wrote the former, returned before ${named(second!)}, which wrote the latter, was invoked`
     case 'search':
       return 'the opposite order gives an anomaly at least as severe'
     default:

@@ -279,7 +279,7 @@ export class RecordingContext implements Context, SameKindCheck {
 
   private refuse(feature: string, reason: string): UsageError {
     this.refusal ??= new UsageError(
-      `Expected the handlers of '${this.spec.kind}' to do without ${feature} when they are verified, as ${reason}.`,
+      `Expected the handlers of '${this.spec.kind}' not to use ${feature} when they are verified, as ${reason}.`,
     )
     return this.refusal
   }

@@ -108,7 +108,7 @@ function listLabels(operations: readonly ShownOperation[]): string[] {
   const unsuccessful = operations.filter(({ operation }) => operation.outcome !== 'ok').length
   const total = `${operations.length} operations`
   return [
-    ...(unsuccessful === 0 ? [] : [`${total}, ${unsuccessful} without an answer`]),
+    ...(unsuccessful === 0 ? [] : [`${total}, ${unsuccessful} without a response`]),
     total,
     String(operations.length),
   ]

@@ -141,7 +141,7 @@ function listNodeFaultOptions(
     ({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to,
   )
   if (activeBands.some(({ kind }) => kind === 'down'))
-    return [inject('It starts again', { type: 'restart', node })]
+    return [inject('It restarts', { type: 'restart', node })]
   return [
     inject('It crashes', { type: 'crash', node }),
     activeBands.some(({ kind }) => kind === 'paused')

@@ -83,7 +83,7 @@ export function describeChange(change: Change, original: Plan, recording?: Recor
     case 'pin':
       return (recording && describePinChange(change.pin, recording)) ?? describePin(change.pin)
     case 'chances':
-      return `from ${formatTime(change.at)} on other chances (${change.seed})`
+      return `from ${formatTime(change.at)} on, another random seed (${change.seed})`
     case 'seed':
       return `seed ${change.seed}`
     case 'shrunk':

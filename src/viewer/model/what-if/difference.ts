@@ -40,7 +40,7 @@ function compareViolations({ recording: { violations } }: ShownRun, baseline: Sh
       `Instead of ${previous.property}, ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`,
     ]
   if (current.at === previous.at && current.message === previous.message)
-    return [`Still, and in the same way, ${violated}.`]
+    return [`As before, ${violated} in the same way.`]
   const instead = current.at === previous.at ? '' : ` instead of ${formatTime(previous.at)}`
   return [`Still ${violated}, at ${formatTime(current.at)}${instead}: ${getHeadline(current)}.`]
 }
@@ -129,5 +129,5 @@ function compareResponses({ recording: { history } }: ShownRun, baseline: ShownR
     countSuccessful(baseline.recording.history),
   ]
   if (current === previous) return []
-  return [`Clients get ${current} answers instead of ${previous}.`]
+  return [`Clients get ${current} responses instead of ${previous}.`]
 }

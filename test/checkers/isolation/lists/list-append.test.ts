@@ -208,11 +208,11 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     const result = check(concurrently('ax1 ry1', 'ax2 ay1', 'rx1,2'), 'serializable')
     expect(result.anomalies.map(({ explanation }) => explanation)).toEqual([
       [
-        'G1c: information flowed in a circle.',
+        'G1c: information flowed in a cycle.',
         'T1 is operation 0 (process p0x): append 1 to x, read y = [1].',
         'T2 is operation 1 (process p1x): append 2 to x, append 1 to y.',
-        'T1 precedes T2 (ww), for T2 appended 2 to x after T1 had appended 1.',
-        "But T2 precedes T1 (wr), for T1 read y as [1] and so saw T2's append of 1.",
+        'T1 precedes T2 (ww), because T2 appended 2 to x after T1 had appended 1.',
+        "But T2 precedes T1 (wr), because T1 read y as [1] and so saw T2's append of 1.",
       ].join('\n'),
     ])
     const [{ cycle, operations } = { cycle: [], operations: [] }] = result.anomalies
@@ -353,10 +353,10 @@ describe('dependencies of lists', () => {
       /no read shows T1's append of 1 to y, so it came after T2's append of 2, which reads do show\.$/,
     )
     expect(explanations(['p0 ax1', 'p0 rx'], 'strong-session-snapshot-isolation')[0]).toMatch(
-      /for process p0 ran T1 before T2\.\nBut T2 precedes T1 \(rw\), for T2 read x as \[\] and so missed T1's append of 1\.$/,
+      /because process p0 ran T1 before T2\.\nBut T2 precedes T1 \(rw\), because T2 read x as \[\] and so missed T1's append of 1\.$/,
     )
     expect(explanations(['ax1', 'rx'], 'strict-serializable')[0]).toMatch(
-      /for T1 returned before T2 was invoked\./,
+      /because T1 returned before T2 was invoked\./,
     )
   })
 

@@ -216,21 +216,21 @@ describe('dependencies of registers', () => {
       explain(['p0 wx1', 'p0 wx2', 'p0 rx=1'], { sequentialKeys: true, level: 'serializable' }),
     ).toEqual([
       [
-        'cyclic-versions: the versions of x would come before themselves.',
+        'cyclic-versions: the versions of x are ordered in a cycle.',
         'T1 is operation 0 (process p0): x := 1.',
         'T2 is operation 1 (process p0): x := 2.',
         'T3 is operation 2 (process p0): read x = 1.',
-        '1 came before 2, for process p0 accessed the one in T1 before the other in T2.',
-        'But 2 came before 1, for process p0 accessed the one in T2 before the other in T3.',
+        '1 came before 2, because process p0 accessed the former in T1 before the latter in T2.',
+        'But 2 came before 1, because process p0 accessed the former in T2 before the latter in T3.',
       ].join('\n'),
     ])
     const [skew] = explain(['wy1', 'ry=1 wx1 wy2', 'rx=1 ry=1'], {
       writesFollowReads: true,
       level: 'serializable',
     })
-    expect(skew).toMatch(/for T2 read x = 1, which T1 wrote\./)
+    expect(skew).toMatch(/because T2 read x = 1, which T1 wrote\./)
     expect(skew).toMatch(
-      /for T2 read y = 1 and T1 wrote 2, which came later: T1 read the one before it wrote the other\.$/,
+      /because T2 read y = 1 and T1 wrote 2, which came later: T1 read the former before it wrote the latter\.$/,
     )
     const [initial] = explain(['wx1 wy1', 'rx=1 ry=_'], { level: 'serializable' })
     expect(initial).toMatch(
@@ -241,7 +241,7 @@ describe('dependencies of registers', () => {
       linearizableKeys: true,
     })
     expect(stale).toMatch(
-      /But 2 came before 1, for T2, which accessed the one, returned before T3, which accessed the other, was invoked\.$/,
+      /But 2 came before 1, because T2, which accessed the former, returned before T3, which accessed the latter, was invoked\.$/,
     )
   })
 

@@ -70,7 +70,7 @@ describe('an anomaly that every version order has', () => {
     expect(verdict).toBe('invalid')
     expect(anomalies[0]!.name).toBe('G-single-realtime')
     expect(anomalies[0]!.explanation).toMatch(
-      /read x = 1 and T1 wrote 2, which came later: operation 0, which wrote the one, returned before T1/,
+      /read x = 1 and T1 wrote 2, which came later: operation 0, which wrote the former, returned before T1/,
     )
   })
 })

@@ -28,7 +28,7 @@ it('an event has options for its fault, message and node', () => {
   )
   expect(labels({ type: 'event', entry: crash })).toEqual({
     'crash n2 for 150 ms': ['It does not happen'],
-    n2: ['It starts again'],
+    n2: ['It restarts'],
   })
   const flight = flights.find(
     ({ status, from, to }) => status === 'delivered' && from === 0 && to === 2,

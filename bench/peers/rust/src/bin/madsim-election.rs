@@ -1,4 +1,4 @@
-//! Raft's election and heartbeats among five servers, as in `lightcone/election.mjs`: `<seeds> <events a seed>`.
+//! Raft's election and heartbeats among five servers, as in `lightcone/election.mjs`: `<seeds> <events per seed>`.
 //! Prints how many events were handled.
 use madsim::rand::{thread_rng, Rng};
 use madsim::time::{self, Instant};

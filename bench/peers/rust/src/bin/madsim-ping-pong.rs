@@ -12,7 +12,7 @@ fn main() {
             let node = runtime.create_node().ip(address(index).ip()).build();
             node.spawn(async move {
                 let socket = Endpoint::bind(address(index)).await.unwrap();
-                // Until the other one listens.
+                // Wait until the peer is listening.
                 time::sleep(Duration::from_secs(1)).await;
                 let mut hits = 0;
                 for turn in index..index + 2 * rounds {

@@ -2,7 +2,7 @@
 use peers::argument;
 use stateright::{Checker, Model, Property};
 
-/// Sets of resource managers, by bits. Who is in none of the first three is working.
+/// Bit sets of resource managers. A manager in none of the first three sets is working.
 #[derive(Clone, Copy, Debug, Default, Hash, PartialEq)]
 struct State {
     sent: u16,
