@@ -1,6 +1,36 @@
-/** Formats a lightcone command line that can be pasted into a shell. */
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+/**
+ * Formats a lightcone command line that can be pasted into a shell. It uses npx only if npx finds
+ * lightcone on this machine: otherwise npx would install an unrelated package of that name.
+ */
 export function formatCommand(...words: readonly string[]): string {
-  return ['npx lightcone', ...words.map((word) => quoteShellArgument(word))].join(' ')
+  const main = fileURLToPath(new URL('../cli/main.js', import.meta.url))
+  const launcher = isFoundByNpx() ? ['npx', 'lightcone'] : ['node', main]
+  return [...launcher, ...words].map((word) => quoteShellArgument(word)).join(' ')
+}
+
+/** npx looks in the nearest package.json, in every node_modules above, and in the global prefix. */
+function isFoundByNpx(): boolean {
+  const prefix = process.env.npm_config_prefix
+  const globalCommand = process.platform === 'win32' ? 'lightcone' : 'bin/lightcone'
+  if (prefix !== undefined && existsSync(join(prefix, globalCommand))) return true
+  let manifest: string | undefined
+  for (let folder = process.cwd(); ; folder = dirname(folder)) {
+    if (existsSync(join(folder, 'node_modules/.bin/lightcone'))) return true
+    if (existsSync(join(folder, 'package.json'))) manifest ??= join(folder, 'package.json')
+    if (folder === dirname(folder)) return manifest !== undefined && declaresCommand(manifest)
+  }
+}
+
+function declaresCommand(manifest: string): boolean {
+  try {
+    return JSON.parse(readFileSync(manifest, 'utf8')).bin?.lightcone !== undefined
+  } catch {
+    return false
+  }
 }
 
 /** Needs no quotes in any shell. PowerShell gives a meaning to a comma and to a leading `@`. */

@@ -39,6 +39,8 @@ export class BuiltCommand {
   readonly folder = mkdtempSync(join(tmpdir(), 'lightcone-cli-'))
   /** The file that Node runs. */
   readonly main = join(builtPackage(), 'dist/cli/main.js')
+  /** With this, lightcone counts as installed globally and prints `npx lightcone` commands. */
+  private readonly installation = { npm_config_prefix: join(this.main, '../../..') }
 
   write(path: string, text: string): void {
     const file = join(this.folder, path)
@@ -73,7 +75,10 @@ export class BuiltCommand {
     ].some((option) => option !== undefined)
     if (needsOwnProcess) return this.runInNewProcess(args, options)
     sharedProcess ??= new ReusableProcess(this.main)
-    return sharedProcess.run(this.folder, args, options)
+    return sharedProcess.run(this.folder, args, {
+      ...options,
+      env: { ...this.installation, ...options.env },
+    })
   }
 
   /** Runs the command in a new process, as users do. */
@@ -100,6 +105,7 @@ export class BuiltCommand {
       cwd: join(this.folder, from),
       env: {
         ...process.env,
+        ...this.installation,
         ...env,
         ...(coverage !== undefined && { NODE_V8_COVERAGE: coverage }),
       },

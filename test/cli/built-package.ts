@@ -19,6 +19,7 @@ const configFiles = [
   'package-lock.json',
   'tsconfig.json',
   'config/library.config.ts',
+  'config/prune-declarations.ts',
   'config/viewer.config.ts',
   'config/view-scripts.ts',
   'config/typescript-copy.ts',
@@ -81,6 +82,9 @@ function build(folder: string): void {
   cpSync('package.json', join(folder, 'package.json'))
   for (const name of ['course', 'examples', 'scenarios', 'templates'])
     symlinkSync(resolve(name), join(folder, name), 'junction')
+  // The folder doubles as npm's global prefix, so that the command counts as installed.
+  mkdirSync(join(folder, 'bin'))
+  for (const path of ['bin/lightcone', 'lightcone']) writeFileSync(join(folder, path), '')
   const run = (tool: string, ...args: string[]) =>
     execFileSync(process.execPath, [resolve('node_modules', tool), ...args], {
       stdio: 'pipe',

@@ -5,6 +5,7 @@ import Module from 'node:module'
 import { join, relative } from 'node:path'
 import { projectFolder, scenarioFolder } from '../../corpus/project.ts'
 import { formatCommand, quoteShellArgument } from '../../corpus/shell-command.ts'
+import { version } from '../../corpus/version.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { findUserFile } from '../../runner/loader/scenario-files.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
@@ -21,9 +22,14 @@ const templates = resolvePackagePath('templates')
 export async function newCommand(name: string): Promise<ExitCode> {
   requireName(name)
   const project = projectFolder()
-  const protocol = join(scenarioFolder(), `${name}.ts`)
-  const test = join(scenarioFolder(), `${name}.test.ts`)
-  const existing = findUserFile(name) ?? (existsSync(test) ? test : undefined)
+  // The templates are ES modules. TypeScript accepts an import of the compiled name under every
+  // tsconfig.json, and one of the source name only with `allowImportingTsExtensions`.
+  const [extension, compiledExtension] = isCommonJs(project) ? ['mts', 'mjs'] : ['ts', 'js']
+  const protocol = join(scenarioFolder(), `${name}.${extension}`)
+  const test = join(scenarioFolder(), `${name}.test.${extension}`)
+  const existing =
+    findUserFile(name) ??
+    [test, join(scenarioFolder(), `${name}.test.ts`)].find((path) => existsSync(path))
   if (existing !== undefined)
     throw new UsageError(
       `Expected a name that is free, but there is ${relative(process.cwd(), existing)}, which is left as it is. Choose another name.`,
@@ -32,15 +38,12 @@ export async function newCommand(name: string): Promise<ExitCode> {
     if (!existsSync(scenarioFolder())) mkdirSync(scenarioFolder())
     writeFileSync(protocol, readFileSync(join(templates, 'lock.ts')), { flag: 'wx' })
     const text = readFileSync(join(templates, 'lock.test.ts'), 'utf8')
-    writeFileSync(test, text.replace('./lock.ts', `./${name}.ts`), { flag: 'wx' })
+    writeFileSync(test, text.replace('./lock.ts', `./${name}.${compiledExtension}`), { flag: 'wx' })
   } catch (error) {
     throw new UsageError(
       `Expected to write into the folder of the project, but that failed: ${(error as Error).message}. Go to a folder of your own.`,
     )
   }
-  const missing = ['lightcone', 'vitest'].filter(
-    (packageName) => !isInstalled(packageName, project),
-  )
   const cwd = process.cwd()
   console.log(
     [
@@ -53,7 +56,7 @@ export async function newCommand(name: string): Promise<ExitCode> {
       '',
       'To test it; it passes once you apply the fix in its comment:',
       ...(cwd === project ? [] : [`  cd ${quoteShellArgument(relative(cwd, project))}`]),
-      ...(missing.length === 0 ? [] : [`  npm install --save-dev ${missing.join(' ')}`]),
+      ...formatInstallCommands(project).map((command) => `  ${command}`),
       `  npx vitest run ${quoteShellArgument(relative(project, test))}`,
     ].join('\n'),
   )
@@ -70,6 +73,29 @@ function requireName(name: string): void {
   throw new UsageError(
     `Expected a name of letters, digits and hyphens that begins with a letter, got '${name}'. For example:\n  ${formatCommand('new', suggestion || 'lock')}`,
   )
+}
+
+/** Whether TypeScript takes the project's `.ts` files for CommonJS, as after `npm init -y`. */
+function isCommonJs(project: string): boolean {
+  try {
+    return JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')).type !== 'module'
+  } catch {
+    return false
+  }
+}
+
+/**
+ * Returns the commands that install what the test needs. lightcone is packed from the running copy,
+ * because the package of that name in the registry is unrelated.
+ */
+function formatInstallCommands(project: string): string[] {
+  const vitest = isInstalled('vitest', project) ? [] : ['vitest']
+  if (isInstalled('lightcone', project))
+    return vitest.map((name) => `npm install --save-dev ${name}`)
+  return [
+    `npm pack --ignore-scripts --silent ${quoteShellArgument(resolvePackagePath('.'))}`,
+    ['npm install --save-dev', `./lightcone-${version}.tgz`, ...vitest].join(' '),
+  ]
 }
 
 /** Whether a project can import a package. */

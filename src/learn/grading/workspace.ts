@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { writeFileAtomically } from '../../corpus/atomic-write.ts'
-import { version } from '../../corpus/version.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { progressFormat as format, type Progress } from '../exercises/progress.ts'
 import type { ExerciseFolder } from './course-folder.ts'
 
@@ -124,13 +124,16 @@ function readProgress(folder: string): Progress {
   if (parsed?.format === format && Array.isArray(parsed.done))
     return { format, done: parsed.done, hints: parsed.hints ?? {} }
   throw new UsageError(
-    `Expected ${path} to be of the format '${format}', got '${parsed?.format}'. A newer lightcone may have written it: npm install lightcone@latest.`,
+    `Expected ${path} to be of the format '${format}', got '${parsed?.format}'. A newer lightcone may have written it; use that version.`,
   )
 }
 
-/** Lets `npm install` provide the types for the student's editor. */
+/**
+ * Lets `npm install` provide the types for the student's editor. It links to the running copy of
+ * lightcone, because a version range would install an unrelated package from the registry.
+ */
 function packageJson(): string {
-  const devDependencies = { lightcone: `^${version}`, typescript: '>=5.8' }
+  const devDependencies = { lightcone: `file:${resolvePackagePath('.')}`, typescript: '>=5.8' }
   return `${JSON.stringify({ private: true, type: 'module', devDependencies }, null, 2)}\n`
 }
 

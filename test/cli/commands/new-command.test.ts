@@ -33,12 +33,22 @@ describe('lightcone new', () => {
     project.write('node_modules/vitest/package.json', '{}')
     project.write('src/main.ts', '')
     const { out } = await project.run(['new', 'lease'], { from: 'src' })
-    expect(project.read('scenarios/lease.test.ts').toString()).toContain(
-      "import lock from './lease.ts'\n",
+    expect(project.read('scenarios/lease.test.mts').toString()).toContain(
+      "import lock from './lease.mjs'\n",
     )
     expect(out).toMatch(
-      / {2}cd \.\.\n {2}npm install --save-dev lightcone\n {2}npx vitest run scenarios\/lease\.test\.ts\n$/,
+      / {2}cd \.\.\n {2}npm pack .*\n {2}npm install --save-dev \.\/lightcone-[\d.]+\.tgz\n {2}npx vitest run scenarios\/lease\.test\.mts\n$/,
     )
+  })
+
+  it('prints npx only where npx would not install a package from the registry', async () => {
+    const create = async (name: string) =>
+      (await project.run(['new', name], { env: { npm_config_prefix: project.folder } })).out
+    const elsewhere = await create('first')
+    expect(elsewhere).not.toContain('npx lightcone')
+    expect(elsewhere).toMatch(/ {2}node .*dist\/cli\/main\.js"? run first\n/)
+    project.write('node_modules/.bin/lightcone', '')
+    expect(await create('second')).toContain('npx lightcone run second')
   })
 
   it('reports an unwritable folder', async () => {
