@@ -1,11 +1,7 @@
 #!/usr/bin/env node
 import Module from 'node:module'
-import { version } from '../corpus/version.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { addRunCommands } from './declarations/campaign-commands.ts'
-import { addDebugCommands } from './declarations/debugging-commands.ts'
-import { addLearningCommands } from './declarations/learning-commands.ts'
-import { addInspectionCommands } from './declarations/record-commands.ts'
+import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
 
 // Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
@@ -20,19 +16,7 @@ const { Command, CommanderError } = Module.createRequire(import.meta.url)(
   'commander',
 ) as typeof import('commander')
 
-const program = new Command('lightcone')
-  .description(
-    'Simulates distributed systems: virtual time, injected faults, seeds that replay to the byte.',
-  )
-  .version(version)
-  .exitOverride()
-  .showSuggestionAfterError()
-  .addHelpText('after', '\nGet started: npx lightcone demo')
-
-addLearningCommands(program)
-addRunCommands(program)
-addDebugCommands(program)
-addInspectionCommands(program)
+const program = declareProgram(new Command())
 
 // A closed pipe (`| head`) is not an error and does not change the result.
 for (const stream of [process.stdout, process.stderr])
