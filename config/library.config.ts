@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { defineConfig, normalizePath, type Rolldown } from 'vite'
+import { pruneDeclarations } from './prune-declarations.ts'
 import { typeScriptCopy } from './typescript-copy.ts'
 
 /**
@@ -69,7 +70,7 @@ function chunkOf(path: string, graph: Rolldown.ChunkingContext): string | null {
 // A few modules instead of hundreds: a command and each of its threads spend most of a short run on
 // finding, reading and linking them.
 export default defineConfig({
-  plugins: [typeScriptCopy],
+  plugins: [typeScriptCopy, pruneDeclarations],
   build: {
     ssr: true,
     outDir: 'dist',
@@ -77,6 +78,7 @@ export default defineConfig({
     copyPublicDir: false,
     target: 'node20',
     minify: false,
+    // `mutate` reads the maps to locate mutants. They embed the sources, which are not shipped.
     sourcemap: true,
     rolldownOptions: {
       input: Object.fromEntries(entries.map((entry) => [entry, `src/${entry}.ts`])),
@@ -85,7 +87,6 @@ export default defineConfig({
         // One folder deep, like src/runner/package-paths.ts and src/corpus/version.ts, which
         // resolve paths from their own URL.
         chunkFileNames: 'shared/[name]-[hash].js',
-        sourcemapExcludeSources: true,
         // Node keeps a file two bytes a character, and takes twice as long to read it, for one
         // letter beyond Latin-1.
         charset: 'ascii',

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, join, posix, resolve } from 'node:path'
 import { inc, minVersion, satisfies, subset } from 'semver'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { builtPackage } from '../cli/built-package.ts'
@@ -34,13 +34,23 @@ beforeAll(() => {
     'package.json',
     'LICENSE',
     'README.md',
+    'CHANGELOG.md',
+    'CONTRIBUTING.md',
+    'bench/README.md',
     'course',
+    'docs',
+    'src/prepare.mjs',
     'examples/maelstrom',
     'examples/store',
     'scenarios',
     'templates',
   ])
     cpSync(file, join(installed, file), { recursive: true })
+  mkdirSync(join(consumer.folder, 'node_modules/.bin'))
+  symlinkSync(
+    join(installed, manifest.bin.lightcone),
+    join(consumer.folder, 'node_modules/.bin/lightcone'),
+  )
   const dependencies = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies })
   for (const name of [...dependencies, '@types/node']) {
     const link = join(consumer.folder, 'node_modules', name)
@@ -86,21 +96,74 @@ describe('the package', () => {
     )
   })
 
-  it('holds nothing but its build, its course, examples, scenarios and templates, its manifest, its licence and its README', () => {
-    const [{ files }] = JSON.parse(
-      consumer.run('npm', 'pack', '--dry-run', '--json', '--ignore-scripts', installed),
-    )
-    const tops = files.map(({ path }: { path: string }) => path.replace(/\/.*/, '/'))
-    expect([...new Set(tops)].sort()).toEqual([
-      'LICENSE',
-      'README.md',
-      'course/',
-      'dist/',
-      'examples/',
-      'package.json',
-      'scenarios/',
-      'templates/',
-    ])
+  describe('as packed', () => {
+    let files: string[]
+    const read = (path: string) => readFileSync(join(installed, path), 'utf8')
+
+    beforeAll(() => {
+      const [packed] = JSON.parse(
+        consumer.run('npm', 'pack', '--dry-run', '--json', '--ignore-scripts', installed),
+      )
+      files = packed.files.map(({ path }: { path: string }) => path)
+    })
+
+    it('holds only its build, manual, course, examples, scenarios and templates', () => {
+      expect([...new Set(files.map((path) => path.replace(/\/.*/, '/')))].sort()).toEqual([
+        'CHANGELOG.md',
+        'CONTRIBUTING.md',
+        'LICENSE',
+        'README.md',
+        'bench/',
+        'course/',
+        'dist/',
+        'docs/',
+        'examples/',
+        'package.json',
+        'scenarios/',
+        'src/',
+        'templates/',
+      ])
+      expect(files.filter((path) => path.startsWith('docs/reference/'))).toEqual([])
+    })
+
+    it('has the targets of the links in its README and manual', () => {
+      const isPacked = (target: string) =>
+        files.some((path) => path === target || path.startsWith(`${target}/`))
+      const pages = files.filter((path) => /^(docs\/.*|[A-Z]+)\.md$/.test(path))
+      const targets = pages.flatMap((page) =>
+        [
+          ...read(page)
+            .replace(/^(`{3,})[\s\S]*?^\1$|`[^`\n]*`/gm, '')
+            .matchAll(/\]\((?!https?:)([^)#\s]+)/g),
+        ].map(([, link]) => posix.join(posix.dirname(page), link!)),
+      )
+      expect(targets.length).toBeGreaterThan(100)
+      expect(targets.filter((target) => !isPacked(target))).toEqual([])
+    })
+
+    it('has source maps that contain their sources', () => {
+      const maps = files.filter((path) => path.endsWith('.map'))
+      expect(maps).not.toEqual([])
+      const incomplete = maps.filter((path) => {
+        const { sources, sourcesContent = [] } = JSON.parse(read(path))
+        return sourcesContent.filter((text: unknown) => text !== null).length !== sources.length
+      })
+      expect(incomplete).toEqual([])
+    })
+
+    it('has exactly the declaration files that its entry points need', () => {
+      const declarations = files.filter((path) => /^dist\/.*\.d\.ts$/.test(path))
+      const named = entries.map(([, file]) => posix.normalize(file.replace(/\.js$/, '.d.ts')))
+      const roots = declarations.filter(
+        (path) => named.includes(path) || posix.dirname(path) === 'dist/entries',
+      )
+      const tsc = resolve('node_modules/typescript/bin/tsc')
+      const options = ['--ignoreConfig', '--listFilesOnly', '--module', 'nodenext']
+      const needed = consumer
+        .run('node', tsc, ...options, ...roots.map((path) => join(installed, path)))
+        .match(/(?<=\/node_modules\/lightcone\/)dist\/.*\.d\.ts/g)
+      expect(needed?.sort()).toEqual(declarations.sort())
+    })
   })
 
   it('has relative imports that end in .js and lead to a file', () => {

@@ -8,7 +8,10 @@ import type { SavedLevels } from '../../verify/shards/level-coordinator.ts'
 import { mapArrays, type PartWithArrays } from '../../verify/shards/search-snapshot.ts'
 import type { SearchState } from './parallel-search.ts'
 
-/** Identifies a search. A checkpoint can be resumed only if all of these fields match. */
+/**
+ * Identifies a search. A checkpoint can be resumed only if all of these fields match, except that
+ * compatible versions may differ.
+ */
 export interface SearchIdentity {
   /** The version of lightcone. */
   readonly engine: string
@@ -45,6 +48,8 @@ interface SerializedValues {
 
 const format = 'lightcone checkpoint'
 const layoutVersion = 2
+/** The versions of lightcone that can resume each other's checkpoints. */
+const COMPATIBLE_VERSIONS = ['0.1.0', '0.2.0']
 const DIGEST_BYTES = 32
 const MAX_HEADER_BYTES = 1 << 20
 
@@ -109,8 +114,9 @@ export function requireSameSearch(
     engine: 'the version of lightcone',
     source: 'the code of the scenario and what it imports, its bounds included,',
   } as const
+  const isCompatible = [saved, current].every(({ engine }) => COMPATIBLE_VERSIONS.includes(engine))
   for (const name of ['scenario', 'seed', 'reductions', 'engine', 'source'] as const)
-    if (saved[name] !== current[name])
+    if (saved[name] !== current[name] && !(name === 'engine' && isCompatible))
       throw new UsageError(
         `Expected the checkpoint '${path}' to be of this search, but ${names[name]} differs: ${name === 'source' ? `its digest was ${saved.source.slice(0, 12)}, and is ${current.source.slice(0, 12)}` : `'${saved[name]}', not '${current[name]}'`}. Only --depth, --states, --memory and --time may change; start again without --resume.`,
       )
