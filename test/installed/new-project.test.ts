@@ -60,7 +60,10 @@ it('the printed commands install the running copy in a project that lacks it', (
 })
 
 it('the course folder depends on the running copy, not on the registry', () => {
-  project.run('node', main, 'learn', '--folder', 'answers')
+  // The first exercise is not solved yet.
+  expect(() => project.run('node', main, 'learn', '--folder', 'answers')).toThrow(
+    expect.objectContaining({ status: 1 }),
+  )
   const answers = join(project.folder, 'answers')
   const { devDependencies } = JSON.parse(readFileSync(join(answers, 'package.json'), 'utf8'))
   expect(devDependencies.lightcone).toMatch(/^file:/)

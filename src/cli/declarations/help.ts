@@ -1,6 +1,6 @@
 // The layout of `--help`: commands and options grouped by task, and examples. The reference in
 // docs/command-line.md is generated from the same declarations.
-import type { Command, Help } from 'commander'
+import type { Command, Help, Option } from 'commander'
 
 const MAX_WIDTH = 80
 /** Commander does not wrap descriptions that have fewer columns than this. */
@@ -63,7 +63,7 @@ const examples: Readonly<Record<string, readonly string[]>> = {
   mutate: ['mutate scenarios/lock.ts', 'mutate scenarios/lock.ts --sample 20'],
   'check-history': [
     'check-history history.edn --model cas-register',
-    'check-history txns.edn --model list-append --consistency serializable',
+    'check-history txns.edn --model list-append --budget 2m',
   ],
   explain: ['explain lock --seed 1', 'explain lock --seed 1 --full --report failure.html'],
   replay: [
@@ -90,14 +90,14 @@ export function arrangeHelp(command: Command): void {
   const path = getCommandPath(command)
   const help = command.createHelp()
   const groups = path === '' ? commandGroups : optionGroups[path]
-  if (groups !== undefined) {
-    if (path === '')
-      for (const child of command.commands)
-        child.helpGroup(`${findGroup(groups, child.name()) ?? 'Other commands'}:`)
-    else
-      for (const option of help.visibleOptions(command))
-        option.helpGroup(`${findGroup(groups, option.long) ?? 'Other options'}:`)
-  }
+  if (path === '')
+    for (const child of command.commands)
+      child.helpGroup(`${findGroup(commandGroups, child.name()) ?? 'Other commands'}:`)
+  // Computed when the help is shown, because all commands share one `--help` option object.
+  const getOptionHeading = (item: Command | Option) =>
+    'flags' in item && path in optionGroups
+      ? `${findGroup(optionGroups[path]!, item.long) ?? 'Other options'}:`
+      : undefined
   command.configureHelp({
     minWidthToWrap: MIN_DESCRIPTION_WIDTH,
     // A repeatable option starts as an empty list, which is not worth showing.
@@ -107,7 +107,8 @@ export function arrangeHelp(command: Command): void {
       sortByGroups(help.visibleCommands(parent), groups, (c) => c.name()),
     visibleOptions: (owner) => sortByGroups(help.visibleOptions(owner), groups, ({ long }) => long),
     // Headings follow the order of the visible items, not that of their declarations.
-    groupItems: (_declared, visible, getGroup) => help.groupItems(visible, visible, getGroup),
+    groupItems: (_declared, visible, getGroup) =>
+      help.groupItems(visible, visible, (item) => getOptionHeading(item) ?? getGroup(item)),
     formatHelp(this: Help, owner, helper) {
       this.helpWidth = Math.min(this.helpWidth ?? MAX_WIDTH, MAX_WIDTH)
       const text = help.formatHelp.call(this, owner, helper)
