@@ -25,6 +25,7 @@ import { formatReductions, parseReductions } from '../options/reductions.ts'
 import { loadScenarios } from '../options/scenario-arguments.ts'
 import { console } from '../output/console.ts'
 import { ProgressLine } from '../output/progress-line.ts'
+import { formatStatusCounts } from '../output/verdict-table.ts'
 import { formatProgress, formatVerification, verificationToJson } from '../output/verify-report.ts'
 import { stepThrough } from './step-command.ts'
 
@@ -124,6 +125,10 @@ export async function verifyCommand(
     else console.log(formatVerification(file, scenario, result).join('\n'))
     if (options.checkpoint !== undefined) printResumeHint(options.checkpoint, result)
   }
+  if (!options.json && scenarios.length > 1) {
+    const statuses = verdicts.map(({ verdict }) => STATUS_BY_VERDICT[verdict])
+    console.log(`\n${formatStatusCounts(statuses, scenarios.length)}`)
+  }
   const isComplete =
     verdicts.length === scenarios.length &&
     verdicts.every(({ exhausted }) => exhausted !== 'stopped')
@@ -136,6 +141,13 @@ export async function verifyCommand(
   const isUndecided = !isComplete || verdicts.some(({ verdict }) => verdict === 'undecided')
   return isUndecided ? exitCodes.undecided : exitCodes.ok
 }
+
+const STATUS_BY_VERDICT = {
+  verified: 'passed',
+  shown: 'passed',
+  violated: 'failed',
+  undecided: 'undecided',
+} as const
 
 async function loadStepScenario(args: readonly string[]): Promise<Scenario> {
   const [name, ...others] = args

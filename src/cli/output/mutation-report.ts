@@ -4,6 +4,7 @@ import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
 import type { MutantResult } from '../../runner/mutation/trial.ts'
 import { colorize } from './colors.ts'
+import { pluralize } from './number-format.ts'
 
 export interface TestedMutant {
   /** Such as `lock.ts:12`. */
@@ -67,7 +68,7 @@ export function formatMutationReport(tested: readonly TestedMutant[]): string[] 
       tested.filter(({ result }) => result.type === 'lived' && !result.differed),
     ),
     ...formatUncovered(tested.filter(({ result }) => result.type === 'never ran')),
-    `${killed} of ${mutants} mutants were killed${percent}; ${lived} survived with a changed trace, ${unchanged} made no difference, ${neverRan} never ran`,
+    `${killed} of ${pluralize(mutants, 'mutant')} killed${percent}; ${lived} survived with a changed trace, ${unchanged} with no change; ${neverRan} had no coverage`,
   ]
 }
 
@@ -88,7 +89,7 @@ function formatSection(title: string, tested: readonly TestedMutant[]): string[]
   const width = Math.max(...tested.map(({ location }) => location.length))
   const lines = tested.map(
     ({ location, original, changed }) =>
-      `  ${location.padEnd(width)}  ${formatSnippet(original)}  ${colorize('yellow', '→')}  ${changed === null ? 'left out' : formatSnippet(changed)}`,
+      `  ${location.padEnd(width)}  ${formatSnippet(original)}  ${colorize('yellow', '→')}  ${changed === null ? '(removed)' : formatSnippet(changed)}`,
   )
   return [colorize('bold', title), ...lines, '']
 }

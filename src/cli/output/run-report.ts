@@ -6,7 +6,6 @@ import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import type { TestResult } from '../reporters/test-result.ts'
-import { colorize } from './colors.ts'
 import { formatMetricsReport, formatStatisticalProblems } from './metrics-report.ts'
 import { formatCount, pluralize } from './number-format.ts'
 import { formatSavedReport } from './saved-failures-report.ts'
@@ -15,12 +14,12 @@ import {
   formatCoverageReport,
   formatIgnoredReport,
   formatResult,
+  formatStatusCounts,
   formatStrictReport,
   formatVacuityReport,
   formatVerdictTable,
   getReportedStatus,
   groupRows,
-  STATUS_COLORS,
   type TableOptions,
 } from './verdict-table.ts'
 
@@ -54,12 +53,6 @@ export function formatRunDetails(report: RunReport): string {
 export function formatRunTotals(report: RunReport): string {
   const { scenarios, outcomes, saved, verbose } = report
   const statuses = outcomes.map((outcome) => getReportedStatus(outcome, report))
-  const counts = (['failed', 'undecided', 'passed'] as const).flatMap((status) => {
-    const count = statuses.filter((other) => other === status).length
-    return count === 0 ? [] : [colorize(STATUS_COLORS[status], `${count} ${status}`)]
-  })
-  if (outcomes.length < scenarios.length)
-    counts.push(`${scenarios.length - outcomes.length} not run`)
   const sum = (count: (batch: ScenarioOutcome['batch']) => number) =>
     outcomes.reduce((total, { batch }) => total + count(batch), 0)
   const guidedRuns = sum(({ games }) => games)
@@ -80,7 +73,7 @@ export function formatRunTotals(report: RunReport): string {
     count === 0 ? [] : [pluralize(count, noun)],
   )
   return [
-    `Scenarios: ${counts.join(' | ')} (${scenarios.length})`,
+    formatStatusCounts(statuses, scenarios.length),
     `     Runs: ${runs.join(', ')} (${pluralize(events, 'event')})`,
     ...(hidden.length > 0 ? [`   Hidden: ${hidden.join(', ')} (show with --verbose)`] : []),
   ].join('\n')

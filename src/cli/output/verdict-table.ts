@@ -22,8 +22,18 @@ export interface TableOptions {
 
 export type Status = 'passed' | 'failed' | 'undecided'
 
-export const STATUS_COLORS = { passed: 'green', failed: 'red', undecided: 'yellow' } as const
+const STATUS_COLORS = { passed: 'green', failed: 'red', undecided: 'yellow' } as const
 const STATUS_ICONS = { passed: '✓', failed: '✗', undecided: '?' }
+
+/** Counts scenarios by status. Those of the `total` that have no status were not run. */
+export function formatStatusCounts(statuses: readonly Status[], total: number): string {
+  const counts = (['failed', 'undecided', 'passed'] as const).flatMap((status) => {
+    const count = statuses.filter((other) => other === status).length
+    return count === 0 ? [] : [colorize(STATUS_COLORS[status], `${count} ${status}`)]
+  })
+  if (statuses.length < total) counts.push(`${total - statuses.length} not run`)
+  return `Scenarios: ${counts.join(' | ')} (${total})`
+}
 
 /** Formats one line for each row of {@link groupRows}. */
 export function formatVerdictTable(

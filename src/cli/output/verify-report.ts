@@ -61,8 +61,10 @@ export function formatVerification(
   for (const violation of violations) {
     const isExplained = explanation?.violation.property === violation.property
     const isExpected = expected.has(violation.property)
+    const isShownBelow =
+      isExplained && !isExpected && explanation.violation.message === violation.message
     lines.push(
-      `  '${violation.property}' is violated after ${pluralize(violation.depth, 'step')}${formatMessageSuffix(violation)}`,
+      `  '${violation.property}' is violated after ${pluralize(violation.depth, 'step')}${isShownBelow ? '' : formatMessageSuffix(violation)}`,
     )
     if (!isExpected && !isExplained) lines.push(...formatCounterexample(violation))
     if (!violation.replays && violation.property !== deadlock)

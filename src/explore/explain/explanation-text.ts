@@ -81,7 +81,7 @@ function describeShrinking({
   const details = [
     ...(instead === null
       ? []
-      : [`of ${formatRunName(instead.replace(/^seed /, ''))}, which shrinks further`]),
+      : [`from ${formatRunName(instead.replace(/^seed /, ''))}, which shrinks further`]),
     ...(from === to ? [] : [`shrunk from ${from} to ${to}`]),
     `${trials} ${trials === 1 ? 'plan' : 'plans'} tried`,
   ]

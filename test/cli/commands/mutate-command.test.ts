@@ -80,10 +80,10 @@ describe('lightcone mutate', () => {
     const { code, out } = await command.run(['mutate', 'counting/two-count.ts', ...quick])
     expect(out).toMatchInlineSnapshot(`
       "Survived (the trace changed, but no property failed):
-        counting/counter.ts:6   ctx.after(ms(10), 'tell')  →  left out
-        counting/counter.ts:9   state.value = next(state.value)  →  left out
+        counting/counter.ts:6   ctx.after(ms(10), 'tell')  →  (removed)
+        counting/counter.ts:9   state.value = next(state.value)  →  (removed)
         counting/counter.ts:14  state.value < 5  →  false
-        counting/counter.ts:14  ctx.broadcast({ type: 'tell' })  →  left out
+        counting/counter.ts:14  ctx.broadcast({ type: 'tell' })  →  (removed)
         counting/counter.ts:20  sum <= value  →  false
         counting/counter.ts:20  sum <= value  →  sum < value
 
@@ -94,7 +94,7 @@ describe('lightcone mutate', () => {
       No coverage:
         counting/counter.ts:5
 
-      1 of 10 mutants were killed (10%); 6 survived with a changed trace, 2 made no difference, 1 never ran
+      1 of 10 mutants killed (10%); 6 survived with a changed trace, 2 with no change; 1 had no coverage
       "
     `)
     expect(code).toBe(0)
@@ -135,7 +135,7 @@ describe('lightcone mutate', () => {
   it('also runs the adversary if the scenario has random faults', { tags: 'long' }, async () => {
     command.write('counting/under-chaos.ts', counting(100, 'chaos()'))
     const { code, out } = await command.run(['mutate', 'counting/under-chaos.ts', ...quick])
-    expect(out).toMatch(/of 10 mutants were killed/)
+    expect(out).toMatch(/of 10 mutants killed/)
     expect(code).toBe(0)
   })
 

@@ -293,7 +293,7 @@ describe('lightcone explain', () => {
     const { code, out } = await command.run(['explain', token, 'mended.ts'])
     expect([code, out]).toEqual([
       0,
-      'balls are counted holds now: the failure of mended is gone.\n',
+      "'balls are counted' holds now: the failure of mended is gone.\n",
     ])
   })
 })

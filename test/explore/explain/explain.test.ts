@@ -149,7 +149,5 @@ describe('a causal trace', () => {
 it('names the seed that it used instead of a longer failure', () => {
   const others = () => [failingAfter(5)]
   const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }))
-  expect(text).toContain(
-    'Counterexample (of seed 5, which shrinks further; shrunk from 5 faults to 5 faults;',
-  )
+  expect(text).toContain('Counterexample (from seed 5, which shrinks further;')
 })

@@ -126,7 +126,7 @@ describe('lightcone run --until-quiet', () => {
   it('reports the probability of new coverage', async () => {
     const { err } = await run('lamps/blink', '--seeds', '100', '--until-quiet')
     expect(err).toMatch(
-      /lamps\/blink: 100 seeds reached \d+ situations; a further seed would reach a new one with a probability of about [\d.]+%, any of the next 1,000 with at most [\d.]+%/,
+      /lamps\/blink: 100 seeds reached \d+ abstract states; a further seed would reach a new one with a probability of about [\d.]+%, any of the next 1,000 with at most [\d.]+%/,
     )
   })
 
