@@ -22,19 +22,19 @@ const commandGroups: Groups = {
 /** For commands with many options. An option that is not listed appears under "Other options". */
 const optionGroups: Readonly<Record<string, Groups>> = {
   run: {
-    'What to run': '--seeds --seed --set --strategy --until-quiet --until',
+    'What to run': '--seeds --seed --param --strategy --until-quiet --until',
     'Extra checks': '--strict --check-determinism',
     Output: '--verbose --reporter --output-file --json --report --export --format',
     'Saved failures': '--corpus --no-corpus',
     'Many machines and long runs': '--shard --part --queue --wait --budget --for --ledger',
   },
   replay: {
-    'What to replay': '--seed --until',
+    'What to replay': '--seed --param --until',
     'Change the run': '--without --inject --at',
     Output: '--report --export --format --expect-pass',
   },
   explain: {
-    'What to explain': '--seed --property --also --alone --budget',
+    'What to explain': '--seed --param --property --also --alone --budget',
     Output: '--full --report --corpus --no-corpus',
   },
   verify: {
