@@ -1,5 +1,6 @@
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { formatRunName } from '../../explore/adversary/run-name.ts'
 import { type Batch, evaluateBatch, type Failure, firstFailures } from '../../explore/batch.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
@@ -121,9 +122,8 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
   const { scenario, batch, trouble, complete } = outcome
   const unexpectedSaved = findUnexpected(outcome, saved).length
   if (trouble?.type === 'difference')
-    return `seed ${trouble.seed} is nondeterministic: ${trouble.sentence}`
-  if (trouble !== null)
-    return `${typeof trouble.seed === 'number' ? 'seed ' : ''}${trouble.seed}: ${trouble.sentence}`
+    return `${formatRunName(trouble.seed)} is nondeterministic: ${trouble.sentence}`
+  if (trouble !== null) return `${formatRunName(trouble.seed)}: ${trouble.sentence}`
   const verdict = evaluateBatch(scenario, batch)
   const parts: string[] = []
   if (verdict.violated.length > 0)
@@ -232,7 +232,7 @@ export function formatFailureReport(
     const args = getSeedArgs(file, seed)
     return [
       '',
-      `${colorize('red', '✗')} ${file.name}, ${plan ? '' : 'seed '}${seed}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
+      `${colorize('red', '✗')} ${file.name}, ${formatRunName(seed)}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
       describe(failure).replace(/^/gm, '  '),
       ...(index === 0 && replayWarning !== null ? [`  ${replayWarning}`] : []),
       // A guided run has no seed. It is replayed from its corpus file instead.
