@@ -1,8 +1,8 @@
 import { defineConfig } from 'vite'
 
-// What `lightcone learn --site` puts into each site: a script and a style sheet. They are no
-// modules, which browsers do not load from disk; and workers are in the script, from where they
-// start as blobs.
+// Builds the script and style sheet that `lightcone learn --site` copies into each site. The script
+// is not an ES module, because browsers do not load modules from `file:` URLs. Workers are inlined
+// in it and started from blobs.
 export default defineConfig({
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   worker: { format: 'iife' },

@@ -5,8 +5,8 @@ import { pruneDeclarations } from './prune-declarations.ts'
 import { typeScriptCopy } from './typescript-copy.ts'
 
 /**
- * What is loaded by its name: by users, by Node, as a thread, and into a page that goes on with a
- * scenario.
+ * The entry points: modules that are loaded by name, whether imported by users, started as a
+ * process or worker thread, or bundled into an HTML report that can rerun its scenario.
  */
 const entries = [
   'index',
@@ -28,47 +28,50 @@ const entries = [
   'explore/recording/live-scenario',
 ]
 
-const needs = new Map<string, Set<string>>()
+const dependenciesByEntry = new Map<string, Set<string>>()
 
-/** A source file, and all that is loaded with it. */
-function neededBy(name: string, graph: Rolldown.ChunkingContext): Set<string> {
-  let paths = needs.get(name)
+/** Returns the paths of a source file and all its transitive imports. */
+function getDependencies(name: string, graph: Rolldown.ChunkingContext): Set<string> {
+  let paths = dependenciesByEntry.get(name)
   if (paths === undefined) {
     paths = new Set([normalizePath(resolve(`src/${name}.ts`))])
     for (const path of paths)
-      for (const next of graph.getModuleInfo(path)?.importedIds ?? []) paths.add(next)
-    needs.set(name, paths)
+      for (const importedPath of graph.getModuleInfo(path)?.importedIds ?? [])
+        paths.add(importedPath)
+    dependenciesByEntry.set(name, paths)
   }
   return paths
 }
 
 /**
- * The module that a source file goes into, by who needs it; `null` leaves it to the bundler.
- * Modules that need each other in a circle may find one another half done: each of these has all
- * that its files import, or takes it from one above.
+ * Selects a source file's chunk by the entry points that import it; `null` leaves the choice to the
+ * bundler. Chunks must not import each other cyclically, or one could see another half-initialized.
+ * So each chunk imports only from itself and from chunks selected earlier in this function.
  */
-function chunkOf(path: string, graph: Rolldown.ChunkingContext): string | null {
-  const isFor = (name: string) => neededBy(name, graph).has(path)
+function selectChunk(path: string, graph: Rolldown.ChunkingContext): string | null {
+  const isImportedBy = (name: string) => getDependencies(name, graph).has(path)
   const file = path.slice(resolve('src').length + 1)
-  const isOfCommand = /^(cli|runner)\//.test(file)
+  const isCommandCode = /^(cli|runner)\//.test(file)
   if (file === 'cli/main.ts') return null
-  // The cache of compiled files is named for this module, and stays valid while the engine changes.
+  // The compile cache is keyed by this chunk's name, so it stays valid when the engine changes.
   if (file.startsWith('compiler/')) return 'compiler'
-  if (isFor('cli/main')) return isFor('index') ? 'errors' : isOfCommand ? 'options' : 'project'
-  if (isFor('cli/commands/run/run-command')) {
-    if (isFor('index')) return 'engine'
-    return isOfCommand ? 'run' : file.startsWith('corpus/') ? 'corpus' : 'campaigns'
+  if (isImportedBy('cli/main'))
+    return isImportedBy('index') ? 'errors' : isCommandCode ? 'options' : 'project'
+  if (isImportedBy('cli/commands/run/run-command')) {
+    if (isImportedBy('index')) return 'engine'
+    return isCommandCode ? 'run' : file.startsWith('corpus/') ? 'corpus' : 'campaigns'
   }
-  // A thread or a page takes along only the protocols and systems of its scenario.
-  const own = /^((?:protocols|systems)\/[^/]+)\//.exec(file)?.[1]
-  if (own !== undefined) return own
-  if (/^(entries\/|lightcone\.ts)/.test(file) || !isFor('lightcone')) return null
-  // No page needs these, and not all of them can be shaken out.
+  // Separate chunks, so that a worker or an HTML report loads only the protocols and systems that
+  // its scenario uses.
+  const protocolFolder = /^((?:protocols|systems)\/[^/]+)\//.exec(file)?.[1]
+  if (protocolFolder !== undefined) return protocolFolder
+  if (/^(entries\/|lightcone\.ts)/.test(file) || !isImportedBy('lightcone')) return null
+  // HTML reports never need `tools`, and tree shaking cannot remove all of it.
   return /^(explore\/|verify\/|faults\/parse|index\.ts)/.test(file) ? 'tools' : 'problems'
 }
 
-// A few modules instead of hundreds: a command and each of its threads spend most of a short run on
-// finding, reading and linking them.
+// Bundles the library into a few chunks. With hundreds of modules, the CLI and each worker would
+// spend most of a short run resolving, reading and linking them.
 export default defineConfig({
   plugins: [typeScriptCopy, pruneDeclarations],
   build: {
@@ -90,13 +93,13 @@ export default defineConfig({
         // Node keeps a file two bytes a character, and takes twice as long to read it, for one
         // letter beyond Latin-1.
         charset: 'ascii',
-        // Engines take a constant for what it is, and read a variable anew each time: a fifth of
-        // every delivery.
+        // Keep top-level `const`: V8 folds constants but reloads a `var` on every use, which costs
+        // a fifth of each delivery.
         topLevelVar: false,
         comments: { jsdoc: false },
         codeSplitting: {
           includeDependenciesRecursively: false,
-          groups: [{ debugName: 'by need', name: chunkOf }],
+          groups: [{ debugName: 'by need', name: selectChunk }],
         },
       },
     },

@@ -3,35 +3,41 @@ import { createRequire } from 'node:module'
 import { minifySync, type Plugin } from 'vite'
 
 const require = createRequire(import.meta.url)
-const read = (file: string) => readFileSync(require.resolve(`typescript-6/${file}`), 'utf8')
+const readTypeScriptFile = (file: string) =>
+  readFileSync(require.resolve(`typescript-6/${file}`), 'utf8')
 
 /**
- * Puts a minified TypeScript and its licences into the package, where src/compiler looks for it.
+ * Copies a minified TypeScript compiler and its licences into the package, where src/compiler loads
+ * it.
  */
 export const typeScriptCopy: Plugin = {
   name: 'typescript-copy',
   generateBundle() {
-    const name = `typescript-${JSON.parse(read('package.json')).version}.cjs`
+    const name = `typescript-${JSON.parse(readTypeScriptFile('package.json')).version}.cjs`
     if (!readFileSync('src/compiler/typescript.ts', 'utf8').includes(name))
       this.error(`src/compiler/typescript.ts must name the installed version, ${name}.`)
-    this.emitFile({ type: 'asset', fileName: `typescript/${name}`, source: minifyOnce(name) })
+    this.emitFile({ type: 'asset', fileName: `typescript/${name}`, source: minifyCached(name) })
     for (const notice of ['LICENSE.txt', 'ThirdPartyNoticeText.txt'])
-      this.emitFile({ type: 'asset', fileName: `typescript/${notice}`, source: read(notice) })
+      this.emitFile({
+        type: 'asset',
+        fileName: `typescript/${notice}`,
+        source: readTypeScriptFile(notice),
+      })
   },
 }
 
-/** Minifying takes seconds, so the result is kept for later builds. */
-function minifyOnce(name: string): string {
-  const folder = 'node_modules/.cache/typescript-copy'
-  const kept = `${folder}/${name}`
-  if (!existsSync(kept)) {
-    const source = read('lib/typescript.js')
+/** Minifying takes seconds, so the result is cached for later builds. */
+function minifyCached(name: string): string {
+  const cacheFolder = 'node_modules/.cache/typescript-copy'
+  const cachePath = `${cacheFolder}/${name}`
+  if (!existsSync(cachePath)) {
+    const source = readTypeScriptFile('lib/typescript.js')
     const { code, errors } = minifySync(name, source, { compress: false })
     if (errors.length > 0) throw new Error(errors[0]!.message)
     const licence = source.slice(0, source.indexOf('*/') + 2)
-    mkdirSync(folder, { recursive: true })
-    writeFileSync(`${kept}.${process.pid}`, `${licence}\n// Minified for lightcone.\n${code}`)
-    renameSync(`${kept}.${process.pid}`, kept)
+    mkdirSync(cacheFolder, { recursive: true })
+    writeFileSync(`${cachePath}.${process.pid}`, `${licence}\n// Minified for lightcone.\n${code}`)
+    renameSync(`${cachePath}.${process.pid}`, cachePath)
   }
-  return readFileSync(kept, 'utf8')
+  return readFileSync(cachePath, 'utf8')
 }

@@ -4,37 +4,40 @@ import { runInNewContext } from 'node:vm'
 import { rolldown } from 'rolldown'
 import type { Plugin } from 'vite'
 
-const folder = fileURLToPath(new URL('../src/viewer/views/', import.meta.url))
+const viewsFolder = fileURLToPath(new URL('../src/viewer/views/', import.meta.url))
 
 /**
- * Builds the view of each protocol as a script of its own: a page carries those of its run's kinds
- * of node.
+ * Builds each protocol's view as a separate script, so that an HTML report embeds only the views
+ * for its run's node kinds.
  */
-export const views: Plugin = {
+export const viewScripts: Plugin = {
   name: 'lightcone-views',
   async generateBundle() {
-    const files = readdirSync(folder).filter((file) => file.endsWith('-view.tsx'))
+    const files = readdirSync(viewsFolder).filter((file) => file.endsWith('-view.tsx'))
     const built = await Promise.all(
       files.sort().map(async (file) => {
-        const code = await viewCode(file)
+        const code = await bundleView(file)
         const script = `(globalThis.lightconeViews??=[]).push((module,require)=>{${code}})`
-        return { kinds: viewFrom(code, ofPage).kinds, script }
+        return { kinds: evaluateView(code, requireStub).kinds, script }
       }),
     )
     this.emitFile({ type: 'asset', fileName: 'views.json', source: JSON.stringify(built) })
   },
 }
 
-/** What a view may require, without what it does: only its kinds are asked for. */
-function ofPage(name: string): object {
+/**
+ * A `require` that returns empty stubs for the allowed imports. This suffices to read a view's
+ * `kinds`.
+ */
+function requireStub(name: string): object {
   if (name === 'preact/hooks' || name === 'preact/jsx-runtime') return {}
   throw new Error(`Expected views to import of Preact only preact/hooks and JSX, got ${name}.`)
 }
 
-/** The module of a view and all that it imports but Preact, which it requires. */
-export async function viewCode(file: string): Promise<string> {
+/** Bundles a view and its imports as a CommonJS module, leaving Preact external. */
+export async function bundleView(file: string): Promise<string> {
   const build = await rolldown({
-    input: `${folder}${file}`,
+    input: `${viewsFolder}${file}`,
     external: /^@?preact/,
     platform: 'browser',
   })
@@ -48,7 +51,8 @@ export async function viewCode(file: string): Promise<string> {
   return output[0].code
 }
 
-export function viewFrom(
+/** Evaluates a bundled view in a new VM context and returns its exports. */
+export function evaluateView(
   code: string,
   require: (name: string) => unknown,
 ): { readonly kinds: readonly string[] } {

@@ -1,15 +1,14 @@
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vite'
-import { views } from './view-scripts.ts'
+import { viewScripts } from './view-scripts.ts'
 
 const noTransitions = fileURLToPath(
   new URL('../src/viewer/diagram/no-transitions.ts', import.meta.url),
 )
 
-// The page that `--report` writes: one module and one style sheet, which the command puts into each
-// report.
+// Builds the viewer: one script and one style sheet, which `--report` embeds in each HTML report.
 export default defineConfig({
-  plugins: [views],
+  plugins: [viewScripts],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   resolve: {
     alias: { 'd3-interpolate': noTransitions, 'd3-transition': noTransitions },
@@ -21,7 +20,8 @@ export default defineConfig({
     target: 'es2022',
     cssCodeSplit: false,
     license: { fileName: 'page-licences.md' },
-    // For a library Vite keeps white space and comments: 10 kB of each report, compressed.
+    // In library mode, Vite keeps whitespace and comments, which would add 10 kB to each compressed
+    // report.
     rolldownOptions: { output: { minify: true, comments: false } },
     lib: {
       entry: 'src/viewer/main.tsx',

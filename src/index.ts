@@ -277,12 +277,12 @@ export {
 export type { StateMachine } from './problems/state-machine.ts'
 export { transactionalRegisters } from './problems/transactional-registers.ts'
 export { fixedVote, type TransactionalResource } from './problems/transactional-resource.ts'
-export { scenario } from './simulation/define-scenario.ts'
 export type { FaultCoverageKind, FaultCoveragePoint } from './simulation/faults/fault-coverage.ts'
-export type { Violation } from './simulation/properties/lazy-message.ts'
 // Runs
 export { noCrash, type PropertyReport } from './simulation/properties/property-checker.ts'
+export type { Violation } from './simulation/properties/violation.ts'
 export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
+export { scenario } from './simulation/scenario/define-scenario.ts'
 export { withParameters } from './simulation/scenario/parameters.ts'
 export {
   type OtherChance,

@@ -1,6 +1,6 @@
 import { GuidedRunScheduler } from '../../src/explore/adversary/guided-run-budget.ts'
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
-import type { Violation } from '../../src/simulation/properties/lazy-message.ts'
+import type { Violation } from '../../src/simulation/properties/violation.ts'
 import type { Plan } from '../../src/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'

@@ -5,7 +5,7 @@ import { summed } from '../../src/checkers/summed.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { uniform } from '../../src/network/latency.ts'
 import { cluster, defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 

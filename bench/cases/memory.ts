@@ -1,7 +1,7 @@
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { uniform } from '../../src/network/latency.ts'
 import { cluster, defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 
 type Message = { readonly type: 'pass' }

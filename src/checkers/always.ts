@@ -48,19 +48,19 @@ export function always(
       },
     },
     monitor(nodes) {
-      let goal = prepareEvaluation(kinds, holds, nodes)
+      let evaluation = prepareEvaluation(kinds, holds, nodes)
       let exercised = 0
       return {
         changed(node) {
           exercised++
-          return toViolationMessage(requireAnswer(goal.answer(node), name))
+          return toViolationMessage(requireAnswer(evaluation.answer(node), name))
         },
-        missed: (node) => goal.missed?.(node),
+        missed: (node) => evaluation.missed?.(node),
         regrouped({ isThere }) {
-          goal = prepareEvaluation(kinds, holds, nodes)
+          evaluation = prepareEvaluation(kinds, holds, nodes)
           if (isThere) return null
           exercised++
-          return toViolationMessage(requireAnswer(goal.answer(null), name))
+          return toViolationMessage(requireAnswer(evaluation.answer(null), name))
         },
         exercised: () => exercised,
       }

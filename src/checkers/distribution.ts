@@ -14,7 +14,7 @@ export type Bound = {
 } & (
   | { readonly below: number }
   | { readonly above: number }
-  /** `within` is the relative tolerance in parts per million. It defaults to 5 %. */
+  /** `within` is the relative tolerance in parts per million. The default is 5 %. */
   | { readonly near: number; readonly within?: PerMillion }
 )
 
@@ -157,27 +157,27 @@ function checkSamples(
       sentence: `${subject} is unknown, because no run recorded a sample`,
     }
   const estimate = estimateMean(values)
-  const { mean: middle, error } = estimate
-  const found = `${subject} is ${formatEstimate(estimate, unit)}`
+  const { mean: center, error } = estimate
+  const estimateText = `${subject} is ${formatEstimate(estimate, unit)}`
   const expected = `expected ${describe(unit)}`
   if (error === null)
     return {
       answer: 'undecided',
       estimate,
-      sentence: `${found} in one run, which decides nothing; ${expected}`,
+      sentence: `${estimateText} in one run, which decides nothing; ${expected}`,
     }
-  const [low, high] = [middle - error, middle + error]
+  const [low, high] = [center - error, center + error]
   const answer =
     low >= from && high <= to ? 'holds' : high < from || low > to ? 'violated' : 'undecided'
   const advice = answer === 'undecided' ? '; more seeds or longer runs may decide it' : ''
-  return { answer, estimate, sentence: `${found}, ${expected}${advice}` }
+  return { answer, estimate, sentence: `${estimateText}, ${expected}${advice}` }
 }
 
 /** Formats an estimate as `12.3 ms ± 0.4 ms`. */
-export function formatEstimate({ mean: middle, error }: Estimate, unit: string): string {
+export function formatEstimate({ mean: center, error }: Estimate, unit: string): string {
   return error === null
-    ? formatQuantity(middle, unit)
-    : `${formatQuantity(middle, unit)} ± ${formatQuantity(error, unit, 2)}`
+    ? formatQuantity(center, unit)
+    : `${formatQuantity(center, unit)} ± ${formatQuantity(error, unit, 2)}`
 }
 
 /** Formats 1 as `1st`, 12 as `12th` and 99.9 as `99.9th`. */

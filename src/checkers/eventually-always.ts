@@ -89,7 +89,7 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
 }
 
 function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Monitor {
-  let goal: Evaluation | null = null
+  let evaluation: Evaluation | null = null
   /** `null` before healing. */
   let deadline: Micros | null = null
   let hasChanged = false
@@ -97,8 +97,8 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
   let reason: string | null = null
 
   const evaluate = (changed: NodeView | null) => {
-    goal ??= createEvaluation()
-    reason = toViolationMessage(goal.answer(changed))
+    evaluation ??= createEvaluation()
+    reason = toViolationMessage(evaluation.answer(changed))
     if (hasChanged) exercised++
   }
   const describeFailure = (at: Micros) =>
@@ -121,9 +121,9 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
       hasChanged = false
     },
     changed,
-    missed: (node) => goal?.missed?.(node),
+    missed: (node) => evaluation?.missed?.(node),
     regrouped({ isThere }, now) {
-      goal = null
+      evaluation = null
       return isThere ? null : changed(null, now)
     },
     isAttentive: () => deadline !== null || !hasChanged,

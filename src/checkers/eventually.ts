@@ -76,9 +76,11 @@ export function eventually(
 
 function createMonitor(createEvaluation: () => Evaluation, within: Micros | undefined): Monitor {
   /** `null` while changes are not being tracked. */
-  let goal: Evaluation | null = null
+  let evaluation: Evaluation | null = null
   let healedAt: Micros | null = null
-  /** The goal has held in every state so far, which does not fulfil the property. */
+  /**
+   * Whether the goal has held in every state so far. That counts only if it lasts the whole run.
+   */
   let holdsSinceStart = false
   let heldAtStart = false
   let hasChanged = false
@@ -89,8 +91,8 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
   let reason: string | null = null
 
   const evaluate = (changed: NodeView | null) => {
-    goal ??= createEvaluation()
-    return toViolationMessage(goal.answer(changed))
+    evaluation ??= createEvaluation()
+    return toViolationMessage(evaluation.answer(changed))
   }
   const holdsIfDefined = (changed: NodeView | null) => {
     try {
@@ -137,15 +139,15 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
       holdsSinceStart = heldAtStart
     },
     changed,
-    missed: (node) => goal?.missed?.(node),
+    missed: (node) => evaluation?.missed?.(node),
     regrouped({ isThere }, now) {
-      goal = null
+      evaluation = null
       return isThere ? null : changed(null, now)
     },
     isAttentive,
     healed(now) {
       healedAt = now
-      goal = null
+      evaluation = null
       check(null, now)
       return null
     },
@@ -154,7 +156,7 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
       if (fulfilled && heldAtStart) {
         // True initially and briefly, but false at the end: the run shows no progress towards the
         // goal.
-        goal = null
+        evaluation = null
         if (!holdsIfDefined(null)) exercised = 0
       }
       if (fulfilled || holdsSinceStart) return null

@@ -9,6 +9,7 @@ export interface HistoryPicture {
   readonly cycles: readonly DrawnCycle[]
 }
 
+/** The linearization of one object's operations. */
 export interface DrawnLinearization {
   /** The object's key; empty if the history has only one object. */
   readonly object: string
@@ -21,6 +22,7 @@ export interface DrawnLinearization {
   readonly stuck: (DrawnOperation & { readonly states: readonly string[] }) | null
 }
 
+/** An operation as it is labelled in the diagram. */
 export interface DrawnOperation {
   /** Index in the history. */
   readonly place: number
@@ -28,13 +30,17 @@ export interface DrawnOperation {
   readonly text: string
 }
 
+/** An isolation anomaly as it is drawn in the diagram. */
 export interface DrawnCycle {
   /** The anomaly's name, such as `G1c`. */
   readonly name: string
   readonly explanation: string
   /** The transactions, in dependency order if there are dependencies. */
   readonly operations: readonly number[]
-  /** The edges of the cycle. `from` and `to` are indices into `operations`. */
+  /**
+   * The edges of the cycle. `from` and `to` are indices into `operations`; `because` explains the
+   * dependency.
+   */
   readonly dependencies: readonly {
     readonly kind: string
     readonly from: number

@@ -7,7 +7,7 @@ import type { Key, Model } from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
 
 interface LinearizableOptions {
-  /** The step limit (see `checkLinearizability`). A run that needs more is undecided. */
+  /** The step limit (see `checkLinearizability`). A run that exceeds it is undecided. */
   readonly budget?: number
 }
 

@@ -83,7 +83,7 @@ export function prepareEvaluation(
 
 /** Collects the changed nodes until the next evaluation. */
 class IncrementalEvaluation implements Evaluation {
-  private follower: Follower | null
+  private evaluator: Follower | null
   private readonly evaluateAll: () => Answer
   /** Maps a node's index in the run to its index within the kind; −1 for other kinds. */
   private readonly indexInKind: Int32Array
@@ -92,10 +92,10 @@ class IncrementalEvaluation implements Evaluation {
   constructor(
     nodeCount: number,
     kindNodes: readonly NodeView[],
-    follower: Follower,
+    evaluator: Follower,
     evaluateAll: () => Answer,
   ) {
-    this.follower = follower
+    this.evaluator = evaluator
     this.evaluateAll = evaluateAll
     this.indexInKind = new Int32Array(nodeCount).fill(-1)
     for (const [position, { index }] of kindNodes.entries()) {
@@ -106,16 +106,16 @@ class IncrementalEvaluation implements Evaluation {
 
   answer(node: NodeView | null): Answer {
     if (node !== null) this.missed(node)
-    if (this.follower === null) return this.evaluateAll()
+    if (this.evaluator === null) return this.evaluateAll()
     try {
-      const result = this.follower(this.changed)
+      const result = this.evaluator(this.changed)
       // There is usually one entry, and popping it is faster than setting `length`.
       while (this.changed.length > 0) this.changed.pop()
       return result
     } catch {
       // Incremental evaluation may throw on a node that a full evaluation would never reach, so
       // fall back to full evaluation.
-      this.follower = null
+      this.evaluator = null
       return this.evaluateAll()
     }
   }

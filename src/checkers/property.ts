@@ -13,7 +13,10 @@ export interface NodeView<State = unknown> {
   /** Zero-based index among the run's nodes. Use it to keep per-node data in arrays. */
   readonly index: number
   readonly up: boolean
-  /** False before the node joins and after it leaves. Predicates do not receive such nodes. */
+  /**
+   * Whether the node is a cluster member: false before it joins and after it leaves. Predicates
+   * receive only members.
+   */
   readonly isThere?: boolean
   readonly state: State
 }
@@ -23,6 +26,7 @@ export type Answer = boolean | string
 
 /** The data that a monitor receives at the end of a run. */
 export interface Ending {
+  /** Virtual time at the end of the run, in µs. */
   readonly at: Micros
   readonly history: History
   /** Whether the run stopped before the scenario's end, as guided runs do. */
@@ -35,6 +39,7 @@ export interface Ending {
 
 /** The verdict on a statistical property, computed across many runs. */
 export interface DistributionVerdict {
+  /** The verdict. */
   readonly answer: 'holds' | 'violated' | 'undecided'
   /** `null` when nothing was measured. */
   readonly estimate: Estimate | null
@@ -61,7 +66,10 @@ export interface Monitor {
    * each `changed` and `healed`. If omitted, the monitor is always active.
    */
   isAttentive?(): boolean
-  /** Called when such a node has left, or is joining and has not started yet; see `isThere`. */
+  /**
+   * Called on a membership change: a node of a kind that the property reads has left, or is joining
+   * and has not started yet. See `NodeView.isThere`.
+   */
   regrouped?(node: NodeView, now: Micros): string | null
   /** Called once, when faults stop at `healAt`. */
   healed?(now: Micros): string | null

@@ -1,6 +1,6 @@
 import { type StatsListener, unwatchFile, watchFile } from 'node:fs'
 
-/** On average, half of this is added to the delay between a save and its verdict. */
+/** On average, polling delays the reaction to a save by half of this interval. */
 const POLL_INTERVAL_MS = 40
 
 /**

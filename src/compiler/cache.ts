@@ -26,16 +26,19 @@ export interface CacheEntry<Value> {
   readonly inputs: InputHashes
 }
 
-/** Returns the valid entry for `key`, or makes one. `make` must read files through `inputs`. */
+/**
+ * Returns the valid entry for `key`, or computes and stores one. `compute` must read files through
+ * `inputs`.
+ */
 export function withCache<Value>(
   key: string,
-  make: (inputs: InputTracker) => Value,
+  compute: (inputs: InputTracker) => Value,
 ): CacheEntry<Value> {
   const name = `${hashText(key)}.json`
   const cached = parseEntry<Value>(readCacheFile(name))
   if (cached !== null && areUnchanged(cached.inputs)) return cached
   const inputs = new InputTracker()
-  const entry = { value: make(inputs), inputs: inputs.hashes }
+  const entry = { value: compute(inputs), inputs: inputs.hashes }
   writeCacheFile(name, JSON.stringify(entry))
   return entry
 }

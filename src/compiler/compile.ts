@@ -1,6 +1,6 @@
-// Compiles one file with TypeScript, under the options of its tsconfig.json. Types are not checked.
-// The target is always ES2022, whatever the project's: `async` stays native, and the one way in
-// which an older target changes a program's meaning, class fields, is an option of its own.
+// Compiles one file with TypeScript, using the options in its tsconfig.json. Types are not checked.
+// The target is always ES2022, so `async` stays native. An older target would change only the
+// semantics of class fields, and `useDefineForClassFields` preserves those.
 import { resolve } from 'node:path'
 import type ts from 'typescript-6'
 import { withCache } from './cache.ts'
@@ -12,10 +12,10 @@ import { type Project, readProject } from './tsconfig.ts'
 import { type TypeScript, withTypeScript } from './typescript.ts'
 
 /**
- * What an ES module is compiled to.
- * - `await`, `yield`: the body of a function that waits for each static import with that keyword.
- *   It needs the variables `$lcExports`, `$lcObject`, `$lcImport` and `$meta`; `await` also
- *   `$lcLink`. With `yield`, the static imports of CommonJS wait too.
+ * The output format for an ES module.
+ * - `await`, `yield`: a function body that suspends at each static import with that keyword. It
+ *   needs the variables `$lcExports`, `$lcObject`, `$lcImport` and `$meta`; `await` also needs
+ *   `$lcLink`. With `yield`, files compiled to CommonJS also suspend at their static imports.
  * - `bundle`: an ES module, as input for a bundler.
  */
 export type Output = 'await' | 'yield' | 'bundle'
@@ -25,7 +25,7 @@ export interface CompiledFile
   readonly code: string
   /** The `mappings` of its source map. */
   readonly mappings: string
-  /** Otherwise it is CommonJS. */
+  /** True for an ES module, false for CommonJS. */
   readonly isModule: boolean
   /**
    * Whether a default import from CommonJS honours `__esModule`, as in bundlers and unlike in Node.
@@ -69,8 +69,8 @@ export function readSource(path: string, inputs: InputTracker): string {
 }
 
 /**
- * As {@link compileCached}, for a caller that has a cache entry of its own.
- * @param forcesModule whether it is an ES module regardless of its configuration
+ * Like {@link compileCached}, but uncached, for callers that manage their own cache entry.
+ * @param forcesModule treat the file as an ES module regardless of its configuration
  */
 export function compile(
   path: string,
@@ -170,12 +170,12 @@ function createOptions(
     target: ts.ScriptTarget.ES2022,
     module: output === 'bundle' ? ts.ModuleKind.Preserve : ts.ModuleKind.CommonJS,
     moduleDetection: isModule ? ts.ModuleDetectionKind.Force : ts.ModuleDetectionKind.Legacy,
-    // The loaders hand an ES module ready-made namespaces.
+    // The loaders already pass namespace objects to ES modules, so no interop helpers are needed.
     ...(isModule && { esModuleInterop: false }),
     isolatedModules: !needsImportedTypes,
     noResolve: !needsImportedTypes,
     preserveConstEnums: true,
-    // A bundler reads the annotations of pure calls.
+    // Bundlers need the `@__PURE__` annotations in comments.
     removeComments: output !== 'bundle',
     newLine: ts.NewLineKind.LineFeed,
     sourceMap: true,
@@ -192,32 +192,33 @@ function toCompilerName(path: string): string {
   return path.replaceAll('\\', '/').replace(/(?<!\.(js|tsx?))$/, isTypeScript(path) ? '.ts' : '.js')
 }
 
-/** All of the standard library that decorator metadata needs. */
-const library = {
+/** A minimal standard library: only the declarations that decorator metadata needs. */
+const minimalLibrary = {
   name: '/lightcone.d.ts',
   text: 'interface Array<T> {} interface ReadonlyArray<T> {}',
 }
 
-interface Root {
+interface RootFile {
   readonly path: string
   readonly source: string
   readonly aliases: Aliases | null
 }
 
 /**
- * A program of one file. Unless `noResolve` is set, it also has the project's files that this one
- * imports, and those that they re-export: following all imports would take quadratic time.
+ * Creates a TypeScript program for one file. Unless `noResolve` is set, it also includes the
+ * project files that the file imports and their re-exports. Following all imports would take
+ * quadratic time.
  */
 function createProgram(
   ts: TypeScript,
-  root: Root,
+  root: RootFile,
   options: ts.CompilerOptions,
   inputs: InputTracker,
 ): ts.Program {
   const rootName = toCompilerName(root.path)
   const texts = new Map([
     [rootName, root.source],
-    [library.name, library.text],
+    [minimalLibrary.name, minimalLibrary.text],
   ])
   const resolveLiteral = (literal: ts.StringLiteralLike, from: string) => {
     const isFollowed =
@@ -230,7 +231,7 @@ function createProgram(
     if (!texts.has(resolvedFileName)) texts.set(resolvedFileName, readSource(path, inputs))
     return { resolvedModule: { resolvedFileName, extension: ts.Extension.Ts } }
   }
-  return ts.createProgram([rootName, library.name], options, {
+  return ts.createProgram([rootName, minimalLibrary.name], options, {
     getSourceFile(name, parsing) {
       const text = texts.get(name)
       return text === undefined ? undefined : ts.createSourceFile(name, text, parsing)
@@ -240,7 +241,7 @@ function createProgram(
     fileExists: (name) => texts.has(name),
     readFile: (name) => texts.get(name),
     writeFile: () => undefined,
-    getDefaultLibFileName: () => library.name,
+    getDefaultLibFileName: () => minimalLibrary.name,
     getCurrentDirectory: () => '/',
     getCanonicalFileName: (name) => name,
     useCaseSensitiveFileNames: () => true,

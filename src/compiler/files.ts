@@ -19,7 +19,7 @@ export function isFile(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false
   } catch {
-    // A part of the path is a file.
+    // A parent component of the path is a file (ENOTDIR).
     return false
   }
 }
@@ -35,9 +35,7 @@ export function hashText(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 32)
 }
 
-/**
- * The hash of each file that a result was made from, by path; `null` for a file that was absent.
- */
+/** The hash of each input file of a result, by path; `null` for a file that was absent. */
 export type InputHashes = Readonly<Record<string, string | null>>
 
 /** Reads files and records their hashes, so that a result is known to be stale when one changes. */

@@ -10,7 +10,10 @@ export interface ModuleSyntax {
   hasImportMeta: boolean
   hasDynamicImport: boolean
   hasDecorators: boolean
-  /** Whether it decorates a parameter, or a `declare` or `abstract` field: standard ones cannot. */
+  /**
+   * Whether it decorates a parameter or a `declare` or `abstract` field, which standard decorators
+   * do not allow.
+   */
   hasLegacyDecorators: boolean
   /** The specifiers of its `import` and `export … from` statements, types included. */
   readonly staticImports: string[]
@@ -19,7 +22,7 @@ export interface ModuleSyntax {
 }
 
 export function scanModule(ts: TypeScript, fileName: string, text: string): ModuleSyntax {
-  // As a script, `await (x)` would be parsed as a call.
+  // Append `export {}` to parse the file as a module: in a script, `await (x)` is a call.
   const file = ts.createSourceFile(fileName, `${text}\n;export {}`, ts.ScriptTarget.ESNext)
   const statements = file.statements.slice(0, -1)
   const syntax: ModuleSyntax = {
@@ -33,7 +36,7 @@ export function scanModule(ts: TypeScript, fileName: string, text: string): Modu
     staticImports: [],
     importedNames: {},
   }
-  // A work list, as generated code can nest deeper than the call stack.
+  // Iterate with a work list, because generated code can nest deeply enough to overflow the stack.
   const pending = statements.map((node): [ts.Node, boolean] => [node, true])
   for (const [node, isTopLevel] of pending) {
     if (isTopLevel && isAwait(ts, node)) syntax.hasTopLevelAwait = true

@@ -89,7 +89,7 @@ function findFile(path: string, importer: string): string | null {
   const candidates = isTypeScript(importer)
     ? [...sources, path, ...typed, ...plain]
     : [path, ...plain, ...typed]
-  // An alias may point at declarations, which say nothing about the code.
+  // Skip declaration files: an alias may point at one, but it contains no code.
   const found = candidates.find(
     (candidate) => !/\.d\.[cm]?ts$/.test(candidate) && isFile(candidate),
   )
@@ -101,7 +101,7 @@ function findInFolder(folder: string, importer: string): string | null {
   return main ?? findFile(join(folder, 'index'), importer)
 }
 
-/** A package that offers only the other kind of entry point is still found. */
+/** Resolves a package entry point, falling back to the other import kind's. */
 function resolvePackage(specifier: string, importer: string, kind: ImportKind): string | null {
   if (kind === 'require')
     return resolveRequire(specifier, importer) ?? resolveImport(specifier, importer, kind)
@@ -117,7 +117,10 @@ function resolveRequire(specifier: string, importer: string): string | null {
   }
 }
 
-/** Node's `import.meta.resolve` accepts another module's URL only behind a flag. */
+/**
+ * Uses `import-meta-resolve`, because Node's `import.meta.resolve` accepts a parent URL only behind
+ * a flag.
+ */
 function resolveImport(specifier: string, importer: string, kind: ImportKind): string | null {
   const { moduleResolve } = libraryRequire(
     'import-meta-resolve',
@@ -127,7 +130,8 @@ function resolveImport(specifier: string, importer: string, kind: ImportKind): s
     const url = moduleResolve(specifier, pathToFileURL(importer), conditions)
     return url.protocol === 'file:' ? fileURLToPath(url) : null
   } catch (error) {
-    // The URL of a file that is missing: it may be TypeScript, lack its extension or be a folder.
+    // The error carries the missing file's URL. Retry it as TypeScript, with an extension, or as a
+    // folder.
     const { url } = error as { readonly url?: string }
     return url?.startsWith('file:')
       ? resolveInProject(url, { path: importer, aliases: null })

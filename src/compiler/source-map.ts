@@ -1,7 +1,7 @@
 import Module from 'node:module'
 import { pathToFileURL } from 'node:url'
 
-/** Both count from 1, as in a stack trace. */
+/** A one-based line and column, as in a stack trace. */
 export interface Position {
   readonly line: number
   readonly column: number
@@ -32,7 +32,7 @@ export class PositionMap {
     return { line: entry.originalLine + 1, column: entry.originalColumn + 1 }
   }
 
-  /** The comment by which a debugger finds the source. */
+  /** Returns the inline `sourceMappingURL` comment for debuggers. */
   toComment(): string {
     const data = Buffer.from(JSON.stringify(this)).toString('base64')
     return `//# sourceMappingURL=data:application/json;base64,${data}`

@@ -1,5 +1,5 @@
 // TypeScript's CommonJS output already has live bindings and hoisted function exports. These
-// transformers add what else an ES module needs in order to run as the body of a function.
+// transformers add the remaining ES module semantics, so that a module can run as a function body.
 import type ts from 'typescript-6'
 import { hasSpecifier, isDynamicImport, isImportMeta } from './module-syntax.ts'
 import type { TypeScript } from './typescript.ts'
@@ -21,7 +21,7 @@ export function replaceImportExpressions(ts: TypeScript): Transformer {
   }
 }
 
-/** Moves imports above all other statements, which is when an ES module evaluates them. */
+/** Moves imports above all other statements, because an ES module evaluates them first. */
 export function hoistImports(ts: TypeScript): Transformer {
   return ({ factory }) =>
     (file) => {

@@ -8,17 +8,21 @@ import type { TypeScript } from './typescript.ts'
 export interface Project {
   /** The options that change the behaviour of emitted code, with their defaults filled in. */
   readonly options: ts.CompilerOptions
-  /** `node`: by the file's extension and the `type` in `package.json`, as Node decides it. */
+  /**
+   * The module format. `node` follows Node's rule: the file extension, then `type` in
+   * `package.json`.
+   */
   readonly modules: 'commonjs' | 'node' | 'esm'
   readonly aliases: Aliases | null
 }
 
 /** TypeScript's codes for a base configuration that is missing, unreadable or circular. */
-const brokenExtends = new Set([5083, 6053, 18000])
+const BROKEN_EXTENDS_CODES = new Set([5083, 6053, 18000])
 
 /**
- * Reads the configuration of a file. JavaScript and installed packages have none.
- * @throws SyntaxError when it, or one that it extends, cannot be read.
+ * Reads the `tsconfig.json` settings for a file. JavaScript files and installed packages use
+ * defaults.
+ * @throws SyntaxError if the configuration, or one that it extends, cannot be read.
  */
 export function readProject(ts: TypeScript, path: string, inputs: InputTracker): Project {
   if (!isTypeScript(path))
@@ -103,7 +107,7 @@ function parseConfig(
   const parsed = ts.parseJsonConfigFileContent(config, host, dirname(path), undefined, path)
   // Unknown options are left to tsc: the project's version may be newer than this one.
   const broken = parsed.errors.find(
-    ({ code, file }) => brokenExtends.has(code) || (file && code < 2000),
+    ({ code, file }) => BROKEN_EXTENDS_CODES.has(code) || (file && code < 2000),
   )
   if (broken !== undefined) throw fail(broken)
   return parsed

@@ -25,7 +25,7 @@ export function withTypeScript<Result>(use: (ts: TypeScript) => Result): Result 
   cachedInstance = undefined
   try {
     const result = use(ts)
-    // Made after the first use, so that it includes the functions that V8 compiles lazily.
+    // Create V8's code cache after the first use, so that it includes lazily compiled functions.
     if (script !== null && script.cachedDataRejected !== false)
       writeCacheFile(codeCacheName, script.createCachedData())
     return result

@@ -35,21 +35,21 @@ export function defaultCorpusFolder(): string {
  * refer to a scenario file.
  */
 export function getScenarioName(path: string): string {
-  return nameWithin(scenarioFolder(), path) ?? nameFrom(projectFolder(), path)
+  return getNameWithin(scenarioFolder(), path) ?? getRelativeName(projectFolder(), path)
 }
 
 /** The name of a scenario file relative to a folder; `null` if the file is outside that folder. */
-export function nameWithin(
+export function getNameWithin(
   folder: string,
   path: string,
   paths: PlatformPath = nativePaths,
 ): string | null {
-  const name = nameFrom(folder, path, paths)
+  const name = getRelativeName(folder, path, paths)
   // Between two Windows drives, `relative` returns an absolute path.
   return name.startsWith('../') || paths.isAbsolute(name) ? null : name
 }
 
-function nameFrom(folder: string, path: string, paths: PlatformPath = nativePaths): string {
+function getRelativeName(folder: string, path: string, paths: PlatformPath = nativePaths): string {
   const segments = paths.relative(folder, paths.resolve(path)).split(paths.sep)
   return segments.join('/').replace(/\.m?[jt]s$/, '')
 }

@@ -1,6 +1,6 @@
 import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
 import { UsageError } from '../kernel/errors.ts'
-import type { Violation } from '../simulation/properties/lazy-message.ts'
+import type { Violation } from '../simulation/properties/violation.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { SimulationOptions } from '../simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
@@ -12,6 +12,7 @@ export interface SavedOutcome {
   readonly scenario: string
   readonly property: string
   /**
+   * `reproduced`: it fails with the saved trace. `drifted`: it fails with a different trace.
    * `unfit`: the plan or property no longer matches the scenario. `undecided` also covers a
    * scenario that fails to load and a handler that never returns.
    */

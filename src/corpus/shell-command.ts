@@ -33,7 +33,10 @@ function declaresCommand(manifest: string): boolean {
   }
 }
 
-/** Needs no quotes in any shell. PowerShell gives a meaning to a comma and to a leading `@`. */
+/**
+ * Matches a word that needs no quotes in any shell. A comma and a leading `@` are special in
+ * PowerShell.
+ */
 const bareWord = /^[\p{L}\p{N}_+:./-][\p{L}\p{N}_@+=:./~#-]*$/u
 
 /**

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 
 /**
- * The encoding of a file, by its byte order mark or by the zero byte beside its first character.
+ * Detects a file's encoding from its byte order mark or from a zero byte in its first character.
  * Windows PowerShell's `>` writes UTF-16.
  */
 export function detectEncoding([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {

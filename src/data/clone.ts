@@ -26,16 +26,16 @@ export function clone<Value>(value: Value): Value {
  *
  * @param replacements Substitutes to use in the copy for some objects. Map an object to itself to
  *   share it.
- * @param earlier A previous copy. Unchanged records and arrays are shared with it, so neither copy
+ * @param previous A previous copy. Unchanged records and arrays are shared with it, so neither copy
  *   may be modified afterwards.
  */
 export function cloneGraph<Root extends object>(
   root: Root,
   replacements: ReadonlyMap<object, unknown> = new Map(),
-  earlier?: Root,
+  previous?: Root,
 ): GraphCopy<Root> {
   const copies = new Map(replacements)
-  const copy = new Copier(copies, true).copy(root, earlier) as Root
+  const copy = new Copier(copies, true).copy(root, previous) as Root
   return { copy, objects: copies.size - replacements.size }
 }
 
@@ -47,40 +47,40 @@ export interface GraphCopy<Root> {
 
 class Copier {
   private readonly copies: Map<object, unknown>
-  private readonly sharesImmutable: boolean
-  /** Objects of the earlier copy that were already reused. Each may replace only one original. */
+  private readonly sharesImmutableObjects: boolean
+  /** Objects of the previous copy that were already reused. Each may replace only one original. */
   private reused: Set<object> | null = null
 
-  constructor(copies: Map<object, unknown>, sharesImmutable: boolean) {
+  constructor(copies: Map<object, unknown>, sharesImmutableObjects: boolean) {
     this.copies = copies
-    this.sharesImmutable = sharesImmutable
+    this.sharesImmutableObjects = sharesImmutableObjects
   }
 
-  copy(value: object, earlier: unknown): unknown {
+  copy(value: object, previous: unknown): unknown {
     const existing = this.copies.get(value)
     if (existing !== undefined) return existing
-    if (!this.sharesImmutable) return this.copyContents(value, earlier)
+    if (!this.sharesImmutableObjects) return this.copyContents(value, previous)
     const original = unwrapProxy(value)
-    if (original !== value) return this.copy(original, earlier)
-    if (!Object.isFrozen(value)) return this.copyContents(value, earlier)
+    if (original !== value) return this.copy(original, previous)
+    if (!Object.isFrozen(value)) return this.copyContents(value, previous)
     return isImmutable(value) ? value : Object.freeze(this.copyContents(value, undefined))
   }
 
-  private copyValue(value: unknown, earlier?: unknown): unknown {
-    return isObject(value) ? this.copy(value, earlier) : value
+  private copyValue(value: unknown, previous?: unknown): unknown {
+    return isObject(value) ? this.copy(value, previous) : value
   }
 
-  private copyContents(value: object, earlier: unknown): object {
+  private copyContents(value: object, previous: unknown): object {
     const kind = classify(value)
     switch (kind) {
       case 'record':
       case 'instance':
-        return this.copyFields(value as Fields, kind, earlier)
+        return this.copyFields(value as Fields, kind, previous)
       case 'array':
-        return this.copyArray(value as unknown[], Array.isArray(earlier) ? earlier : undefined)
+        return this.copyArray(value as unknown[], Array.isArray(previous) ? previous : undefined)
       case 'map':
       case 'set':
-        return this.copyCollection(value, kind, earlier)
+        return this.copyCollection(value, kind, previous)
       case 'binary':
         return this.register(value, copyBinary(value as Binary))
       case 'date':
@@ -98,66 +98,73 @@ class Copier {
     return copy
   }
 
-  /** Uses an object of the earlier copy instead of an identical new one, if it is still free. */
-  private reuse(value: object, copy: object, earlier: object): object {
+  /**
+   * Uses an object of the previous copy instead of an identical new one, unless it is already in
+   * use.
+   */
+  private reuse(value: object, copy: object, previous: object): object {
     this.reused ??= new Set()
-    if (this.reused.has(earlier) || Object.isFrozen(earlier)) return copy
-    this.reused.add(earlier)
-    return this.register(value, earlier)
+    if (this.reused.has(previous) || Object.isFrozen(previous)) return copy
+    this.reused.add(previous)
+    return this.register(value, previous)
   }
 
-  private copyArray(array: readonly unknown[], earlier: readonly unknown[] | undefined): object {
+  private copyArray(array: readonly unknown[], previous: readonly unknown[] | undefined): object {
     const isPlain = Object.getPrototypeOf(array) === Array.prototype
     const copy = this.register(array, isPlain ? [] : createEmpty(array, 'array')) as unknown[]
-    let isSame = isPlain && earlier?.length === array.length
+    let isSame = isPlain && previous?.length === array.length
     for (let index = 0; index < array.length; index++) {
-      const before = earlier?.[index]
-      const part = this.copyValue(array[index], before)
+      const before = previous?.[index]
+      const child = this.copyValue(array[index], before)
       // Holes stay holes: forEach and Object.keys skip them.
-      const isPresent = part !== undefined || index in array
-      if (isPresent) copy[index] = part
-      isSame &&= Object.is(part, before) && isPresent === index in earlier!
+      const isPresent = child !== undefined || index in array
+      if (isPresent) copy[index] = child
+      isSame &&= Object.is(child, before) && isPresent === index in previous!
     }
     if (copy.length < array.length) copy.length = array.length
-    return isSame ? this.reuse(array, copy, earlier!) : copy
+    return isSame ? this.reuse(array, copy, previous!) : copy
   }
 
   private copyFields(fields: Fields, kind: Kind, candidate: unknown): object {
     const prototype: unknown = Object.getPrototypeOf(fields)
-    const earlier =
+    const previous =
       isObject(candidate) && Object.getPrototypeOf(candidate) === prototype
         ? (candidate as Fields)
         : undefined
     if (prototype !== Object.prototype)
-      return this.fill(this.register(fields, createEmpty(fields, kind)) as Fields, fields, earlier)
+      return this.copyOwnFields(
+        this.register(fields, createEmpty(fields, kind)) as Fields,
+        fields,
+        previous,
+      )
     const copy = this.register(fields, { ...fields })
     for (const name in copy) {
-      const part = copy[name]
-      if (isObject(part)) copy[name] = this.copy(part, earlier?.[name])
+      const child = copy[name]
+      if (isObject(child)) copy[name] = this.copy(child, previous?.[name])
     }
-    return earlier !== undefined && hasSameFields(copy, earlier)
-      ? this.reuse(fields, copy, earlier)
+    return previous !== undefined && hasSameFields(copy, previous)
+      ? this.reuse(fields, copy, previous)
       : copy
   }
 
-  private fill(copy: Fields, fields: Fields, earlier?: Fields): Fields {
+  private copyOwnFields(copy: Fields, fields: Fields, previous?: Fields): Fields {
     for (const name of Object.keys(fields))
-      setField(copy, name, this.copyValue(fields[name], earlier?.[name]))
+      setField(copy, name, this.copyValue(fields[name], previous?.[name]))
     return copy
   }
 
-  private copyCollection(value: object, kind: 'map' | 'set', earlier: unknown): object {
+  private copyCollection(value: object, kind: 'map' | 'set', previous: unknown): object {
     const copy = this.register(value, createEmpty(value, kind))
     // The built-in methods, because those of a subclass may do more than store the value.
     if (kind === 'set')
-      for (const part of value as Set<unknown>) Set.prototype.add.call(copy, this.copyValue(part))
+      for (const child of value as Set<unknown>) Set.prototype.add.call(copy, this.copyValue(child))
     else
-      for (const [key, part] of value as Map<unknown, unknown>) {
+      for (const [key, child] of value as Map<unknown, unknown>) {
         const before: unknown =
-          earlier instanceof Map ? Map.prototype.get.call(earlier, key) : undefined
-        Map.prototype.set.call(copy, this.copyValue(key), this.copyValue(part, before))
+          previous instanceof Map ? Map.prototype.get.call(previous, key) : undefined
+        Map.prototype.set.call(copy, this.copyValue(key), this.copyValue(child, before))
       }
-    return this.fill(copy as Fields, value as Fields)
+    return this.copyOwnFields(copy as Fields, value as Fields)
   }
 }
 

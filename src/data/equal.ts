@@ -26,7 +26,7 @@ export function equal(a: unknown, b: unknown): boolean {
   return isObject(a) && isObject(b) ? new Comparison().compareObjects(a, b, 0) : Object.is(a, b)
 }
 
-/** Cycle detection starts below this depth, so shallow values need no lookups. */
+/** Cycle detection starts beyond this depth, so shallow values need no lookups. */
 const cycleCheckDepth = 64
 
 type Collection = Map<unknown, unknown> | Set<unknown>

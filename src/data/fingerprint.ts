@@ -11,8 +11,9 @@ import { findUnsupported, isBuiltIn, notDataError, validate } from './validate.t
  * Functions, symbols and opaque objects equal only themselves. They are given ids, so their string
  * is valid only in this thread.
  *
- * @param where If given, such values are rejected, and this names the value in the error. Pass it
- *   if the string can affect a run, or if two copies of the value must get the same string.
+ * @param where Returns the value's name for error messages. If given, functions, symbols and opaque
+ *   objects are rejected instead of given ids. Pass it if the string can affect a run, or if two
+ *   copies of the value must get the same string.
  * @throws UsageError with the path of the rejected part.
  */
 export function fingerprint(value: unknown, where?: () => string): string {
@@ -56,14 +57,14 @@ const signatureStyle: TextStyle = { ...equalityStyle, negativeZero: '-0' }
 const identityFallbackStyle: TextStyle = {
   ...equalityStyle,
   reject: (part) =>
-    `${isObject(part) ? className(part) : typeof part}#${identify(part as object | symbol)}`,
+    `${isObject(part) ? className(part) : typeof part}#${getIdentityId(part as object | symbol)}`,
 }
 
 const objectIds = new WeakMap<object, number>()
 const symbolIds = new Map<symbol, number>()
 let idCount = 0
 
-function identify(part: object | symbol): number {
+function getIdentityId(part: object | symbol): number {
   const ids = (typeof part === 'symbol' ? symbolIds : objectIds) as Map<object | symbol, number>
   if (!ids.has(part)) ids.set(part, ++idCount)
   return ids.get(part)!

@@ -6,7 +6,7 @@ import { classify, createEmpty, type Fields, isObject, setField } from './kind.t
  */
 export function mapStrings<Value>(value: Value, replace: (text: string) => string): Value {
   const copies = new Map<object, object>()
-  const map = (part: unknown): unknown => {
+  const copyMapped = (part: unknown): unknown => {
     if (typeof part === 'string') return replace(part)
     if (!isObject(part)) return part
     const known = copies.get(part)
@@ -16,16 +16,18 @@ export function mapStrings<Value>(value: Value, replace: (text: string) => strin
     const copy = createEmpty(part, kind)
     copies.set(part, copy)
     if (kind === 'array')
-      Object.assign(copy, (part as unknown[]).map(map), { length: (part as unknown[]).length })
+      Object.assign(copy, (part as unknown[]).map(copyMapped), {
+        length: (part as unknown[]).length,
+      })
     else if (kind === 'set')
-      for (const member of part as Set<unknown>) (copy as Set<unknown>).add(map(member))
+      for (const member of part as Set<unknown>) (copy as Set<unknown>).add(copyMapped(member))
     else if (kind === 'map')
       for (const [key, inner] of part as Map<unknown, unknown>)
-        (copy as Map<unknown, unknown>).set(map(key), map(inner))
+        (copy as Map<unknown, unknown>).set(copyMapped(key), copyMapped(inner))
     else
       for (const name of Object.keys(part))
-        setField(copy as Fields, replace(name), map((part as Fields)[name]))
+        setField(copy as Fields, replace(name), copyMapped((part as Fields)[name]))
     return copy
   }
-  return map(value) as Value
+  return copyMapped(value) as Value
 }

@@ -1,11 +1,10 @@
 /**
- * Values as JSON text, for saved failures, recordings and exports. A JSON value is written exactly
- * as `JSON.stringify` writes it. Any other data becomes a tagged record:
+ * Serializes values as JSON text, for saved failures, recordings and exports. A JSON value is
+ * written exactly as `JSON.stringify` writes it. Any other data becomes a tagged record, such as
+ * `{"$lightcone":"Set","value":[1,2]}` or `{"$lightcone":"number","value":"Infinity"}`.
  *
- *     {"$lightcone":"Set","value":[1,2]}    {"$lightcone":"number","value":"Infinity"}
- *
- * What is not data is written as JSON would: a class instance by its `toJSON` or its fields, and a
- * function not at all. An object that occurs twice is written twice, unless it contains itself.
+ * Other values follow JSON's rules: a class instance is written by its `toJSON` or its fields, and
+ * a function is omitted. An object that occurs twice is written twice, unless it contains itself.
  */
 import { createDate } from './dates.ts'
 import {
@@ -59,8 +58,9 @@ export function fromJsonValue(json: unknown): unknown {
 }
 
 /**
- * What `JSON.stringify` returns or, where that throws (on a bigint or a cycle), {@link serialize}.
- * Only for hashes that are defined by JSON's text: it loses the contents of maps and sets.
+ * Returns the result of `JSON.stringify`, falling back to {@link serialize} if that throws (on a
+ * bigint or a cycle). Use it only for hashes that are defined by JSON text: it loses the contents
+ * of maps and sets.
  */
 export function lossyJson(value: unknown): string {
   try {
@@ -123,27 +123,30 @@ function encode(value: unknown, ancestors: object[], prefersToJson: boolean): un
   return json
 }
 
-function encodeContents(value: object, part: (value: unknown) => unknown): unknown {
+function encodeContents(value: object, encodeChild: (value: unknown) => unknown): unknown {
   switch (classify(value)) {
     case 'array':
-      return Array.from(value as unknown[], part)
+      return Array.from(value as unknown[], encodeChild)
     case 'map':
       return createTagged(
         'Map',
-        Array.from(value as Map<unknown, unknown>, (entry) => entry.map(part)),
+        Array.from(value as Map<unknown, unknown>, (entry) => entry.map(encodeChild)),
       )
     case 'set':
-      return createTagged('Set', Array.from(value as Set<unknown>, part))
+      return createTagged('Set', Array.from(value as Set<unknown>, encodeChild))
     case 'binary':
-      return createTagged(builtInName(value), Array.from(binaryElements(value as Binary), part))
+      return createTagged(
+        builtInName(value),
+        Array.from(binaryElements(value as Binary), encodeChild),
+      )
     case 'date':
-      return createTagged('Date', part(Number(value)))
+      return createTagged('Date', encodeChild(Number(value)))
     case 'record':
     case 'instance':
     case 'opaque': {
       const fields: Fields = {}
       for (const [name, field] of Object.entries(value))
-        if (field !== undefined) setField(fields, name, part(field))
+        if (field !== undefined) setField(fields, name, encodeChild(field))
       return Object.hasOwn(fields, tagKey) ? createTagged('record', fields) : fields
     }
   }
@@ -153,11 +156,11 @@ function decode(json: unknown, ancestors: object[]): unknown {
   if (!isObject(json)) return json
   if (!Object.hasOwn(json, tagKey)) return decodeFields(json as Fields, ancestors)
   const { [tagKey]: tag, value } = json as Fields
-  const part = (inner: unknown) => decode(inner, ancestors)
+  const decodeChild = (inner: unknown) => decode(inner, ancestors)
   if (tag === 'undefined') return undefined
   if (tag === 'number' && typeof value === 'string') return Number(value)
   if (tag === 'bigint' && typeof value === 'string') return BigInt(value)
-  if (tag === 'Date') return createDate(part(value) as number)
+  if (tag === 'Date') return createDate(decodeChild(value) as number)
   if (tag === 'record' && isObject(value)) return decodeFields(value as Fields, ancestors)
   if (tag === 'cycle' && typeof value === 'number' && value >= 1 && value <= ancestors.length)
     return ancestors.at(-value)
@@ -180,13 +183,13 @@ function decodeCollection(
   items: readonly unknown[],
   ancestors: object[],
 ): object | null {
-  const part = (inner: unknown) => decode(inner, ancestors)
+  const decodeChild = (inner: unknown) => decode(inner, ancestors)
   if (tag === 'Set' || (tag === 'Map' && items.every(Array.isArray))) {
     const collection = tag === 'Set' ? new Set() : new Map()
     ancestors.push(collection)
     for (const item of items)
-      if (collection instanceof Set) collection.add(part(item))
-      else collection.set(part((item as unknown[])[0]), part((item as unknown[])[1]))
+      if (collection instanceof Set) collection.add(decodeChild(item))
+      else collection.set(decodeChild((item as unknown[])[0]), decodeChild((item as unknown[])[1]))
     ancestors.pop()
     return collection
   }
@@ -196,6 +199,6 @@ function decodeCollection(
   }
   if (!Object.hasOwn(typedArrays, tag)) return null
   return (typedArrays[tag as keyof typeof typedArrays] as Float64ArrayConstructor).from(
-    items.map(part) as number[],
+    items.map(decodeChild) as number[],
   )
 }

@@ -5,11 +5,12 @@ import { deepFreeze } from './freeze.ts'
 import { classify, type Fields, isObject } from './kind.ts'
 
 /**
- * A frozen copy of a value, which later changes leave intact. It shares every unchanged part
+ * Returns a frozen copy of a value, unaffected by later changes. It shares every unchanged part
  * with the previous snapshot, and is that snapshot if nothing has changed.
  *
- * Handlers never run on immer's drafts, which they could tell from plain state. They change the
- * live value, and the differences are then written to a draft of the previous snapshot.
+ * Handlers never run on immer drafts, because a draft behaves observably differently from plain
+ * state. They mutate the live value, and the differences are then applied to a draft of the
+ * previous snapshot.
  */
 export function snapshot<Value extends object>(value: Value, previous?: Value): Value {
   if (previous !== undefined && identical(previous, value)) return previous

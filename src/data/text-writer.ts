@@ -125,7 +125,7 @@ function quote(text: string): string {
   if (text.length > shortLengthMax) return JSON.stringify(text)
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index)
-    // Anything but printable ASCII, a quote or a backslash may need an escape.
+    // Non-printable and non-ASCII characters, quotes and backslashes may need escaping.
     if (code < 0x20 || code > 0x7e || code === 0x22 || code === 0x5c) return JSON.stringify(text)
   }
   return `"${text}"`

@@ -81,8 +81,8 @@ function describeNonData(part: unknown, kind: Kind | null): string | null {
 }
 
 /**
- * A {@link Restriction} against objects that cannot be copied. It accepts errors and regular
- * expressions, which are shared instead: programs do not change them.
+ * A {@link Restriction} that rejects objects that cannot be copied. It accepts errors and regular
+ * expressions, which are shared instead because programs do not modify them.
  */
 export function describeUnreadable(part: unknown, kind: Kind | null): string | null {
   // A copy's arrow functions and bound methods would still act on the original.
@@ -101,7 +101,7 @@ export function isBuiltIn(value: object, kind: Kind): boolean {
   return kind === 'record' || className(value) === builtInName(value) || isBuffer(value)
 }
 
-/** Whether it is a `Buffer` of Node.js. */
+/** Whether a value is a Node.js `Buffer`. */
 export function isBuffer(value: object): boolean {
   return ArrayBuffer.isView(value) && className(value) === 'Buffer'
 }

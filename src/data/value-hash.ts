@@ -14,6 +14,7 @@ const typeTags = {
   record: 8,
   other: 9,
 }
+/** The FNV-1a offset basis. */
 const initialHash = 0x811c9dc5 | 0
 const floatBuffer = new DataView(new ArrayBuffer(8))
 
@@ -187,6 +188,7 @@ function hashList(list: readonly unknown[], hash: number, cache: HashCacheEntry)
   return hash
 }
 
+/** Mixes a 32-bit word into a hash, with MurmurHash3's multipliers. */
 function mixWord(hash: number, word: number): number {
   const product = Math.imul(hash ^ Math.imul(word, 0xcc9e2d51), 0x1b873593)
   return (product << 13) | (product >>> 19)

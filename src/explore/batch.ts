@@ -90,9 +90,9 @@ const failuresMax = 1_000
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
   const faults = Object.fromEntries(allowedFaults(scenario).map((kind) => [kind, 0]))
-  const declared = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
+  const declaredProperties = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
   const properties = Object.fromEntries(
-    declared.map(({ name, type }): [string, PropertyTally] => [
+    declaredProperties.map(({ name, type }): [string, PropertyTally] => [
       name,
       { type, violated: 0, exercised: 0 },
     ]),

@@ -36,7 +36,7 @@ export function describeCoverageGaps(
     })
 }
 
-/** In order of importance. */
+/** The warning text for each type of coverage point, in order of importance. */
 const warningFormatters: Readonly<
   Record<FaultCoverageKind, (kind: string, subject: string, chances: number) => string>
 > = {

@@ -86,7 +86,10 @@ function formatLines(events: Journal, from: number, to: number): string[] {
   return [...formatTranscript(slice)]
 }
 
-/** Compares the scripts of two plans, and returns the lines unique to each. */
+/**
+ * Compares the scripts of two plans (their faults, operations and pins, one per line), and returns
+ * the lines unique to each.
+ */
 export function scriptDifference(
   scenario: Scenario,
   a: Plan,
@@ -96,7 +99,7 @@ export function scriptDifference(
   return { onlyA: subtractLines(right, left), onlyB: subtractLines(left, right) }
 }
 
-/** Multiset difference `lines − others`, ignoring `kind#n:` prefixes. */
+/** Multiset difference `lines − others`, ignoring entry numbers such as `fault#2:`. */
 function subtractLines(others: readonly string[], lines: readonly string[]): string[] {
   const counts = new Map<string, number>()
   for (const line of others.map(stripNumber)) counts.set(line, (counts.get(line) ?? 0) + 1)

@@ -1,5 +1,5 @@
 import type { Micros } from '../kernel/time.ts'
-import { cutPairs } from '../network/partition.ts'
+import { listCutPairs } from '../network/partition.ts'
 import type { Fault, TimedFault } from './fault.ts'
 import { type FaultOutlook, sortByTime } from './generator.ts'
 import { defaultLocation, expandOutage, type Locate, type LocationKind } from './outage.ts'
@@ -129,7 +129,7 @@ class DownNodeTracker {
       case 'resume':
         return this.paused.delete(fault.node)
       case 'partition':
-        return this.tryCut(cutPairs(fault.cut, this.nodes), until)
+        return this.tryCut(listCutPairs(fault.cut, this.nodes), until)
       case 'clog':
         return this.tryCut(
           fault.from.flatMap((from) => fault.to.map((to): Pair => [from, to])),
@@ -189,16 +189,16 @@ class DownNodeTracker {
       (down) => [down, [...down]] as const,
     )
     if (parts.every(apply)) return true
-    for (const [down, before] of saved) {
-      down.clear()
-      for (const [node, until] of before) down.set(node, until)
+    for (const [recoveryTimes, before] of saved) {
+      recoveryTimes.clear()
+      for (const [node, until] of before) recoveryTimes.set(node, until)
     }
     return false
   }
 
   private expireBefore(at: Micros): void {
-    for (const down of [this.stopped, this.paused])
-      for (const [node, until] of down) if (until < at) down.delete(node)
+    for (const recoveryTimes of [this.stopped, this.paused])
+      for (const [node, until] of recoveryTimes) if (until < at) recoveryTimes.delete(node)
     this.cuts = this.cuts.filter(({ until }) => until >= at)
   }
 
@@ -208,12 +208,12 @@ class DownNodeTracker {
     return true
   }
 
-  private tryMarkDown(node: string, down: Map<string, Micros>, until: Micros): boolean {
-    const before = down.get(node)
-    down.set(node, until)
+  private tryMarkDown(node: string, recoveryTimes: Map<string, Micros>, until: Micros): boolean {
+    const before = recoveryTimes.get(node)
+    recoveryTimes.set(node, until)
     if (this.isWithinBudget()) return true
-    if (before === undefined) down.delete(node)
-    else down.set(node, before)
+    if (before === undefined) recoveryTimes.delete(node)
+    else recoveryTimes.set(node, before)
     return false
   }
 

@@ -23,7 +23,10 @@ export interface DelayOptions<Id extends string = string> {
   readonly count?: number
   /** Deliver the message on time, and a copy of it late. @defaultValue false */
   readonly duplicate?: boolean
-  /** For how long messages are chosen, in µs. @defaultValue until `heal` or `healAt` */
+  /**
+   * For how long the fault applies to new messages, in µs.
+   * @defaultValue until `heal` or `healAt`
+   */
   readonly lasts?: Micros
 }
 
@@ -55,10 +58,10 @@ const checkOptions = is.options<DelayOptions>(
 )
 
 /**
- * Delays or replays chosen messages. A delayed message has already crossed its link: others
- * overtake it, and it arrives even if the link is cut or its sender crashes meanwhile, at `healAt`
- * at the latest. A connection keeps its order, so what follows the message waits, and nothing is
- * duplicated.
+ * Delays or duplicates selected messages. A delayed message counts as having crossed its link:
+ * others overtake it, and it arrives even if the link is cut or its sender crashes meanwhile, at
+ * `healAt` at the latest. A connection preserves order, so later messages wait behind it and
+ * nothing is duplicated.
  *
  * @example
  * at(ms(300), delayMessages({ type: 'appendEntries', from: ['n1'], count: 1, by: seconds(2) }))

@@ -68,7 +68,7 @@ export function describeTimedFault({ at, fault }: TimedFault): string {
   return `at ${formatTime(at)} ${describeFault(fault)}`
 }
 
-/** `delay the next 2 vote messages on n1 → all by 1 s for 50 ms`. */
+/** Formats a delay fault, such as `delay the next 2 vote messages on n1 → all by 1 s for 50 ms`. */
 function describeDelay({ message, from, to, where, count, duplicate, by, lasts }: Delay): string {
   const words = [
     duplicate ? 'repeat' : 'delay',

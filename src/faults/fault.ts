@@ -319,8 +319,9 @@ export const writeBack = <Id extends string>(node: Id, file: string): Fault<Id> 
 })
 
 /**
- * Delivers the most recent message again: `replayMessage({ from: 'alice', to: 'bank'
- * })`. With `back: 2`, replays the third most recent.
+ * Delivers the most recent message again. With `back: 2`, replays the third most recent.
+ * @example
+ * replayMessage({ from: 'alice', to: 'bank' })
  */
 export const replayMessage = <const Id extends string>(
   options: Endpoints<Id> & { readonly back?: number } = {},
@@ -343,8 +344,9 @@ export const alterMessage = <const Id extends string>(
   change,
 })
 /**
- * Delivers a forged message: `forgeMessage({ type: 'transfer', amount: 1000 }, { from: 'alice', to:
- * 'bank' })`.
+ * Delivers a forged message.
+ * @example
+ * forgeMessage({ type: 'transfer', amount: 1000 }, { from: 'alice', to: 'bank' })
  */
 export const forgeMessage = <const Id extends string>(
   message: { readonly type: string; readonly [field: string]: unknown },

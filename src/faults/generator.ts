@@ -63,8 +63,8 @@ export function drawLogUniform(random: Random, min: number, max: number): number
  * Derives an independent stream, so that extra draws in one part of a generator do not shift the
  * others.
  */
-export function substream(random: Random, part: string): Random {
-  return new Random(`${random.bits()}/${random.bits()}/${part}`)
+export function deriveSubstream(random: Random, label: string): Random {
+  return new Random(`${random.bits()}/${random.bits()}/${label}`)
 }
 
 /** Returns a copy sorted by time. The sort is stable. */

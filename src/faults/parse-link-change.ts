@@ -10,7 +10,7 @@ import type { LinkOptions } from '../network/link-behaviour.ts'
  */
 export function parseLinkChange(text: string): Partial<LinkOptions> {
   const reader = new Scanner(text)
-  if (reader.take(/unchanged$/) !== null) return {}
+  if (reader.tryConsume(/unchanged$/) !== null) return {}
   const change: { -readonly [Name in keyof LinkOptions]?: LinkOptions[Name] } = {}
   do {
     const setting = reader.expect(
@@ -36,18 +36,19 @@ export function parseLinkChange(text: string): Partial<LinkOptions> {
         break
       default:
         change.bandwidth =
-          reader.take(/(unlimited)/) === null
+          reader.tryConsume(/(unlimited)/) === null
             ? Number(reader.expect(/([\d.e+-]+) bytes\/s/, "'unlimited' or '1000 bytes/s'"))
             : null
     }
-  } while (reader.take(/, /) !== null)
+  } while (reader.tryConsume(/, /) !== null)
   reader.expect(/$/, "',' or the end")
   return change
 }
 
 function readLatency(reader: Scanner): Latency {
-  const usual = reader.take(/\(/) === null ? readSimpleLatency(reader) : readParenthesized(reader)
-  const rarely = reader.take(/, and rarely \(([\d.e-]+) %\) /)
+  const usual =
+    reader.tryConsume(/\(/) === null ? readSimpleLatency(reader) : readParenthesized(reader)
+  const rarely = reader.tryConsume(/, and rarely \(([\d.e-]+) %\) /)
   if (rarely === null) return usual
   return { type: 'bimodal', usual, tail: readLatency(reader), rarely: toPerMillion(rarely) }
 }
@@ -59,12 +60,12 @@ function readParenthesized(reader: Scanner): Latency {
 }
 
 function readSimpleLatency(reader: Scanner): Latency {
-  if (reader.take(/exponential, /) !== null) {
+  if (reader.tryConsume(/exponential, /) !== null) {
     const min = reader.readTime()
     reader.expect(/ or more, mean /, "'or more, mean'")
     return { type: 'exponential', min, mean: reader.readTime() }
   }
-  if (reader.take(/log-normal, median /) !== null) {
+  if (reader.tryConsume(/log-normal, median /) !== null) {
     const median = reader.readTime()
     return {
       type: 'logNormal',
@@ -73,7 +74,7 @@ function readSimpleLatency(reader: Scanner): Latency {
     }
   }
   const first = reader.readTime()
-  if (reader.take(/ (?:…|\.\.\.) /) === null) return { type: 'constant', latency: first }
+  if (reader.tryConsume(/ (?:…|\.\.\.) /) === null) return { type: 'constant', latency: first }
   return { type: 'uniform', min: first, max: reader.readTime() }
 }
 
@@ -94,7 +95,7 @@ class Scanner {
    * Consumes `pattern` if it matches here, and returns its first group or the whole match;
    * otherwise `null`.
    */
-  take(pattern: RegExp): string | null {
+  tryConsume(pattern: RegExp): string | null {
     const sticky = new RegExp(pattern.source, 'y')
     sticky.lastIndex = this.offset
     const match = sticky.exec(this.text)
@@ -104,7 +105,7 @@ class Scanner {
   }
 
   expect(pattern: RegExp, expected: string): string {
-    const found = this.take(pattern)
+    const found = this.tryConsume(pattern)
     if (found !== null) return found
     throw new UsageError(
       `Expected ${expected} in '${this.text}', got ${this.offset === this.text.length ? 'its end' : `'${this.text.slice(this.offset)}'`}.`,

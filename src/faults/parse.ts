@@ -28,7 +28,7 @@ const content = '(?:by chance (?<chance>\\d+)|(?<json>\\{[^]*\\}))'
 
 /** One rule for each form that `describeFault` produces. */
 const grammar: readonly GrammarRule[] = [
-  rule(
+  defineRule(
     'delay the next 2 vote messages on n1 → n2 by 1 s',
     `(?<verb>delay|repeat)(?: the next (?<count>\\d+))?(?: (?<message>.+))? messages?(?: chosen by faults\\[(?<where>\\d+)\\])?(?: on (?:all links|(?<from>.+) ${arrow} (?<to>.+)))? (?:by|after) (?<by>${time})${optionalDuration}`,
     ({ verb, count, message, where, from = 'all', to = 'all', by }) => ({
@@ -42,7 +42,7 @@ const grammar: readonly GrammarRule[] = [
       by: parseTime(by!),
     }),
   ),
-  rule(
+  defineRule(
     'replay the last message but 2 n1 → n2',
     `replay the last message(?: but (?<back>\\d+))?${optionalEndpoints}`,
     ({ back, ...endpoints }) => ({
@@ -51,7 +51,7 @@ const grammar: readonly GrammarRule[] = [
       ...(back !== undefined && { back: Number(back) }),
     }),
   ),
-  rule(
+  defineRule(
     'alter the next message n1 → n2: {"amount":1000}',
     `alter the next message${optionalEndpoints}: ${content}`,
     (captures) => ({
@@ -60,7 +60,7 @@ const grammar: readonly GrammarRule[] = [
       change: parseContent(captures) as Record<string, unknown>,
     }),
   ),
-  rule(
+  defineRule(
     'forge a message n1 → n2: {"type":"transfer"}',
     `forge a message${optionalEndpoints}: ${content}`,
     (captures) => ({
@@ -69,7 +69,7 @@ const grammar: readonly GrammarRule[] = [
       message: parseContent(captures) as { type: string },
     }),
   ),
-  rule(
+  defineRule(
     'crash n1 for 300 ms',
     `(?<type>crash|pause|wipe) (?<node>\\S+)${optionalDuration}`,
     ({ type, node }) => ({
@@ -77,18 +77,18 @@ const grammar: readonly GrammarRule[] = [
       node: node!,
     }),
   ),
-  rule(
+  defineRule(
     'crash rack r1 for 300 ms',
     `(?<fault>crash|pause|wipe|isolate) (?<kind>machine|rack|site) (?<name>\\S+)${optionalDuration}`,
     ({ fault, kind, name }) =>
       ({ type: 'outage', fault, place: { [kind!]: name } }) as Extract<Fault, { type: 'outage' }>,
   ),
-  rule('restart n1', '(?<type>restart|resume) (?<node>\\S+)', ({ type, node }) => ({
+  defineRule('restart n1', '(?<type>restart|resume) (?<node>\\S+)', ({ type, node }) => ({
     type: type as 'restart' | 'resume',
     node: node!,
   })),
-  rule('add n4', 'add (?<node>\\S+)', ({ node }) => ({ type: 'add', node: node! })),
-  rule(
+  defineRule('add n4', 'add (?<node>\\S+)', ({ node }) => ({ type: 'add', node: node! })),
+  defineRule(
     'remove n4, but keep its disk',
     'remove (?<node>\\S+?)(?<kept>, but keep its disk)?',
     ({ node, kept }) => ({
@@ -97,39 +97,42 @@ const grammar: readonly GrammarRule[] = [
       ...(kept !== undefined && { keepsDisk: true }),
     }),
   ),
-  rule(
+  defineRule(
     'slow n1 down 10 times',
     `slow (?<node>\\S+) down (?<factor>${number}) times${optionalDuration}`,
     ({ node, factor }) => ({ type: 'slow', node: node!, factor: Number(factor) }),
   ),
-  rule(
+  defineRule(
     'upgrade n1 to v2, down for 20 ms',
     `upgrade (?<node>\\S+) to (?<to>.+?)(?:, down for (?<lasts>${time}))?`,
     ({ node, to }) => ({ type: 'upgrade', node: node!, to: to! }),
   ),
-  rule(
+  defineRule(
     'partition into a ring n1 n2 n3 n4',
     `partition into a ring (?<ring>.+?)${optionalDuration}`,
-    ({ ring }) => partition({ shape: 'ring', ring: parseNodes(ring) }),
+    ({ ring }) => createPartitionFault({ shape: 'ring', ring: parseNodes(ring) }),
   ),
-  rule(
+  defineRule(
     'partition {n1 n2 | n4} bridged by n3',
     `partition \\{(?<sides>.*)\\} bridged by (?<bridge>\\S+)${optionalDuration}`,
     ({ sides, bridge }) =>
-      partition({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
+      createPartitionFault({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
   ),
-  rule('partition {n1 | n2 n3}', `partition \\{(?<parts>.*)\\}${optionalDuration}`, ({ parts }) =>
-    partition({ shape: 'groups', groups: parseGroups(parts) }),
+  defineRule(
+    'partition {n1 | n2 n3}',
+    `partition \\{(?<parts>.*)\\}${optionalDuration}`,
+    ({ parts }) => createPartitionFault({ shape: 'groups', groups: parseGroups(parts) }),
   ),
-  rule('isolate n1', `isolate (?<node>\\S+)${optionalDuration}`, ({ node }) =>
-    partition({ shape: 'isolate', node: node! }),
+  defineRule('isolate n1', `isolate (?<node>\\S+)${optionalDuration}`, ({ node }) =>
+    createPartitionFault({ shape: 'isolate', node: node! }),
   ),
-  rule(
+  defineRule(
     'cut n1 → n2 n3',
     `cut (?<from>.+?) ${arrow} (?<to>.+?)${optionalDuration}`,
-    ({ from, to }) => partition({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
+    ({ from, to }) =>
+      createPartitionFault({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
   ),
-  rule(
+  defineRule(
     'n2 → n3 clogged',
     `(?<from>.+?) ${arrow} (?<to>.+?) clogged${optionalDuration}`,
     ({ from, to }) => ({
@@ -138,7 +141,7 @@ const grammar: readonly GrammarRule[] = [
       to: parseNodes(to),
     }),
   ),
-  rule(
+  defineRule(
     'n1 → all: loss 30 %',
     `(?:all links|(?<from>.+?) ${arrow} (?<to>.+)): (?<change>.+?)${optionalDuration}`,
     ({ from = 'all', to = 'all', change }) => ({
@@ -148,8 +151,8 @@ const grammar: readonly GrammarRule[] = [
       change: parseLinkChange(change!),
     }),
   ),
-  rule('heal all links', 'heal all links', () => ({ type: 'heal' })),
-  rule(
+  defineRule('heal all links', 'heal all links', () => ({ type: 'heal' })),
+  defineRule(
     'set the clock of n1 5 ms forward',
     `set the clock of (?<node>\\S+) (?<by>${time}) (?<way>forward|back)`,
     ({ node, by, way }) => ({
@@ -158,7 +161,7 @@ const grammar: readonly GrammarRule[] = [
       by: way === 'back' ? -parseTime(by!) : parseTime(by!),
     }),
   ),
-  rule(
+  defineRule(
     'clock of n1 runs 200 millionths too fast',
     `clock of (?<node>\\S+) runs (?:true|(?<size>${number}) millionths too (?<way>fast|slow))${optionalDuration}`,
     ({ node, size = '0', way }) => ({
@@ -167,12 +170,16 @@ const grammar: readonly GrammarRule[] = [
       drift: way === 'slow' ? -Number(size) : Number(size),
     }),
   ),
-  rule('write log of n1 back', 'write (?<file>.+) of (?<node>\\S+) back', ({ node, file }) => ({
-    type: 'writeBack',
-    node: node!,
-    file: file!,
-  })),
-  rule(
+  defineRule(
+    'write log of n1 back',
+    'write (?<file>.+) of (?<node>\\S+) back',
+    ({ node, file }) => ({
+      type: 'writeBack',
+      node: node!,
+      file: file!,
+    }),
+  ),
+  defineRule(
     'disk of n1: torn-write',
     `disk of (?<node>\\S+): (?<fault>\\S+)${optionalDuration}`,
     ({ node, fault }) => ({
@@ -194,11 +201,11 @@ export function parseFault(text: string): Fault {
   for (const { pattern, fault } of grammar) {
     const match = pattern.exec(trimmed)
     if (match === null) continue
-    const parts = match.groups ?? {}
-    const { lasts } = parts
+    const captures = match.groups ?? {}
+    const { lasts } = captures
     return lasts === undefined
-      ? fault(parts)
-      : ({ ...fault(parts), lasts: parseTime(lasts) } as Fault)
+      ? fault(captures)
+      : ({ ...fault(captures), lasts: parseTime(lasts) } as Fault)
   }
   const [first = ''] = trimmed.split(' ')
   const similar = grammar.filter(({ example }) => example.startsWith(`${first} `))
@@ -233,11 +240,11 @@ export function parseTimedFault(text: string): TimedFault {
 
 const timedFaultPattern = new RegExp(`^(?:! )?(?:fault#\\d+: )?at (?<at>${time}) (?<fault>.+)$`)
 
-function rule(example: string, pattern: string, fault: GrammarRule['fault']): GrammarRule {
+function defineRule(example: string, pattern: string, fault: GrammarRule['fault']): GrammarRule {
   return { example, fault, pattern: new RegExp(`^${pattern}$`) }
 }
 
-function partition(cut: PartitionShape): Fault {
+function createPartitionFault(cut: PartitionShape): Fault {
   return { type: 'partition', cut }
 }
 

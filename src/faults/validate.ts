@@ -1,6 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
 import { checkLink } from '../network/link.ts'
-import { namedNodes, type PartitionShape } from '../network/partition.ts'
+import { listNamedNodes, type PartitionShape } from '../network/partition.ts'
 import type { Location } from '../network/topology.ts'
 import { checkDrift } from '../node/instance/clock.ts'
 import * as is from '../options/checks.ts'
@@ -122,14 +122,14 @@ function checkNodeNames(fault: Fault, nodes: readonly string[]): void {
   }
   if ('node' in fault) checkNode(fault.node, 'node')
   else if (fault.type === 'partition')
-    for (const name of namedNodes(fault.cut)) checkNode(name, 'cut')
+    for (const name of listNamedNodes(fault.cut)) checkNode(name, 'cut')
   else {
-    // A forged message with fixed contents needs both of its ends.
-    const needsEnds = fault.type === 'forge' && !isNumber(fault.message)
-    for (const end of ['from', 'to'] as const) {
-      const names = (fault as { readonly from?: unknown; readonly to?: unknown })[end]
-      if (names === undefined && !needsEnds) continue
-      for (const name of Array.isArray(names) ? names : [names]) checkNode(name, end)
+    // A forged message with explicit contents needs both a sender and a receiver.
+    const needsEndpoints = fault.type === 'forge' && !isNumber(fault.message)
+    for (const endpoint of ['from', 'to'] as const) {
+      const names = (fault as { readonly from?: unknown; readonly to?: unknown })[endpoint]
+      if (names === undefined && !needsEndpoints) continue
+      for (const name of Array.isArray(names) ? names : [names]) checkNode(name, endpoint)
     }
   }
 }

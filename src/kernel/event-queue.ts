@@ -6,6 +6,7 @@ const entryWords = 7
 /** Offset of an entry's payload. */
 export const headerWords = 2
 
+/** Each wheel level indexes its 256 buckets by one 8-bit digit of the time. */
 const digitBits = 8
 const digitMask = 255
 /** The wheel's range beyond its base: 2³⁰ µs, about 17.9 virtual minutes. */

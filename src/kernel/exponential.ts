@@ -7,7 +7,7 @@ const ln2 = 0.6931471805599453
 export function exp(x: number): number {
   const doublings = Math.round(x / ln2)
   const rest = x - doublings * ln2
-  // |rest| ≤ 0.35: seventeen terms of the Taylor series are beyond a double's precision.
+  // |rest| ≤ 0.35, so 17 terms of the Taylor series exceed double precision.
   let sum = 1
   for (let term = 17; term >= 1; term--) sum = 1 + (rest / term) * sum
   const factor = doublings < 0 ? 0.5 : 2

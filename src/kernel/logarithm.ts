@@ -8,8 +8,8 @@ const LN2_HIGH = 0.6931471803691238
 const LN2_LOW = 1.9082149292705877e-10
 
 /**
- * The natural logarithm by `+ - * /` alone, so that it has the same bits in every engine
- * (`Math.log` does not).
+ * Computes the natural logarithm with `+ - * /` alone, so that, unlike `Math.log`, it is
+ * bit-identical in every JavaScript engine.
  *
  * With x = m·2^e and m in (√½, √2], ln x = e·ln 2 + 2·artanh((m − 1)/(m + 1)). The relative error
  * is below 1e-15. Zero gives −∞, a negative number NaN.
@@ -22,7 +22,7 @@ export function ln(x: number): number {
 
   let exponent = -1023
   if (x < 2.2250738585072014e-308) {
-    // A subnormal number keeps its exponent in its mantissa: scale it by 2^54 first.
+    // A subnormal number has no implicit leading bit, so scale it by 2^54 first.
     x *= 18014398509481984
     exponent -= 54
   }

@@ -34,12 +34,13 @@ export class Random {
 
   /** Returns 32 random bits as a signed integer in [−2³¹, 2³¹). This is the cheapest draw. */
   word(): number {
-    // Below 2⁵³, and so exact.
+    // The result is below 2⁵³, so it is exact.
     const next = 2_091_639 * (this.oldest >>> 0) + this.carry
     const latest = next | 0
     this.oldest = this.middle
     this.middle = this.latest
     this.latest = latest
+    // The factor is 2⁻³².
     this.carry = (next * 2.3283064365386963e-10) | 0
     return latest
   }
@@ -66,7 +67,10 @@ export class Random {
     return min + Math.floor(fraction * span)
   }
 
-  /** Returns a number in [0, 1) with 53 random bits, using two draws. */
+  /**
+   * Returns a number in [0, 1) with 53 random bits, using two draws. The constants are 2²¹ and
+   * 2⁻⁵³.
+   */
   private nextFraction53(): number {
     return (
       this.nextFraction() + Math.floor(this.nextFraction() * 2_097_152) * 1.1102230246251565e-16

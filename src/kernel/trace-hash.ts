@@ -41,7 +41,7 @@ export class TraceHash {
   digest(): string {
     const a = mix(this.high ^ this.count)
     const b = mix(this.low ^ a)
-    return hex(a ^ b) + hex(b)
+    return toHex(a ^ b) + toHex(b)
   }
 }
 
@@ -67,10 +67,10 @@ export class DigestSum {
   }
 
   digest(): string {
-    return hex(this.high) + hex(this.low)
+    return toHex(this.high) + toHex(this.low)
   }
 }
 
-function hex(word: number): string {
+function toHex(word: number): string {
   return (word >>> 0).toString(16).padStart(8, '0')
 }

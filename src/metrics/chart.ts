@@ -103,12 +103,12 @@ function renderChart({ title, x, y, curves }: Chart): string {
 }
 
 function renderLegend(curves: readonly Curve[]): string {
-  let at = left
+  let nextX = left
   return curves
     .map(({ name }, index) => {
-      const begin = at
-      at += 40 + 6.5 * name.length
-      return `<g class="lc${index % curveStyles.length}">${renderLine(`M${begin} 36h22`, index)}<text x="${begin + 27}" y="40">${escapeMarkup(name)}</text></g>`
+      const startX = nextX
+      nextX += 40 + 6.5 * name.length
+      return `<g class="lc${index % curveStyles.length}">${renderLine(`M${startX} 36h22`, index)}<text x="${startX + 27}" y="40">${escapeMarkup(name)}</text></g>`
     })
     .join('')
 }
@@ -120,7 +120,7 @@ function renderCurve(
   toPixelY: (value: number) => number,
 ): string {
   const path = points
-    .map(({ x, y }, at) => `${at === 0 ? 'M' : 'L'}${toPixelX(x)} ${toPixelY(y)}`)
+    .map(({ x, y }, pointIndex) => `${pointIndex === 0 ? 'M' : 'L'}${toPixelX(x)} ${toPixelY(y)}`)
     .join('')
   const [colour] = curveStyles[index % curveStyles.length]!
   const bars = points.map(({ x, y, error }) =>

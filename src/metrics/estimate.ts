@@ -18,11 +18,11 @@ export function estimateMean(values: readonly number[]): Estimate {
   if (seeds < 2) return { mean, error: null, seeds }
   // Avoids a spurious interval from rounding errors.
   if (values.every((value) => value === values[0])) return { mean: values[0]!, error: 0, seeds }
-  let squares = 0
-  for (const value of values) squares += (value - mean) * (value - mean)
+  let squaredDeviations = 0
+  for (const value of values) squaredDeviations += (value - mean) * (value - mean)
   return {
     mean,
-    error: studentQuantile(seeds - 1) * Math.sqrt(squares / (seeds - 1) / seeds),
+    error: studentQuantile(seeds - 1) * Math.sqrt(squaredDeviations / (seeds - 1) / seeds),
     seeds,
   }
 }

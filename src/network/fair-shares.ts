@@ -2,7 +2,7 @@
 export class Pipe {
   /** Bytes per µs. */
   readonly capacity: number
-  /** Scratch state of `assignFairRates`, as are the next two fields. */
+  /** `flows`, `unassignedCount` and `freeCapacity` are scratch state of `assignFairRates`. */
   flows: Flow[] = []
   unassignedCount = 0
   freeCapacity = 0

@@ -128,6 +128,7 @@ function createNestedSampler(latency: Latency, depth: number): LatencySampler {
     case 'bimodal': {
       const usual = createNestedSampler(latency.usual, depth + 1)
       const tail = createNestedSampler(latency.tail, depth + 1)
+      // Scales parts per million to the range of a 32-bit draw: 2³² / 10⁶.
       const threshold = latency.rarely * 4294.967296
       // Use different derived draws at each depth, because a nested mixture may receive the same
       // bits.

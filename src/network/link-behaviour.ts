@@ -141,8 +141,8 @@ function toBound(probability: PerMillion): number {
 const isBelowBound = (draw: number, salt: number, bound: number): boolean =>
   bound > int32Min && (mix(draw ^ salt) ^ int32Min) < bound
 
-/** The draw that decides how long the second copy of a duplicated message takes. */
-export function secondDraw(draw: number): number {
+/** Derives the draw for the latency of a duplicated message's second copy. */
+export function deriveDuplicateDraw(draw: number): number {
   return mix(draw ^ secondLatencySalt)
 }
 

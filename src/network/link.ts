@@ -3,7 +3,7 @@ import type { Bytes } from '../kernel/bytes.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import { checkLatency, uniform } from './latency.ts'
-import { type LinkBehaviour, type LinkOptions, secondDraw } from './link-behaviour.ts'
+import { deriveDuplicateDraw, type LinkBehaviour, type LinkOptions } from './link-behaviour.ts'
 
 /** A fault-free local network. */
 export const defaultLink: LinkOptions = {
@@ -50,7 +50,7 @@ export class Link {
     draw: number,
     size: Bytes,
   ): Micros {
-    return this.computeArrival(behaviour, now, secondDraw(draw), size)
+    return this.computeArrival(behaviour, now, deriveDuplicateDraw(draw), size)
   }
 }
 

@@ -9,7 +9,7 @@ import { constant } from './latency.ts'
 import { checkLink, defaultLink, Link, linkShape } from './link.ts'
 import { LinkBehaviour, type LinkOptions } from './link-behaviour.ts'
 import { LinkDraws } from './link-draws.ts'
-import { cutPairs, type PartitionShape } from './partition.ts'
+import { listCutPairs, type PartitionShape } from './partition.ts'
 import { type Location, type Topology, validateTopology } from './topology.ts'
 
 /** The network of a scenario, as plain data. All fields are optional. */
@@ -143,7 +143,7 @@ export class Network {
     return { ...defaultTimeouts, ...withoutUndefined(this.options.connections) }
   }
 
-  /** Messages in flight are lost when a partition starts. */
+  /** Whether messages in flight are lost when a partition starts. */
   get cutsInFlight(): boolean {
     return this.options.inFlight !== 'passes'
   }
@@ -217,7 +217,7 @@ export class Network {
       this.partitions.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
     this.isUniform = this.blocked === null && this.linkBehaviours === null
     for (const shape of this.partitions.values())
-      for (const [a, b] of cutPairs(shape, this.nodes)) {
+      for (const [a, b] of listCutPairs(shape, this.nodes)) {
         const [from, to] = [this.getIndex(a), this.getIndex(b)]
         if (!this.distances.areColocated(from, to)) this.blocked![from * this.nodes.length + to] = 1
       }

@@ -21,7 +21,7 @@ export type PartitionShape =
   | { readonly shape: 'isolate'; readonly node: string }
 
 /** The directed pairs (from, to) that a shape cuts among the given nodes. */
-export function cutPairs(
+export function listCutPairs(
   shape: PartitionShape,
   nodes: readonly string[],
 ): [from: string, to: string][] {
@@ -37,7 +37,7 @@ export function cutPairs(
         shape.sides.map((side) => side.filter((node) => node !== shape.bridge)),
       )
     case 'ring':
-      return ringCutPairs(shape.ring)
+      return listRingCutPairs(shape.ring)
     case 'isolate':
       return pairsBetweenGroups([[shape.node], nodes.filter((node) => node !== shape.node)])
     default:
@@ -49,7 +49,7 @@ export function cutPairs(
  * Lists the nodes that a shape names.
  * @throws UsageError if the shape is invalid.
  */
-export function namedNodes(shape: PartitionShape): string[] {
+export function listNamedNodes(shape: PartitionShape): string[] {
   switch (shape.shape) {
     case 'groups':
       checkAtLeastTwoGroups(shape.groups, 'partition')
@@ -114,7 +114,7 @@ function pairsBetweenGroups(groups: readonly (readonly string[])[]): [string, st
   return pairs
 }
 
-function ringCutPairs(ring: readonly string[]): [string, string][] {
+function listRingCutPairs(ring: readonly string[]): [string, string][] {
   const size = ring.length
   const majority = Math.floor(size / 2) + 1
   // How many neighbours a node reaches on each side, rounded up.

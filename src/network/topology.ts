@@ -17,7 +17,7 @@ export interface Location {
 
 /** Regions, the latencies between them and the placement of nodes, as plain data. */
 export interface Topology {
-  /** The sites. */
+  /** The region names, which machines use as their `site`. */
   readonly regions: readonly string[]
   /** Region by node id. Other nodes are assigned round-robin in declaration order. */
   readonly placement: Readonly<Record<string, string>>
@@ -28,18 +28,21 @@ export interface Topology {
    * @defaultValue `within`
    */
   readonly rack?: Latency
-  /** One latency for each unordered pair, under `a~b` in the order of `regions`. */
+  /** The latency for each unordered pair of regions, keyed by `a~b`. */
   readonly between: Readonly<Record<string, Latency>>
 }
 
 type Placement = Readonly<Record<string, string>>
 
-/** One switch: a fraction of a millisecond between any two nodes. */
+/** A single-switch LAN: 100 to 500 µs between any two nodes. */
 export function lan(): Topology {
   return { regions: ['lan'], placement: {}, within: uniform(us(100), us(500)), between: {} }
 }
 
-/** Three zones of one cloud region: half a millisecond within a zone, one or two across. */
+/**
+ * Three zones of one cloud region, with a median one-way latency of 0.3 ms within a zone and 1.2 ms
+ * between zones.
+ */
 export function threeZones(placement: Placement = {}): Topology {
   const across = logNormal({ median: us(1_200), sigma: 0.25 })
   return {
@@ -50,24 +53,26 @@ export function threeZones(placement: Placement = {}): Topology {
   }
 }
 
-/** Five regions around the world; one-way latencies are half of usual public-cloud round trips. */
+/**
+ * Five regions around the world; one-way latencies are half of typical public-cloud round trips.
+ */
 export function worldWide(placement: Placement = {}): Topology {
-  const far = (oneWay: number) => logNormal({ median: ms(oneWay), sigma: 0.1 })
+  const createLatency = (medianMs: number) => logNormal({ median: ms(medianMs), sigma: 0.1 })
   return {
     regions: ['virginia', 'oregon', 'ireland', 'singapore', 'sydney'],
     placement,
     within: logNormal({ median: us(500), sigma: 0.25 }),
     between: {
-      'virginia~oregon': far(32),
-      'virginia~ireland': far(36),
-      'virginia~singapore': far(112),
-      'virginia~sydney': far(100),
-      'oregon~ireland': far(62),
-      'oregon~singapore': far(84),
-      'oregon~sydney': far(70),
-      'ireland~singapore': far(88),
-      'ireland~sydney': far(130),
-      'singapore~sydney': far(46),
+      'virginia~oregon': createLatency(32),
+      'virginia~ireland': createLatency(36),
+      'virginia~singapore': createLatency(112),
+      'virginia~sydney': createLatency(100),
+      'oregon~ireland': createLatency(62),
+      'oregon~singapore': createLatency(84),
+      'oregon~sydney': createLatency(70),
+      'ireland~singapore': createLatency(88),
+      'ireland~sydney': createLatency(130),
+      'singapore~sydney': createLatency(46),
     },
   }
 }

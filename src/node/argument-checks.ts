@@ -18,7 +18,7 @@ export function checkMessage(message: AnyMessage): void {
 }
 
 /** @param call How the context was called, such as `send(to, …)`. */
-export function failUnknownNode(
+export function throwUnknownNode(
   self: NodeId,
   call: string,
   given: unknown,
@@ -37,11 +37,11 @@ export function checkConnect(self: NodeId, to: NodeId): void {
 
 /** @throws UsageError unless the delay is a whole number of µs, 0 or more. */
 export function checkDelay(delay: Micros, timeout: string): void {
-  if (!Number.isSafeInteger(delay) || delay < 0) failDelay(delay, timeout)
+  if (!Number.isSafeInteger(delay) || delay < 0) throwInvalidDelay(delay, timeout)
 }
 
-// Out of line, so that the check is inlined where timers are set.
-function failDelay(delay: Micros, timeout: string): never {
+// A separate function, to keep `checkDelay` small enough for V8 to inline.
+function throwInvalidDelay(delay: Micros, timeout: string): never {
   throw new UsageError(
     `Expected ctx.after(delay, '${timeout}') with a delay in whole µs, 0 or more, got ${delay}; write ms(150), or Math.round(…).`,
   )

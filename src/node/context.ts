@@ -40,6 +40,7 @@ export type Delay = Micros | readonly [min: Micros, max: Micros]
 export interface Caller {
   /** The sender, or the connection that the request arrived on. */
   readonly node: NodeId | Connection
+  /** The request's id, which matches the reply to it. */
   readonly call: number
 }
 
@@ -176,7 +177,7 @@ export interface Context<
 > extends BaseContext<Message, Options> {
   /**
    * The sender of the current message; the node itself in `boot`, `timeout` and `disk` handlers.
-   * For completed work, its value when the work was submitted.
+   * When handling completed work, the sender at the time the work was submitted.
    */
   readonly from: NodeId
   /** The connection that the current message arrived on; `''` if none. */

@@ -127,8 +127,8 @@ export function later<State>(spec: NodeSpec<State>): NodeSpec<State> {
 }
 
 /**
- * 1 | 2 | … | N, so that a wrong node name in a scenario is a compile error; tail-recursive, so
- * that N may be large.
+ * The union 1 | 2 | … | N, which makes a wrong node name in a scenario a compile error. It is
+ * tail-recursive, so that N may be large.
  */
 type UpTo<N extends number, Counted extends unknown[] = [], Numbers = never> = number extends N
   ? number

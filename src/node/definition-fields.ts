@@ -5,6 +5,7 @@ import type { AnyPart } from './parts/part.ts'
 import type { Sizes } from './sizes.ts'
 import type { Pool } from './work.ts'
 
+/** The fields common to the arguments of `defineNode` and `defineProgram`. */
 export interface CommonSpec<State, Options> {
   /**
    * The valid option names. If given, any other key is a `UsageError` that suggests the closest

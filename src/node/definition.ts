@@ -26,15 +26,19 @@ type ErasedContext = Context & ProgramContext
 /** The type-erased node definition that the simulator uses. */
 export interface NodeDefinition {
   readonly kind: string
+  /** Whether the node is a client of the system under test. */
   readonly client: boolean
   readonly initial: (options: unknown, self: NodeId) => Record<string, unknown>
   readonly persistent: (options: unknown) => readonly string[]
+  /** The persistent fields whose entries are never mutated. */
   readonly entries: readonly string[]
   /** The path of each log, split into segments; `*` matches any key. */
   readonly logs: readonly (readonly string[])[]
+  /** Removes on-disk data from the initial state after a disk wipe. */
   readonly wiped?: ((state: unknown) => void) | undefined
   readonly pool: (options: unknown) => Pool
   readonly sizes: ReadonlyMap<string, Bytes | ((message: AnyMessage) => Bytes)>
+  /** The state fields that diagrams show as the node's role and term. */
   readonly lane: readonly [role: string, epoch?: string] | null
   readonly operations:
     | ((options: unknown, random: Random, context: Outlook) => readonly unknown[])
@@ -46,10 +50,11 @@ export interface NodeDefinition {
   readonly steady: (timer: string) => boolean
   readonly disk: ReadonlyMap<string, (state: unknown, synced: Synced, ctx: ErasedContext) => void>
   readonly corrupted: ((state: unknown, ctx: ErasedContext) => void) | null
+  /** The generator function of a generator node; `null` for a node with handlers. */
   readonly run:
     | ((state: unknown, ctx: ErasedContext) => Generator<Suspension, void, unknown>)
     | null
-  /** Its nested protocols; `null` if there are none. */
+  /** The node's nested protocols; `null` if there are none. */
   readonly holding: NestedProtocols | null
   /**
    * Set for Node.js programs. Their memory is outside `state` and cannot be copied, and their
@@ -64,7 +69,7 @@ export interface NodeDefinition {
 export interface PartInstance {
   /** The protocol's own state. */
   readonly state: Record<string, unknown>
-  /** The argument it was created with, if any. It is plain data and survives a crash. */
+  /** The creation argument, if any. It is plain data and survives a crash. */
   readonly given?: unknown
   /** Its active keyed timers, so that they can be cancelled when it is removed. */
   readonly keyed?: (readonly [timeout: string, key: string])[]

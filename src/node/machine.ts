@@ -15,8 +15,10 @@ export interface MachineOptions<Id extends string = string> extends MachineHardw
 }
 
 /**
- * Declares one machine per node, grouped by rack: `machines: racks({ r1: ['n1', 'n2'], r2: ['n3',
- * 'n4'] })`. For several sites, spread the results of several calls into one record.
+ * Declares one machine per node, grouped by rack. For several sites, spread the results of several
+ * calls into one record.
+ * @example
+ * machines: racks({ r1: ['n1', 'n2'], r2: ['n3', 'n4'] })
  */
 export function racks<const Id extends string>(
   nodes: Readonly<Record<string, readonly Id[]>>,
@@ -47,7 +49,7 @@ export function assignMachines(
   nodes: readonly NodeId[],
   machines: Readonly<Record<string, MachineOptions>>,
 ): Machine[] {
-  const found = new Map<NodeId, Machine>()
+  const machineByNode = new Map<NodeId, Machine>()
   const indexes = new Map(nodes.map((node, index) => [node, index]))
   for (const [name, { nodes: declared, ...options }] of Object.entries(machines)) {
     // A shrunk plan may omit some nodes.
@@ -57,9 +59,11 @@ export function assignMachines(
       nodes: Object.freeze(present),
       options: Object.freeze(options),
     })
-    for (const node of declared) found.set(node, machine)
+    for (const node of declared) machineByNode.set(node, machine)
   }
-  return nodes.map((name, index) => found.get(name) ?? { name, nodes: [index], options: {} })
+  return nodes.map(
+    (name, index) => machineByNode.get(name) ?? { name, nodes: [index], options: {} },
+  )
 }
 
 /** Returns each node's location, by node index. */
@@ -68,15 +72,15 @@ export function resolveLocations(
   machines: Readonly<Record<string, MachineOptions>>,
   topology: Topology | null,
 ): Location[] {
-  const found = new Map<Machine, Location>()
+  const locationByMachine = new Map<Machine, Location>()
   const regions = assignRackRegions(machines, topology)
   return assignMachines(nodes, machines).map((machine) => {
-    const cached = found.get(machine)
+    const cached = locationByMachine.get(machine)
     if (cached !== undefined) return cached
     const { rack = null, site = regions.get(rack) ?? findMachineRegion(machine, nodes, topology) } =
       machine.options
     const location = Object.freeze({ machine: machine.name, rack, site })
-    found.set(machine, location)
+    locationByMachine.set(machine, location)
     return location
   })
 }

@@ -45,11 +45,9 @@ export function step(
       result = definition.on.get(input.name)?.(state, input.message, ctx)
       break
     case 'timeout':
-      result = (definition.timeout.get(input.name) ?? failTimeout(definition, input.name))(
-        state,
-        ctx,
-        input.key,
-      )
+      result = (
+        definition.timeout.get(input.name) ?? throwMissingTimeoutHandler(definition, input.name)
+      )(state, ctx, input.key)
       break
     case 'boot':
       result = definition.boot?.(state, ctx)
@@ -59,7 +57,8 @@ export function step(
       break
     case 'synced': {
       const handler =
-        definition.disk.get(input.completion) ?? failFsync(definition, input.completion)
+        definition.disk.get(input.completion) ??
+        throwMissingFsyncHandler(definition, input.completion)
       result = handler(state, input.synced, ctx)
       break
     }
@@ -110,7 +109,8 @@ function isNewState(state: State, result: State): boolean {
 }
 
 /**
- * The state of a node that has never run. @throws UsageError if `initial` throws or returns none.
+ * Creates the state of a node that has never run.
+ * @throws UsageError if `initial` throws or does not return an object.
  */
 export function createState({ definition, options, kind }: NodeSpec, self: NodeId): State {
   let state: unknown
@@ -131,16 +131,16 @@ export function createState({ definition, options, kind }: NodeSpec, self: NodeI
 }
 
 /** The state after a crash: the initial state, with the persistent fields that survived. */
-export function recoverState(spec: NodeSpec, self: NodeId, survived: State): State {
+export function recoverState(spec: NodeSpec, self: NodeId, persisted: State): State {
   const { definition, options } = spec
   const state = createState(spec, self)
   for (const field of definition.persistent(options))
-    if (field in survived) state[field] = survived[field]
+    if (field in persisted) state[field] = persisted[field]
   definition.holding?.revive(state, options, self)
   return state
 }
 
-/** The violation of `no-crash` by a handler that threw. */
+/** Builds the `no-crash` violation for a handler that threw. */
 export function describeCrash(
   self: NodeId,
   kind: string,
@@ -154,14 +154,14 @@ export function describeCrash(
   }
 }
 
-// Out of line, so that `step` stays short enough to be inlined.
-function failTimeout({ kind, timeout }: NodeDefinition, name: string): never {
+// Separate functions, to keep `step` small enough for V8 to inline.
+function throwMissingTimeoutHandler({ kind, timeout }: NodeDefinition, name: string): never {
   throw new UsageError(
     `Expected the node '${kind}' to have a handler timeout.${name}, as ctx.after('${name}') was called; it has ${[...timeout.keys()].join(', ') || 'none'}.`,
   )
 }
 
-function failFsync({ kind }: NodeDefinition, completion: string): never {
+function throwMissingFsyncHandler({ kind }: NodeDefinition, completion: string): never {
   throw new UsageError(
     `Expected the node '${kind}' to have a handler disk.${completion}, as ctx.disk.fsync(…, '${completion}') was called.`,
   )

@@ -99,7 +99,10 @@ function validatePersistence(parts: AnyNodeParts | AnyProgramParts, where: strin
         )
 }
 
-/** The check for a declared node. Its factory has a definition too, but is a function. */
+/**
+ * Validates a node declaration. An uncalled factory also has a `definition`, but is rejected
+ * because it is a function.
+ */
 export function checkNodeSpec(given: unknown, where: string): NodeSpec {
   if (is.isObject(given) && given.definition !== undefined) return given as unknown as NodeSpec
   throw invalid(

@@ -146,7 +146,7 @@ export function list<Item>(
   }
 }
 
-/** An object with keys of the user's choice, each of which passes `key`; `{}` by default. */
+/** An object with arbitrary keys, each of which passes `key`; `{}` by default. */
 export function record<Value>(
   value: Check<Value>,
   key?: Check<unknown>,
@@ -161,12 +161,12 @@ export function record<Value>(
   }
 }
 
-/** Lets `undefined` pass. */
+/** Also accepts `undefined`. */
 export function optional<Value>(check: Check<Value>): Check<Value | undefined> {
   return (given, where) => (given === undefined ? undefined : check(given, where))
 }
 
-/** A limit that `Infinity` turns off. */
+/** Also accepts `Infinity`, meaning no limit. */
 export function limit(check: Check<number>): Check<number> {
   return (given, where) => (given === Number.POSITIVE_INFINITY ? given : check(given, where))
 }
@@ -279,12 +279,12 @@ function checkKeys(
   return keys
 }
 
-/** Refuses a value that breaks a rule of its own, such as one that relates two options. */
+/** Throws a `UsageError` unless a custom rule holds, such as one that relates two options. */
 export function ensure(condition: boolean, message: string): asserts condition {
   if (!condition) throw invalid(message)
 }
 
-/** Whether it is an object with named fields: not an array, a `Map`, a promise or `null`. */
+/** Whether a value is an object with named fields: not an array, a `Map`, a promise or `null`. */
 export function isObject(given: unknown): given is Record<string, unknown> {
   if (typeof given !== 'object' || given === null) return false
   return (

@@ -41,8 +41,8 @@ export function locate(where: string, key: string | number): string {
   const step = typeof key === 'number' ? `[${key}]` : `.${key}`
   if (where.startsWith('the '))
     return `${typeof key === 'number' ? `item ${key}` : key} of ${where}`
-  const owner = where.indexOf(' of ')
-  if (owner >= 0) return `${where.slice(0, owner)}${step}${where.slice(owner)}`
+  const ownerIndex = where.indexOf(' of ')
+  if (ownerIndex >= 0) return `${where.slice(0, ownerIndex)}${step}${where.slice(ownerIndex)}`
   if (where.endsWith('()')) return `${where.slice(0, -1)}{ ${key} })`
   if (where.endsWith(' })')) return `${where.slice(0, -' })'.length)}${step} })`
   return `${where}${step}`

@@ -140,16 +140,16 @@ export function commitAgreement(processes: readonly CommitProcess[]): Property {
     'AC1 agreement',
     processes,
     () => ({}) as Record<TransactionId, { readonly decision: Decision; readonly by: NodeId }>,
-    (firstDecisions, step, by) => {
+    (firstDecisions, step, nodeId) => {
       if (step.type === 'yes') return null
       const earlier = firstDecisions[step.transaction]
       if (earlier === undefined) {
-        firstDecisions[step.transaction] = { decision: step.type, by }
+        firstDecisions[step.transaction] = { decision: step.type, by: nodeId }
         return null
       }
       return (
         earlier.decision === step.type ||
-        `${by} decided to ${step.type} ${step.transaction}, ${earlier.by} to ${earlier.decision} it`
+        `${nodeId} decided to ${step.type} ${step.transaction}, ${earlier.by} to ${earlier.decision} it`
       )
     },
   )
@@ -161,14 +161,14 @@ export function noReversal(processes: readonly CommitProcess[]): Property {
     'AC2 no reversal',
     processes,
     () => ({}) as Record<string, Decision>,
-    (decisions, step, by) => {
+    (decisions, step, nodeId) => {
       if (step.type === 'yes') return null
-      const key = `${by}/${step.transaction}`
+      const key = `${nodeId}/${step.transaction}`
       const before = decisions[key] ?? step.type
       decisions[key] = step.type
       return (
         before === step.type ||
-        `${by} decided to ${before} ${step.transaction}, and later to ${step.type} it`
+        `${nodeId} decided to ${before} ${step.transaction}, and later to ${step.type} it`
       )
     },
   )
@@ -202,15 +202,15 @@ export function commitOnlyIfAllVotedYes(processes: readonly CommitProcess[]): Pr
     'AC3 commit only if all voted yes',
     processes,
     (): VoteTallies => ({}),
-    (tallies, step, by) => {
-      countVote(tallies, step, by)
+    (tallies, step, nodeId) => {
+      countVote(tallies, step, nodeId)
       if (step.type !== 'commit') return null
       const missing = findMissingYesVotes(tallies, step.transaction)
       if (missing === null)
-        return `${by} decided to commit ${step.transaction}, for which nobody voted`
+        return `${nodeId} decided to commit ${step.transaction}, for which nobody voted`
       return (
         missing.length === 0 ||
-        `${by} decided to commit ${step.transaction} without a yes of ${missing.join(', ')}`
+        `${nodeId} decided to commit ${step.transaction} without a yes of ${missing.join(', ')}`
       )
     },
   )
@@ -225,9 +225,9 @@ export function commitIfAllVotedYes(processes: readonly CommitProcess[]): Proper
     'AC4 commit if all voted yes',
     processes,
     () => ({ ballots: {} as VoteTallies, aborted: {} as Record<TransactionId, NodeId> }),
-    ({ ballots, aborted }, step, by) => {
-      countVote(ballots, step, by)
-      if (step.type === 'abort') aborted[step.transaction] = by
+    ({ ballots, aborted }, step, nodeId) => {
+      countVote(ballots, step, nodeId)
+      if (step.type === 'abort') aborted[step.transaction] = nodeId
       if (findMissingYesVotes(ballots, step.transaction)?.length !== 0) return null
       const abortedBy = aborted[step.transaction]
       return (

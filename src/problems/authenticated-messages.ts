@@ -3,7 +3,7 @@ import type { NodeView, Property } from '../checkers/property.ts'
 import { fingerprint } from '../data/fingerprint.ts'
 import type { NodeKind } from '../node/context.ts'
 
-/** An anti-replay window: the sequence numbers received from one sender. Plain data. */
+/** The highest sequence number received. */
 export interface ReplayWindow {
   highest: number
   /** The received sequence numbers that are still inside the window. */

@@ -23,6 +23,7 @@ interface ProgressOptions {
 
 /** A yes vote with no decision yet. */
 interface OpenVote {
+  /** The voter. */
   readonly by: NodeId
   readonly transaction: TransactionId
   /** The nodes that may know the outcome: the coordinator and the other participants. */
@@ -80,7 +81,7 @@ function decidesWithin(
     },
     monitor(nodes) {
       const read = createStepReader(processes, nodes)
-      const open = new Map<string, TimedVote>()
+      const openVotes = new Map<string, TimedVote>()
       let healedAt: Micros | null = afterHealing ? null : 0
       let exercised = 0
       /** The earliest deadline of any open vote, in µs. */
@@ -91,19 +92,19 @@ function decidesWithin(
           node.id,
           createCursorStepReader(processes, nodes)({}, node),
         ))
-          open.set(`${node.id}/${vote.transaction}`, { ...vote, since: null })
+          openVotes.set(`${node.id}/${vote.transaction}`, { ...vote, since: null })
       }
       const trackNode = (node: NodeView, now: Micros) => {
         for (const step of read(node)) {
           const key = `${node.id}/${step.transaction}`
-          if (step.type !== 'yes') open.delete(key)
+          if (step.type !== 'yes') openVotes.delete(key)
           else {
             exercised++
-            open.set(key, { ...toOpenVote(node.id, step), since: now })
+            openVotes.set(key, { ...toOpenVote(node.id, step), since: now })
           }
         }
         if (!node.up) rereadLog(node)
-        for (const vote of open.values())
+        for (const vote of openVotes.values())
           if (vote.by === node.id) vote.since = node.up ? (vote.since ?? now) : null
         nextDeadline = findNextDeadline()
       }
@@ -111,12 +112,12 @@ function decidesWithin(
         since === null || healedAt === null ? Number.POSITIVE_INFINITY : Math.max(since, healedAt)
       const findNextDeadline = () => {
         let min = Number.POSITIVE_INFINITY
-        for (const vote of open.values()) min = Math.min(min, getWaitStart(vote) + within)
+        for (const vote of openVotes.values()) min = Math.min(min, getWaitStart(vote) + within)
         return min
       }
       const checkDeadline = (now: Micros) => {
         if (now <= nextDeadline) return null
-        const late = [...open.values()].filter((vote) => getWaitStart(vote) + within < now)
+        const late = [...openVotes.values()].filter((vote) => getWaitStart(vote) + within < now)
         return `no decision within ${formatTime(within)}: ${describeBlockedVotes(late, nodes)}`
       }
       return {
@@ -135,7 +136,7 @@ function decidesWithin(
           const message = checkDeadline(at)
           if (message !== null) return message
           if (healedAt === null) return undecided
-          return [...open.values()].some((vote) => vote.since !== null) ? undecided : null
+          return [...openVotes.values()].some((vote) => vote.since !== null) ? undecided : null
         },
         exercised: () => exercised,
       }
@@ -156,19 +157,19 @@ function createUnblockedCheck(
   const members = nodes.filter(({ kind }) => processes.some((process) => process.kind === kind))
   return () => {
     if (onlyIfAllAreUp && nodes.some(({ up }) => !up)) return true
-    const open = members
+    const openVotes = members
       .filter(({ up }) => up)
       .flatMap((node) => findOpenVotes(node.id, read({}, node)))
-    return open.length === 0 || describeBlockedVotes(open, nodes)
+    return openVotes.length === 0 || describeBlockedVotes(openVotes, nodes)
   }
 }
 
 function findOpenVotes(voter: NodeId, steps: readonly CommitStep[]): OpenVote[] {
-  const open = new Map<TransactionId, OpenVote>()
+  const openVotes = new Map<TransactionId, OpenVote>()
   for (const step of steps)
-    if (step.type === 'yes') open.set(step.transaction, toOpenVote(voter, step))
-    else open.delete(step.transaction)
-  return [...open.values()]
+    if (step.type === 'yes') openVotes.set(step.transaction, toOpenVote(voter, step))
+    else openVotes.delete(step.transaction)
+  return [...openVotes.values()]
 }
 
 function toOpenVote(

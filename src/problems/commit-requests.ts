@@ -6,7 +6,9 @@ import type { NodeId, NodeKind } from '../node/context.ts'
 interface RequestCountingCoordinator {
   /** Incarnation count: how many times the node has started. */
   readonly lives: number
+  /** The number of transactions begun. */
   readonly begun: number
+  /** The latest request number of each client. */
   readonly requests: Readonly<Record<NodeId, number>>
 }
 

@@ -90,9 +90,11 @@ interface MoneyTotals {
   seen: Record<NodeId, number>
   /** The sum of each node's balances. */
   held: Record<NodeId, number>
+  /** The sum of all initial balances. */
   expected: number
   /** All balances, plus the committed amounts that participants have not yet applied. */
   total: number
+  /** The net amount that each participant has prepared but not yet applied, by transaction. */
   promised: Record<TransactionId, Record<NodeId, number>>
   committed: Record<TransactionId, true>
 }

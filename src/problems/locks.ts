@@ -1,9 +1,9 @@
 import { always } from '../checkers/always.ts'
 import { each } from '../checkers/each.ts'
 import type { Property } from '../checkers/property.ts'
-import { withParsedOptions } from '../node/configured.ts'
 import type { NodeId } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
+import { withParsedOptions } from '../node/parsed-options.ts'
 import * as is from '../options/checks.ts'
 
 /**
@@ -18,7 +18,8 @@ export type LockRequest =
 /** A response from a lock client. */
 export type LockAnswer =
   /**
-   * `token` is a fencing token that increases with each grant, or `null` if the service has none.
+   * The lock was acquired. `token` is a fencing token that increases with each grant, or `null` if
+   * the service has none.
    */
   | { readonly type: 'locked'; readonly name: string; readonly token: number | null }
   | { readonly type: 'unlocked'; readonly name: string }

@@ -48,8 +48,8 @@ export interface AppliedLog<State> {
 
 /**
  * State machine safety: if a server has applied an entry at a given index, no other server ever
- * applies a different entry for it (Ongaro & Ousterhout 2014, Figure 3); Lamport's consistency of
- * every slot.
+ * applies a different entry at that index (Ongaro & Ousterhout 2014, Figure 3). In Paxos terms,
+ * this is agreement on every slot.
  */
 export function stateMachineSafety<State>(
   kind: NodeKind<State>,

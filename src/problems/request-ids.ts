@@ -3,5 +3,6 @@
  * a new request. `boots` must be persistent.
  */
 export function startRequestIdRange(state: { boots: number; lastId: number }): void {
-  state.lastId = state.boots++ * 100_000_000
+  const idsPerIncarnation = 100_000_000
+  state.lastId = state.boots++ * idsPerIncarnation
 }

@@ -27,14 +27,14 @@ export const browserModules: Readonly<Record<string, string>> = Object.fromEntri
   ),
 )
 
-// Other modules derive their paths from here: only this file is as deep in src/ as its chunk is in
-// dist/.
+// Other modules derive their paths from here, because only this file has the same depth in src/ as
+// its chunk has in dist/.
 /** The root folder of lightcone's modules. */
 export const libraryRoot = fileURLToPath(new URL('..', import.meta.url))
 
 /**
- * The file of one of lightcone's modules that are loaded by name, such as
- * `runner/workers/run-worker`, as it is written or as it is built.
+ * Returns the source or built file of a lightcone module that is loaded by name, such as
+ * `runner/workers/run-worker`.
  */
 export function resolveLibraryModule(name: string): string {
   return fileURLToPath(new URL(`../${name}.${extension}`, import.meta.url))

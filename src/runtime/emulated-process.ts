@@ -64,11 +64,11 @@ let slotCount = 0
 
 /** Declares a per-process value. Returns a getter that creates it on first use. */
 export function perProcess<Value>(
-  make: (owner: EmulatedProcess) => Value,
+  create: (owner: EmulatedProcess) => Value,
 ): (owner?: EmulatedProcess) => Value {
   const slot = slotCount++
   return (owner = currentProcess()) => {
-    owner.slotValues[slot] ??= make(owner)
+    owner.slotValues[slot] ??= create(owner)
     return owner.slotValues[slot] as Value
   }
 }
@@ -85,9 +85,11 @@ export function unsupported(feature: string, advice: string): () => never {
 
 /** One incarnation of a Node.js program on a node, with its own event loop. */
 export class EmulatedProcess implements JobOwner {
+  /** The node instance that the process runs on. */
   readonly host: NodeInstance
   readonly launch: LaunchConfig
   readonly jobs: Jobs = new Jobs(this)
+  /** The values declared with `perProcess`, by slot. */
   readonly slotValues: unknown[] = Array(slotCount).fill(null)
   /** Output buffers to flush before virtual time advances. */
   readonly pendingFlushes: { flush(): void }[] = []
@@ -107,7 +109,7 @@ export class EmulatedProcess implements JobOwner {
   /** The name of the node timer that is currently armed. It fires at `armedAt`. */
   private armedKind: Task['kind'] | undefined
   private armedAt: Micros = 0
-  private readonly origin: Micros
+  private readonly clockOrigin: Micros
   private clockReads = 0
   private isExiting = false
 
@@ -116,12 +118,12 @@ export class EmulatedProcess implements JobOwner {
     this.launch = launch
     this.pid = host.ctx.random.int(100, 32_767)
     this.startedAt = host.ctx.steadyNow
-    this.origin = this.startedAt - this.elapsed(0)
+    this.clockOrigin = this.startedAt - this.elapsed(0)
   }
 
   /** The monotonic clock, in µs. */
   get steadyNow(): Micros {
-    return this.origin + this.elapsed(this.blockedTime)
+    return this.clockOrigin + this.elapsed(this.blockedTime)
   }
 
   /** Counts a clock read, to detect busy-waiting. */
@@ -266,10 +268,10 @@ export class EmulatedProcess implements JobOwner {
     )
   }
 
-  /** Returns the node's monotonic clock reading `after` µs of simulation time into this event. */
-  private elapsed(after: Micros): Micros {
+  /** Returns the node's monotonic clock reading `offset` µs of simulation time into this event. */
+  private elapsed(offset: Micros): Micros {
     const { clock, environment } = this.host
-    return clock === null ? environment.now + after : clock.readMonotonic(environment.now + after)
+    return clock === null ? environment.now + offset : clock.readMonotonic(environment.now + offset)
   }
 
   /** Emits `exit` and returns the exit code, which listeners may change. */
@@ -307,7 +309,7 @@ export class EmulatedProcess implements JobOwner {
     this.armedAt = first?.at ?? 0
     if (armedKind !== undefined) host.ctx.cancel(armedKind)
     if (first !== undefined)
-      host.ctx.after(Math.max(0, first.at - this.origin - this.elapsed(0)), first.kind)
+      host.ctx.after(Math.max(0, first.at - this.clockOrigin - this.elapsed(0)), first.kind)
   }
 }
 

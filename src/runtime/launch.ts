@@ -122,7 +122,7 @@ export function createLaunchConfig(
       `Expected the file of a program, such as './server.ts', got ${typeof file}.`,
     )
   checkOptions(options, `the program ${file}`)
-  const resolvedPath = resolve(getCallerFolder(apiFunction), asPath(String(file)))
+  const resolvedPath = resolve(getCallerFolder(apiFunction), toFilePath(String(file)))
   if (!statSync(resolvedPath, { throwIfNoEntry: false })?.isFile())
     throw new UsageError(
       `Expected the program ${file} at ${resolvedPath}, got no such file; give its path relative to the calling file, with its extension.`,
@@ -135,7 +135,7 @@ export function createLaunchConfig(
   return { ...options, kind, diskLatency, image, entry }
 }
 
-function asPath(file: string): string {
+function toFilePath(file: string): string {
   return file.startsWith('file:') ? fileURLToPath(file) : file
 }
 
@@ -146,7 +146,7 @@ function getCallerFolder(apiFunction: (...args: never[]) => unknown): string {
     Error.stackTraceLimit = 1
     Error.prepareStackTrace = (_, [site]) => site?.getFileName()
     Error.captureStackTrace(caller, apiFunction)
-    const path = asPath(caller.stack ?? '')
+    const path = toFilePath(caller.stack ?? '')
     return isAbsolute(path) ? dirname(path) : process.cwd()
   } finally {
     Object.assign(Error, { prepareStackTrace, stackTraceLimit })

@@ -8,6 +8,7 @@ import { currentProcess, type EmulatedProcess, perProcess } from './emulated-pro
  * report that the fsync finished.
  */
 class ProbeReports {
+  /** The functions passed to `expose`, which are called after each event. */
   readonly views: (() => object)[] = []
   private readonly owner: EmulatedProcess
   private readonly deferred: (() => void)[] = []

@@ -17,8 +17,10 @@ import { getProbeReports } from './probe-reports.ts'
 import { type Packet, packetSizes, packetTypes } from './sockets/packets.ts'
 import { getPorts } from './sockets/ports.ts'
 
-/** Real programs run only in the simulator, where the node behind a context is a `Host`. */
-type RealContext = InstanceContext & { readonly instance: NodeInstance }
+/**
+ * Node.js programs run only in the simulator, where every context is backed by a `NodeInstance`.
+ */
+type SimulatedContext = InstanceContext & { readonly instance: NodeInstance }
 
 type Handler<Args extends unknown[]> = (state: unknown, ...args: Args) => void
 
@@ -56,18 +58,19 @@ export function createProgramNode<State>(
   const { kind, client = false, operations, signals = [] } = launch
   const initial = serialize(launch.state ?? {}, { prefersToJson: true })
 
-  function start(state: unknown, { instance }: RealContext): void {
+  function start(state: unknown, { instance }: SimulatedContext): void {
     if (isSuppressed) return
     processes.set(instance, new EmulatedProcess(instance, launch))
     runEventLoopTurn(state, instance, ({ jobs }) => {
       const load = () => getModules().load(launch.entry)
-      // Node runs an ES module as a microtask, so that its promises come before its ticks.
+      // Node evaluates an ES module in a microtask, so its promise callbacks run before its
+      // `nextTick` callbacks.
       jobs.run(launch.entry.compiled.isModule ? () => jobs.microtasks.push(load, undefined) : load)
       if (adapter !== undefined) jobs.run(adapter.started)
     })
   }
 
-  function boot(state: unknown, ctx: RealContext): void {
+  function boot(state: unknown, ctx: SimulatedContext): void {
     const { disk, environment } = ctx.instance
     disk.mounted ??= new Volume(ctx.instance, launch)
     for (const [index, { at }] of signals.entries())
@@ -75,7 +78,7 @@ export function createProgramNode<State>(
     start(state, ctx)
   }
 
-  const timeout = new Map<string, Handler<[RealContext, string]>>()
+  const timeout = new Map<string, Handler<[SimulatedContext, string]>>()
   for (const name of taskKinds)
     timeout.set(name, (state, { instance }) => {
       runEventLoopTurn(state, instance, runDueTasks)
@@ -83,13 +86,17 @@ export function createProgramNode<State>(
   timeout.set('restart', start)
   timeout.set('signal', (state, ctx, index) => handleSignal(state, signals[Number(index)]!, ctx))
 
-  const on = new Map<string, Handler<[never, RealContext]>>(
-    packetTypes.map((type) => [type, received]),
+  const on = new Map<string, Handler<[never, SimulatedContext]>>(
+    packetTypes.map((type) => [type, handlePacket]),
   )
   on.set('SIGNAL', handleSignal)
   if (adapter !== undefined) {
     const builtInHandlers = new Map(on)
-    const forwardToAdapter: Handler<[AnyMessage, RealContext]> = (state, message, { instance }) => {
+    const forwardToAdapter: Handler<[AnyMessage, SimulatedContext]> = (
+      state,
+      message,
+      { instance },
+    ) => {
       runEventLoopTurn(state, instance, ({ jobs }) => jobs.run(() => adapter.received(message)))
     }
     on.get = (type) => builtInHandlers.get(type) ?? forwardToAdapter
@@ -121,12 +128,12 @@ function runDueTasks(proc: EmulatedProcess): void {
 function handleSignal(
   state: unknown,
   { signal }: { readonly signal: string },
-  { instance }: RealContext,
+  { instance }: SimulatedContext,
 ): void {
   runEventLoopTurn(state, instance, (proc) => proc.jobs.run(() => proc.signal(signal)))
 }
 
-function received(state: unknown, packet: Packet, ctx: RealContext): void {
+function handlePacket(state: unknown, packet: Packet, ctx: SimulatedContext): void {
   const wasDelivered = runEventLoopTurn(state, ctx.instance, (proc) =>
     getPorts(proc).receive(packet, ctx.from, ctx.connection),
   )

@@ -48,7 +48,7 @@ export function createStacklessError(code: string, message: string): Error {
   return error
 }
 
-export function fileError(code: ErrorCode, syscall: string, path?: string): Error {
+export function createFileError(code: ErrorCode, syscall: string, path?: string): Error {
   const [number, description] = SYSTEM_ERRORS[code]
   const message = `${code}: ${description}, ${syscall}${path === undefined ? '' : ` '${path}'`}`
   return Object.assign(
@@ -58,7 +58,7 @@ export function fileError(code: ErrorCode, syscall: string, path?: string): Erro
   )
 }
 
-export function socketError(
+export function createSocketError(
   code: ErrorCode,
   syscall: string,
   details: Record<string, string | number> = {},
@@ -68,14 +68,14 @@ export function socketError(
   return Object.assign(error, { errno: -SYSTEM_ERRORS[code][0], syscall }, details)
 }
 
-export function abortError({ reason }: AbortSignal): Error {
+export function createAbortError({ reason }: AbortSignal): Error {
   return Object.assign(createCodedError('ABORT_ERR', 'The operation was aborted'), {
     name: 'AbortError',
     cause: reason,
   })
 }
 
-export function invalidArgTypeError(name: string, expected: string, actual: unknown): Error {
+export function createInvalidArgTypeError(name: string, expected: string, actual: unknown): Error {
   return createCodedError(
     'ERR_INVALID_ARG_TYPE',
     `The "${name}" argument must be of type ${expected}. Received ${typeof actual}`,

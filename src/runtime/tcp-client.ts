@@ -121,9 +121,13 @@ export function* dial<Message extends AnyMessage>(
     throw new UsageError(
       `Expected dial(ctx, address, timeout) with a node and a port, such as 'n1:7000', got '${address}'.`,
     )
-  const line = new ClientConnection(ctx as unknown as ProgramContext<Packet>, node, Number(port))
-  if (yield* line.waitUntil(() => line.isAccepted, timeout)) return line
-  line.close()
+  const connection = new ClientConnection(
+    ctx as unknown as ProgramContext<Packet>,
+    node,
+    Number(port),
+  )
+  if (yield* connection.waitUntil(() => connection.isAccepted, timeout)) return connection
+  connection.close()
   return null
 }
 
@@ -173,39 +177,39 @@ export function* httpCall<Message extends AnyMessage>(
     )
   const { timeout, method = 'GET', headers, body = '' } = validateRequest(request, 'httpCall()')
   const deadline = ctx.steadyNow + timeout
-  const line = yield* dial(ctx, `${node}:${port}`, timeout)
-  if (line === null) return 'unsent'
+  const connection = yield* dial(ctx, `${node}:${port}`, timeout)
+  if (connection === null) return 'unsent'
   const fields = Object.entries({
     host: `${node}:${port}`,
     'content-length': Buffer.byteLength(body),
     ...headers,
   })
-  line.write(
+  connection.write(
     [`${method} ${path} HTTP/1.1`, ...fields.map((field) => field.join(': ')), '', body].join(
       '\r\n',
     ),
   )
-  const response = yield* readResponse(line, new HttpParser(method), () =>
+  const response = yield* readResponse(connection, new HttpParser(method), () =>
     Math.max(0, deadline - ctx.steadyNow),
   )
-  line.close()
+  connection.close()
   return response
 }
 
 function* readResponse(
-  line: Line,
+  connection: Line,
   parser: HttpParser,
   timeLeft: () => Micros,
 ): Wait<HttpAnswer | 'unanswered'> {
   const chunks: Buffer[] = []
   let head!: MessageHead
   for (;;) {
-    const bytes = yield* line.read(timeLeft())
-    if (bytes !== null || !line.isOpen) parser.feed(bytes && toLatin1(bytes))
-    for (let piece = parser.next(); piece !== null; piece = parser.next())
-      if (piece.kind === 'head') head = piece
-      else if (piece.kind === 'body') chunks.push(piece.bytes)
-      else if (piece.kind === 'end' && head.status! >= 200)
+    const bytes = yield* connection.read(timeLeft())
+    if (bytes !== null || !connection.isOpen) parser.feed(bytes && toLatin1(bytes))
+    for (let event = parser.next(); event !== null; event = parser.next())
+      if (event.kind === 'head') head = event
+      else if (event.kind === 'body') chunks.push(event.bytes)
+      else if (event.kind === 'end' && head.status! >= 200)
         return {
           status: head.status!,
           headers: toHeaders(head.fields.raw),

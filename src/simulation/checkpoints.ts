@@ -3,7 +3,7 @@ import type { GeneratorTape } from '../node/generator/generator-tape.ts'
 import { replayGenerator } from '../node/generator/replay-generator.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
 
-/** What checkpoints need of a `Simulation`, which owns them. */
+/** The subset of `Simulation` that checkpoints use, declared here to avoid an import cycle. */
 interface Copyable<Sim> {
   readonly now: number
   readonly hosts: readonly NodeInstance[]
@@ -59,7 +59,7 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
     return this.objectCount
   }
 
-  /** The true time, µs. */
+  /** Simulation time in µs. */
   get now(): number {
     return this.saved.now
   }

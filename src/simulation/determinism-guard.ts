@@ -98,14 +98,14 @@ function createTraps(): Trap[] {
   }
   const process = globals.process as Patchable | undefined
   if (typeof process?.exit === 'function')
-    created.push({ owner: process, name: 'exit', trap: refuseExit, original: process.exit })
+    created.push({ owner: process, name: 'exit', trap: throwOnExit, original: process.exit })
   return created
 }
 
 /**
  * Replaces `process.exit`, which would end the tests without a verdict, possibly with exit code 0.
  */
-export function refuseExit(code?: unknown): never {
+export function throwOnExit(code?: unknown): never {
   throw new UsageError(
     `Expected the run to finish, but simulated code called process.exit(${code ?? ''}); throw an error to fail the run.`,
   )

@@ -4,7 +4,7 @@
  */
 import type { AnyMessage, NodeId, Synced } from '../node/context.ts'
 import { NodeInstance, type NumberedType } from '../node/instance/node-instance.ts'
-import type { WorkItem } from '../node/world.ts'
+import type { WorkItem } from '../node/node-environment.ts'
 import { SimulatedEnvironment } from './loop/simulated-environment.ts'
 
 /** An event that is about to run a node's code. */

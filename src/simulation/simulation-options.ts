@@ -8,8 +8,8 @@ import type { TimerPolicy } from './scenario/timer-pins.ts'
 import type { DeliveryPolicy } from './transport/pinned-network.ts'
 
 /**
- * Given the nodes of a run, returns a function to call after each of them has run, crashed or
- * started.
+ * Given the nodes of a run, returns a callback that is invoked whenever one of them has handled an
+ * event, crashed or started.
  */
 export type NodeWatcher = (nodes: WatchedNodes) => (node: NodeView, now: Micros) => void
 
@@ -62,7 +62,7 @@ export interface SimulationOptions {
    */
   readonly states?: 'plain' | 'immutable'
   /**
-   * Let the hash cover payloads and final states too, not only the headers of events. `true` covers
+   * Includes payloads and final states in the trace hash, not only event headers. `true` covers
    * their JSON values. `'exact'` also covers maps, sets, dates, bigints, `NaN` and the infinities.
    * @defaultValue `false`
    */

@@ -17,9 +17,9 @@ import type { FaultCoveragePoint } from './faults/fault-coverage.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
-import type { Violation } from './properties/lazy-message.ts'
 import { type Rerun, withMutationDiagnosis } from './properties/message-mutation.ts'
 import { noCrash, PropertyChecker, type PropertyReport } from './properties/property-checker.ts'
+import type { Violation } from './properties/violation.ts'
 import type { Statistics } from './recording/statistics.ts'
 import { getNodeLocations } from './scenario/node-locations.ts'
 import { type Plan, planOf, validatePlan } from './scenario/plan.ts'
@@ -95,6 +95,7 @@ export class Simulation {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly nodes: readonly NodeId[]
+  /** The node instances, in the order of `nodes`. */
   readonly hosts: readonly NodeInstance[]
   /** Saved states from which the run can be resumed; `null` unless it is recorded. */
   readonly checkpoints: Checkpoints<Simulation> | null
@@ -110,7 +111,7 @@ export class Simulation {
   private isFinished = false
   private result: Run | null = null
   private statesView: States | null
-  /** What `states` returns if states are immutable. */
+  /** The view that `states` returns with `states: 'immutable'`; otherwise `null`. */
   private snapshots: States | null
 
   /** @throws UsageError without a seed or a plan. */
@@ -148,7 +149,7 @@ export class Simulation {
       options.states === 'immutable' ? createSnapshotsView(this.nodes, this.hosts) : null
   }
 
-  /** The true time, µs. */
+  /** The current simulation time in µs. */
   get now(): Micros {
     return this.components.eventList.now
   }
@@ -251,8 +252,8 @@ export class Simulation {
   }
 
   /**
-   * Returns an independent copy of the run. The copy checks no properties, and its generators must
-   * be replayed from their tapes.
+   * Returns an independent copy of the run. The copy checks no properties, and its generator nodes
+   * must be recreated with `replayGenerator`.
    * @param earlier A previous copy to share unchanged objects with. Neither copy may then be run.
    * @param eventsMax The copy's event limit.
    */
@@ -297,7 +298,8 @@ export class Simulation {
     const { checkpoints, components } = this
     const afterEach = checkpoints && (() => checkpoints.takeIfDue(this.events, this))
     for (;;) {
-      // Checks fall on fixed event counts, so a storm ends at the same event however it is stepped.
+      // Check the backlog at fixed event counts, so that a message storm is detected at the same
+      // event however the run is stepped.
       const nextCheck = this.events - (this.events % eventsPerCheck) + eventsPerCheck
       runEventLoop(components, limit, Math.min(events, nextCheck), afterEach)
       if (this.events < nextCheck) return

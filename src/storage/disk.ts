@@ -8,13 +8,13 @@ export const diskFaultKinds = [
   /** Reading a file permanently flips one of its bits. */
   'bit-rot',
   /**
-   * fsync reports an error, and what it should have written is dropped (Rebello et al., USENIX ATC
-   * 2020).
+   * fsync reports an error, and the data it should have written is dropped (Rebello et al., USENIX
+   * ATC 2020).
    */
   'fsync-fails',
   /** fsync reports success and writes nothing. */
   'fsync-lies',
-  /** write and append are refused. */
+  /** Writes and appends fail. */
   'full',
 ] as const
 
@@ -104,9 +104,9 @@ class File {
 }
 
 /**
- * The files of one node. Writes go to the page cache and are seen by reads at once; fsync makes
- * those before it durable; a crash keeps what is durable and, with torn writes, a cut-off prefix of
- * the rest.
+ * The files of one node. Writes go to the page cache and are immediately readable. An fsync makes
+ * all earlier writes durable. A crash keeps the durable data and, with torn writes, a truncated
+ * prefix of the rest.
  */
 export class DiskImage {
   private readonly files = new Map<string, File>()
@@ -122,14 +122,14 @@ export class DiskImage {
     this.label = label
   }
 
-  /** False when the disk is full, and nothing was written. */
+  /** Appends to a file. Returns false, writing nothing, if the disk is full. */
   append(file: string, bytes: Uint8Array): boolean {
     return this.write(file, this.files.get(file)?.size ?? 0, bytes)
   }
 
   /**
-   * False when the disk is full, and nothing was written. Writing beyond the end fills the gap with
-   * zeros.
+   * Writes at a byte offset, filling any gap with zeros. Returns false, writing nothing, if the
+   * disk is full.
    */
   write(file: string, offset: number, bytes: Uint8Array): boolean {
     if (this.faults.has('full')) {
@@ -162,7 +162,7 @@ export class DiskImage {
     return (this.files.get(file)?.dirty ?? []).reduce((sum, { bytes }) => sum + bytes.length, 0)
   }
 
-  /** Ends an fsync that covered the first `covered` writes of the file; false when it failed. */
+  /** Completes an fsync of the file's first `covered` writes. Returns false if it failed. */
   completeFsync(file: string, covered: number): boolean {
     const opened = this.files.get(file)
     if (this.faults.has('fsync-fails')) {

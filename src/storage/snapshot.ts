@@ -1,10 +1,10 @@
 /**
- * Snapshots of a node's persistent fields: what its disk holds when writes take time or can fail.
+ * Snapshots of a node's persistent fields, which model its disk when writes take time or can fail.
  *
- * A snapshot is taken after every handler, so it is laid out for the common case that nothing has
- * changed: one walk, no allocation and no lookup by name. It shares every unchanged part with the
- * previous snapshot. Each part remembers the object that it was taken from, which lets
- * {@link revive} restore shared references and cycles.
+ * A snapshot is taken after every handler, so it is optimized for the common case that nothing has
+ * changed: one traversal, no allocation and no lookup by name. It shares every unchanged part with
+ * the previous snapshot. Each part remembers the object that it was taken from, which lets {@link
+ * restoreSnapshot} restore shared references and cycles.
  */
 import { clone } from '../data/clone.ts'
 import { identical } from '../data/equal.ts'
@@ -89,14 +89,17 @@ export function pickFields(record: Readonly<Fields>, fields: readonly string[]):
 }
 
 /**
- * Whether going from an earlier snapshot to the latest one needs a write to the disk. It does not
- * if objects were only replaced by equal ones, or `undefined` fields came or went.
+ * Whether the change from an earlier snapshot to the latest needs a disk write. It does not if
+ * objects were only replaced by equal ones, or `undefined` fields were added or removed.
  */
 export function needsWrite(latest: Snapshot, earlier: Snapshot): boolean {
   return !haveSameContents(latest, earlier)
 }
 
-/** Returns what replaces an object that cannot be copied, given a copy of its visible contents. */
+/**
+ * Returns the replacement for an object that cannot be copied, given a copy of its visible
+ * contents.
+ */
 export type Substitute = (source: object, visible: unknown) => unknown
 
 /**
@@ -333,16 +336,18 @@ function haveSameContents(latest: unknown, earlier: unknown): boolean {
     return isUnchangedSubstitute(a, b)
   if (a.kind === 'entry') return identical(a.source, b.source)
   if (!hasParts(a.kind)) return identical(a.values, b.values)
-  const [ours, theirs] = [withoutUndefinedFields(a), withoutUndefinedFields(b)]
+  const [latestFields, earlierFields] = [withoutUndefinedFields(a), withoutUndefinedFields(b)]
   return (
-    ours.values.length === theirs.values.length &&
-    (ours.names ?? []).every((name, index) => name === theirs.names![index]) &&
+    latestFields.values.length === earlierFields.values.length &&
+    (latestFields.names ?? []).every((name, index) => name === earlierFields.names![index]) &&
     // Not `every`, which skips the holes of a sparse array.
-    ours.values.findIndex((value, index) => !haveSameContents(value, theirs.values[index])) < 0
+    latestFields.values.findIndex(
+      (value, index) => !haveSameContents(value, earlierFields.values[index]),
+    ) < 0
   )
 }
 
-/** Whether `latest` is what replaced an unreadable object after a restart, with the same fields. */
+/** Whether `latest` is the unchanged substitute for an uncopyable object after a restart. */
 function isUnchangedSubstitute(latest: Snapshot, earlier: Snapshot): boolean {
   if (latest.kind !== 'record' && latest.kind !== 'instance') return false
   if (earlier.kind !== 'opaque' && earlier.kind !== 'instance') return false
@@ -359,7 +364,10 @@ function withoutUndefinedFields(snapshot: Snapshot): Pick<Snapshot, 'names' | 'v
   }
 }
 
-/** Compares the current version of a log by its writes, and entry by entry only if it has to. */
+/**
+ * Compares the current version of a log by its recorded writes, or entry by entry if those are
+ * inconclusive.
+ */
 function isSameLog({ log, size }: LogVersion, earlier: object): boolean {
   const sizeBefore =
     earlier instanceof LogVersion

@@ -14,19 +14,20 @@ export function readPublicContents(value: object): unknown {
 }
 
 /**
- * The public fields of `source`, in an object that calls `refuse` when any other member is read.
+ * Returns the public `fields` of `source` as an object that calls `throwLostMember` when any other
+ * member of `source` is read.
  */
 export function guardLostMembers(
   source: object,
   fields: Fields,
-  refuse: (member: string) => never,
+  throwLostMember: (member: string) => never,
 ): object {
   const guard = {}
   for (let owner: object = source; !isRoot(owner); owner = Object.getPrototypeOf(owner) as object)
     for (const name of Object.getOwnPropertyNames(owner)) {
       if (name in guard || Object.hasOwn(fields, name)) continue
       Object.defineProperty(guard, name, {
-        get: () => refuse(name),
+        get: () => throwLostMember(name),
         set(value: unknown) {
           Object.defineProperty(this, name, {
             value,

@@ -42,8 +42,8 @@ export class WatchedLog {
   readonly entries: Entries
   readonly proxy: Entries
   /**
-   * Set once writes far outnumber entries. Recording then stops, since a full comparison is
-   * amortized.
+   * Set once writes far outnumber entries. Recording then stops, because a full comparison has
+   * become the cheaper option.
    */
   isExpired = false
   private readonly base: Entries

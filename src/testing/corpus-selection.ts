@@ -1,9 +1,9 @@
 /**
  * Decides which saved failures a test replays.
  *
- * A saved failure names its scenario by file, but a test has only the scenario object. So that no
- * failure is skipped silently, one is left out only on evidence that it belongs to another
- * scenario. Without evidence either way it is replayed tentatively: it counts only if it
+ * A saved failure names its scenario by file, but a test has only the scenario object. To avoid
+ * skipping a failure silently, it is excluded only if there is evidence that it belongs to another
+ * scenario. Without evidence either way, it is replayed tentatively and counts only if it
  * reproduces.
  */
 import { existsSync, realpathSync } from 'node:fs'
@@ -23,7 +23,7 @@ import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 export interface SelectedFailure extends SavedFailure {
   /** False if the failure may belong to another scenario and is replayed tentatively. */
   readonly isCertain: boolean
-  /** The default export of the file that it names, if that file is loaded. */
+  /** The default export of the scenario file that the failure names, if that file is loaded. */
   readonly exported: Scenario | undefined
 }
 

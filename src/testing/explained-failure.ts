@@ -16,7 +16,7 @@ export interface FailingPlan {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly property: string
-  /** A sentence on how the failure was found, such as how many seeds fail. */
+  /** A sentence that describes how the failure was found, such as how many seeds fail. */
   readonly found?: string
   /** Whether the plan's seed alone reproduces it. */
   readonly isOfSeed: boolean
@@ -28,7 +28,7 @@ export interface FailingPlan {
   readonly file: string | null
 }
 
-/** The file of a failure, and whether it was saved just now. */
+/** A failure's corpus file, and whether it was newly created. */
 export interface SavedFile {
   readonly path: string
   readonly isNew: boolean

@@ -13,8 +13,8 @@ interface VitestWorker {
 }
 
 /**
- * The scenarios that loaded modules export by default, by real path. It asks vitest's module
- * runner, so aliases and re-exports are already resolved. Empty under other test runners.
+ * Returns the default-exported scenarios of the loaded modules, by real path. It reads vitest's
+ * module runner, so aliases and re-exports are already resolved. Empty under other test runners.
  */
 export function findExportedScenarios(): Map<string, Scenario> {
   const { __vitest_worker__: worker } = globalThis as { __vitest_worker__?: VitestWorker }

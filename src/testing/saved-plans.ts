@@ -76,7 +76,7 @@ export function findFailingSavedFailure(
     return {
       ...replayed,
       found,
-      saved: { path, isNew: false, ...nameScenarioFile(failure, location) },
+      saved: { path, isNew: false, ...getScenarioFileHint(failure, location) },
     }
   }
   const [broken] = unreadable
@@ -96,7 +96,8 @@ function replayOwn(
 }
 
 /**
- * A plan that may be another scenario's counts only if it is possible here and fails the same way.
+ * Replays a failure that may belong to another scenario. It counts only if it violates the same
+ * property, and either this scenario allows its faults or the trace hash matches.
  */
 function replayTentatively(scenario: Scenario, failure: FailureRecord): ReplayedPlan | null {
   if (!isUnderTest(scenario, failure.property)) return null
@@ -114,7 +115,10 @@ function isUnderTest({ holds, violates }: Scenario, property: string): boolean {
 }
 
 /** The replay command needs the scenario's file if the saved name does not resolve from here. */
-function nameScenarioFile({ scenario }: FailureRecord, { name, paths: [path] }: ScenarioLocation) {
+function getScenarioFileHint(
+  { scenario }: FailureRecord,
+  { name, paths: [path] }: ScenarioLocation,
+) {
   return scenario === name || path === undefined
     ? {}
     : { scenarioFile: relative(process.cwd(), path) }
@@ -125,7 +129,7 @@ export function formatUndecided(property: string, subject: string): string {
   return `${subject} could not be decided: '${property}' was not violated, but the run stopped early or the checker ran out of budget.`
 }
 
-/** What the command line needs in order to find and replay a saved failure. */
+/** The information that the command line needs to find and replay a saved failure. */
 export interface SaveTarget {
   readonly scenario: Scenario
   readonly name: string | null

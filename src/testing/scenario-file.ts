@@ -1,10 +1,16 @@
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { getScenarioName, isFile, isFolder, nameWithin, scenarioFolder } from '../corpus/project.ts'
+import {
+  getNameWithin,
+  getScenarioName,
+  isFile,
+  isFolder,
+  scenarioFolder,
+} from '../corpus/project.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 
-/** What the caller knows about where a scenario is defined. */
+/** Hints about where a scenario is defined. */
 export interface ScenarioHints {
   /** The user's `file` option. */
   readonly file?: string | undefined
@@ -31,12 +37,13 @@ export function locateScenario(scenario: Scenario, hints: ScenarioHints): Scenar
   if (file !== undefined) return { ...hints, name: getScenarioName(file), paths: loaded }
   const paths = loaded.length > 0 ? loaded : searchSourceText(scenario, test)
   const path =
-    paths.find((candidate) => nameWithin(scenarioFolder(), candidate) !== null) ?? paths[0]
+    paths.find((candidate) => getNameWithin(scenarioFolder(), candidate) !== null) ?? paths[0]
   return { ...hints, name: path === undefined ? null : getScenarioName(path), paths }
 }
 
 /**
- * Copies (`{ ...scenario }`) keep their `nodes`; variants (`withParameters`) keep only the title.
+ * Returns the loaded files that export the scenario. Matches by title and prefers the same `nodes`
+ * object, which copies (`{ ...scenario }`) share but variants (`withParameters`) do not.
  */
 function searchLoadedModules({ title, nodes }: Scenario): string[] {
   const sameTitle = [...findExportedScenarios()].filter(([, exported]) => exported.title === title)
@@ -76,9 +83,11 @@ function listProjectScenarios(): string[] {
     .map((path) => resolve(folder, path))
 }
 
-/** What the source text of a file reveals about its scenario. */
+/** Facts about a scenario that are read from its file's source text. */
 interface Definition {
-  /** The file has `export default scenario(…)`, so it does not pass on another file's scenario. */
+  /**
+   * The file has `export default scenario(…)`, rather than re-exporting another file's scenario.
+   */
   readonly isInline: boolean
   /** `null` unless the title is a plain string literal. */
   readonly title: string | null

@@ -8,12 +8,15 @@ import { type ExplainedOptions, toUphold, type UpholdOptions } from './vitest/up
 
 expect.extend({ toUphold, toBeLinearizable, toHaveExercised, toReplayIdentically })
 
-/** What vitest's own matchers return on this assertion: a promise after `.resolves` in vitest 5. */
+/**
+ * The return type of vitest's own matchers on this assertion: a promise after `.resolves` in vitest
+ * 5.
+ */
 type MatcherResult<Assertion> = Assertion extends { toBeDefined: () => infer Result }
   ? Result
   : Asymmetric
 
-/** As an asymmetric matcher, the result stands for any value that is compared. */
+/** The return type of an asymmetric matcher, which can replace any expected value. */
 type Asymmetric = ReturnType<ExpectStatic['anything']>
 
 interface LightconeMatchers {

@@ -8,6 +8,7 @@ import type { Step } from './step.ts'
 interface Stream {
   readonly from: NodeId
   readonly to: NodeId
+  /** The connection that carries the stream. */
   readonly over: Connection
   readonly openedAt: Micros
   /** The send time of each segment, and the arrival times of those delivered so far. */

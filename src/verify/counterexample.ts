@@ -8,14 +8,14 @@ import type { Fingerprint } from './order/fingerprints.ts'
 import { type Path, reconstructPath } from './path.ts'
 import { createPlanForPath, createReplay } from './path-plan.ts'
 import { type CheckedModel, deadlock } from './states/checked-model.ts'
-import type { StepViolation } from './states/local-state.ts'
+import type { StepViolation } from './states/nodes/local-state.ts'
 import type { Step } from './step.ts'
 
 /**
- * A violation found by the model checker, with a trace that leads to it. The trace is shortest in
- * the orders `breadth` and `deepening`. For a liveness property it is, in any order, the shortest
- * lasso (stem plus cycle) among the explored states, or the shortest found within a million edge
- * visits.
+ * A violation found by the model checker, with a trace that leads to it. The trace is shortest if
+ * the search order is `breadth` or `deepening`. For a liveness property it is, with any search
+ * order, the shortest lasso (stem plus cycle) among the explored states, or the shortest found
+ * within a million edge visits.
  */
 export interface Counterexample {
   readonly property: string

@@ -32,10 +32,10 @@ export function createReplay(
 }
 
 /**
- * Builds a plan whose run performs the steps in order. Every message and timer is pinned, and
- * crashes and restarts are scheduled. Steps are 1 ms apart, or less if the scenario is too short;
- * with a clock, they are 1 µs apart within a tick. An endless run is idle from its last step to the
- * end of the scenario.
+ * Builds a plan whose run performs the steps in order. Every message and timer is pinned (given a
+ * scripted delay), and crashes and restarts are scheduled. Steps are 1 ms apart, or less if the
+ * scenario is too short; with a clock, they are 1 µs apart within a tick. With `isEndless`, the run
+ * idles from its last step to the end of the scenario.
  */
 export function createPlanForPath(
   scenario: Scenario,
@@ -72,17 +72,18 @@ export function createPlanForPath(
       latency: ms(1),
       pins: [...script.messages.map(({ pin }) => pin), ...script.connections.pins],
     },
-    timers: script.timers(isEndless ? scenario.until + 1 : now + stepInterval),
+    timers: script.listTimerPins(isEndless ? scenario.until + 1 : now + stepInterval),
   }
 }
 
 interface SentMessage {
-  readonly text: string
+  readonly messageKey: string
   readonly at: Micros
   readonly pin: Pin & { readonly arrivals: Micros[] }
   isConsumed: boolean
 }
 
+/** One occasion on which a timer was set. */
 interface TimerSetting {
   readonly node: NodeId
   readonly label: string
@@ -96,7 +97,7 @@ class PinScript {
   readonly faults: TimedFault[] = []
   readonly messages: SentMessage[] = []
   readonly connections = new ConnectionPins()
-  private readonly settings: TimerSetting[] = []
+  private readonly timerSettings: TimerSetting[] = []
   private readonly counts = new Map<string, number>()
 
   add(step: Step, now: Micros): void {
@@ -106,22 +107,22 @@ class PinScript {
     else if (type === 'restart') this.faults.push({ at: now, fault: restart(node) })
     else if (type === 'writeBack') this.faults.push({ at: now, fault: writeBack(node, step.file!) })
     else if (type === 'timeout') {
-      const setting = this.settings.findLast(
+      const setting = this.timerSettings.findLast(
         (candidate) => candidate.node === node && candidate.label === step.timer,
       )
       if (setting) setting.firesAt = now
     } else if (type === 'synced') {
       // Setting a timer again replaces it, but the fsyncs of a file queue up and complete in order.
       const label = `${fsyncTimer}\n${step.file}`
-      const setting = this.settings.find(
+      const setting = this.timerSettings.find(
         (candidate) =>
           candidate.node === node && candidate.label === label && candidate.firesAt === null,
       )
       if (setting) setting.firesAt = now
     } else if (type !== 'begin') {
-      const sent = this.find(step)
+      const sent = this.findSentMessage(step)
       if (sent && type !== 'drop') sent.pin.arrivals.push(now - sent.at)
-      // In a network that keeps messages, `find` can still match a consumed one.
+      // If the network redelivers messages, `findSentMessage` can still match a consumed one.
       if (sent && type !== 'duplicate') sent.isConsumed = true
     }
     for (const { to, message, over } of step.sent) {
@@ -130,9 +131,9 @@ class PinScript {
         continue
       }
       const nth = this.increment(`${node}>${to}`)
-      const text = toMessageKey(node, to, message)
+      const messageKey = toMessageKey(node, to, message)
       this.messages.push({
-        text,
+        messageKey,
         at: now,
         pin: { from: node, to, nth, arrivals: [] },
         isConsumed: false,
@@ -140,24 +141,24 @@ class PinScript {
     }
     for (const label of step.settings) {
       const nth = this.increment(`${node}\n${label}`)
-      this.settings.push({ node, label, nth, at: now, firesAt: null })
+      this.timerSettings.push({ node, label, nth, at: now, firesAt: null })
     }
   }
 
   /** Returns a pin for each time a timer was set. Those that never fire are due at `end`. */
-  timers(end: Micros): TimerPin[] {
-    return this.settings.map(({ node, label, nth, at, firesAt }) => {
+  listTimerPins(end: Micros): TimerPin[] {
+    return this.timerSettings.map(({ node, label, nth, at, firesAt }) => {
       const [timer, key] = label.split('\n') as [string, string?]
       return { node, timer, ...(key !== undefined && { key }), nth, after: (firesAt ?? end) - at }
     })
   }
 
   /** Finds the sent message for a step: preferably an undelivered copy, or else any copy. */
-  private find({ from, node, message }: Step): SentMessage | undefined {
-    const text = toMessageKey(from!, node, message)
+  private findSentMessage({ from, node, message }: Step): SentMessage | undefined {
+    const messageKey = toMessageKey(from!, node, message)
     return (
-      this.messages.find((sent) => !sent.isConsumed && sent.text === text) ??
-      this.messages.find((sent) => sent.text === text)
+      this.messages.find((sent) => !sent.isConsumed && sent.messageKey === messageKey) ??
+      this.messages.find((sent) => sent.messageKey === messageKey)
     )
   }
 

@@ -4,8 +4,8 @@
 import type { Fingerprint } from './order/fingerprints.ts'
 import { type Action, isMessageStep, isTimerStep } from './states/action.ts'
 import type { CheckedModel } from './states/checked-model.ts'
-import { bootInput, type StepViolation } from './states/local-state.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
+import { bootInput, type StepViolation } from './states/nodes/local-state.ts'
 import { isFailure } from './states/nodes/segments.ts'
 import type { InitialOverrides, TransitionSystem } from './states/transition-system.ts'
 import { decodeAction, type Happening, type Step } from './step.ts'
@@ -82,6 +82,7 @@ class PathFinder implements SuccessorVisitor {
   readonly vectors: Int32Array[] = []
   vector: Int32Array = new Int32Array(0)
   violations: readonly StepViolation[] = []
+  /** The halves of the current state's 64-bit hash. */
   private high = 0
   private low = 0
   /** The state that the next step must reach, and the property that it must violate, if any. */
@@ -118,8 +119,8 @@ class PathFinder implements SuccessorVisitor {
     for (const [node, id] of local.ids.entries()) {
       const initial = overrides[id]
       const initialState = local.getInitialState(node, initial)
-      const happening = { type: 'begin', node: id, ...(initial && { initial }) } as const
-      this.addStep(happening, initialState, local.transition(initialState, bootInput))
+      const event = { type: 'begin', node: id, ...(initial && { initial }) } as const
+      this.addStep(event, initialState, local.transition(initialState, bootInput))
     }
   }
 
@@ -136,7 +137,7 @@ class PathFinder implements SuccessorVisitor {
     return this.takeChosen()
   }
 
-  /** A shortest path has no self-loops. */
+  /** Ignores self-loops: a shortest path has none. */
   stayed(): void {}
 
   found(next: NextState): void {
@@ -199,13 +200,13 @@ class PathFinder implements SuccessorVisitor {
     return true
   }
 
-  private addStep(happening: Happening, before: number, transition: number): void {
+  private addStep(event: Happening, before: number, transition: number): void {
     const { local } = this.system
     const after = transition < 0 ? before : local.transitions.next(transition)
     const { sent, settings } = transition < 0 ? noEffects : local.transitionEffects[transition]!
-    const isArrival = happening.type === 'deliver' || happening.type === 'accept'
+    const isArrival = event.type === 'deliver' || event.type === 'accept'
     this.steps.push({
-      ...happening,
+      ...event,
       ...(isArrival && !local.locals.toView(before).up && { isLost: true as const }),
       before: local.locals.toView(before).state,
       after: local.locals.toView(after).state,

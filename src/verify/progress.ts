@@ -14,9 +14,9 @@ export interface VerifyProgress {
   readonly queued: number
   /** The greatest depth reached, in steps. */
   readonly depth: number
-  /** The memory used, in bytes. The share of node states, messages and caches is estimated. */
+  /** The memory used, in bytes. The part used by node states, messages and caches is estimated. */
   readonly bytes: number
-  /** The number of random walks started; `null` in other orders. */
+  /** The number of random walks started; `null` in other search orders. */
   readonly walks: number | null
   /**
    * The number of states at each fully explored depth; `null` in orders that do not go by depth.

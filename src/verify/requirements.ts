@@ -35,10 +35,12 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
         `Expected the nodes of '${title}' to be made by defineNode when it is verified, but ${id} (${kind}) is a program, which can't be copied while it is suspended; write its steps as handlers.`,
       )
   }
-  const shared = Object.entries(machines).find(([, { nodes: colocated }]) => colocated.length > 1)
-  if (shared)
+  const sharedMachine = Object.entries(machines).find(
+    ([, { nodes: colocated }]) => colocated.length > 1,
+  )
+  if (sharedMachine)
     throw new UsageError(
-      `Expected each node of '${title}' to have a machine of its own when it is verified, because the model checker explores faults for each node separately, but ${shared[1].nodes.join(' and ')} share '${shared[0]}'; leave that machine out.`,
+      `Expected each node of '${title}' to have a machine of its own when it is verified, because the model checker explores faults for each node separately, but ${sharedMachine[1].nodes.join(' and ')} share '${sharedMachine[0]}'; leave that machine out.`,
     )
   for (const [name, isSet] of [
     ['storage', Object.values(storage).some((time) => time > 0)],

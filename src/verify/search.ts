@@ -45,6 +45,7 @@ export class Search implements SuccessorVisitor {
   depth = 0
   /** The number of terminal states, which have no successor but themselves. */
   ends = 0
+  /** The limit that ended the search early, if any. */
   exhausted: ExhaustedBound | null = null
   /** The state graph; recorded only if there are liveness properties. */
   readonly graph: StepGraph | null
@@ -55,9 +56,11 @@ export class Search implements SuccessorVisitor {
 
   private readonly bounds: VerifyBounds
   readonly model: CheckedModel
+  /** The names of the properties that are expected to be violated. */
   private readonly expected: ReadonlySet<string>
   private readonly violatedNames = new Set<string>()
   private readonly reachTargets: StateProperty[]
+  /** The `ctx.note` labels in `reaches` that have not been reached yet. */
   private readonly labels: Set<string>
   /** The id of the state being expanded, or -1 while initial states are generated. */
   private parent = -1
@@ -180,33 +183,33 @@ export class Search implements SuccessorVisitor {
     if (next.high !== order.current.high || next.low !== order.current.low) this.successorCount++
     else this.unchanged++
     model.fingerprint(next)
-    const { high: keyHigh, low: keyLow } = model
+    const { high: fingerprintHigh, low: fingerprintLow } = model
     if (system.violations.length > 0)
       for (const { property, message, stack } of system.violations)
         this.recordViolation(property, message, stack)
     if (this.labels.size > 0) this.checkLabels()
-    const known = this.visited.find(keyHigh, keyLow)
+    const knownId = this.visited.find(fingerprintHigh, fingerprintLow)
     // Two sets of initial overrides can give the same state.
-    if (known >= 0 && this.parent < 0) return
-    if (known >= 0) {
-      this.recordingGraph?.addStep(known)
-      if (order.revisit(next, known)) this.parents.items[known] = this.parent
+    if (knownId >= 0 && this.parent < 0) return
+    if (knownId >= 0) {
+      this.recordingGraph?.addStep(knownId)
+      if (order.revisit(next, knownId)) this.parents.items[knownId] = this.parent
       return
     }
     const { vector } = next
-    const changed = this.parent < 0 ? -1 : system.action.node
+    const changedNode = this.parent < 0 ? -1 : system.action.node
     for (const property of model.invariants) {
       if (this.violatedNames.has(property.name)) continue
-      const message = property.check(vector, changed)
+      const message = property.check(vector, changedNode)
       if (message !== null) this.recordViolation(property.name, message)
     }
-    if (model.within !== null && model.within.check(vector, changed) !== null) {
+    if (model.within !== null && model.within.check(vector, changedNode) !== null) {
       this.recordingGraph?.addStep(blockedBy.within)
       return
     }
     for (const target of this.reachTargets)
       if (target.check(vector, -1) === null) this.recordReached(target.name)
-    this.visited.add(keyHigh, keyLow)
+    this.visited.add(fingerprintHigh, fingerprintLow)
     this.parents.push(this.parent)
     this.graph?.addState(vector)
     this.recordingGraph?.addStep(this.parents.length - 1)

@@ -4,9 +4,10 @@ import { type Action, actions, isMessageStep } from './states/action.ts'
 import type { LocalStates } from './states/nodes/local-states.ts'
 
 /**
- * The kind of a model-checker step. `tick`: time advances. `writeBack`: the OS flushes a file
- * without an fsync. `accept`: a connection reaches its target. `break`: a node's connection times
- * out. `disconnect`: a node learns that a connection has ended.
+ * The kind of a model-checker step. `begin`: a node boots. `tick`: time advances. `synced`: an
+ * fsync completes. `writeBack`: the OS flushes a file without an fsync. `accept`: a connection
+ * reaches its target. `break`: a node's connection times out. `disconnect`: a node learns that a
+ * connection has ended.
  */
 export type StepType =
   | 'begin'
@@ -58,6 +59,7 @@ export interface Step extends Happening {
   readonly initial?: Readonly<Record<string, unknown>>
   /** Set if the message arrived at a node that is down. */
   readonly isLost?: true
+  /** The node's state before and after the step. */
   readonly before: unknown
   readonly after: unknown
   readonly sent: readonly {

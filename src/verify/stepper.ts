@@ -2,8 +2,8 @@ import { planOf, type Seed } from '../simulation/scenario/plan.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { describeStateChanges } from '../trace/state-changes.ts'
 import { requireBounds, requireSearchable } from './requirements.ts'
-import type { StepViolation } from './states/local-state.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
+import type { StepViolation } from './states/nodes/local-state.ts'
 import { compileStateProperties, type StateProperty } from './states/properties/state-properties.ts'
 import { TransitionSystem } from './states/transition-system.ts'
 import { decodeAction, type Happening } from './step.ts'
@@ -29,9 +29,9 @@ interface StateSnapshot {
 export class Stepper implements SuccessorVisitor {
   private readonly system: TransitionSystem
   private readonly invariants: readonly StateProperty[]
-  private readonly past: StateSnapshot[] = []
+  private readonly undoStack: StateSnapshot[] = []
   private current: StateSnapshot = { vector: new Int32Array(0), high: 0, low: 0 }
-  private next: { readonly choice: Choice; readonly snapshot: StateSnapshot }[] = []
+  private successors: { readonly choice: Choice; readonly snapshot: StateSnapshot }[] = []
 
   /** @throws UsageError if the scenario cannot be model-checked. */
   constructor(scenario: Scenario, seed: Seed = 1) {
@@ -42,17 +42,17 @@ export class Stepper implements SuccessorVisitor {
     this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })
     this.invariants = compileStateProperties(properties, this.system.configurations)
     this.system.visitInitial(this)
-    this.enter(this.next[0]!.snapshot)
+    this.enter(this.successors[0]!.snapshot)
   }
 
   /** The number of steps taken. */
   get depth(): number {
-    return this.past.length
+    return this.undoStack.length
   }
 
   /** The possible next steps, in a deterministic order. */
   get choices(): readonly Choice[] {
-    return this.next.map(({ choice }) => choice)
+    return this.successors.map(({ choice }) => choice)
   }
 
   /** The states of the nodes, by name. */
@@ -62,21 +62,22 @@ export class Stepper implements SuccessorVisitor {
 
   /** Takes the step at an index of `choices`. Returns false if there is none. */
   take(index: number): boolean {
-    const chosen = this.next[index]
+    const chosen = this.successors[index]
     if (chosen === undefined) return false
-    this.past.push(this.current)
+    this.undoStack.push(this.current)
     this.enter(chosen.snapshot)
     return true
   }
 
   /** Undoes the last step. Returns false in the initial state. */
   back(): boolean {
-    const before = this.past.pop()
+    const before = this.undoStack.pop()
     if (before === undefined) return false
     this.enter(before)
     return true
   }
 
+  /** Receives a successor from the transition system. Not for use by callers. */
   found({ vector, length, high, low }: NextState): void {
     const { system } = this
     const { local, configurations, action, transition, violations: stepViolations } = system
@@ -85,12 +86,12 @@ export class Stepper implements SuccessorVisitor {
       local.locals.toView(configurations.getLocal(stateVector[node]!))
     const before = node < 0 || transition < 0 ? null : view(this.current.vector)
     const after = before === null ? null : view(vector)
-    const found: StepViolation[] = [...stepViolations]
+    const allViolations: StepViolation[] = [...stepViolations]
     for (const property of this.invariants) {
       const message = property.check(vector, -1)
-      if (message !== null) found.push({ property: property.name, message })
+      if (message !== null) allViolations.push({ property: property.name, message })
     }
-    this.next.push({
+    this.successors.push({
       snapshot: { vector: vector.slice(0, length), high, low },
       choice: {
         ...(this.current.vector.length === 0
@@ -98,7 +99,7 @@ export class Stepper implements SuccessorVisitor {
           : decodeAction(local, action)),
         changes: before === null ? [] : describeStateChanges(before.state, after!.state),
         messages: listInFlight(system, vector).length,
-        violations: found.map(({ property, message }) => ({ property, message })),
+        violations: allViolations.map(({ property, message }) => ({ property, message })),
       },
     })
   }
@@ -108,7 +109,7 @@ export class Stepper implements SuccessorVisitor {
 
   private enter(snapshot: StateSnapshot): void {
     this.current = snapshot
-    this.next = []
+    this.successors = []
     const { vector, high, low } = snapshot
     this.system.expand(vector, 0, high, low, this)
   }

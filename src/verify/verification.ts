@@ -43,6 +43,7 @@ export interface Verification extends VerifyProgress {
   readonly handlerRuns: number
   /** An upper bound on the probability of a fingerprint collision: n²/2⁶⁵ for n states. */
   readonly collision: number
+  /** The seed that generated the clients' operations. */
   readonly seed: string
   /**
    * Why a first search was discarded and repeated with fewer reductions; absent if it was not. The

@@ -88,7 +88,7 @@ export interface ShardedSearch {
 }
 
 /**
- * Creates a search whose shard has not yet begun or joined one.
+ * Creates a search. The caller must then call `begin` or `join` on its shard.
  * @throws UsageError if the scenario has no bounds, cannot be model-checked, or cannot be sharded.
  */
 export function createShardedSearch(original: Scenario, options: SearchOptions): ShardedSearch {
@@ -122,7 +122,7 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
       witnesses,
       seed,
     )
-    return closeGaps(
+    return resolveAuditGaps(
       confirmCounterexamples(verification, scenario, options),
       levels.gaps,
       scenario,
@@ -158,7 +158,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
       operations,
     ),
   )
-  const { endless: livenessViolations, unsettled } = findLivenessViolations(
+  const { counterexamples: livenessViolations, unsettled } = findLivenessViolations(
     scenario,
     search,
     seed,
@@ -184,7 +184,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
     seed,
     unsettled,
   )
-  return closeGaps(
+  return resolveAuditGaps(
     confirmCounterexamples(verification, scenario, options),
     new Set(audit.gaps),
     scenario,
@@ -196,7 +196,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
  * Qualifies a `verified` verdict whose audit was incomplete. A small search is repeated without
  * merging layouts; otherwise the result lists its assumptions.
  */
-function closeGaps(
+function resolveAuditGaps(
   verification: Verification,
   gaps: ReadonlySet<Gap>,
   scenario: Scenario,

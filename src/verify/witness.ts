@@ -7,7 +7,9 @@ import { createReplay } from './path-plan.ts'
 import type { CheckedModel } from './states/checked-model.ts'
 import type { Step } from './step.ts'
 
-/** A trace to an entry of `reaches`. It is shortest in the orders `breadth` and `deepening`. */
+/**
+ * A trace to an entry of `reaches`. It is shortest if the search order is `breadth` or `deepening`.
+ */
 export interface Witness {
   /** The name of the `sometimes` property. */
   readonly situation: string

@@ -8,7 +8,7 @@ import type { RunSelection } from './run-selection.ts'
 import { getNodeStatus } from './views/shared/node-status.ts'
 
 /**
- * The colours of lanes and messages: by role and message type, or by the value of a followed field.
+ * The colours of lanes and messages: by role and message type, or by the value of a watched field.
  */
 export class Colouring {
   private readonly runs: RunSelection

@@ -16,13 +16,18 @@ export const panelTitles: Readonly<Record<Panel, string>> = {
 
 /** The switches that decide which panels, lanes and messages are shown. */
 export class DisplayOptions {
+  /** Whether the selected event's light cones (its causal past and future) are highlighted. */
   readonly showsCone = signal(false)
   readonly showsLegend = signal(true)
   /** Whether the large font for projectors is on. */
   readonly isLarge = signal(false)
   readonly arrangement = signal<LaneArrangement>({ first: [], hidden: new Set() })
-  /** Per entry: 1 if it is folded into a group, 2 if it is the first of its group. */
+  /**
+   * Per journal entry: 1 if it is folded into a group of messages, 2 if it is the first of its
+   * group.
+   */
   readonly folded = signal<Uint8Array | null>(null)
+  /** Whether events outside the light cones are hidden. */
   readonly hidesOutside = signal(false)
   /** Message types that the user has hidden. */
   readonly hiddenTypes = signal<ReadonlySet<string>>(new Set())

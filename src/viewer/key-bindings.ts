@@ -42,8 +42,9 @@ const goToFieldChange =
 const goToTraceStep =
   (direction: 1 | -1) =>
   (viewer: Viewer): void => {
-    const at = viewer.currentTraceStep.value ?? (direction > 0 ? -1 : viewer.traceSteps.length)
-    viewer.showTraceStep(at + direction)
+    const stepIndex =
+      viewer.currentTraceStep.value ?? (direction > 0 ? -1 : viewer.traceSteps.length)
+    viewer.showTraceStep(stepIndex + direction)
   }
 
 const pan =

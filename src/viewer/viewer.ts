@@ -110,9 +110,9 @@ export class Viewer {
     this.viewport = new Viewport(this.run, this.cursor)
     this.colours = new Colouring(this.runs)
     const { timeline } = this.runs.original
-    const violation = timeline.kinds.indexOf('violation')
-    const violated = timeline.entryKinds.indexOf(violation)
-    this.cursor.value = violated >= 0 ? violated : 0
+    const violationKind = timeline.kinds.indexOf('violation')
+    const violationEntry = timeline.entryKinds.indexOf(violationKind)
+    this.cursor.value = violationEntry >= 0 ? violationEntry : 0
     this.traceSteps = embedded.origin.told?.steps ?? []
     // In a short run, a time scale would be mostly empty.
     if (timeline.recording.steps.length <= maxOrderAxisSteps) this.viewport.axisKind.value = 'order'
@@ -154,7 +154,10 @@ export class Viewer {
     if (wrapped !== undefined) this.select(wrapped)
   }
 
-  /** The trace step that shows the failure: the last one that occurs at a node. */
+  /**
+   * The index of the trace step that shows the failure: the last one, or the one before it if the
+   * last occurs at no node.
+   */
   get violationStep(): number {
     const { timeline } = this.runs.original
     const violation = this.traceSteps.at(-1)

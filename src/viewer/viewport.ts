@@ -24,10 +24,11 @@ export class Viewport {
   /** Scrolls as little as needed to show the cursor. */
   reveal(): void {
     const { from, to } = this.view.value
-    const at = this.axis.value.entryPosition(this.cursor.value)
+    const position = this.axis.value.entryPosition(this.cursor.value)
     const margin = (to - from) / 12
-    if (at < from + margin) this.setView(at - margin, at - margin + (to - from))
-    else if (at > to - margin) this.setView(at + margin - (to - from), at + margin)
+    if (position < from + margin) this.setView(position - margin, position - margin + (to - from))
+    else if (position > to - margin)
+      this.setView(position + margin - (to - from), position + margin)
   }
 
   /** Sets the visible range, clamped to the run. */
@@ -56,8 +57,8 @@ export class Viewport {
 
   zoomBy(factor: number): void {
     const { from, to } = this.view.value
-    const at = this.axis.value.entryPosition(this.cursor.value)
-    const centre = at >= from && at <= to ? at : (from + to) / 2
+    const position = this.axis.value.entryPosition(this.cursor.value)
+    const centre = position >= from && position <= to ? position : (from + to) / 2
     this.setView(centre - (centre - from) / factor, centre + (to - centre) / factor)
   }
 

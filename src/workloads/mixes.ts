@@ -159,8 +159,8 @@ export function listAppendWorkload(
 }
 
 /**
- * Transfers of up to `most` between accounts, and reads of all balances. @throws UsageError for
- * fewer than two accounts.
+ * Transfers of up to `most` between accounts, and reads of all balances.
+ * @throws UsageError for fewer than two accounts.
  */
 export function bankWorkload(accounts: readonly string[], most = 20): Workload<BankInput> {
   is.list(is.name(), { min: 2 })(accounts, 'accounts of bankWorkload(…)')

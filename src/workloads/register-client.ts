@@ -31,6 +31,7 @@ export const registerClientShape: is.Shape<RegisterClientOptions> = {
 
 /** The state of a register client. */
 export interface RegisterClient extends ClientProgress {
+  /** The operation in progress, with its id in the history. */
   current: { readonly operation: number; readonly input: RegisterInput } | null
 }
 

@@ -67,9 +67,9 @@ export function listAppendTransactions(
   keys = 4,
 ): TransactionWorkload<Transaction<ListAppend>> {
   const getParticipant = (key: number) => participants[(key - 1) % participants.length]!
-  const drawMicroOperation = (random: Random, client: NodeId, number: string): ListAppend => {
+  const drawMicroOperation = (random: Random, client: NodeId, suffix: string): ListAppend => {
     const key = `k${random.int(1, keys)}`
-    return random.chance(1, 2) ? ['r', key, null] : ['append', key, `${client}.${number}`]
+    return random.chance(1, 2) ? ['r', key, null] : ['append', key, `${client}.${suffix}`]
   }
   return {
     name: 'list-append transactions',

@@ -12,7 +12,7 @@ import { oneIn, percent } from '../../src/kernel/probability.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { bimodal, exponential, logNormal, uniform } from '../../src/network/latency.ts'
 import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 
 type Message =
   | { readonly type: 'rumour'; readonly heard: number }

@@ -4,7 +4,7 @@ import { eventuallyAlways } from '../../src/checkers/eventually-always.ts'
 import { type Property, undecided } from '../../src/checkers/property.ts'
 import { ms } from '../../src/kernel/time.ts'
 import { defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { counter, views } from './properties.ts'
 

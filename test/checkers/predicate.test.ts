@@ -11,7 +11,7 @@ import { upgrade } from '../../src/faults/fault.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { uniform } from '../../src/network/latency.ts'
 import { cluster, defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { type Counter, counter, views } from './properties.ts'
 

@@ -1,6 +1,6 @@
 import { win32 } from 'node:path'
 import { expect, it } from 'vitest'
-import { nameWithin } from '../../src/corpus/project.ts'
+import { getNameWithin } from '../../src/corpus/project.ts'
 
 it.each([
   ['D:\\a\\scenarios\\raft\\lock.ts', 'raft/lock'],
@@ -9,5 +9,5 @@ it.each([
   ['C:\\a\\scenarios\\lock.ts', null],
   ['\\\\server\\share\\lock.ts', null],
 ])('within D:\\a\\scenarios, %s is named %s', (path, name) => {
-  expect(nameWithin('D:\\a\\scenarios', path, win32)).toBe(name)
+  expect(getNameWithin('D:\\a\\scenarios', path, win32)).toBe(name)
 })

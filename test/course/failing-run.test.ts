@@ -6,7 +6,7 @@ import { ms } from '../../src/kernel/time.ts'
 import { explainFailure } from '../../src/learn/exercises/failing-run.ts'
 import { constant } from '../../src/network/latency.ts'
 import { defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../src/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 

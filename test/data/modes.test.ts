@@ -10,7 +10,7 @@ import { computeTrail } from '../../src/explore/replay/prefix-hashes.ts'
 import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
 import * as lightcone from '../../src/index.ts'
 import { sizeInJson } from '../../src/network/link.ts'
-import { corruptedCopy } from '../../src/simulation/faults/corruption.ts'
+import { createCorruptedCopy } from '../../src/simulation/faults/corruption.ts'
 import { chromeTrace } from '../../src/trace/exporters/chrome.ts'
 import { traceJsonLines } from '../../src/trace/exporters/json-lines.ts'
 import { formatTranscript } from '../../src/trace/transcript.ts'
@@ -165,7 +165,7 @@ it.each(['Set', 'Map', 'bigint', 'bytes', 'infinities', 'a cycle'])(
   'silent corruption changes %s and keeps its type',
   (name) => {
     const message = { type: 'put', value: samples[name]!(true) }
-    const { value } = corruptedCopy(message, 7) as Put
+    const { value } = createCorruptedCopy(message, 7) as Put
     expect(value).not.toEqual(message.value)
     expect(Object.getPrototypeOf(value)).toBe(Object.getPrototypeOf(message.value))
     expect(message.value).toEqual(samples[name]!(true))

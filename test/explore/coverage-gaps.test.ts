@@ -5,7 +5,7 @@ import { ms, seconds } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
 import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
 import { part } from '../../src/node/parts/part.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 

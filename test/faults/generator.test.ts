@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { at, crash } from '../../src/faults/fault.ts'
-import { drawLogUniform, sortByTime, substream } from '../../src/faults/generator.ts'
+import { deriveSubstream, drawLogUniform, sortByTime } from '../../src/faults/generator.ts'
 import { Random } from '../../src/kernel/random.ts'
 
 describe('drawLogUniform', () => {
@@ -30,15 +30,15 @@ describe('substreams', () => {
   it('do not shift when another part draws more', () => {
     const first = (draws: number) => {
       const random = new Random('seed')
-      const one = substream(random, 'one')
+      const one = deriveSubstream(random, 'one')
       for (let i = 0; i < draws; i++) one.bits()
-      return substream(random, 'two').bits()
+      return deriveSubstream(random, 'two').bits()
     }
     expect(first(100)).toBe(first(0))
   })
 
   it('differ by seed and by part', () => {
-    const draw = (seed: string, part: string) => substream(new Random(seed), part).bits()
+    const draw = (seed: string, part: string) => deriveSubstream(new Random(seed), part).bits()
     expect(new Set([draw('1', 'a'), draw('2', 'a'), draw('1', 'b')]).size).toBe(3)
   })
 })

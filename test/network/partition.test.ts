@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../src/kernel/errors.ts'
-import { cutPairs, namedNodes, type PartitionShape } from '../../src/network/partition.ts'
+import { listCutPairs, listNamedNodes, type PartitionShape } from '../../src/network/partition.ts'
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 function cut(shape: PartitionShape, nodes: readonly string[] = five): string[] {
-  return cutPairs(shape, nodes)
+  return listCutPairs(shape, nodes)
     .map(([from, to]) => `${from}>${to}`)
     .sort()
 }
@@ -92,19 +92,17 @@ describe('a partition', () => {
     const shape: fc.Arbitrary<PartitionShape> = fc.oneof(
       groups.map((parts) => ({ shape: 'groups' as const, groups: parts })),
       groups.map(([from, to]) => ({ shape: 'oneWay' as const, from: from!, to: to! })),
-      fc
-        .shuffledSubarray(five, { minLength: 4 })
-        .map(([bridge, a, ...rest]) => ({
-          shape: 'bridge' as const,
-          bridge: bridge!,
-          sides: [[a!], rest],
-        })),
+      fc.shuffledSubarray(five, { minLength: 4 }).map(([bridge, a, ...rest]) => ({
+        shape: 'bridge' as const,
+        bridge: bridge!,
+        sides: [[a!], rest],
+      })),
       fc.shuffledSubarray(five, { minLength: 4 }).map((ring) => ({ shape: 'ring' as const, ring })),
     )
     fc.assert(
       fc.property(shape, (partition) => {
-        const named = namedNodes(partition)
-        for (const [from, to] of cutPairs(partition, five)) {
+        const named = listNamedNodes(partition)
+        for (const [from, to] of listCutPairs(partition, five)) {
           expect(from).not.toBe(to)
           expect(named).toContain(from)
           expect(named).toContain(to)
@@ -125,7 +123,7 @@ describe('a partition', () => {
     [{ shape: 'ring', ring: ['n1', 'n2', 'n3'] }, 'at least 4 nodes'],
     [{ shape: 'ring', ring: ['n1', 'n2', 'n3', 'n1'] }, '"n1" twice'],
   ])('%j is refused', (shape, message) => {
-    expect(() => namedNodes(shape)).toThrow(UsageError)
-    expect(() => namedNodes(shape)).toThrow(message)
+    expect(() => listNamedNodes(shape)).toThrow(UsageError)
+    expect(() => listNamedNodes(shape)).toThrow(message)
   })
 })

@@ -4,7 +4,7 @@ import { at, crash } from '../../src/faults/fault.ts'
 import { seconds } from '../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../src/node/define-node.ts'
 import type { NodeSpec } from '../../src/node/definition.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 
 type Message = { type: 'vote'; yes: boolean } | { type: 'ask' }
 const initial = () => ({ votes: 0 })

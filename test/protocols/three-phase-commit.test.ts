@@ -12,7 +12,7 @@ import { threePhaseCommitProperties as properties } from '../../src/protocols/th
 import { rules } from '../../src/protocols/three-phase-commit/rules.ts'
 import { isOpen, listSites, type Site } from '../../src/protocols/three-phase-commit/site.ts'
 import { threePhaseCommit } from '../../src/protocols/three-phase-commit/three-phase-commit.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import { transactionClient } from '../../src/workloads/transaction-client.ts'

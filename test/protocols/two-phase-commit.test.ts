@@ -13,7 +13,7 @@ import {
   participant,
 } from '../../src/protocols/two-phase-commit/participant.ts'
 import { twoPhaseCommitProperties as properties } from '../../src/protocols/two-phase-commit/properties.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import { transactionClient } from '../../src/workloads/transaction-client.ts'

@@ -144,7 +144,7 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
   const root = createProject({
     'swarm.ts': `import { always } from ${JSON.stringify(resolve('src/checkers/always.ts'))}
       import { defineNode } from ${JSON.stringify(resolve('src/node/define-node.ts'))}
-      import { scenario } from ${JSON.stringify(resolve('src/simulation/define-scenario.ts'))}
+      import { scenario } from ${JSON.stringify(resolve('src/simulation/scenario/define-scenario.ts'))}
       const node = defineNode('node', { initial: () => ({}), on: {} })
       export default scenario({ limit: 9 }, ({ limit }) => ({
         title: 'Swarm',

@@ -4,7 +4,7 @@ import { crashes } from '../../src/faults/generators/crashes.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { uniform } from '../../src/network/latency.ts'
 import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 
 type Message = { type: 'acquire' } | { type: 'granted' } | { type: 'release' }
 

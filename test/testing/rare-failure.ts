@@ -1,6 +1,6 @@
 import { always } from '../../src/checkers/always.ts'
 import { defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 

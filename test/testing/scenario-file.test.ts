@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import leaderCrashes from '../../scenarios/raft/leader-crashes.ts'
 import { cluster, defineNode } from '../../src/node/define-node.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { locateScenario, readDefinition } from '../../src/testing/scenario-file.ts'
 import lock, { persistentLock } from './lock-server.ts'
 

@@ -10,6 +10,8 @@ import {
 const projectTests = [
   'test/tidy.test.ts',
   'test/tidy/',
+  'test/json-keys.test.ts',
+  'test/json-keys/',
   'test/modes.test.ts',
   'test/modes/',
   'test/released.test.ts',

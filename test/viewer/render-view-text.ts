@@ -1,4 +1,4 @@
-import { viewCode, viewFrom } from '../../config/view-scripts.ts'
+import { bundleView, evaluateView } from '../../config/view-scripts.ts'
 import type { Micros } from '../../src/kernel/time.ts'
 import { planOf } from '../../src/simulation/scenario/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
@@ -12,8 +12,8 @@ export async function renderViewAsText(
   at: Micros,
   seed = 1,
 ): Promise<string> {
-  const { kinds, getStatus, Panel } = viewFrom(
-    await viewCode(`${view}-view.tsx`),
+  const { kinds, getStatus, Panel } = evaluateView(
+    await bundleView(`${view}-view.tsx`),
     (name) => textModules[name as keyof typeof textModules],
   ) as ProtocolView & {
     readonly Panel: (props: { readonly nodes: readonly ViewedNode[] }) => string

@@ -11,7 +11,7 @@ import { keyValueStore } from '../../src/problems/machines/key-value-store.ts'
 import type { LogRequest, LogResponse } from '../../src/problems/replicated-log.ts'
 import { applyOnce, newReplica, type Replica } from '../../src/problems/sessions.ts'
 import type { StateMachine } from '../../src/problems/state-machine.ts'
-import { scenario } from '../../src/simulation/define-scenario.ts'
+import { scenario } from '../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import {

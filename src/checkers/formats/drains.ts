@@ -68,14 +68,14 @@ function splitIntoDequeues(
       returnLine,
       `expected a drain to return a list, got ${quoteValue(drain.output)}.`,
     )
-  return drain.output.map((value, count) => ({
+  return drain.output.map((value, itemIndex) => ({
     ...drain,
-    process: `${drain.process}/${count + 1}`,
+    process: `${drain.process}/${itemIndex + 1}`,
     input: {
       ...drain.input,
       f: 'dequeue',
       value: null,
-      drain: [`${drain.process}@${drain.invoked}`, count],
+      drain: [`${drain.process}@${drain.invoked}`, itemIndex],
     },
     output: value,
   }))

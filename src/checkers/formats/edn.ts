@@ -14,15 +14,15 @@ import {
  * vectors and sets become arrays; tags are dropped and the tagged value is kept.
  */
 export class EdnReader implements FormReader {
-  private readonly elements: boolean
-  private readonly open: Open[] = []
-  private rest = ''
+  private readonly streamsElements: boolean
+  private readonly stack: OpenForm[] = []
+  private buffered = ''
   private line: number
   /** The pieces of the string being read; `null` outside a string. */
-  private string: string[] | null = null
+  private stringParts: string[] | null = null
   private stringLine = 0
   private stringLength = 0
-  private comment = false
+  private inComment = false
   private forms: Form[] = []
 
   /**
@@ -30,8 +30,8 @@ export class EdnReader implements FormReader {
    *   If false, only the first value is read and the rest is ignored.
    * @param line the number of the first line.
    */
-  constructor(elements = true, line = 1) {
-    this.elements = elements
+  constructor(streamsElements = true, line = 1) {
+    this.streamsElements = streamsElements
     this.line = line
   }
 
@@ -41,94 +41,94 @@ export class EdnReader implements FormReader {
     let end = text.length
     while (end > 0 && !isSpace(text, end - 1)) end--
     if (end === 0) {
-      this.rest += text
-      if (this.rest.length > MAX_VALUE_LENGTH)
+      this.buffered += text
+      if (this.buffered.length > MAX_VALUE_LENGTH)
         throw createLineError(this.line, 'expected EDN, got a text without any space.')
       return []
     }
-    const complete = this.rest + text.slice(0, end)
-    this.rest = text.slice(end)
+    const complete = this.buffered + text.slice(0, end)
+    this.buffered = text.slice(end)
     this.read(complete)
-    return this.taken()
+    return this.takeForms()
   }
 
   finish(): readonly Form[] {
-    this.read(`${this.rest}\n`)
-    this.rest = ''
-    if (this.string !== null)
+    this.read(`${this.buffered}\n`)
+    this.buffered = ''
+    if (this.stringParts !== null)
       throw createLineError(this.stringLine, 'expected the string that begins here to end.')
-    const open = this.open.at(-1)
+    const open = this.stack.at(-1)
     if (open !== undefined)
       throw createLineError(
         open.line,
         `expected the \`${open.bracket}\` that is opened here to be closed.`,
       )
-    return this.taken()
+    return this.takeForms()
   }
 
-  private taken(): readonly Form[] {
+  private takeForms(): readonly Form[] {
     const forms = this.forms
     this.forms = []
     return forms
   }
 
   private read(text: string): void {
-    let at = 0
-    while (at < text.length && (this.elements || this.forms.length === 0)) {
-      if (this.comment) {
-        const end = text.indexOf('\n', at)
+    let offset = 0
+    while (offset < text.length && (this.streamsElements || this.forms.length === 0)) {
+      if (this.inComment) {
+        const end = text.indexOf('\n', offset)
         if (end === -1) return
-        this.comment = false
-        at = end
+        this.inComment = false
+        offset = end
       }
-      if (this.string !== null) {
-        at = this.readString(text, at)
+      if (this.stringParts !== null) {
+        offset = this.readString(text, offset)
         continue
       }
-      const char = text[at]!
+      const char = text[offset]!
       if (char === '\n') this.line++
-      if (isSpace(text, at)) at++
-      else if (char === ';') this.comment = true
+      if (isSpace(text, offset)) offset++
+      else if (char === ';') this.inComment = true
       else if (char === '"') {
-        this.string = []
+        this.stringParts = []
         this.stringLine = this.line
         this.stringLength = 0
-        at++
+        offset++
       } else if (char === '[' || char === '(' || char === '{') {
-        this.appendValue(char)
-        at++
+        this.openBracket(char)
+        offset++
       } else if (char === ']' || char === ')' || char === '}') {
         this.close(char)
-        at++
-      } else at = this.readToken(text, at)
+        offset++
+      } else offset = this.readToken(text, offset)
     }
   }
 
   /** @returns the offset after the closing quote, or the length of the text. */
   private readString(text: string, from: number): number {
-    const parts = this.string!
+    const parts = this.stringParts!
     let start = from
-    for (let at = from; at < text.length; at++) {
-      const char = text[at]
+    for (let offset = from; offset < text.length; offset++) {
+      const char = text[offset]
       if (char === '"') {
-        parts.push(text.slice(start, at))
-        this.string = null
-        this.deliver(parts.join(''), this.stringLine)
-        return at + 1
+        parts.push(text.slice(start, offset))
+        this.stringParts = null
+        this.emit(parts.join(''), this.stringLine)
+        return offset + 1
       }
       if (char === '\n') this.line++
       if (char !== '\\') continue
-      const escaped = text[at + 1]
-      const code = /^[\da-fA-F]{4}/.exec(text.slice(at + 2, at + 6))?.[0]
-      const meant =
+      const escaped = text[offset + 1]
+      const code = /^[\da-fA-F]{4}/.exec(text.slice(offset + 2, offset + 6))?.[0]
+      const unescaped =
         escaped === 'u' && code
           ? String.fromCharCode(Number.parseInt(code, 16))
           : ESCAPES[escaped ?? '']
-      if (meant === undefined)
+      if (unescaped === undefined)
         throw createLineError(this.line, `expected an escape sequence, got \`\\${escaped ?? ''}\`.`)
-      parts.push(text.slice(start, at), meant)
-      at += escaped === 'u' ? 5 : 1
-      start = at + 1
+      parts.push(text.slice(start, offset), unescaped)
+      offset += escaped === 'u' ? 5 : 1
+      start = offset + 1
     }
     parts.push(text.slice(start))
     this.stringLength += text.length - start
@@ -146,45 +146,45 @@ export class EdnReader implements FormReader {
     )![0]
     const end = from + token.length
     if (token === '#' && text[end] === '{') {
-      this.appendValue('#{')
+      this.openBracket('#{')
       return end + 1
     }
     // The regular expression `#"…"` is read as its text.
     if (token === '#') return end
     if (token.startsWith('#_')) {
-      this.appendValue('#_')
+      this.openBracket('#_')
       return from + 2
     }
-    if (token.startsWith('##')) this.deliver(token.slice(2), this.line)
-    else if (token.startsWith('#')) this.appendValue('#')
-    else this.deliver(atom(token), this.line)
+    if (token.startsWith('##')) this.emit(token.slice(2), this.line)
+    else if (token.startsWith('#')) this.openBracket('#')
+    else this.emit(parseAtom(token), this.line)
     return end
   }
 
-  private appendValue(bracket: Open['bracket']): void {
-    if (this.open.length >= MAX_DEPTH)
+  private openBracket(bracket: OpenForm['bracket']): void {
+    if (this.stack.length >= MAX_DEPTH)
       throw createLineError(this.line, `expected nesting no deeper than ${MAX_DEPTH}.`)
-    const whole =
-      this.elements &&
+    const isTopLevel =
+      this.streamsElements &&
       (bracket === '[' || bracket === '(') &&
-      this.open.every((open) => open.bracket === '#')
+      this.stack.every((open) => open.bracket === '#')
     // Discard tags on the top-level collection.
-    if (whole) this.open.length = 0
-    this.open.push({ bracket, line: this.line, items: [], whole })
+    if (isTopLevel) this.stack.length = 0
+    this.stack.push({ bracket, line: this.line, items: [], isTopLevel })
   }
 
   private close(bracket: string): void {
-    const open = this.open.pop()
+    const open = this.stack.pop()
     if (open === undefined || CLOSING[open.bracket] !== bracket) {
-      const what = open === undefined ? 'nothing' : `the \`${open.bracket}\` of line ${open.line}`
+      const opener = open === undefined ? 'nothing' : `the \`${open.bracket}\` of line ${open.line}`
       throw createLineError(
         this.line,
-        `expected something else than \`${bracket}\`, which closes ${what}.`,
+        `expected something else than \`${bracket}\`, which closes ${opener}.`,
       )
     }
-    if (open.whole) return
+    if (open.isTopLevel) return
     if (open.bracket !== '{') {
-      this.deliver(open.items, open.line)
+      this.emit(open.items, open.line)
       return
     }
     if (open.items.length % 2 === 1)
@@ -197,39 +197,39 @@ export class EdnReader implements FormReader {
       const key = open.items[i]
       entries.push([typeof key === 'string' ? key : JSON.stringify(key), open.items[i + 1]])
     }
-    this.deliver(Object.fromEntries(entries), open.line)
+    this.emit(Object.fromEntries(entries), open.line)
   }
 
   /**
    * Adds a value to the innermost open collection or the output, resolving pending tags and
    * discards.
    */
-  private deliver(value: unknown, line: number): void {
-    let begun = line
+  private emit(value: unknown, line: number): void {
+    let startLine = line
     for (;;) {
-      const open = this.open.at(-1)
-      if (open === undefined || open.whole) {
-        this.forms.push({ value, line: begun })
+      const open = this.stack.at(-1)
+      if (open === undefined || open.isTopLevel) {
+        this.forms.push({ value, line: startLine })
         return
       }
       if (open.bracket !== '#' && open.bracket !== '#_') {
         open.items.push(value)
         return
       }
-      this.open.pop()
+      this.stack.pop()
       if (open.bracket === '#_') return
-      begun = open.line
+      startLine = open.line
     }
   }
 }
 
 /** An unclosed bracket, or a tag (`#`) or discard (`#_`) that awaits its value. */
-interface Open {
+interface OpenForm {
   readonly bracket: '[' | '(' | '{' | '#{' | '#' | '#_'
   readonly line: number
   readonly items: unknown[]
   /** Whether this is the top-level collection, whose elements are emitted as forms. */
-  readonly whole: boolean
+  readonly isTopLevel: boolean
 }
 
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}', '#{': '}' }
@@ -245,8 +245,8 @@ const ESCAPES: Readonly<Record<string, string>> = {
 }
 
 /** EDN whitespace: control characters, space and comma, plus the byte order mark. */
-function isSpace(text: string, at: number): boolean {
-  const code = text.charCodeAt(at)
+function isSpace(text: string, offset: number): boolean {
+  const code = text.charCodeAt(offset)
   return code <= 32 || code === 44 || code === 0xfeff
 }
 
@@ -261,7 +261,7 @@ const CHARACTERS: Readonly<Record<string, string>> = {
   formfeed: '\f',
 }
 
-function atom(token: string): unknown {
+function parseAtom(token: string): unknown {
   switch (token) {
     case 'nil':
       return null

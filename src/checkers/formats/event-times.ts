@@ -1,7 +1,9 @@
 /**
- * A history is checked by the order of its events, which is normally that of the file. If the
- * file's timestamps say otherwise (its lines are grouped by client, say), the two orders can give
- * different verdicts, and only the user knows which is right: clocks may differ between clients.
+ * Compares the file order of a history's events with their timestamps.
+ *
+ * A history is normally checked in file order. If the timestamps disagree (for example, because
+ * lines are grouped by client), the two orders can give different verdicts. Only the user knows
+ * which is right, since client clocks may differ.
  */
 import type { UsageError } from '../../kernel/errors.ts'
 import { createLineError } from './form.ts'

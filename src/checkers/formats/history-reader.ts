@@ -41,13 +41,13 @@ export function formatOf(beginning: string): HistoryFormat | null {
   if (text === '') return null
   if (/^[(;#]/.test(text)) return 'edn'
   if (!/^[[{]/.test(text)) return 'log'
-  let inside = text
+  let content = text
   for (const bracket of ['[', '{']) {
-    if (inside.startsWith(bracket)) inside = inside.slice(1).replace(/^[\s,]+/, '')
+    if (content.startsWith(bracket)) content = content.slice(1).replace(/^[\s,]+/, '')
   }
-  if (inside === '') return null
-  if (/^["}\]]/.test(inside)) return 'json'
-  return /^[:;#{]/.test(inside) ? 'edn' : 'log'
+  if (content === '') return null
+  if (/^["}\]]/.test(content)) return 'json'
+  return /^[:;#{]/.test(content) ? 'edn' : 'log'
 }
 
 /**
@@ -63,7 +63,7 @@ export function formatOf(beginning: string): HistoryFormat | null {
 export class HistoryReader {
   private readonly pairing: OperationPairing
   private reader: FormReader | null
-  private beginning = ''
+  private prefix = ''
 
   constructor(options: HistoryReaderOptions = {}) {
     checkOptions(options, 'readHistory()')
@@ -80,12 +80,12 @@ export class HistoryReader {
       this.consume(this.reader, text)
       return
     }
-    this.beginning += text
-    const format = formatOf(this.beginning)
+    this.prefix += text
+    const format = formatOf(this.prefix)
     if (format === null) return
     this.reader = createFormReader(format)
-    this.consume(this.reader, this.beginning)
-    this.beginning = ''
+    this.consume(this.reader, this.prefix)
+    this.prefix = ''
   }
 
   /**
@@ -94,11 +94,11 @@ export class HistoryReader {
    */
   finish(): History<ReadOperation, unknown> {
     if (this.reader === null) {
-      throw this.beginning.trim() === ''
+      throw this.prefix.trim() === ''
         ? new UsageError('Expected a history, got an empty text.')
         : createLineError(
             1,
-            `expected a history as EDN, JSON or log lines, got "${this.beginning.trim()}".`,
+            `expected a history as EDN, JSON or log lines, got "${this.prefix.trim()}".`,
           )
     }
     for (const { value, line } of this.reader.finish()) this.pairing.add(value, line)

@@ -66,7 +66,7 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
       ? describeCompletion(operation, argument)
       : ({ type: 'invoke', value: argument } as const)
     // The models treat a missing key as the key ''.
-    const untimed = {
+    const untimedEvent = {
       process: processNumbers.get(client)!,
       client,
       type,
@@ -77,10 +77,10 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
       ...(needsMarker && !isCompletion && { [independentField]: true }),
     }
     const time = isCompletion ? operation.returnedAt : operation.invokedAt
-    yield time === undefined ? untimed : { ...untimed, time: time * 1000 }
+    yield time === undefined ? untimedEvent : { ...untimedEvent, time: time * 1000 }
     if (!isUnresolved(operation)) continue
     processNumbers.delete(client)
-    unresolved.push({ ...untimed, type: 'info' })
+    unresolved.push({ ...untimedEvent, type: 'info' })
   }
   yield* unresolved
 }

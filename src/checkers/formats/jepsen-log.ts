@@ -16,23 +16,23 @@ const eventType = /^:?(?:invoke|ok|fail|info)$/i
  * history could seem valid.
  */
 export class JepsenLogReader implements FormReader {
-  private rest = ''
+  private buffered = ''
   private line = 0
   private readonly processes = new Set<string>()
   private readonly functions = new Set(['read', 'write', 'cas', 'txn'])
 
   push(text: string): readonly Form[] {
     // A trailing CR stays buffered, because it may be the first half of a CRLF.
-    const lines = (this.rest + text).split(/\r?\n|\r(?!$)/)
-    this.rest = lines.pop()!
-    if (this.rest.length > MAX_VALUE_LENGTH)
+    const lines = (this.buffered + text).split(/\r?\n|\r(?!$)/)
+    this.buffered = lines.pop()!
+    if (this.buffered.length > MAX_VALUE_LENGTH)
       throw createLineError(this.line + 1, 'expected the line to end.')
     return lines.flatMap((line) => this.read(line))
   }
 
   finish(): readonly Form[] {
-    const forms = this.read(this.rest)
-    this.rest = ''
+    const forms = this.read(this.buffered)
+    this.buffered = ''
     if (this.processes.size === 0) {
       throw createLineError(
         1,
@@ -44,12 +44,12 @@ export class JepsenLogReader implements FormReader {
 
   private read(line: string): readonly Form[] {
     this.line++
-    const [, name, type, colon, f = '', value] = operationLine.exec(line.trimEnd()) ?? []
+    const [, name, type, keywordPrefix, f = '', value] = operationLine.exec(line.trimEnd()) ?? []
     const process = name?.replace(/^"(.*)"$/, '$1')
     // "WARN got :fail response" is not an operation, but "alice :invoke :read" is.
     const isOperation =
       process !== undefined &&
-      (colon !== '' ||
+      (keywordPrefix !== '' ||
         type === 'invoke' ||
         unmistakableProcess.test(process) ||
         this.processes.has(process))

@@ -16,7 +16,7 @@ export class JsonReader implements FormReader {
   /** The text so far of the object being read. */
   private text = ''
   private line = 1
-  private begun = 1
+  private startLine = 1
   private depth = 0
   private inString = false
   private escaped = false
@@ -25,8 +25,8 @@ export class JsonReader implements FormReader {
 
   push(text: string): readonly Form[] {
     let start = this.depth > 0 ? 0 : -1
-    for (let at = 0; at < text.length; at++) {
-      const char = text[at]!
+    for (let offset = 0; offset < text.length; offset++) {
+      const char = text[offset]!
       if (char === '\n') this.line++
       if (this.inString) {
         if (this.escaped) this.escaped = false
@@ -35,9 +35,9 @@ export class JsonReader implements FormReader {
       } else if (this.depth === 0) {
         if (char === '{') {
           this.depth = 1
-          this.begun = this.line
-          start = at
-        } else this.between(char)
+          this.startLine = this.line
+          start = offset
+        } else this.readSeparator(char)
       } else if (char === '"') this.inString = true
       else if (char === '{' || char === '[') {
         if (++this.depth > MAX_DEPTH)
@@ -45,8 +45,8 @@ export class JsonReader implements FormReader {
       } else if (char === '}' || char === ']') {
         if (--this.depth > 0) continue
         this.forms.push({
-          value: this.parse(this.text + text.slice(start, at + 1)),
-          line: this.begun,
+          value: this.parse(this.text + text.slice(start, offset + 1)),
+          line: this.startLine,
         })
         this.text = ''
         start = -1
@@ -54,7 +54,7 @@ export class JsonReader implements FormReader {
     }
     if (start !== -1) this.text += text.slice(start)
     if (this.text.length > MAX_VALUE_LENGTH)
-      throw createLineError(this.begun, 'expected the JSON object that begins here to end.')
+      throw createLineError(this.startLine, 'expected the JSON object that begins here to end.')
     const forms = this.forms
     this.forms = []
     return forms
@@ -62,13 +62,13 @@ export class JsonReader implements FormReader {
 
   finish(): readonly Form[] {
     if (this.depth > 0)
-      throw createLineError(this.begun, 'expected the JSON object that begins here to end.')
+      throw createLineError(this.startLine, 'expected the JSON object that begins here to end.')
     if (this.inArray)
       throw createLineError(this.line, 'expected the array of operations to end with `]`.')
     return []
   }
 
-  private between(char: string): void {
+  private readSeparator(char: string): void {
     if (/[\s\uFEFF]/.test(char) || (char === ',' && this.inArray)) return
     if (char === '[' && !this.inArray) this.inArray = true
     else if (char === ']' && this.inArray) this.inArray = false
@@ -77,15 +77,15 @@ export class JsonReader implements FormReader {
 
   private parse(text: string): unknown {
     try {
-      return JSON.parse(/\d{16}/.test(text) ? withoutLargeIntegers(text) : text)
+      return JSON.parse(/\d{16}/.test(text) ? quoteLargeIntegers(text) : text)
     } catch {
       // `JSON.parse` errors differ between JavaScript engines, so report the line instead.
-      throw createLineError(this.begun, `expected a JSON object, got "${excerpt(text)}".`)
+      throw createLineError(this.startLine, `expected a JSON object, got "${excerpt(text)}".`)
     }
   }
 }
 
-function withoutLargeIntegers(text: string): string {
+function quoteLargeIntegers(text: string): string {
   return text.replace(/"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g, (part) =>
     /^-?\d{16,}$/.test(part) ? JSON.stringify(parseInteger(part)) : part,
   )

@@ -25,15 +25,15 @@ type CompletionType = 'ok' | 'fail' | 'info'
 type Fields = Readonly<Record<string, unknown>>
 
 /** Thrown when a history's timestamps contradict its line order. Carries both interpretations. */
-export class AmbiguousOrder extends UsageError {
+export class AmbiguousOrderError extends UsageError {
   readonly byFile: History<ReadOperation, unknown>
   /** `null` if the events cannot be sorted by time. */
   readonly byTime: History<ReadOperation, unknown> | null
 
   constructor(
     reversal: string,
-    byFile: AmbiguousOrder['byFile'],
-    byTime: AmbiguousOrder['byTime'],
+    byFile: AmbiguousOrderError['byFile'],
+    byTime: AmbiguousOrderError['byTime'],
   ) {
     super(
       `${reversal} Set the option \`order\` (--order) to time if all clients share a clock, or to file if the lines are in the true order.`,
@@ -203,7 +203,7 @@ export class OperationPairing {
         `expected the transaction of line ${draft.line}, ${quoteValue(draft.argument)}, with what it read filled in, got ${quoteValue(value)}.`,
       )
     }
-    // A refused compare-and-set is exported as a failure, but it is an observation like any other.
+    // A refused compare-and-set is exported as `fail`, but its result still constrains the history.
     draft.type = type === 'fail' && output !== undefined ? 'ok' : type
     if (type === 'info') {
       this.incarnations.set(name, (this.incarnations.get(name) ?? 1) + 1)
@@ -224,8 +224,8 @@ export class OperationPairing {
 
   /**
    * Returns the history. Operations without a completion are indeterminate.
-   * @throws UsageError with the line number; `AmbiguousOrder` if time goes backwards and no order
-   *   was given.
+   * @throws UsageError with the line number; `AmbiguousOrderError` if time goes backwards and no
+   *   order was given.
    */
   finish(): History<ReadOperation, unknown> {
     const events = this.events
@@ -237,7 +237,8 @@ export class OperationPairing {
     const sortError = findSortError(events)
     const byTime =
       sortError === null ? this.assemble(reorder(this.drafts, rankByTime(events))) : null
-    if (reversal !== null) throw new AmbiguousOrder(reversal, this.assemble(this.drafts), byTime)
+    if (reversal !== null)
+      throw new AmbiguousOrderError(reversal, this.assemble(this.drafts), byTime)
     if (byTime === null) throw sortError
     return byTime
   }

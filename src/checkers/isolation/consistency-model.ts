@@ -190,8 +190,8 @@ export function modelsRuledOutBy(names: Iterable<AnomalyName>): readonly Consist
     FORBIDS[model]?.some((name) => implied.has(name)),
   )
   const ruledOut = transitiveClosure(violated, listDirectlyStronger)
-  // These may depend on the session order, which plain snapshot isolation and serializability
-  // ignore.
+  // Visibility anomalies may depend on the session order, which plain snapshot isolation and
+  // serializability ignore.
   for (const axiom of [...implied].flatMap((name) => VIOLATED_AXIOMS[name] ?? []))
     for (const model of listStrongerOrEqual(axiom))
       if (SESSION_MODELS.includes(model) || isAtLeast(model, 'strong-session-snapshot-isolation'))

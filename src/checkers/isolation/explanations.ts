@@ -61,7 +61,7 @@ export function describeCycle(
 ): Finding {
   const members = cycle.map(({ from }) => from)
   const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
-  const steps = cycle.map(({ from, to, kind }, i): Dependency => {
+  const dependencies = cycle.map(({ from, to, kind }, i): Dependency => {
     const because =
       kind === PROCESS
         ? `process ${transactions.operations[to]!.process} ran ${names.get(from)} before ${names.get(to)}`
@@ -76,12 +76,12 @@ export function describeCycle(
       members.length,
       (i) => `${names.get(members[i]!)} is ${describeTransaction(transactions, members[i]!)}.`,
     ),
-    ...elideMiddle(steps.length, (i) => {
-      const { kind, from, to, because } = steps[i]!
-      return `${i === steps.length - 1 ? 'But ' : ''}T${from + 1} precedes T${to + 1} (${kind}), because ${because}.`
+    ...elideMiddle(dependencies.length, (i) => {
+      const { kind, from, to, because } = dependencies[i]!
+      return `${i === dependencies.length - 1 ? 'But ' : ''}T${from + 1} precedes T${to + 1} (${kind}), because ${because}.`
     }),
   ]
-  return { transactions: members, cycle: steps, explanation: lines.join('\n') }
+  return { transactions: members, cycle: dependencies, explanation: lines.join('\n') }
 }
 
 /** Formats `count` lines, eliding the middle if there are many. */

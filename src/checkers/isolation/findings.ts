@@ -14,6 +14,7 @@ export interface Dependency {
   /** `from` and `to` are indices into the anomaly's `operations`. */
   readonly from: number
   readonly to: number
+  /** An explanation of the dependency. */
   readonly because: string
 }
 
@@ -68,6 +69,7 @@ export interface VerdictContext {
   readonly checkedModels: readonly ConsistencyModel[]
   readonly complete: boolean
   readonly judged: boolean
+  /** Why a history without anomalies is still undecided, or `null`. */
   readonly unknown: string | null
 }
 
@@ -96,9 +98,7 @@ export class Findings {
     return [...this.counts.keys()].some((name) => forbids(level, name))
   }
 
-  /**
-   * Builds the result. `unknown` is the reason why a history without anomalies is still undecided.
-   */
+  /** Builds the result from the anomalies found. */
   toResult(
     history: History,
     { level, checkedModels, complete, judged, unknown }: VerdictContext,

@@ -9,7 +9,7 @@ import { READ, type Transactions, type WriteName } from './transaction.ts'
  */
 export function findLostUpdates(
   transactions: Transactions,
-  write: WriteName,
+  writeName: WriteName,
   findings: Findings,
   versions: readonly string[],
 ): void {
@@ -45,11 +45,11 @@ export function findLostUpdates(
       const lines = shown.map(
         (member, i) => `T${i + 1} is ${describeTransaction(transactions, member)}.`,
       )
-      const more =
+      const remainder =
         writers.length > shown.length ? ` So did ${writers.length - shown.length} more.` : ''
       return {
         transactions: writers,
-        explanation: `lost-update: transactions updated the same version without seeing each other's writes.\n${lines.join('\n')}\nAll read ${formatItem(keys[k])} = ${formatItem(read ?? (write === 'append' ? [] : null))} and then wrote ${formatItem(keys[k])}.${more}`,
+        explanation: `lost-update: transactions updated the same version without seeing each other's writes.\n${lines.join('\n')}\nAll read ${formatItem(keys[k])} = ${formatItem(read ?? (writeName === 'append' ? [] : null))} and then wrote ${formatItem(keys[k])}.${remainder}`,
       }
     })
   }

@@ -77,9 +77,9 @@ export type WriteName = 'append' | 'w'
  * have read their writes.
  * @throws UsageError naming the first operation that is malformed or out of order.
  */
-export function parseTransactions(history: History, write: WriteName): Transactions {
+export function parseTransactions(history: History, writeName: WriteName): Transactions {
   const start = new Int32Array(history.length + 1)
-  const lists = history.map((operation, index) => parseMicroOperations(operation, index, write))
+  const lists = history.map((operation, index) => parseMicroOperations(operation, index, writeName))
   let count = 0
   for (const [index, list] of lists.entries()) {
     start[index] = count
@@ -108,9 +108,9 @@ export function parseTransactions(history: History, write: WriteName): Transacti
         keyIndices.set(id, keyIndex)
         keys.push(micro[1])
       }
-      f[row] = micro[0] === write ? WRITE : READ
+      f[row] = micro[0] === writeName ? WRITE : READ
       key[row] = keyIndex
-      value[row] = micro[0] === write || areReadsKnown ? (micro[2] ?? null) : null
+      value[row] = micro[0] === writeName || areReadsKnown ? (micro[2] ?? null) : null
       row++
     }
   }
@@ -120,14 +120,14 @@ export function parseTransactions(history: History, write: WriteName): Transacti
 function parseMicroOperations(
   operation: Operation,
   index: number,
-  write: WriteName,
+  writeName: WriteName,
 ): readonly (readonly unknown[])[] {
   const { input, output, outcome, process } = operation
   const location = `operation ${index} (process ${process})`
   const transaction = input as Partial<Transaction> | null | undefined
   if (typeof transaction !== 'object' || transaction === null || transaction.f !== 'txn') {
     throw new UsageError(
-      `Expected ${location} to be a transaction, { f: 'txn', value: [['${write}', key, value], ['r', key, null]] }, got ${formatTruncated(input)}.`,
+      `Expected ${location} to be a transaction, { f: 'txn', value: [['${writeName}', key, value], ['r', key, null]] }, got ${formatTruncated(input)}.`,
     )
   }
   if (outcome === 'ok' && output === undefined) {
@@ -142,12 +142,12 @@ function parseMicroOperations(
     )
   }
   for (const micro of list as unknown[]) {
-    if (!Array.isArray(micro) || micro.length < 2 || (micro[0] !== 'r' && micro[0] !== write)) {
+    if (!Array.isArray(micro) || micro.length < 2 || (micro[0] !== 'r' && micro[0] !== writeName)) {
       throw new UsageError(
-        `Expected every micro-operation of ${location} to be ['r', key, value] or ['${write}', key, value], got ${formatTruncated(micro)}.`,
+        `Expected every micro-operation of ${location} to be ['r', key, value] or ['${writeName}', key, value], got ${formatTruncated(micro)}.`,
       )
     }
-    if (write === 'append' && micro[0] === 'r' && !Array.isArray(micro[2] ?? [])) {
+    if (writeName === 'append' && micro[0] === 'r' && !Array.isArray(micro[2] ?? [])) {
       throw new UsageError(
         `Expected ${location} to read a list or null, got ${formatTruncated(micro)}.`,
       )

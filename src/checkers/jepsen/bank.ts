@@ -33,13 +33,13 @@ export function checkBank(
   const readBalances = reads.map(([, { output }]) => toBalances(output))
   const expected =
     parseInitial(initial) ?? readBalances.find((balances) => Number.isFinite(sumBalances(balances)))
-  const inconclusive = (explanation: string): HistoryVerdict => ({
+  const createUnknownVerdict = (explanation: string): HistoryVerdict => ({
     verdict: 'unknown',
     explanation,
     details: { reads: reads.length },
   })
   if (reads.length === 0 || expected === undefined)
-    return inconclusive(
+    return createUnknownVerdict(
       'No read showed the balances, so this history could not have shown an error.',
     )
   const total = typeof expected === 'number' ? expected : sumBalances(expected)
@@ -68,7 +68,9 @@ export function checkBank(
   })
   const details = { total, reads: reads.length, errors }
   if (errors.length === 0 && initial === undefined && reads.length === 1)
-    return inconclusive('A single read has no total to compare with; give an initial value.')
+    return createUnknownVerdict(
+      'A single read has no total to compare with; give an initial value.',
+    )
   if (errors.length === 0)
     return { verdict: 'valid', explanation: `Every read shows ${total} in all.`, details }
   const examples = errors

@@ -11,7 +11,10 @@ type Reads = number[]
 interface Element {
   readonly value: unknown
   readonly reads: Reads
-  /** The earliest-returning operation that proves the element is present: its add, or a read. */
+  /**
+   * The earliest-returning operation that proves the element is present (its add, or a read): its
+   * history index `by`, and the position `at` of its return.
+   */
   known: { readonly by: number; readonly at: number } | undefined
   lastPresent: number
   lastAbsent: number

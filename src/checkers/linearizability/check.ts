@@ -111,7 +111,7 @@ export function checkLinearizability<State, Input, Output>(
   const timelines = splitIntoTimelines(history, model)
   const linearizations: Linearization<Input, Output>[] = []
   let steps = 0
-  const decideWithin = (timeline: Timeline<Input, Output>, stepsMax: number): Decision => {
+  const decideWithLimit = (timeline: Timeline<Input, Output>, stepsMax: number): Decision => {
     reportProgress()
     const limits: Limits = { steps: stepsMax, stop }
     const decision = decide(timeline, model, limits)
@@ -133,7 +133,7 @@ export function checkLinearizability<State, Input, Output>(
         round === 'easy'
           ? Math.min(stepsLeft, FIRST_PASS_STEPS_PER_OPERATION * timeline.operations.length)
           : fairShare
-      const decision = decideWithin(timeline, stepsMax)
+      const decision = decideWithLimit(timeline, stepsMax)
       if (decision.verdict === 'unknown') remaining.push(timeline)
       if (decision.verdict !== 'not-linearizable') continue
       if (!explain) return { verdict: 'not-linearizable', steps }

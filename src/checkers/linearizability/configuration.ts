@@ -11,21 +11,23 @@ import type { SlotMasks } from './visited-configurations.ts'
  * linearized operations are consumed, so the awaited operation is never linearized yet.
  */
 export class Configuration<State, Input, Output> {
+  /** The number of 32-bit words in each bit set. */
   readonly words: number
   /** The index of the next pending return in `timeline.returns`. */
   event = 0
+  /** The id of the model state in the `StateSpace`. */
   state: number
   /** Slots of linearized operations. */
   readonly done: Int32Array
   /**
-   * Slots of unlinearized overwrites during which another overwrite was linearized. They can be
-   * inserted immediately before that one, where no read observes them.
+   * Slots of unlinearized overwrites that were in flight when another overwrite was linearized.
+   * They can be hidden: inserted immediately before that one, where no read observes them.
    */
   readonly hideable: Int32Array
   readonly masks: SlotMasks
   /** The operation in each slot. */
-  readonly operationAt: Int32Array
-  readonly slotOf: Int32Array
+  readonly operationBySlot: Int32Array
+  readonly slotByOperation: Int32Array
   /** The number of reads that the last update enabled. */
   readsEnabled = 0
 
@@ -43,11 +45,11 @@ export class Configuration<State, Input, Output> {
     this.timeline = timeline
     this.space = space
     this.order = order
-    const { slotOf, slots } = assignSlots(timeline)
-    this.slotOf = slotOf
+    const { slotByOperation, slots } = assignSlots(timeline)
+    this.slotByOperation = slotByOperation
     const words = Math.max(1, (slots + 31) >>> 5)
     this.words = words
-    this.operationAt = new Int32Array(words * 32)
+    this.operationBySlot = new Int32Array(words * 32)
     this.done = new Int32Array(words)
     this.hideable = new Int32Array(words)
     this.masks = {
@@ -71,11 +73,11 @@ export class Configuration<State, Input, Output> {
   }
 
   isDone(operation: number): boolean {
-    return hasBit(this.done, this.slotOf[operation]!)
+    return hasBit(this.done, this.slotByOperation[operation]!)
   }
 
   isHideable(operation: number): boolean {
-    return hasBit(this.hideable, this.slotOf[operation]!)
+    return hasBit(this.hideable, this.slotByOperation[operation]!)
   }
 
   /** Linearizes an in-flight update that leads to `state`. */
@@ -119,7 +121,7 @@ export class Configuration<State, Input, Output> {
   }
 
   private markDone(operation: number): void {
-    const slot = this.slotOf[operation]!
+    const slot = this.slotByOperation[operation]!
     setBit(this.done, slot)
     clearBit(this.hideable, slot)
   }
@@ -131,14 +133,14 @@ export class Configuration<State, Input, Output> {
       while (pending !== 0) {
         const bit = pending & -pending
         pending ^= bit
-        this.tryRead(this.operationAt[w * 32 + 31 - Math.clz32(bit)]!)
+        this.tryRead(this.operationBySlot[w * 32 + 31 - Math.clz32(bit)]!)
       }
     }
   }
 
   private tryRead(operation: number): void {
     if (!this.space.allows(this.state, operation)) return
-    setBit(this.done, this.slotOf[operation]!)
+    setBit(this.done, this.slotByOperation[operation]!)
     this.readsEnabled++
     this.order?.push(operation)
   }
@@ -147,7 +149,7 @@ export class Configuration<State, Input, Output> {
     const { returns, invokedBefore } = this.timeline
     while (this.event < returns.length) {
       const operation = returns[this.event]!
-      const slot = this.slotOf[operation]!
+      const slot = this.slotByOperation[operation]!
       if (!hasBit(this.done, slot)) return
       clearBit(this.done, slot)
       clearBit(this.selectMask(operation), slot)
@@ -165,12 +167,12 @@ export class Configuration<State, Input, Output> {
         operation < invokedBefore[this.event + 1]!;
         operation++
       ) {
-        clearBit(this.selectMask(operation), this.slotOf[operation]!)
+        clearBit(this.selectMask(operation), this.slotByOperation[operation]!)
       }
     }
     const operation = returns[this.event]!
-    this.operationAt[this.slotOf[operation]!] = operation
-    setBit(this.selectMask(operation), this.slotOf[operation]!)
+    this.operationBySlot[this.slotByOperation[operation]!] = operation
+    setBit(this.selectMask(operation), this.slotByOperation[operation]!)
   }
 
   /**
@@ -179,8 +181,8 @@ export class Configuration<State, Input, Output> {
   private invokeUntil(first: number): void {
     const end = this.timeline.invokedBefore[this.event] ?? 0
     for (let operation = first; operation < end; operation++) {
-      const slot = this.slotOf[operation]!
-      this.operationAt[slot] = operation
+      const slot = this.slotByOperation[operation]!
+      this.operationBySlot[slot] = operation
       setBit(this.selectMask(operation), slot)
       if ((this.timeline.kinds[operation]! & READ) !== 0) this.tryRead(operation)
     }
@@ -196,15 +198,16 @@ export class Configuration<State, Input, Output> {
 
 /** Assigns slots so that concurrent operations differ, reusing slots to keep the bit sets short. */
 function assignSlots({ operations, returns, invokedBefore }: Timeline<unknown, unknown>) {
-  const slotOf = new Int32Array(operations.length)
+  const slotByOperation = new Int32Array(operations.length)
   const free: number[] = []
   let slots = 0
   let operation = 0
   for (let event = 0; event < returns.length; event++) {
-    for (; operation < invokedBefore[event]!; operation++) slotOf[operation] = free.pop() ?? slots++
-    free.push(slotOf[returns[event]!]!)
+    for (; operation < invokedBefore[event]!; operation++)
+      slotByOperation[operation] = free.pop() ?? slots++
+    free.push(slotByOperation[returns[event]!]!)
   }
-  return { slotOf, slots }
+  return { slotByOperation, slots }
 }
 
 function hasBit(slots: Int32Array, slot: number): boolean {

@@ -32,12 +32,12 @@ export function decide<State, Input, Output>(
   if (zones?.linearizable === true) return { verdict: 'linearizable', order: zones.order }
   if (zones?.linearizable === false)
     return { verdict: 'not-linearizable', reached: 0, suspects: zones.conflict }
-  const direct = model.settle?.(timeline.operations)
-  if (direct?.linearizable === true) {
-    const { order } = direct
+  const modelResult = model.settle?.(timeline.operations)
+  if (modelResult?.linearizable === true) {
+    const { order } = modelResult
     return { verdict: 'linearizable', order: () => toIndices(order(), timeline) }
   }
-  if (direct?.linearizable === false) return { verdict: 'not-linearizable', reached: 0 }
+  if (modelResult?.linearizable === false) return { verdict: 'not-linearizable', reached: 0 }
   const specialized = model.fit?.(timeline.operations)
   return specialized === undefined
     ? decideBySearch(timeline, model, limits)

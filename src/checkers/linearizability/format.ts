@@ -43,9 +43,11 @@ export function describeOperation<State, Input, Output>(
   { input, output, outcome }: Operation<Input, Output>,
   model: Model<State, Input, Output>,
 ): string {
-  const known = outcome === 'indeterminate' ? undefined : output
-  if (model.describeOperation !== undefined) return model.describeOperation(input, known)
-  return known === undefined ? formatValue(input) : `${formatValue(input)} → ${formatValue(known)}`
+  const knownOutput = outcome === 'indeterminate' ? undefined : output
+  if (model.describeOperation !== undefined) return model.describeOperation(input, knownOutput)
+  return knownOutput === undefined
+    ? formatValue(input)
+    : `${formatValue(input)} → ${formatValue(knownOutput)}`
 }
 
 /** Formats a state with the model's formatter, or as JSON. */

@@ -47,9 +47,9 @@ export function minimize<State, Input, Output>(
   model: Model<State, Input, Output>,
   limits: Limits,
 ): MinimalHistory<Input, Output> {
-  const share: Limits = { steps: Math.min(limits.steps, TOTAL_STEPS_MAX), stop: limits.stop }
+  const localLimits: Limits = { steps: Math.min(limits.steps, TOTAL_STEPS_MAX), stop: limits.stop }
   const check = (kept: ReadonlySet<Operation<Input, Output>>) =>
-    checkSubset(operations, kept, model, share)
+    checkSubset(operations, kept, model, localLimits)
   const fails = (kept: readonly Operation<Input, Output>[]) =>
     check(new Set(kept)).verdict === 'not-linearizable'
 
@@ -62,8 +62,8 @@ export function minimize<State, Input, Output>(
   )
   for (let size = kept.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
     for (let from = 0; from < kept.length; ) {
-      const fewer = [...kept.slice(0, from), ...kept.slice(from + size)]
-      if (fails(fewer)) kept = fewer
+      const candidate = [...kept.slice(0, from), ...kept.slice(from + size)]
+      if (fails(candidate)) kept = candidate
       else from += size
     }
   }
@@ -163,9 +163,9 @@ function checkSubset<State, Input, Output>(
   const used: Operation<Input, Output>[] = []
   for (const timeline of splitIntoTimelines(history, model)) {
     const stepsMax = Math.min(limits.steps, STEPS_PER_ATTEMPT)
-    const share: Limits = { steps: stepsMax, stop: limits.stop }
-    const decision = decide(timeline, model, share)
-    limits.steps -= stepsMax - Math.max(0, share.steps)
+    const localLimits: Limits = { steps: stepsMax, stop: limits.stop }
+    const decision = decide(timeline, model, localLimits)
+    limits.steps -= stepsMax - Math.max(0, localLimits.steps)
     if (decision.verdict !== 'linearizable') return { verdict: decision.verdict }
     for (const index of decision.order()) used.push(origins.get(timeline.operations[index]!)!)
   }
@@ -173,8 +173,8 @@ function checkSubset<State, Input, Output>(
 }
 
 /**
- * Drops indeterminate writes that no operation could observe (see `Access`). Optional writes of one
- * value differ only in their invocation time, so the earliest suffice: at most one for each
+ * Drops indeterminate writes that no operation could observe (see `Access`). Indeterminate writes
+ * of one value differ only in their invocation time, so the earliest suffice: at most one for each
  * operation that tests for this value or, if there is none, one for each failed compare-and-set.
  */
 function dropUnobservableWrites<State, Input, Output>(
@@ -185,24 +185,24 @@ function dropUnobservableWrites<State, Input, Output>(
   const values = new ValueInterner()
   const written: (number | undefined)[] = []
   const uses: number[] = []
-  let refusals = 0
+  let failedCasCount = 0
   for (const { input, output, outcome } of history) {
     const access =
       outcome === 'failed' ? undefined : model.access(input, outcome === 'ok' ? output : undefined)
     if (access === undefined) return history
-    if (access.other !== undefined) refusals++
+    if (access.other !== undefined) failedCasCount++
     for (const value of [access.read, access.other]) {
       if (value !== undefined) uses[values.intern(value)] = (uses[values.intern(value)] ?? 0) + 1
     }
     written.push(access.write === undefined ? undefined : values.intern(access.write))
   }
-  let unreadWritesLeft = refusals
+  let unreadWritesLeft = failedCasCount
   return history.filter(({ input, outcome }, i) => {
     const value = written[i]
     if (outcome !== 'indeterminate' || value === undefined) return outcome !== 'indeterminate'
     if (model.access!(input, undefined)?.read !== undefined)
-      return uses[value] !== undefined || refusals > 0
+      return uses[value] !== undefined || failedCasCount > 0
     if (uses[value] === undefined) return unreadWritesLeft-- > 0
-    return uses[value]!-- + refusals > 0
+    return uses[value]!-- + failedCasCount > 0
   })
 }

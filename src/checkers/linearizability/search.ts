@@ -42,9 +42,11 @@ const PHASE = 3
 /** The operation tried early because it enables the awaited one, or −1. */
 const ENABLER = 4
 const FLAGS = 5
+/** The start of the `done` and `hideable` bit sets. */
 const BITS = 6
 
-// Values of a frame's `PHASE`. From `TRY_SLOTS` on, each value stands for one slot.
+// Values of a frame's `PHASE`: which move to try next. From `TRY_SLOTS` on, each value denotes one
+// slot.
 const TRY_HIDE = 1
 const TRY_AWAITED = 0
 const TRY_ENABLER = 2
@@ -190,7 +192,7 @@ export class LinearizationSearch<State, Input, Output> {
         const slot = this.findPendingUpdate(phase - TRY_SLOTS)
         frames[frame + PHASE] = slot < 0 ? phase : TRY_SLOTS + slot + 1
         if (slot < 0) return NONE
-        const operation = configuration.operationAt[slot]!
+        const operation = configuration.operationBySlot[slot]!
         if (operation === awaited || operation === frames[frame + ENABLER]) continue
         if (
           !this.isRedundantOverwrite(operation, flags) &&
@@ -214,7 +216,7 @@ export class LinearizationSearch<State, Input, Output> {
     const { returned } = this.timeline
     let best = -1
     for (let slot = this.findPendingUpdate(0); slot >= 0; slot = this.findPendingUpdate(slot + 1)) {
-      const operation = configuration.operationAt[slot]!
+      const operation = configuration.operationBySlot[slot]!
       if (operation === awaited || this.isRedundantOverwrite(operation, flags)) continue
       if (best >= 0 && returned[operation]! >= returned[best]!) continue
       if (!this.tryStep(operation)) continue
@@ -239,7 +241,7 @@ export class LinearizationSearch<State, Input, Output> {
     }
     const operationClass = space.classify(operation)
     for (let slot = this.findPendingUpdate(0); slot >= 0; slot = this.findPendingUpdate(slot + 1)) {
-      const other = configuration.operationAt[slot]!
+      const other = configuration.operationBySlot[slot]!
       if ((kinds[other]! & OPTIONAL) !== 0 || returned[other]! >= returned[operation]!) continue
       if (space.classify(other) === operationClass) return true
     }

@@ -6,6 +6,7 @@ import type { Key, Model } from './model.ts'
 export const READ = 1
 /** An indeterminate operation: it has no return, and may not have happened. */
 export const OPTIONAL = 2
+/** A blind write: see `Model.overwrites`. */
 export const OVERWRITES = 4
 
 /** The return position of an operation that never returns. */
@@ -65,18 +66,18 @@ function sortEvents(history: History): Int32Array {
   let last = 0
   for (let i = 0; i < history.length; i++) {
     const { invoked, returned, outcome } = history[i]!
-    const returns = outcome !== 'indeterminate'
+    const hasReturn = outcome !== 'indeterminate'
     if (
       !Number.isSafeInteger(invoked) ||
       invoked < 0 ||
-      (returns ? !(Number.isSafeInteger(returned) && returned! > invoked) : returned !== null)
+      (hasReturn ? !(Number.isSafeInteger(returned) && returned! > invoked) : returned !== null)
     ) {
       throw new UsageError(
         `Expected operation ${i} of the history to have whole numbers 0 ≤ invoked < returned` +
-          `${returns ? '' : ', and returned null as it is indeterminate'}, got invoked ${invoked}, returned ${returned}.`,
+          `${hasReturn ? '' : ', and returned null as it is indeterminate'}, got invoked ${invoked}, returned ${returned}.`,
       )
     }
-    events += returns ? 2 : 1
+    events += hasReturn ? 2 : 1
     last = Math.max(last, returned ?? invoked)
   }
   const ordered =
@@ -130,27 +131,28 @@ function partitionByKey<State, Input, Output>(
   const partitionsByKey = new Map<Key, number>()
   const keys: (Key | null | undefined)[] = []
   const groups: number[][] = []
-  let touchesAll = model.key === undefined
+  let accessesAllKeys = model.key === undefined
   const getPartition = (key: Key) => {
-    let number = partitionsByKey.get(key)
-    if (number === undefined) {
-      number = keys.length
-      partitionsByKey.set(key, number)
+    let partition = partitionsByKey.get(key)
+    if (partition === undefined) {
+      partition = keys.length
+      partitionsByKey.set(key, partition)
       keys.push(key)
     }
-    return number
+    return partition
   }
-  for (let i = 0; i < history.length && !touchesAll; i++) {
+  for (let i = 0; i < history.length && !accessesAllKeys; i++) {
     if (kept[i] === 0) continue
     const key = model.key?.(history[i]!.input)
     if (typeof key === 'object' && key.length > 0) {
       const merged = key.map(getPartition)
       partOf[i] = merged[0]!
       if (merged.length > 1) groups.push(merged)
-    } else if (key === undefined || typeof key === 'object') touchesAll = true
+    } else if (key === undefined || typeof key === 'object') accessesAllKeys = true
     else partOf[i] = getPartition(key)
   }
-  if (touchesAll) return { partOf: partOf.map((_, i) => kept[i]! - 1), keys: [model.key && null] }
+  if (accessesAllKeys)
+    return { partOf: partOf.map((_, i) => kept[i]! - 1), keys: [model.key && null] }
   return groups.length === 0 ? { partOf, keys } : mergePartitions(partOf, keys, groups)
 }
 

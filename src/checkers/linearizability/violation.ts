@@ -19,8 +19,8 @@ export function explainViolation<State, Input, Output>(
   decision: NotLinearizable,
   { steps, stop }: Limits,
 ): Violation<State, Input, Output> | undefined {
-  let grace = GRACE_STEPS
-  const shouldStop = () => (grace -= timeline.operations.length) < 0 && stop!()
+  let graceStepsLeft = GRACE_STEPS
+  const shouldStop = () => (graceStepsLeft -= timeline.operations.length) < 0 && stop!()
   const limits: Limits = { steps: Math.max(steps, GRACE_STEPS), stop: stop && shouldStop }
   // Remove `key`, so that sub-histories of this timeline are not partitioned again.
   const unkeyedModel: Model<State, Input, Output> = Object.create(model, {
@@ -75,7 +75,7 @@ function findFirstFailure<State, Input, Output>(
   reached: number,
   limits: Limits,
 ): number | undefined {
-  const verdictAfter = (event: number) => {
+  const decidePrefix = (event: number) => {
     if (limits.stop?.()) return 'unknown'
     const [prefix] = splitIntoTimelines(takePrefix(timeline, event, model), model)
     return prefix === undefined ? 'linearizable' : decide(prefix, model, limits).verdict
@@ -84,7 +84,7 @@ function findFirstFailure<State, Input, Output>(
   let high = timeline.returns.length - 1
   let middle = low
   while (low < high) {
-    const verdict = verdictAfter(middle)
+    const verdict = decidePrefix(middle)
     if (verdict === 'unknown') return undefined
     if (verdict === 'not-linearizable') high = middle
     else low = middle + 1
@@ -104,8 +104,11 @@ function findLongestPartials<State, Input, Output>(
 ): { operations: Operation<Input, Output>[]; state: State }[] | undefined {
   const timeline = splitIntoTimelines(prefix, model)[0]!
   const found: PartialLinearization<State>[] = []
-  const share: Limits = { steps: Math.min(limits.steps, STEPS_FOR_PARTIALS), stop: limits.stop }
-  new LinearizationSearch(timeline, model).run(share, {
+  const localLimits: Limits = {
+    steps: Math.min(limits.steps, STEPS_FOR_PARTIALS),
+    stop: limits.stop,
+  }
+  new LinearizationSearch(timeline, model).run(localLimits, {
     at: timeline.returns.length - 1,
     countMax: PARTIALS_MAX,
     found,

@@ -39,10 +39,10 @@ export function decideByZones<State, Input, Output>(
   if (model.access === undefined) return undefined
   const accesses = collectAccesses(timeline, model)
   if (accesses === undefined) return undefined
-  const happened = findEffectiveOperations(timeline, accesses)
-  if (happened === undefined) return undefined
-  if ('conflict' in happened) return happened
-  return new Blocks(timeline, accesses, happened.happened).decide()
+  const effective = findEffectiveOperations(timeline, accesses)
+  if (effective === undefined) return undefined
+  if ('conflict' in effective) return effective
+  return new Blocks(timeline, accesses, effective.happened).decide()
 }
 
 interface Accesses {
@@ -51,7 +51,7 @@ interface Accesses {
   /** The id of the value that each operation wrote, or −1. */
   readonly write: Int32Array
   /** The operation that wrote each value, or `INITIAL_WRITE`, `UNWRITTEN` or `AMBIGUOUS`. */
-  readonly writerOf: readonly number[]
+  readonly writerByValue: readonly number[]
 }
 
 function collectAccesses<State, Input, Output>(
@@ -62,10 +62,10 @@ function collectAccesses<State, Input, Output>(
   const values = new ValueInterner()
   const read = new Int32Array(count).fill(-1)
   const write = new Int32Array(count).fill(-1)
-  const writerOf: number[] = [INITIAL_WRITE]
+  const writerByValue: number[] = [INITIAL_WRITE]
   const internValue = (value: unknown) => {
     const id = values.intern(value)
-    if (id === writerOf.length) writerOf.push(UNWRITTEN)
+    if (id === writerByValue.length) writerByValue.push(UNWRITTEN)
     return id
   }
   values.intern(model.initial())
@@ -78,10 +78,10 @@ function collectAccesses<State, Input, Output>(
     if (access.write !== undefined) {
       const id = internValue(access.write)
       write[i] = id
-      writerOf[id] = writerOf[id] === UNWRITTEN ? i : AMBIGUOUS
+      writerByValue[id] = writerByValue[id] === UNWRITTEN ? i : AMBIGUOUS
     } else if (access.read === undefined) return undefined
   }
-  return { read, write, writerOf }
+  return { read, write, writerByValue }
 }
 
 /**
@@ -90,7 +90,7 @@ function collectAccesses<State, Input, Output>(
  */
 function findEffectiveOperations(
   { operations, kinds }: Timeline<unknown, unknown>,
-  { read, writerOf }: Accesses,
+  { read, writerByValue }: Accesses,
 ): { happened: Uint8Array } | { linearizable: false; conflict: number[] } | undefined {
   const happened = new Uint8Array(operations.length)
   let unwritten = -1
@@ -100,7 +100,7 @@ function findEffectiveOperations(
       happened[operation] = 1
       const value = read[operation]!
       if (value < 0) break
-      const writer = writerOf[value]!
+      const writer = writerByValue[value]!
       if (writer === AMBIGUOUS) return undefined
       if (writer === UNWRITTEN && unwritten < 0) unwritten = i
       if (writer < 0) break
@@ -118,7 +118,7 @@ class Blocks {
   private readonly timeline: Timeline<unknown, unknown>
   private readonly read: Int32Array
   private readonly write: Int32Array
-  private readonly writerOf: readonly number[]
+  private readonly writerByValue: readonly number[]
   private readonly happened: Uint8Array
   private readonly initialCluster: number
   /**
@@ -130,7 +130,7 @@ class Blocks {
   private readonly lastRead: Int32Array
   private readonly nextRead: Int32Array
   /** The first cluster of the block that a cluster is in, or −1. */
-  private readonly blockOf: Int32Array
+  private readonly blockByCluster: Int32Array
   /**
    * For each block, by its first cluster: the operation that returned first, and the one invoked
    * last; −1 for the initial write.
@@ -140,21 +140,21 @@ class Blocks {
 
   constructor(
     timeline: Timeline<unknown, unknown>,
-    { read, write, writerOf }: Accesses,
+    { read, write, writerByValue }: Accesses,
     happened: Uint8Array,
   ) {
     const count = timeline.operations.length
     this.timeline = timeline
     this.read = read
     this.write = write
-    this.writerOf = writerOf
+    this.writerByValue = writerByValue
     this.happened = happened
     this.initialCluster = count
     this.next = new Int32Array(count + 1).fill(-1)
     this.firstRead = new Int32Array(count + 1).fill(-1)
     this.lastRead = new Int32Array(count + 1).fill(-1)
     this.nextRead = new Int32Array(count).fill(-1)
-    this.blockOf = new Int32Array(count + 1).fill(-1)
+    this.blockByCluster = new Int32Array(count + 1).fill(-1)
     this.firstReturned = new Int32Array(count + 1).fill(-1)
     this.lastInvoked = new Int32Array(count + 1).fill(-1)
   }
@@ -169,7 +169,7 @@ class Blocks {
     const { read, write, happened } = this
     for (let i = 0; i < happened.length; i++) {
       if (happened[i] === 0 || read[i]! < 0) continue
-      const cluster = this.clusterOfValue(read[i]!)
+      const cluster = this.getValueCluster(read[i]!)
       if (write[i]! >= 0) {
         const other = this.next[cluster]!
         if (other >= 0) return [other, i, ...this.listEffective()]
@@ -201,12 +201,12 @@ class Blocks {
     // Any unchained clusters form a cycle of compare-and-sets, each reading the previous one's
     // write.
     if (chained < clusters)
-      return this.listEffective().filter((i) => write[i]! >= 0 && this.blockOf[i]! < 0)
+      return this.listEffective().filter((i) => write[i]! >= 0 && this.blockByCluster[i]! < 0)
     return undefined
   }
 
   private addCluster(block: number, cluster: number): number[] | undefined {
-    this.blockOf[cluster] = block
+    this.blockByCluster[cluster] = block
     if (cluster < this.initialCluster) {
       const conflict = this.addOperation(block, cluster, this.lastInvoked[block]!)
       if (conflict !== undefined) return conflict
@@ -243,7 +243,7 @@ class Blocks {
     const forward: number[] =
       this.lastInvoked[this.initialCluster]! >= 0 ? [this.initialCluster] : []
     for (const operation of returns) {
-      const block = this.blockOfOperation(operation)
+      const block = this.getBlock(operation)
       if (this.firstReturned[block] === operation && this.high(block) > this.low(block))
         forward.push(block)
     }
@@ -255,7 +255,7 @@ class Blocks {
     let forwardIndex = 0
     for (let i = 0; i < invoked.length; i++) {
       if (this.happened[i] === 0) continue
-      const block = this.blockOfOperation(i)
+      const block = this.getBlock(i)
       if (
         this.lastInvoked[block] !== i ||
         block === this.initialCluster ||
@@ -300,9 +300,13 @@ class Blocks {
   /** Returns the writes of the clusters from one operation's to the other's within their block. */
   private listWritesBetween(a: number, b: number): number[] {
     const writes: number[] = []
-    const ends = [this.clusterOf(a), this.clusterOf(b)]
+    const ends = [this.getCluster(a), this.getCluster(b)]
     let inside = 0
-    for (let cluster = this.blockOf[ends[0]!]!; cluster >= 0; cluster = this.next[cluster]!) {
+    for (
+      let cluster = this.blockByCluster[ends[0]!]!;
+      cluster >= 0;
+      cluster = this.next[cluster]!
+    ) {
       const isEnd = cluster === ends[0] || cluster === ends[1]
       if (isEnd) inside++
       if ((isEnd || inside === 1) && cluster < this.initialCluster) writes.push(cluster)
@@ -315,17 +319,17 @@ class Blocks {
     return [...this.happened.keys()].filter((i) => this.happened[i] === 1)
   }
 
-  private clusterOfValue(value: number): number {
-    const writer = this.writerOf[value]!
+  private getValueCluster(value: number): number {
+    const writer = this.writerByValue[value]!
     return writer === INITIAL_WRITE ? this.initialCluster : writer
   }
 
-  private clusterOf(operation: number): number {
-    return this.write[operation]! >= 0 ? operation : this.clusterOfValue(this.read[operation]!)
+  private getCluster(operation: number): number {
+    return this.write[operation]! >= 0 ? operation : this.getValueCluster(this.read[operation]!)
   }
 
-  private blockOfOperation(operation: number): number {
-    return this.blockOf[this.clusterOf(operation)]!
+  private getBlock(operation: number): number {
+    return this.blockByCluster[this.getCluster(operation)]!
   }
 
   private low(block: number): number {

@@ -56,10 +56,11 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   const { allow = [], drained = false } = checkLogOptions(options, 'checkLogs()')
   const operations = parseLogOperations(history)
   const findings = new LogFindings()
-  const nameOperation = (index: number) => `operation ${index} (process ${history[index]!.process})`
-  const logs = reconstructLogs(history, operations, findings, nameOperation)
-  checkOrder(history, operations, logs, findings, nameOperation)
-  checkDelivery(history, operations, logs, findings, nameOperation)
+  const formatOperation = (index: number) =>
+    `operation ${index} (process ${history[index]!.process})`
+  const logs = reconstructLogs(history, operations, findings, formatOperation)
+  checkOrder(history, operations, logs, findings, formatOperation)
+  checkDelivery(history, operations, logs, findings, formatOperation)
   // Transactions may interleave their sends, and a run may end before everything is read.
   const allowed = new Set<LogAnomalyName>([
     ...allow,
@@ -74,7 +75,7 @@ export function checkLogs(history: History, options: LogOptions = {}): LogResult
   return { verdict: hasPolledRecords ? 'valid' : 'unknown', anomalies }
 }
 
-type OperationNamer = (index: number) => string
+type OperationFormatter = (index: number) => string
 
 /**
  * Reconstructs the logs from all clients' observations, and reports inconsistencies and duplicates.
@@ -83,7 +84,7 @@ function reconstructLogs(
   history: History,
   operations: readonly LogOperation[],
   findings: LogFindings,
-  nameOperation: OperationNamer,
+  formatOperation: OperationFormatter,
 ): Map<string, Log> {
   const logs = new Map<string, Log>()
   const getLog = (name: string): Log => {
@@ -115,7 +116,7 @@ function reconstructLogs(
     findings.add(
       'inconsistent-offsets',
       () =>
-        `${record.log} holds ${formatRecord(record)} as ${nameOperation(operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
+        `${record.log} holds ${formatRecord(record)} as ${formatOperation(operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
     )
   }
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
@@ -142,7 +143,7 @@ function checkOrder(
   operations: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
-  nameOperation: OperationNamer,
+  formatOperation: OperationFormatter,
 ): void {
   const clients = new Map<string, Client>()
   /** Compares a record with the previous one, and stores it as the latest. */
@@ -160,8 +161,8 @@ function checkOrder(
     if (distance === 1) return
     const isSameOperation = before.operationIndex === operationIndex
     const verb = action === 'poll' ? 'got' : 'sent'
-    const current = `${nameOperation(operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
-    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${nameOperation(before.operationIndex)}`}`
+    const current = `${formatOperation(operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
+    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${formatOperation(before.operationIndex)}`}`
     if (distance < 1)
       findings.add(
         `${isSameOperation ? 'int-' : ''}nonmonotonic-${action}`,
@@ -205,7 +206,7 @@ function checkDelivery(
   operations: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
-  nameOperation: OperationNamer,
+  formatOperation: OperationFormatter,
 ): void {
   for (const [operationIndex, { sends, polls }] of operations.entries()) {
     for (const records of polls)
@@ -216,7 +217,7 @@ function checkDelivery(
           senderIndex: sender,
         } = logs.get(record.log)!.getValue(record.value)
         const describe = () =>
-          `${nameOperation(operationIndex)} got ${formatRecord(record)} of ${record.log}`
+          `${formatOperation(operationIndex)} got ${formatRecord(record)} of ${record.log}`
         if (sendCount === 0 && hasFailed)
           findings.add('G1a', () => `${describe()}, though its send had failed.`)
         else if (sendCount === 0)
@@ -229,7 +230,7 @@ function checkDelivery(
       const log = logs.get(record.log)!
       if (log.getValue(record.value).isPolled) continue
       const describe = () =>
-        `${nameOperation(operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
+        `${formatOperation(operationIndex)} sent ${formatRecord(record)} to ${record.log}, and it was never polled`
       if (record.offset !== null && record.offset < log.highestPolled)
         findings.add(
           'lost-write',

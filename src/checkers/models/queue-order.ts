@@ -41,29 +41,31 @@ export function decideByOrder(
   const found = collectItems(operations)
   if (found === undefined || !('items' in found)) return found
   const { items, emptyDequeues } = found
-  const gaps = findEmptyMoments(emptyDequeues, items)
-  if (gaps === undefined) return NOT_LINEARIZABLE
-  const moments = [...new Set(gaps)].sort((a, b) => a - b)
+  const emptyPositions = findEmptyMoments(emptyDequeues, items)
+  if (emptyPositions === undefined) return NOT_LINEARIZABLE
+  const moments = [...new Set(emptyPositions)].sort((a, b) => a - b)
   // Partition the values at the moments when the queue is empty. A value with an operation that
-  // returned before such a moment must pass through before it; the others can come after.
-  const parts: Item[][] = Array.from({ length: moments.length + 1 }, () => [])
-  const partOf = new Map<Item, number>()
+  // returned before such a moment must be enqueued and dequeued before it; the others can come
+  // after.
+  const segments: Item[][] = Array.from({ length: moments.length + 1 }, () => [])
+  const segmentLimits = new Map<Item, number>()
   for (const item of [...items].reverse()) {
-    const part = countBelow(moments, Math.min(item.enqueueEnd, item.dequeueEnd))
-    const atMost = partOf.get(item) ?? part
-    parts[Math.min(part, atMost)]!.push(item)
-    // The drain's previous value must have left no later than this one.
-    if (item.drainPredecessor) partOf.set(item.drainPredecessor, Math.min(part, atMost))
+    const segment = countBelow(moments, Math.min(item.enqueueEnd, item.dequeueEnd))
+    const segmentLimit = segmentLimits.get(item) ?? segment
+    segments[Math.min(segment, segmentLimit)]!.push(item)
+    // The drain's previous value must be dequeued no later than this one.
+    if (item.drainPredecessor)
+      segmentLimits.set(item.drainPredecessor, Math.min(segment, segmentLimit))
   }
   const ordered: Item[][] = []
-  for (const part of parts) {
-    const order = findFifoOrder(part)
+  for (const segment of segments) {
+    const order = findFifoOrder(segment)
     if (order === undefined) return NOT_LINEARIZABLE
     ordered.push(order)
   }
   return {
     linearizable: true,
-    order: () => buildLinearization(ordered, moments, emptyDequeues, gaps),
+    order: () => buildLinearization(ordered, moments, emptyDequeues, emptyPositions),
   }
 }
 
@@ -164,14 +166,14 @@ function findEmptyMoments(
       to.push(dequeueStart)
     }
   }
-  const gaps: number[] = []
+  const emptyPositions: number[] = []
   for (const { invoked, returned } of emptyDequeues) {
     const interval = countBelow(from, invoked + 1) - 1
-    const gap = interval >= 0 ? Math.max(invoked, to[interval]!) : invoked
-    if (gap >= returned!) return undefined
-    gaps.push(gap)
+    const emptyPosition = interval >= 0 ? Math.max(invoked, to[interval]!) : invoked
+    if (emptyPosition >= returned!) return undefined
+    emptyPositions.push(emptyPosition)
   }
-  return gaps
+  return emptyPositions
 }
 
 /** Counts the sorted numbers that are below `limit`. */
@@ -234,18 +236,18 @@ function findFifoOrder(items: readonly Item[]): Item[] | undefined {
  * Builds the linearization, placing each operation as early as the order and its invocation allow.
  */
 function buildLinearization(
-  parts: readonly (readonly Item[])[],
+  segments: readonly (readonly Item[])[],
   moments: readonly number[],
   emptyDequeues: readonly QueueOperation[],
-  gaps: readonly number[],
+  emptyPositions: readonly number[],
 ): QueueOperation[] {
   const order: QueueOperation[] = []
-  for (const [p, part] of parts.entries()) {
+  for (const [segmentIndex, segment] of segments.entries()) {
     const enqueues: { at: number; operation: QueueOperation }[] = []
     const dequeues: { at: number; operation: QueueOperation }[] = []
     let enqueueStart = 0
     let dequeueStart = 0
-    for (const item of part) {
+    for (const item of segment) {
       enqueueStart = Math.max(enqueueStart, item.enqueueStart)
       enqueues.push({ at: enqueueStart, operation: item.enqueue })
       dequeueStart = Math.max(dequeueStart, enqueueStart, item.dequeueStart)
@@ -259,7 +261,8 @@ function buildLinearization(
     }
     for (; dequeueCursor < dequeues.length; dequeueCursor++)
       order.push(dequeues[dequeueCursor]!.operation)
-    for (const [i, empty] of emptyDequeues.entries()) if (gaps[i] === moments[p]) order.push(empty)
+    for (const [i, empty] of emptyDequeues.entries())
+      if (emptyPositions[i] === moments[segmentIndex]) order.push(empty)
   }
   return order
 }

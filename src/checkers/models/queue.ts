@@ -22,7 +22,7 @@ type QueueModel<State> = Model<State, QueueInput, QueueOutput>
 /** The sequential model of FIFO queues, one per key. */
 export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]> {
   is.options<QueueOptions>({ failures: is.oneOf(['ignored', 'observed']) })(options, 'queueModel()')
-  const observed = options.failures === 'observed'
+  const areFailuresObserved = options.failures === 'observed'
   return {
     name: 'queue',
     initial: () => [],
@@ -32,12 +32,14 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
       if (queued.length === 0) return output === undefined ? queued : impossible
       return output === undefined || equal(queued[0], output) ? queued.slice(1) : impossible
     },
-    ...(observed && { mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0 }),
+    ...(areFailuresObserved && {
+      mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0,
+    }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     settle: decideByOrder,
     fit: (operations) =>
-      withDrainOrder(operations, specialize(operations, observed) ?? queue(options)),
+      withDrainOrder(operations, specialize(operations, areFailuresObserved) ?? queue(options)),
     describeOperation: (input, output) =>
       input.f === 'enqueue'
         ? `enqueue ${formatValue(input.value)}`
@@ -62,7 +64,7 @@ const VALUES_MAX = 0xffff
  */
 function specialize(
   operations: readonly Operation<QueueInput, QueueOutput>[],
-  observed: boolean,
+  areFailuresObserved: boolean,
 ): QueueModel<unknown> | undefined {
   const values = new ValueInterner()
   const enqueueCounts: number[] = []
@@ -119,7 +121,9 @@ function specialize(
       if (queued.endsWith(STUCK)) return queued
       return queued + String.fromCharCode(value + 1)
     },
-    ...(observed && { mayFail: (queued, input) => input.f === 'enqueue' || queued === '' }),
+    ...(areFailuresObserved && {
+      mayFail: (queued, input) => input.f === 'enqueue' || queued === '',
+    }),
     isRead: (input, output) => input.f === 'dequeue' && output === null,
   }
   return model as QueueModel<unknown>

@@ -46,16 +46,16 @@ export function checkOrderedSequential(
   options: OrderedSequentialOptions = {},
 ): OrderedSequentialResult {
   const { initial = null } = checkOrderedSequentialOptions(options, 'checkOrderedSequential()')
-  const steps = parseStoreOperations(history)
+  const operations = parseStoreOperations(history)
   const examples: string[] = []
   let count = 0
   const report: Report = (describe) => {
     count++
     if (examples.length < examplesMax) examples.push(describe())
   }
-  checkOrder(history, steps, report)
-  checkValues(history, steps, toIdentity(initial), report)
-  const hasRead = steps.some(({ zxid, reads }) => zxid !== null && reads.length > 0)
+  checkOrder(history, operations, report)
+  checkValues(history, operations, toIdentity(initial), report)
+  const hasRead = operations.some(({ zxid, reads }) => zxid !== null && reads.length > 0)
   return { verdict: count > 0 ? 'invalid' : hasRead ? 'valid' : 'unknown', count, examples }
 }
 
@@ -64,11 +64,11 @@ type Report = (describe: () => string) => void
 /** Checks that zxids respect real time and never decrease for a client. */
 function checkOrder(
   history: History,
-  steps: readonly ParsedStoreOperation[],
+  operations: readonly ParsedStoreOperation[],
   report: Report,
 ): void {
-  const describeAt = (index: number) => describeOperation(history, steps, index)
-  const returns = steps
+  const describeAt = (index: number) => describeOperation(history, operations, index)
+  const returns = operations
     .flatMap(({ zxid }, operationIndex) => (zxid === null ? [] : [{ zxid, operationIndex }]))
     .sort((a, b) => history[a.operationIndex]!.returned! - history[b.operationIndex]!.returned!)
   let next = 0
@@ -80,7 +80,7 @@ function checkOrder(
   let highestWritten: ZxidObservation | undefined
   const latest = new Map<string, ZxidObservation>()
   const writers = new Map<number, number>()
-  for (const [operationIndex, { f, zxid, writes }] of steps.entries()) {
+  for (const [operationIndex, { f, zxid, writes }] of operations.entries()) {
     const { invoked, process } = history[operationIndex]!
     for (
       ;
@@ -89,7 +89,7 @@ function checkOrder(
     ) {
       const completed = returns[next]!
       if (highestSeen === undefined || completed.zxid > highestSeen.zxid) highestSeen = completed
-      const isWrite = steps[completed.operationIndex]!.writes.length > 0
+      const isWrite = operations[completed.operationIndex]!.writes.length > 0
       if (isWrite && (highestWritten === undefined || completed.zxid > highestWritten.zxid))
         highestWritten = completed
     }
@@ -136,7 +136,7 @@ interface KeyEvent extends ZxidObservation {
 /** Checks that each read returns the value that its key had at the read's zxid. */
 function checkValues(
   history: History,
-  steps: readonly ParsedStoreOperation[],
+  operations: readonly ParsedStoreOperation[],
   initial: Identity,
   report: Report,
 ): void {
@@ -148,7 +148,7 @@ function checkValues(
     if (list === undefined) lists.set(key, [item])
     else list.push(item)
   }
-  for (const [operationIndex, { zxid, reads, writes }] of steps.entries()) {
+  for (const [operationIndex, { zxid, reads, writes }] of operations.entries()) {
     if (zxid === null) {
       if (history[operationIndex]!.outcome === 'indeterminate')
         for (const write of writes) add(indeterminateWrites, toWriteId(write), operationIndex)
@@ -170,9 +170,10 @@ function checkValues(
         // An indeterminate write may explain the value. Use the earliest one first.
         const writers = indeterminateWrites.get(toWriteId({ key, value }))
         const writer = writers?.at(-1)
-        const isSettled = lastEvent !== undefined && lastEvent.zxid === zxid && lastEvent.rank > 0
+        const isValueKnown =
+          lastEvent !== undefined && lastEvent.zxid === zxid && lastEvent.rank > 0
         if (
-          isSettled ||
+          isValueKnown ||
           writer === undefined ||
           history[writer]!.invoked > history[operationIndex]!.returned!
         ) {
@@ -180,7 +181,7 @@ function checkValues(
           const expected = current
           report(
             () =>
-              `${describeOperation(history, steps, operationIndex)} found ${formatIdentity(value)} at ${key}, which held ${formatIdentity(expected)}${previousEvent === undefined ? ' from the beginning' : ` as of ${describeOperation(history, steps, previousEvent.operationIndex)}`}.`,
+              `${describeOperation(history, operations, operationIndex)} found ${formatIdentity(value)} at ${key}, which held ${formatIdentity(expected)}${previousEvent === undefined ? ' from the beginning' : ` as of ${describeOperation(history, operations, previousEvent.operationIndex)}`}.`,
           )
           continue
         }
@@ -198,10 +199,10 @@ function toWriteId({ key, value }: KeyValue): string {
 
 function describeOperation(
   history: History,
-  steps: readonly ParsedStoreOperation[],
+  operations: readonly ParsedStoreOperation[],
   index: number,
 ): string {
-  const { f, zxid } = steps[index]!
+  const { f, zxid } = operations[index]!
   return `${f} ${index} (process ${history[index]!.process}, zxid ${zxid})`
 }
 

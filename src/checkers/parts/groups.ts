@@ -28,7 +28,7 @@ export class PartGroups {
    */
   private readonly partKindsByNode: {
     readonly part: PartDescriptor
-    readonly known: Map<string, PartOfNode>
+    readonly entriesById: Map<string, PartOfNode>
   }[][] = []
 
   constructor(
@@ -49,15 +49,18 @@ export class PartGroups {
       this.kinds,
     ).map((part) => ({
       part,
-      known: new Map(),
+      entriesById: new Map(),
     })))
-    for (const [kindIndex, { part, known }] of kinds.entries())
+    for (const [kindIndex, { part, entriesById }] of kinds.entries())
       for (const id in part.of(node.state)) {
-        let entry = known.get(id)
+        let entry = entriesById.get(id)
         if (entry === undefined) {
           const group = this.formatGroupName(part, id)
-          entry = { group, view: this.group(group, part, id, node).views[node.index]![kindIndex]! }
-          known.set(id, entry)
+          entry = {
+            group,
+            view: this.getOrCreateGroup(group, part, id, node).views[node.index]![kindIndex]!,
+          }
+          entriesById.set(id, entry)
         }
         found.push(entry)
       }
@@ -84,7 +87,12 @@ export class PartGroups {
     return id === '' ? name : `${name} ${id}`
   }
 
-  private group(name: string, { name: part }: PartDescriptor, id: string, holder: NodeView): Group {
+  private getOrCreateGroup(
+    name: string,
+    { name: part }: PartDescriptor,
+    id: string,
+    holder: NodeView,
+  ): Group {
     let group = this.groupsByName.get(name)
     if (group === undefined) {
       const views = this.nodes.map((node) => {

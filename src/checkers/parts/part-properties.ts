@@ -23,9 +23,9 @@ export function liftToParts(property: Property, specs: Specs): Property {
   const { kinds, rule } = property
   const holders = Object.values(specs).filter((spec) => listPartKinds(spec, kinds).length > 0)
   if (holders.length === 0) return property
-  const { news: _news, reads: _reads, unread: _unread, rule: _rule, ...rest } = property
+  const { news: _news, reads: _reads, unread: _unread, rule: _rule, ...otherFields } = property
   return {
-    ...rest,
+    ...otherFields,
     kinds: [...new Set([...kinds, ...holders.map(({ kind }) => kind)])],
     monitor: (nodes) => new GroupsMonitor(property, specs, nodes),
     ...(rule && { rule: liftRule(rule, kinds, specs) }),

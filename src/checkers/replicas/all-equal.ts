@@ -12,22 +12,23 @@ import { fingerprintState } from './replica-fingerprints.ts'
  */
 export function allEqual<State>(view: (state: State) => unknown): Predicate<State, true | string> {
   const follow = (nodes: readonly NodeView<State>[]) => {
-    const texts: string[] = []
+    const fingerprints: string[] = []
     /** The first node's fingerprint. `differing` holds the nodes that have another. */
     let first = ''
     const differing = new IndexSet(nodes.length)
     return (changed: readonly number[]) => {
       for (const index of changed) {
         const { state, id } = nodes[index]!
-        texts[index] = fingerprintState(view(state), () => `what allEqual(…) reads of ${id}`)
+        fingerprints[index] = fingerprintState(view(state), () => `what allEqual(…) reads of ${id}`)
       }
-      const hasFirstChanged = texts[0] !== undefined && texts[0] !== first
-      if (hasFirstChanged) first = texts[0]!
-      for (const index of hasFirstChanged ? texts.keys() : changed)
-        differing.set(index, texts[index] !== first)
+      const hasFirstChanged = fingerprints[0] !== undefined && fingerprints[0] !== first
+      if (hasFirstChanged) first = fingerprints[0]!
+      for (const index of hasFirstChanged ? fingerprints.keys() : changed)
+        differing.set(index, fingerprints[index] !== first)
       const other = differing.first()
       return (
-        other < 0 || `${nodes[0]!.id} has ${first}, and ${nodes[other]!.id} has ${texts[other]}`
+        other < 0 ||
+        `${nodes[0]!.id} has ${first}, and ${nodes[other]!.id} has ${fingerprints[other]}`
       )
     }
   }

@@ -44,12 +44,12 @@ async function checkInWorker(
   path: string,
   { budget, json: _json, ...request }: CheckHistoryCommandOptions,
 ): Promise<Omit<HistoryCheckResult, 'operations'> & { readonly operations: number | null }> {
-  const time = parseTime(budget)
+  const budgetMicros = parseTime(budget)
   const input = path === '-' ? createStdinPort() : null
-  const task: CheckHistoryTask = { ...request, path, input, end: Date.now() + time / 1000 }
+  const task: CheckHistoryTask = { ...request, path, input, end: Date.now() + budgetMicros / 1000 }
   let earlyResult: HistoryCheckResult | undefined
   const killController = new AbortController()
-  const timer = setTimeout(() => killController.abort(), time / 1000 + GRACE_PERIOD_MS)
+  const timer = setTimeout(() => killController.abort(), budgetMicros / 1000 + GRACE_PERIOD_MS)
   try {
     return await runInWorker<CheckHistoryTask, HistoryCheckResult, HistoryCheckResult>(
       'check-history-worker',
@@ -64,7 +64,7 @@ async function checkInWorker(
     )
   } catch (error) {
     if (!killController.signal.aborted) throw error
-    const explanation = `Not decided within ${formatTime(time)}, reading included; a larger --budget may help.`
+    const explanation = `Not decided within ${formatTime(budgetMicros)}, reading included; a larger --budget may help.`
     return earlyResult ?? { verdict: 'unknown', explanation, details: {}, operations: null }
   } finally {
     clearTimeout(timer)

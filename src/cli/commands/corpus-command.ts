@@ -21,6 +21,7 @@ export interface CorpusCommandOptions {
 }
 
 export interface PruneOptions extends CorpusCommandOptions {
+  /** Also remove saved failures that no longer fail. */
   readonly passing?: true
   readonly dryRun?: true
 }
@@ -77,6 +78,7 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
 interface Row {
   readonly saved: SavedFailure
   readonly outcome: SavedOutcome
+  /** The number of faults, operations and pinned messages, formatted for display. */
   readonly size: string
   readonly json: unknown
 }
@@ -100,10 +102,10 @@ async function replayCorpus({ saved }: Corpus, { stall }: CorpusCommandOptions):
         pinned: plan.network?.pins.length ?? 0,
       }
       const size = Object.entries(count)
-        .filter(([, number]) => number > 0)
+        .filter(([, total]) => total > 0)
         .map(
-          ([label, number]) =>
-            `${number} ${number === 1 && label !== 'pinned' ? label.slice(0, -1) : label}`,
+          ([label, total]) =>
+            `${total} ${total === 1 && label !== 'pinned' ? label.slice(0, -1) : label}`,
         )
         .join(', ')
       const json = { path: entry.path, scenario, property, outcome: outcome.outcome, ...count }

@@ -38,26 +38,27 @@ export async function gradeCommand(
   const sandboxes = new SandboxPool(limits)
   const progressLine = new ProgressLine(process.stderr)
   const signal = createInterruptSignal()
-  const marks: (GradedAnswer | undefined)[] = []
-  let [next, done] = [0, 0]
-  const work = async () => {
-    while (next < tasks.length && !signal.aborted) {
-      const index = next++
+  const gradedAnswers: (GradedAnswer | undefined)[] = []
+  let [nextIndex, done] = [0, 0]
+  const gradeRemaining = async () => {
+    while (nextIndex < tasks.length && !signal.aborted) {
+      const index = nextIndex++
       const { student, exercise, answer } = tasks[index]!
       progressLine.show(() => `${done} of ${tasks.length} answers graded`)
       const attempt = await sandboxes.grade(exercise.checkerPath, answer, options.salt ?? null)
-      marks[index] = { student, exercise, attempt }
+      gradedAnswers[index] = { student, exercise, attempt }
       done++
     }
   }
   try {
-    await Promise.all(Array.from({ length: Math.min(jobs, tasks.length) }, work))
+    await Promise.all(Array.from({ length: Math.min(jobs, tasks.length) }, gradeRemaining))
   } finally {
     progressLine.clear()
     await sandboxes.end()
   }
-  const graded = marks.filter((mark) => mark !== undefined)
-  if (options.json) for (const mark of graded) console.log(JSON.stringify(toJsonRecord(mark)))
+  const graded = gradedAnswers.filter((gradedAnswer) => gradedAnswer !== undefined)
+  if (options.json)
+    for (const gradedAnswer of graded) console.log(JSON.stringify(toJsonRecord(gradedAnswer)))
   else console.log(formatClassTable(course.exercises, graded))
   if (signal.aborted) return exitCodes.interrupted
   return graded.every(({ attempt }) => attempt.verdict.passed) ? exitCodes.ok : exitCodes.violated
@@ -76,8 +77,8 @@ function findSubmissions(folder: string, course: CourseFolder): Submission[] {
     const problem = existsSync(path) ? 'is a file' : 'is not there'
     throw new UsageError(`Expected a folder with answers, got '${folder}', which ${problem}.`)
   }
-  const own = readStudentSubmissions(path, course)
-  if (own.length > 0) return own
+  const directSubmissions = readStudentSubmissions(path, course)
+  if (directSubmissions.length > 0) return directSubmissions
   const entries = readdirSync(path, { withFileTypes: true })
   const students = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
   const all = students.sort().flatMap((name) => readStudentSubmissions(join(path, name), course))
@@ -89,8 +90,8 @@ function findSubmissions(folder: string, course: CourseFolder): Submission[] {
 
 function readStudentSubmissions(path: string, { exercises }: CourseFolder): Submission[] {
   // Students may submit the answer files directly, or the workspace folder that the course created.
-  const inner = join(path, 'lightcone-course')
-  const workspace = new Workspace(existsSync(inner) ? inner : path)
+  const nestedWorkspace = join(path, 'lightcone-course')
+  const workspace = new Workspace(existsSync(nestedWorkspace) ? nestedWorkspace : path)
   return exercises.flatMap((exercise) => {
     const answer = workspace.readAnswer(exercise)
     // Unmodified starter code does not count as an answer.

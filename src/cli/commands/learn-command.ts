@@ -30,6 +30,7 @@ import { siteCommand } from './site-command.ts'
 export interface LearnCommandOptions {
   readonly course?: string
   readonly folder?: string
+  /** Do only the last exercise of each topic. */
   readonly fast?: true
   readonly list?: true
   readonly check?: true
@@ -110,7 +111,7 @@ class LessonSession {
   private exercise: ExerciseFolder | null = null
   private status: ExerciseStatus = { attempt: null, typeErrors: [] }
   /** Incremented for each attempt, so that late results of an older attempt are ignored. */
-  private attempts = 0
+  private latestAttemptId = 0
   private unwatch: (() => void) | null = null
 
   constructor(course: CourseFolder, workspace: Workspace, fast: boolean) {
@@ -175,7 +176,7 @@ class LessonSession {
       await this.openExercise(this.findNext(exercise))
     else if (key === 'r') await this.gradeAndShow()
     else if (key === 'h') {
-      workspace.takeHint(exercise)
+      workspace.revealHint(exercise)
       this.render()
     } else if (key === 'x') {
       const backupPath = workspace.reset(exercise)
@@ -218,25 +219,25 @@ class LessonSession {
 
   private stopWatching(): void {
     this.unwatch?.()
-    this.attempts++
+    this.latestAttemptId++
   }
 
   private async gradeAndShow(): Promise<void> {
     const { exercise } = this
     if (exercise === null) return
-    const attemptId = ++this.attempts
+    const attemptId = ++this.latestAttemptId
     this.status = { attempt: null, typeErrors: [] }
     this.render()
     console.log(colorize('dim', 'Running it …'))
     const attempt = await this.grade(exercise)
-    if (attemptId !== this.attempts) return
+    if (attemptId !== this.latestAttemptId) return
     this.status = { attempt, typeErrors: [] }
     if (attempt.verdict.passed) this.workspace.markDone(exercise)
     this.render()
     this.sandboxes.prepare()
     // Type checking uses all cores and usually finds nothing, so show the verdict first.
     const typeErrors = await this.findTypeErrors(exercise)
-    if (attemptId !== this.attempts || typeErrors.length === 0) return
+    if (attemptId !== this.latestAttemptId || typeErrors.length === 0) return
     this.status = { attempt, typeErrors }
     this.render()
   }

@@ -22,15 +22,15 @@ export async function listCommand(
   args: readonly string[],
   options: ListCommandOptions,
 ): Promise<ExitCode> {
-  if (options.bugs) print(bugRows(), options)
-  else if (args.length > 0) print(scenarioRows(await loadScenarios(args)), options)
+  if (options.bugs) print(createBugRows(), options)
+  else if (args.length > 0) print(createScenarioRows(await loadScenarios(args)), options)
   else {
-    const own = scenarioRows(await loadFoundFiles(listProjectFiles()))
-    const shipped = scenarioRows(await loadFoundFiles(listBuiltInFiles()), 'lightcone')
-    print(own, options)
-    if (shipped.length > 0 && !options.json)
-      console.log(colorize('bold', `${own.length > 0 ? '\n' : ''}Built-in scenarios:`))
-    print(shipped, options)
+    const projectRows = createScenarioRows(await loadFoundFiles(listProjectFiles()))
+    const builtInRows = createScenarioRows(await loadFoundFiles(listBuiltInFiles()), 'lightcone')
+    print(projectRows, options)
+    if (builtInRows.length > 0 && !options.json)
+      console.log(colorize('bold', `${projectRows.length > 0 ? '\n' : ''}Built-in scenarios:`))
+    print(builtInRows, options)
   }
   return exitCodes.ok
 }
@@ -41,8 +41,8 @@ function print(rows: readonly Row[], { json: asJson }: ListCommandOptions): void
     console.log(asJson ? JSON.stringify(json) : `${name.padEnd(width)}  ${text}`)
 }
 
-/** @param from set for built-in scenarios */
-function scenarioRows(scenarios: readonly LoadedScenario[], from?: 'lightcone'): Row[] {
+/** @param from `'lightcone'` for built-in scenarios; appears in the JSON output */
+function createScenarioRows(scenarios: readonly LoadedScenario[], from?: 'lightcone'): Row[] {
   return scenarios.map(({ file: { name }, scenario: { title, holds, violates } }) => {
     const names = (properties: typeof holds) => properties.map((property) => property.name)
     const json = { scenario: name, title, holds: names(holds), violates: names(violates), from }
@@ -50,7 +50,7 @@ function scenarioRows(scenarios: readonly LoadedScenario[], from?: 'lightcone'):
   })
 }
 
-function bugRows(): Row[] {
+function createBugRows(): Row[] {
   const width = Math.max(...bugZoo.map(({ protocol }) => protocol.length))
   return bugZoo.map((bug) => ({
     name: `${bug.id.padEnd(5)} ${bug.protocol.padEnd(width)}  ${bug.name}`,

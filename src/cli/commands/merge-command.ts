@@ -40,7 +40,7 @@ export async function mergeCommand(
     ...findScenarioFiles([name]),
   ])
   const scenarios = await loadFoundFiles(files.map((file) => ({ ...file, isNamed: true })))
-  const division = { ...run, scenarios: scenarios.length }
+  const shardingPlan = { ...run, scenarios: scenarios.length }
   const { signal, stall } = session
   const dispatcher = new Dispatcher(workers)
   const progress = session.createProgressReporter({
@@ -56,7 +56,7 @@ export async function mergeCommand(
         progress,
         untilQuiet: null,
       })
-      for (const generation of assignGenerations(division, scenario)) {
+      for (const generation of assignGenerations(shardingPlan, scenario)) {
         if (campaign.isFinished || signal.aborted) break
         const result = await assembleGeneration(campaign, generation, (first) =>
           results.get(sliceKey(scenario, first)),
@@ -69,7 +69,7 @@ export async function mergeCommand(
   }
   try {
     await session.begin(scenarios)
-    return await session.conclude(outcomes(), division)
+    return await session.conclude(outcomes(), shardingPlan)
   } finally {
     await workers.end()
   }
@@ -110,7 +110,7 @@ function findResultFiles(path: string): string[] {
   return names.sort().map((name) => join(path, name))
 }
 
-/** Expands `*` in a file name, which the shells of Windows leave to the program. */
+/** Expands `*` in a file name, because Windows shells do not. */
 function expandPattern(path: string): string[] {
   const folder = dirname(path)
   if (!path.includes('*') || isFile(path) || !isFolder(folder)) return [path]

@@ -14,8 +14,8 @@ import { parseSeeds } from '../options/seeds.ts'
 import { console } from '../output/console.ts'
 import {
   collectTestedMutants,
+  createMutantRecords,
   formatMutationReport,
-  mutantsAsJson,
 } from '../output/mutation-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
@@ -51,7 +51,7 @@ export async function mutateCommand(
       () => `0/${instrumented.instrumenter.mutants.length} mutants: running the baseline`,
     )
     const baselines = await Promise.all(scenarios.map((_, index) => campaign.runBaseline(index)))
-    const originals = baselines.flatMap((baseline) => baseline.runs)
+    const baselineRuns = baselines.flatMap((baseline) => baseline.runs)
     const baselineFailures = baselines.flatMap(({ failure }) => failure ?? [])
     progressLine.clear()
     if (signal.aborted) return exitCodes.interrupted
@@ -59,22 +59,22 @@ export async function mutateCommand(
       console.error(describeBaselineFailure(failure, scenarios))
     if (baselineFailures.length > 0) return exitCodes.violated
     const mutants = selectMutants(
-      findNodeMutants(instrumented, originals),
+      findNodeMutants(instrumented, baselineRuns),
       instrumented.instrumenter.mutants,
       selection,
     )
     const results = new Map<number, MutantResult>()
     const startTime = Date.now()
-    await campaign.runMutants(mutants, originals, (mutant, result) => {
+    await campaign.runMutants(mutants, baselineRuns, (mutant, result) => {
       results.set(mutant, result)
       progressLine.show(() => formatProgress(results, mutants.length, Date.now() - startTime))
     })
     progressLine.clear()
-    const tried = collectTestedMutants(instrumented.instrumenter.mutants, results)
+    const testedMutants = collectTestedMutants(instrumented.instrumenter.mutants, results)
     if (options.json)
-      for (const record of mutantsAsJson(tried, scenarios))
+      for (const record of createMutantRecords(testedMutants, scenarios))
         process.stdout.write(`${JSON.stringify(record)}\n`)
-    else console.log(formatMutationReport(tried).join('\n'))
+    else console.log(formatMutationReport(testedMutants).join('\n'))
     if (!signal.aborted) return exitCodes.ok
     console.error(`Stopped: ${results.size} of ${mutants.length} mutants were tried.`)
     return exitCodes.interrupted

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-// Use `Module.createRequire`: a named import would make the bundler import `node:module` in the
-// engine too.
+// `isInstalled` uses `Module.createRequire`, because a named import would make the bundler import
+// `node:module` in the simulator's bundle too.
 import Module from 'node:module'
 import { join, relative } from 'node:path'
 import { projectFolder, scenarioFolder } from '../../corpus/project.ts'

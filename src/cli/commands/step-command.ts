@@ -39,12 +39,14 @@ export async function stepThrough(scenario: Scenario, seed: string): Promise<Exi
 
 function printChoices(stepper: Stepper): void {
   for (const [index, choice] of stepper.choices.entries())
-    console.log(`${String(index + 1).padStart(4)}  ${formatStep(choice)}${violationMarker(choice)}`)
+    console.log(
+      `${String(index + 1).padStart(4)}  ${formatStep(choice)}${formatViolationMarker(choice)}`,
+    )
   if (stepper.choices.length === 0) console.log('      Nothing more can happen.')
   prompt(stepper)
 }
 
-function violationMarker({ violations }: Choice): string {
+function formatViolationMarker({ violations }: Choice): string {
   return violations.length > 0 ? ` ${colorize('red', '✗')}` : ''
 }
 

@@ -38,9 +38,12 @@ import {
 import { renderSweepHtml } from '../pages/sweep-page.ts'
 
 export interface SweepCommandOptions {
+  /** The `--vary` arguments, such as `servers=1..20`. */
   readonly vary: readonly string[]
   readonly seeds: string
+  /** The names of the metrics to show; empty for all. */
   readonly measure: readonly string[]
+  /** The statistic to plot, such as `p99`. */
   readonly figure: string
   readonly jobs?: string
   readonly json?: true
@@ -65,8 +68,10 @@ export async function sweepCommand(
   if (options.export !== undefined) requireOutputPath(options.export, '--export')
   if (options.report !== undefined) requireOutputPath(options.report, '--report')
   const loaded = await loadSingleScenario(name)
-  const varied = parseSweepParameters(loaded, options.vary)
-  const variants = cartesianProduct(varied).map((parameters) => createVariant(loaded, parameters))
+  const sweepParameters = parseSweepParameters(loaded, options.vary)
+  const variants = cartesianProduct(sweepParameters).map((parameters) =>
+    createVariant(loaded, parameters),
+  )
   const interrupted = createInterruptSignal()
   const progressLine = new ProgressLine(process.stderr)
   const points: SweepPoint[] = []
@@ -93,20 +98,20 @@ export async function sweepCommand(
   }
   progressLine.clear()
   const measures = selectMetrics(points, options.measure, loaded)
-  const shown = [
-    ...(points.length > 0 ? formatTables(points, varied, measures) : []),
+  const reportText = [
+    ...(points.length > 0 ? formatTables(points, sweepParameters, measures) : []),
     ...failures,
   ].join('\n')
-  if (options.json) console.error(shown)
-  else console.log(shown)
-  const charts = createSweepCharts(points, varied, measures, figure)
+  if (options.json) console.error(reportText)
+  else console.log(reportText)
+  const charts = createSweepCharts(points, sweepParameters, measures, figure)
   if (options.export !== undefined) {
-    write(options.export, renderChartsSvg(charts))
+    writeOutputFile(options.export, renderChartsSvg(charts))
     console.error(`Charts: ${options.export}`)
   }
   if (options.report !== undefined) {
-    const tableText = formatTables(points, varied, measures).join('\n')
-    write(options.report, renderSweepHtml(loaded.scenario.title, charts, tableText))
+    const tableText = formatTables(points, sweepParameters, measures).join('\n')
+    writeOutputFile(options.report, renderSweepHtml(loaded.scenario.title, charts, tableText))
     console.error(`HTML report: ${pathToFileURL(resolve(options.report))}`)
   }
   if (interrupted.aborted) return exitCodes.interrupted
@@ -118,20 +123,20 @@ function parseSweepParameters(
   { scenario }: LoadedScenario,
   args: readonly string[],
 ): SweepParameter[] {
-  const varied = args.map(parseSweepParameter)
+  const sweepParameters = args.map(parseSweepParameter)
   const names = Object.keys(scenario.variable?.parameters ?? {})
-  if (varied.length === 0)
+  if (sweepParameters.length === 0)
     throw new UsageError(
       `Expected --vary with a parameter and values for it, such as --vary ${names[0] ?? 'servers'}=1..20, got none.`,
     )
-  const duplicate = varied.find(
-    ({ name }, index) => varied.findIndex((other) => other.name === name) < index,
+  const duplicate = sweepParameters.find(
+    ({ name }, index) => sweepParameters.findIndex((other) => other.name === name) < index,
   )
   if (duplicate)
     throw new UsageError(
       `Expected each parameter to be varied once, got --vary ${duplicate.name} twice.`,
     )
-  return varied
+  return sweepParameters
 }
 
 function createVariant({ file, scenario }: LoadedScenario, parameters: Parameters): LoadedScenario {
@@ -188,10 +193,10 @@ function parseStatistic(name: string): Statistic {
 /** Formats one table per metric, with one row per point. */
 function formatTables(
   points: readonly SweepPoint[],
-  varied: readonly SweepParameter[],
+  sweepParameters: readonly SweepParameter[],
   measures: readonly string[],
 ): string[] {
-  const names = varied.map(({ name }) => name)
+  const names = sweepParameters.map(({ name }) => name)
   return measures.flatMap((measure, index) => [
     ...(index === 0 ? [] : ['']),
     measure,
@@ -215,7 +220,7 @@ function formatCells(overview: MetricOverview | undefined): string[] {
 }
 
 /** @throws UsageError when the file can't be written. */
-function write(path: string, text: string): void {
+function writeOutputFile(path: string, text: string): void {
   try {
     writeFileSync(path, text)
   } catch (error) {

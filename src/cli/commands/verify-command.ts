@@ -34,7 +34,9 @@ export interface VerifyCommandOptions {
   readonly order: string
   readonly walks?: string
   readonly jobs?: string
+  /** State-space reductions to enable. */
   readonly with: readonly string[]
+  /** State-space reductions to disable. */
   readonly without: readonly string[]
   readonly checkpoint?: string
   readonly resume?: string
@@ -67,7 +69,7 @@ export async function verifyCommand(
   const reductions = parseReductions(options.with, options.without)
   const interrupted = createInterruptSignal()
   const progressLine = new ProgressLine(process.stderr)
-  const verdicts: Verification[] = []
+  const verifications: Verification[] = []
   for (const { file, scenario } of scenarios) {
     if (interrupted.aborted) break
     const seed = options.seed ?? checkpointHeader?.seed ?? '1'
@@ -120,25 +122,25 @@ export async function verifyCommand(
       },
     })
     progressLine.clear()
-    verdicts.push(result.verification)
+    verifications.push(result.verification)
     if (options.json) process.stdout.write(`${JSON.stringify(verificationToJson(file, result))}\n`)
     else console.log(formatVerification(file, scenario, result).join('\n'))
     if (options.checkpoint !== undefined) printResumeHint(options.checkpoint, result)
   }
   if (!options.json && scenarios.length > 1) {
-    const statuses = verdicts.map(({ verdict }) => STATUS_BY_VERDICT[verdict])
+    const statuses = verifications.map(({ verdict }) => STATUS_BY_VERDICT[verdict])
     console.log(`\n${formatStatusCounts(statuses, scenarios.length)}`)
   }
   const isComplete =
-    verdicts.length === scenarios.length &&
-    verdicts.every(({ exhausted }) => exhausted !== 'stopped')
+    verifications.length === scenarios.length &&
+    verifications.every(({ exhausted }) => exhausted !== 'stopped')
   if (interrupted.aborted && !isComplete)
     console.error(
-      `Stopped: ${verdicts.length} of ${scenarios.length} searches ran, the last one partially.`,
+      `Stopped: ${verifications.length} of ${scenarios.length} searches ran, the last one partially.`,
     )
   if (interrupted.aborted && interrupted.reason !== STDOUT_CLOSED) return exitCodes.interrupted
-  if (verdicts.some(({ verdict }) => verdict === 'violated')) return exitCodes.violated
-  const isUndecided = !isComplete || verdicts.some(({ verdict }) => verdict === 'undecided')
+  if (verifications.some(({ verdict }) => verdict === 'violated')) return exitCodes.violated
+  const isUndecided = !isComplete || verifications.some(({ verdict }) => verdict === 'undecided')
   return isUndecided ? exitCodes.undecided : exitCodes.ok
 }
 
@@ -209,7 +211,8 @@ function validateCheckpointOptions(
 }
 
 /**
- * Returns `null` if checkpoints are not in use.
+ * Returns the values that must match for a checkpoint to be resumed, or `null` if checkpoints are
+ * not in use.
  * @throws UsageError if there are several scenarios or a liveness property.
  */
 async function createSearchIdentity(
@@ -238,7 +241,10 @@ async function createSearchIdentity(
   }
 }
 
-/** Uses standard error, because standard output may be JSON. */
+/**
+ * Prints the command that resumes an unfinished search. Uses standard error, because standard
+ * output may be JSON.
+ */
 function printResumeHint(path: string, { verification, isSaved }: VerifyResult): void {
   if (isSaved && verification.exhausted !== null)
     console.error(`To resume: ${formatCommand('verify', '--resume', path)}`)

@@ -28,8 +28,8 @@ export interface WorkerCommandOptions {
 const POLL_INTERVAL_MS = 250
 
 /**
- * `lightcone worker`: takes jobs from every queued run whose code it has. Releases its jobs when
- * stopped.
+ * `lightcone worker`: takes jobs from every queued run whose scenario code is available locally.
+ * Releases its jobs when stopped.
  */
 export async function workerCommand(
   url: string,

@@ -33,24 +33,27 @@ export function parseSelection({
  * @throws UsageError if the locations contain no mutants.
  */
 export function selectMutants(
-  numbers: readonly number[],
+  mutantIds: readonly number[],
   mutants: readonly Mutant[],
   { locations: requested, count }: MutantSelection,
 ): readonly number[] {
-  if (requested === null && count >= numbers.length) return numbers
+  if (requested === null && count >= mutantIds.length) return mutantIds
   const locator = new MutantLocator()
-  const all = numbers.map((number) => ({ number, location: locator.locate(mutants[number - 1]!) }))
-  const wanted =
+  const all = mutantIds.map((number) => ({
+    number,
+    location: locator.locate(mutants[number - 1]!),
+  }))
+  const matching =
     requested === null ? all : all.filter(({ location }) => matchesLocation(requested, location))
-  if (wanted.length === 0)
+  if (matching.length === 0)
     throw new UsageError(
       `Expected --only to name files or lines of the protocol, such as ${all[0]?.location ?? 'lock.ts:12'}, got '${requested}'.`,
     )
-  const order = ({ number, location }: (typeof wanted)[number]) => {
+  const order = ({ number, location }: (typeof matching)[number]) => {
     const { original, changed } = mutants[number - 1]!
     return hashText(`${location.replace(/:\d+$/, '')} ${original} ${changed}`)
   }
-  return wanted
+  return matching
     .map((item) => ({ number: item.number, order: order(item) }))
     .sort((a, b) => a.order - b.order || a.number - b.number)
     .slice(0, count)

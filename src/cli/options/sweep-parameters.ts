@@ -23,7 +23,9 @@ export function parseSweepParameter(text: string): SweepParameter {
   }
   if (name === undefined || list === undefined) return fail()
   const range = /^(-?[\d.]+)\.\.(-?[\d.]+)(?::([\d.]+))?$/.exec(list)
-  const values = range ? expandRange(range.slice(1).map(asNumber)) : list.split(',').map(readValue)
+  const values = range
+    ? expandRange(range.slice(1).map(parseOptionalNumber))
+    : list.split(',').map(parseValue)
   if (values === null || values.length > MAX_VALUES || values.some((value) => value === ''))
     return fail()
   return { name, values: [...new Set(values)] }
@@ -37,11 +39,11 @@ function expandRange([from, to, step = 1]: readonly (number | undefined)[]): num
   return Array.from({ length: count }, (_, index) => Number((from! + index * step).toPrecision(12)))
 }
 
-function asNumber(text: string | undefined): number | undefined {
+function parseOptionalNumber(text: string | undefined): number | undefined {
   return text === undefined ? undefined : Number(text)
 }
 
-function readValue(text: string): Parameters[string] {
+function parseValue(text: string): Parameters[string] {
   if (text === 'true' || text === 'false') return text === 'true'
   return text !== '' && Number.isFinite(Number(text)) ? Number(text) : text
 }
@@ -49,8 +51,10 @@ function readValue(text: string): Parameters[string] {
 /** Returns all combinations of values. The first parameter varies slowest. */
 export function cartesianProduct(sweepParameters: readonly SweepParameter[]): Parameters[] {
   return sweepParameters.reduce<Parameters[]>(
-    (found, { name, values }) =>
-      found.flatMap((parameters) => values.map((value) => ({ ...parameters, [name]: value }))),
+    (combinations, { name, values }) =>
+      combinations.flatMap((parameters) =>
+        values.map((value) => ({ ...parameters, [name]: value })),
+      ),
     [{}],
   )
 }

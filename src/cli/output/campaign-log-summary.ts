@@ -20,12 +20,18 @@ type Status = 'new' | 'back' | 'still' | 'gone'
 /** Compares a scenario's recent runs with its earlier ones. Printed by `--json`. */
 export interface ScenarioSummary {
   readonly scenario: string
+  /** Whether the scenario's code changed since the earlier runs; `new` if there are none. */
   readonly code: 'new' | 'changed' | 'same'
+  /** Distinct seeds in the recent runs. */
   readonly seeds: number
   readonly seedsOfLatestCode: number
+  /** Distinct seeds in the whole log. */
   readonly seedsInAll: number
+  /** Failures in the recent runs. */
   readonly failed: number
+  /** Estimated number of abstract states that the recent runs reached for the first time. */
   readonly newSituations: number
+  /** Estimated number of distinct abstract states in the whole log. */
   readonly situations: number
   readonly failures: readonly (LoggedFailure & { readonly status: Status })[]
 }

@@ -49,9 +49,9 @@ const MAX_OPERATIONS_SHOWN = 20
 /**
  * Shortens a script by collapsing long lists of operations, and faults scheduled after the end,
  * into ranges.
- * @param due the number of faults scheduled before the run ended
+ * @param dueFaultCount the number of faults scheduled before the run ended
  */
-export function abbreviateScript(lines: readonly string[], due: number): string {
+export function abbreviateScript(lines: readonly string[], dueFaultCount: number): string {
   const output: string[] = []
   const omitted = { operation: [] as string[], fault: [] as string[] }
   const operations = lines.filter((line) => line.startsWith('operation#')).length
@@ -60,7 +60,7 @@ export function abbreviateScript(lines: readonly string[], due: number): string 
     if (kind === 'operation' && operations > MAX_OPERATIONS_SHOWN) {
       if (omitted.operation.push(line) === operations)
         output.push(`${formatLabelRange(omitted.operation)}, such as ${stripLabel(line)}`)
-    } else if (kind === 'fault' && Number(number) > due) omitted.fault.push(line)
+    } else if (kind === 'fault' && Number(number) > dueFaultCount) omitted.fault.push(line)
     else output.push(line)
   }
   if (omitted.fault.length > 0)

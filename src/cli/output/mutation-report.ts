@@ -37,7 +37,7 @@ export function collectTestedMutants(
 }
 
 /** Returns one JSON record per mutant, and one for the mutation score. */
-export function mutantsAsJson(
+export function createMutantRecords(
   tested: readonly TestedMutant[],
   scenarios: readonly ScenarioFile[],
 ): unknown[] {

@@ -156,11 +156,11 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
   return parts.join('; ')
 }
 
-function formatPassed(held: number, expectedViolations: readonly string[]): string {
-  const holds = `${held} ${held === 1 ? 'property holds' : 'properties hold'}`
+function formatPassed(holdingCount: number, expectedViolations: readonly string[]): string {
+  const holds = `${holdingCount} ${holdingCount === 1 ? 'property holds' : 'properties hold'}`
   return expectedViolations.length === 0
     ? holds
-    : `expected failure: ${quoteNames(expectedViolations)}${held > 0 ? `; ${holds}` : ''}`
+    : `expected failure: ${quoteNames(expectedViolations)}${holdingCount > 0 ? `; ${holds}` : ''}`
 }
 
 /** Lists the properties that were never evaluated and the faults that were never injected. */
@@ -206,12 +206,12 @@ export function formatCoverageReport(outcomes: readonly ScenarioOutcome[]): stri
   return outcomes.flatMap(({ file, novelty }) => {
     if (novelty === null) return []
     return [
-      `${file.name}: ${pluralize(novelty.runs, 'seed')} reached ${pluralize(novelty.stateCount, 'abstract state')}; a further seed would reach a new one with a probability of about ${percentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${percentage(novelty.probabilityWithin(1_000))}`,
+      `${file.name}: ${pluralize(novelty.runs, 'seed')} reached ${pluralize(novelty.stateCount, 'abstract state')}; a further seed would reach a new one with a probability of about ${formatPercentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${formatPercentage(novelty.probabilityWithin(1_000))}`,
     ]
   })
 }
 
-function percentage(probability: number): string {
+function formatPercentage(probability: number): string {
   const percent = 100 * probability
   return `${percent < 10 ? percent.toPrecision(2) : Math.round(percent)}%`
 }

@@ -100,14 +100,16 @@ function formatVerdict(scenario: Scenario, verification: Verification): string {
   if (verdict === 'shown')
     return `expected failure: ${quoteNames(violations.map(({ property }) => property))}`
   const expected = new Set(scenario.violates.map(({ name }) => name))
-  const broken = violations.map(({ property }) => property).filter((name) => !expected.has(name))
+  const unexpectedViolations = violations
+    .map(({ property }) => property)
+    .filter((name) => !expected.has(name))
   const unreached = Object.keys(reached).filter((name) => reached[name] === null)
   return [
-    ...(broken.length > 0 ? [`violated ${quoteNames(broken)}`] : []),
-    ...(broken.length === 0 && notShown.length > 0
+    ...(unexpectedViolations.length > 0 ? [`violated ${quoteNames(unexpectedViolations)}`] : []),
+    ...(unexpectedViolations.length === 0 && notShown.length > 0
       ? [`nothing violates ${quoteNames(notShown)} within the bounds, but a violation is expected`]
       : []),
-    ...(broken.length === 0 && unreached.length > 0
+    ...(unexpectedViolations.length === 0 && unreached.length > 0
       ? [`nothing reaches ${quoteNames(unreached)} within the bounds`]
       : []),
   ].join('; ')

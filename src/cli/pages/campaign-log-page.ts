@@ -45,7 +45,7 @@ export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
   if (entries.length === 0) return []
   const begin = Date.parse(entries[0]!.run)
   const span = Math.max(1, Date.parse(entries.at(-1)!.at) - begin)
-  const [unit, size] = units.find(([, size]) => span >= 3 * size) ?? units[3]
+  const [unit, unitMs] = units.find(([, unitMs]) => span >= 3 * unitMs) ?? units[3]
   const groups = [
     ...groupEntries(entries, ({ at }) =>
       Math.floor(((Date.parse(at) - begin) / span) * MAX_TIME_BUCKETS),
@@ -53,7 +53,7 @@ export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
   ]
   const toSeries = (getValue: (group: readonly LogEntry[]) => number): Point[] =>
     groups.map((group) => ({
-      x: (Date.parse(group.at(-1)!.at) - begin) / size,
+      x: (Date.parse(group.at(-1)!.at) - begin) / unitMs,
       y: getValue(group),
     }))
   const chart = (title: string, name: string, points: readonly Point[]): Chart => ({

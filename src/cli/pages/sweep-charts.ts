@@ -37,11 +37,11 @@ export function createSweepCharts(
   const plotted: readonly Exclude<Statistic, 'all'>[] =
     statistic !== 'all' ? [statistic] : others.length > 0 ? ['mean'] : ['mean', 'median', 'p99']
   const charts = measures.map((measure): Chart => {
-    const found = points.flatMap(({ parameters, measures: all }) =>
+    const measuredPoints = points.flatMap(({ parameters, measures: all }) =>
       all[measure] === undefined ? [] : [{ parameters, overview: all[measure] }],
     )
     const curves = cartesianProduct(others).flatMap((fixed) => {
-      const curvePoints = found.filter(({ parameters }) =>
+      const curvePoints = measuredPoints.filter(({ parameters }) =>
         Object.keys(fixed).every((key) => parameters[key] === fixed[key]),
       )
       return plotted.map((plottedStatistic): Curve => {
@@ -59,7 +59,7 @@ export function createSweepCharts(
     return {
       title: plotted.length === 1 ? `${measure}: ${titles[plotted[0]!]}` : measure,
       x: { label: name, unit: '', ...(words && { words }) },
-      y: { label: measure, unit: found[0]?.overview.unit ?? '' },
+      y: { label: measure, unit: measuredPoints[0]?.overview.unit ?? '' },
       curves,
     }
   })

@@ -18,7 +18,7 @@ export interface GuidedRunResult {
   readonly failingRun: Run | null
 }
 
-/** Every nth guided run is a late-delivery run, if the scenario allows late messages. */
+/** Every nth guided run is a `LateDeliveryRun`, if the scenario allows late messages. */
 const lateDeliveryOneIn = 5
 
 /**

@@ -9,7 +9,7 @@ import type { FaultInjectionStrategy } from './fault-injection-strategy.ts'
  * together.
  */
 export class AlignedTimers implements TimerPolicy {
-  /** The pins that reproduce these delays in a plan. */
+  /** Fixed delays for individual timers, which let a plan reproduce this run. */
   readonly pins: TimerPin[] = []
   private readonly counts = new Map<string, number>()
   private readonly random: Random

@@ -5,7 +5,7 @@ import { faultLabel } from '../../faults/label.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { createLatencySampler } from '../../network/latency.ts'
 import { defaultLink } from '../../network/link.ts'
-import { namedNodes } from '../../network/partition.ts'
+import { listNamedNodes } from '../../network/partition.ts'
 import {
   createPlanWithout,
   drawFaults,
@@ -94,6 +94,7 @@ export class AllowedFaults {
     )
     this.servers = nodes
     this.end = until
+    // The sampler maps a uniform 32-bit draw to a latency, so the midpoint gives the median.
     this.medianLatency = createLatencySampler(network.latency ?? defaultLink.latency)(0x8000_0000)
     const schedules = this.drawSchedules()
     const drawn = schedules.flat()
@@ -184,6 +185,6 @@ export class AllowedFaults {
 }
 
 function getAffectedNodes(fault: Fault): readonly string[] {
-  if (fault.type === 'partition') return namedNodes(fault.cut)
+  if (fault.type === 'partition') return listNamedNodes(fault.cut)
   return 'node' in fault ? [fault.node] : []
 }

@@ -29,7 +29,9 @@ export class ChangedArrivals {
     return (this.times.get(formatKey(message))?.length ?? 0) > 0
   }
 
-  /** The pins that make the same messages arrive at the same times. */
+  /**
+   * Returns the pins (fixed arrival times for individual messages) that reproduce these arrivals.
+   */
   toPins(sent: readonly SentMessage[], nodes: readonly string[]): Pin[] {
     return sent.flatMap((message) => {
       const { from, to, nth, at, arrivals } = message

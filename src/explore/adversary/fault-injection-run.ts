@@ -15,7 +15,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
-import { ChangeDetector, kindsUnderTest } from '../search/change-detector.ts'
+import { ChangeDetector, listKindsUnderTest } from '../search/change-detector.ts'
 import { AlignedTimers } from './aligned-timers.ts'
 import type { AllowedFaults, NodeFaultKind } from './allowed-faults.ts'
 import {
@@ -25,7 +25,10 @@ import {
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
 import { HeldMessages } from './held-messages.ts'
 
-/** The run ends once no abstract state has changed for this percentage of the fault period. */
+/**
+ * The run ends once no abstract state has changed for this percentage of the fault period (the part
+ * of a run in which faults are injected).
+ */
 const idleLimitPercent = 12
 
 /** Bit flags for the actions to take when a node's abstract state changes. */
@@ -116,7 +119,7 @@ export class FaultInjectionRun implements GuidedRun {
   }
 
   private watch(nodes: WatchedNodes): (node: NodeView, now: Micros) => void {
-    const kinds = kindsUnderTest(this.scenario)
+    const kinds = listKindsUnderTest(this.scenario)
     const detector = new ChangeDetector(nodes, kinds, this.scenario.abstract)
     const isWatched = nodes.map(({ kind }) => kinds.includes(kind))
     return (node, now) => {

@@ -24,9 +24,11 @@ export interface FaultInjectionStrategy {
   readonly holdsOneIn: number
   /** Percentage of held messages that are not also delivered on time. */
   readonly withholdsPercent: number
+  /** Odds that a state change triggers the delivery of a held message. */
   readonly releasesOneIn: number
   /** Number of distinct values that a randomized timer may take; 0 for no restriction. */
   readonly timerLevels: number
+  /** Odds that a timer keeps its random delay despite `timerLevels`. */
   readonly unalignedTimerOneIn: number
   /** Run length as a percentage of the fault period. */
   readonly runLengthPercent: number

@@ -20,7 +20,7 @@ const budgetFraction = 0.35
 const firstBatchSize = 8
 const batchSizeMax = 256
 
-/** The work done so far. */
+/** The work done so far. `games` counts guided runs, and `eventsOfGames` their events. */
 type Tally = Pick<Batch, 'seeds' | 'events' | 'games' | 'eventsOfGames'>
 
 /**

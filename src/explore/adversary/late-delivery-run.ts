@@ -28,7 +28,10 @@ import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
 import { drawLateDeliveryStrategy, type LateDeliveryStrategy } from './late-delivery-strategy.ts'
 import { MessageArchive } from './message-archive.ts'
 
-/** The length of a run, and how often its scheduled actions are polled, relative to the timeout. */
+/**
+ * The length of a run, and how often its scheduled actions are polled, in units of
+ * `strategy.timeout`.
+ */
 const timeoutsPerRun = 24
 const pollsPerTimeout = 40
 
@@ -41,7 +44,9 @@ const lateDeliveriesMax = 1_500
 interface Server {
   readonly id: string
   readonly index: number
+  /** A summary of the server's role (see `computeSignature`); `null` before its first event. */
   signature: string | null
+  /** Incremented whenever the signature changes. */
   epoch: number
   /** How many messages it has sent since the last disruption. */
   sends: number
@@ -226,7 +231,7 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     }
   }
 
-  /** Restarts a server quickly. Only one is down at a time. */
+  /** Crashes a server for a short time. Only one is down at a time. */
   private crash({ id }: Server): void {
     const { simulation, allowedFaults } = this
     const isWipe = id === this.strategy.wipedNode && this.wipesLeft > 0
@@ -241,8 +246,8 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
   }
 
   /**
-   * Replaces the partition by one that isolates a server; in a large cluster, perhaps with a
-   * second.
+   * Replaces the current partition with one that isolates `target`, in a large cluster sometimes
+   * together with a second server.
    */
   private isolate(target: Server): void {
     const { random, strategy, servers } = this
@@ -255,10 +260,10 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     for (const a of side)
       for (const b of servers) {
         if (side.includes(b) || this.oneIn(strategy.sparesLinkOneIn)) continue
-        const from = now + (this.oneIn(2) ? random.int(0, strategy.stagger) : 0)
+        const dropsFrom = now + (this.oneIn(2) ? random.int(0, strategy.stagger) : 0)
         cut.links
-          .set(this.linkNumber(a.index, b.index), from)
-          .set(this.linkNumber(b.index, a.index), from)
+          .set(this.linkNumber(a.index, b.index), dropsFrom)
+          .set(this.linkNumber(b.index, a.index), dropsFrom)
       }
     for (let burst = 0; burst < strategy.burstsPerCut; burst++)
       this.schedule(random.int(0, lasts), () => {

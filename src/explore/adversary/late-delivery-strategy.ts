@@ -20,6 +20,7 @@ export interface LateDeliveryStrategy {
   readonly withholdsOneIn: number
   /** The maximum number of late messages in one burst. */
   readonly burstMax: number
+  /** Whether all messages of a burst have the same type. */
   readonly isBurstOneType: boolean
   /** How many bursts are delivered during each partition. */
   readonly burstsPerCut: number
@@ -33,6 +34,7 @@ export interface LateDeliveryStrategy {
   readonly sparesLinkOneIn: number
   /** The maximum delay between the start of a partition and the failure of each link, in µs. */
   readonly stagger: Micros
+  /** Whether disruptions include crashes as well as partitions. */
   readonly crashes: boolean
   /** The one node that loses its disk when it crashes. */
   readonly wipedNode: string | null

@@ -154,8 +154,8 @@ function formatGroup({ first, last, count }: EventGroup): string {
   const isAddition = (change: string) => !change.includes(' → ')
   const changes = [...first.changes].sort((a, b) => Number(isAddition(a)) - Number(isAddition(b)))
   // Grouped events come from different script entries, so none is shown.
-  const part = count === 1 ? first.scriptEntry : null
-  const line = formatAnnotatedEvent({ ...first, source, changes, scriptEntry: part }, payload)
+  const scriptEntry = count === 1 ? first.scriptEntry : null
+  const line = formatAnnotatedEvent({ ...first, source, changes, scriptEntry }, payload)
   return truncateLine(line, lineLengthMax - suffix.length) + suffix
 }
 

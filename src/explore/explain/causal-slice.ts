@@ -9,7 +9,7 @@ import { assert } from '../../kernel/errors.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { InterceptedEvent, Interceptor } from '../../simulation/interceptor.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulation/simulation.ts'
@@ -51,8 +51,8 @@ export function computeCausalSlice(
   ).length
   const replayer = new EffectReplayer()
   let handled = 0
-  const failsWith = (needed: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
-    const kept = new Set(needed.map(({ name }) => name))
+  const failsWith = (subset: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
+    const kept = new Set(subset.map(({ name }) => name))
     const isKept = (name: string) => kept.has(name)
     const { violationFound, count } = runWithSuppression(scenario, plan, violation.at, isKept, {
       messages,
@@ -60,7 +60,8 @@ export function computeCausalSlice(
       replayer,
     })
     handled += count + programs * programStartCost
-    // The original message may have a suffix that names a node that mutated a message.
+    // The original violation's message may end with an extra note naming a node that mutated a
+    // shared message.
     return (
       violationFound !== undefined &&
       violationFound.node === violation.node &&
@@ -72,7 +73,7 @@ export function computeCausalSlice(
   const minimiseWith = (messages: 'trusted' | 'copied') =>
     minimise(
       candidates,
-      (subset) => failsWith(subset, messages),
+      (candidateSubset) => failsWith(candidateSubset, messages),
       () => handled > eventBudget,
     )
   // Sharing messages is faster, but only copying isolates node states, so verify the result with
@@ -135,23 +136,23 @@ export function runWithSuppression(
   const interceptor: Interceptor = {
     handle(instance, event, proceed) {
       const name = names.nextForEvent(instance, event)
-      const isProgram = instance.generator !== null
+      const isGeneratorNode = instance.generator !== null
       const isDropped =
         event.type === 'deliver'
           ? suppressed.has(event.message) || !isKept(name!)
-          : !isProgram && name !== null && !isKept(name)
-      if (isDropped && isProgram) return
+          : !isGeneratorNode && name !== null && !isKept(name)
+      if (isDropped && isGeneratorNode) return
       // A suppressed handler still runs, so that it draws its random numbers and sets its timers.
-      const isReal =
+      const isNodeJsProgram =
         instance.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
       const before = isDropped ? cloneGraph(instance.state).copy : instance.state
       isSuppressing = isDropped
       try {
-        if (isReal) replayer.handle(instance, name!, isDropped, proceed)
+        if (isNodeJsProgram) replayer.handle(instance, name!, isDropped, proceed)
         else proceed()
       } finally {
         isSuppressing = false
-        if (isDropped && !isReal) instance.state = before
+        if (isDropped && !isNodeJsProgram) instance.state = before
       }
     },
     send(from, to, type, original, call) {

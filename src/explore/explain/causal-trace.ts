@@ -38,20 +38,20 @@ export interface AnnotatedRun {
 export function annotateRun(
   scenario: Scenario,
   plan: Plan,
-  sourceOf: SourceLocator = () => null,
+  locateSource: SourceLocator = () => null,
 ): AnnotatedRun {
-  const annotated = annotateWithMessageMode('copied', scenario, plan, sourceOf)
+  const annotated = annotateWithMessageMode('copied', scenario, plan, locateSource)
   // A bug caused by mutating a shared message shows only when messages are shared.
   return annotated.run.violations.length > 0
     ? annotated
-    : annotateWithMessageMode('shared', scenario, plan, sourceOf)
+    : annotateWithMessageMode('shared', scenario, plan, locateSource)
 }
 
 function annotateWithMessageMode(
   messages: 'copied' | 'shared',
   scenario: Scenario,
   plan: Plan,
-  sourceOf: SourceLocator,
+  locateSource: SourceLocator,
 ): AnnotatedRun {
   const simulation = new Simulation(scenario, {
     plan,
@@ -71,14 +71,14 @@ function annotateWithMessageMode(
     for (let index = length; index < journal.length; index++) {
       const event = journal.at(index)!
       const instance = simulation.hosts.find(({ id }) => id === event.node)
-      const source = instance && sourceOf(findHandler(instance.spec.definition, event))
+      const source = instance && locateSource(findHandler(instance.spec.definition, event))
       if (source) sources.set(index, source)
     }
     for (const node of nodesActiveSince(length)) {
       const [before, after] = [latest[node], states[node]]
       latest[node] = after
-      const at = before === after ? null : findLastHandledEvent(node, length)
-      if (at !== null) changes.set(at, describeStateChanges(before, after))
+      const eventIndex = before === after ? null : findLastHandledEvent(node, length)
+      if (eventIndex !== null) changes.set(eventIndex, describeStateChanges(before, after))
     }
   }
   const run = simulation.run()

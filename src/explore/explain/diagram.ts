@@ -18,15 +18,16 @@ export function renderDiagram(
   const times = formatTimeColumn(causalTrace.map(({ event }) => event.at))
   const margin = ' '.repeat(times[0]!.length + 2)
   const rows = causalTrace.map(({ event }, row) => {
-    const lanes = laneCharacters(involved.length, width)
-    const at = involved.indexOf(event.node ?? '')
-    const from = involved.indexOf(event.peer ?? '')
+    const lanes = createBlankRow(involved.length, width)
+    const lane = involved.indexOf(event.node ?? '')
+    const peerLane = involved.indexOf(event.peer ?? '')
     const mark = marks[event.kind] ?? '●'
     const isLost = event.kind === 'lost'
-    if (at >= 0 && !isLost) lanes[at * width] = mark
-    if (at >= 0 && from >= 0 && from !== at) drawArrow(lanes, from * width, at * width, isLost)
+    if (lane >= 0 && !isLost) lanes[lane * width] = mark
+    if (lane >= 0 && peerLane >= 0 && peerLane !== lane)
+      drawArrow(lanes, peerLane * width, lane * width, isLost)
     const globalPrefix = event.kind === 'violation' ? ' ✗ ' : '  '
-    const label = at < 0 ? `${globalPrefix}${formatLabel(event)}` : `   ${formatLabel(event)}`
+    const label = lane < 0 ? `${globalPrefix}${formatLabel(event)}` : `   ${formatLabel(event)}`
     return `${times[row]}  ${lanes.join('')}${label}`.trimEnd()
   })
   return [
@@ -46,16 +47,18 @@ const marks: Readonly<Record<string, string>> = {
   invoke: '◆',
 }
 
-function laneCharacters(lanes: number, width: number): string[] {
+function createBlankRow(lanes: number, width: number): string[] {
   const characters: string[] = []
-  for (let lane = 0; lane < lanes; lane++) characters.push('│', ...' '.repeat(width - 1))
+  for (let laneIndex = 0; laneIndex < lanes; laneIndex++)
+    characters.push('│', ...' '.repeat(width - 1))
   return characters.slice(0, (lanes - 1) * width + 1)
 }
 
 function drawArrow(lanes: string[], from: number, to: number, isLost: boolean): void {
   const step = from < to ? 1 : -1
   lanes[from] = from < to ? '├' : '┤'
-  for (let at = from + step; at !== to; at += step) lanes[at] = lanes[at] === '│' ? '┼' : '─'
+  for (let column = from + step; column !== to; column += step)
+    lanes[column] = lanes[column] === '│' ? '┼' : '─'
   lanes[to - step] = isLost ? '✕' : from < to ? '▶' : '◀'
 }
 

@@ -1,5 +1,5 @@
 import * as is from '../../options/checks.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
@@ -93,7 +93,7 @@ export function explain(
   const violation = annotatedRun.run.violations[0]!
   const trials = new TrialRunner(scenario, property, options.vitals)
   const events = [...annotatedRun.run.trace!.events]
-  const parts = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
+  const necessaryEntries = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
   const needed = computeCausalSlice(
     singlePropertyScenario,
     shrunk.plan,
@@ -123,7 +123,7 @@ export function explain(
     minimal: shrunk.minimal,
     trials: shrunk.trials + trials.count,
     script: formatScript(scenario, shrunk.plan),
-    necessary: [...parts],
+    necessary: [...necessaryEntries],
     story: causalTrace.map((event, row) => `${times[row]}  ${formatAnnotatedEvent(event)}`),
     sentences: causalTrace.map((annotated) => ({
       event: annotated.event.index,

@@ -1,6 +1,6 @@
 import { formatTime } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { Violation } from '../../simulation/properties/violation.ts'
 import { formatRunName } from '../adversary/run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import { lineLengthMax, truncateLine } from './brief.ts'
@@ -45,7 +45,7 @@ export function explanationText(
   ].join('\n\n')
   if (full || countRows(fullText) <= screenRows) return fullText
   const count = `${brief.events} of ${story.length} events; lightcone explain --full shows all; ${omittedNote}`
-  const message = firstLines(violation.message, 6).map((line) => truncateLine(line))
+  const message = takeFirstLines(violation.message, 6).map((line) => truncateLine(line))
   const short = [
     formatHeading(violation, statesRead ?? message.join('\n')),
     formatSection(
@@ -94,7 +94,7 @@ function formatSection(head: string, lines: readonly string[]): string {
   return [head, ...lines.map(indent)].join('\n')
 }
 
-function firstLines(text: string, linesMax: number): string[] {
+function takeFirstLines(text: string, linesMax: number): string[] {
   const lines = text.split('\n')
   return lines.length <= linesMax
     ? lines
@@ -126,7 +126,7 @@ function abbreviateScript(script: readonly string[], mentioned: readonly string[
   })
 }
 
-/** `9 faults and 12 messages`. */
+/** Formats a plan's size, such as `9 faults and 12 messages`. */
 function formatPlanSize({ faults, operations, pins }: PlanSize, messages: string): string {
   const counts: [number, string][] = [
     [faults, 'faults'],

@@ -43,16 +43,17 @@ export function findNecessaryEntries(
   trials: TrialRunner,
   stop: () => boolean,
 ): ReadonlySet<string> {
-  const parts = listScriptEntries(plan)
-  const names = (Object.keys(parts) as (keyof ScriptEntries)[]).flatMap((kind) =>
-    parts[kind].map((_, index) => `${kind}#${index + 1}`),
+  const entries = listScriptEntries(plan)
+  const names = (Object.keys(entries) as (keyof ScriptEntries)[]).flatMap((kind) =>
+    entries[kind].map((_, index) => `${kind}#${index + 1}`),
   )
   const necessary = new Set<string>()
   for (const name of names) {
     if (stop()) break
-    const without = applyWhatIf(scenario, plan, { without: [name], inject: [] })
-    if (trials.fails(without)) continue
-    if (trials.run(without, { timers: new ReplayedTimers(events) }) === null) necessary.add(name)
+    const reducedPlan = applyWhatIf(scenario, plan, { without: [name], inject: [] })
+    if (trials.fails(reducedPlan)) continue
+    if (trials.run(reducedPlan, { timers: new ReplayedTimers(events) }) === null)
+      necessary.add(name)
   }
   return necessary
 }

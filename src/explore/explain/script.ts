@@ -8,14 +8,19 @@ import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
 import type { Pin } from '../../simulation/transport/pinned-network.ts'
 import { shortJson } from '../../trace/short-json.ts'
 
-/** The removable entries of a plan. A script numbers each kind from 1. */
+/**
+ * The removable entries of a plan. A plan's script is its human-readable listing, which numbers the
+ * entries of each kind from 1.
+ */
 export interface ScriptEntries {
   readonly operation: readonly { readonly node: string; readonly operation: unknown }[]
-  /** Armed conditional faults, by their index in the scenario's faults. */
+  /** Enabled conditional faults, by their index in the scenario's faults. */
   readonly condition: readonly number[]
   /** In order of time. */
   readonly fault: readonly TimedFault[]
+  /** Messages with fixed arrival times. */
   readonly pin: readonly Pin[]
+  /** Timers with fixed delays. */
   readonly timer: readonly TimerPin[]
 }
 
@@ -71,7 +76,7 @@ export function formatScript(scenario: Scenario, plan: Plan): string[] {
   return lines
 }
 
-/** `n2 → n3 #4 dropped`, `n1 → n2 #7 takes 40 ms`. */
+/** Describes a pinned message, such as `n2 → n3 #4 dropped` or `n1 → n2 #7 takes 40 ms`. */
 export function describePin({ from, to, nth, arrivals, damage, over, fails }: Pin): string {
   if (fails !== undefined)
     return arrivals.length === 0
@@ -85,7 +90,7 @@ export function describePin({ from, to, nth, arrivals, damage, over, fails }: Pi
   return `${message} ${arrivals.length > 1 ? 'arrives after' : 'takes'} ${times}${damaged}`
 }
 
-/** `n1: timer election #2 fires after 3 ms`. */
+/** Describes a pinned timer, such as `n1: timer election #2 fires after 3 ms`. */
 export function describeTimerPin({ node, timer, key, nth, after }: TimerPin): string {
   return `${node}: timer ${timer}${key === undefined ? '' : ` of ${key}`} #${nth} fires after ${formatTime(after)}`
 }

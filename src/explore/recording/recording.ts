@@ -3,8 +3,8 @@ import type { HistoryPicture } from '../../checkers/history-diagram.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Charts } from '../../metrics/rendered-charts.ts'
 import type { NodeId } from '../../node/context.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { PropertyReport } from '../../simulation/properties/property-checker.ts'
+import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
@@ -37,8 +37,9 @@ export interface Recording {
   readonly hash: string
   /** How many events were handled; the journal has more entries. */
   readonly events: number
-  /** µs. */
+  /** Virtual time at the end of the run, in µs. */
   readonly endedAt: Micros
+  /** When all faults are healed, in µs; `null` if never. */
   readonly healAt: Micros | null
   readonly history: History
   /** Diagrams produced by history checkers. */
@@ -61,7 +62,7 @@ export const recordingFormat = 'lightcone-recording/1'
 export interface JournalColumns {
   /** The names that `kind` refers to. */
   readonly kinds: readonly string[]
-  /** µs. */
+  /** Virtual time in µs. */
   readonly at: readonly Micros[]
   readonly kind: readonly number[]
   readonly node: readonly number[]
@@ -73,7 +74,7 @@ export interface JournalColumns {
 
 /** The messages, in the order of sending. */
 export interface SentColumns {
-  /** µs. */
+  /** Send time in µs. */
   readonly at: readonly Micros[]
   readonly from: readonly number[]
   readonly to: readonly number[]
@@ -86,19 +87,19 @@ export interface SentColumns {
 
 /**
  * Runs a plan and records it in full.
- * @param draw Builds the metric charts. The viewer omits it to keep its bundle small.
+ * @param buildCharts Builds the metric charts. The viewer omits it to keep its bundle small.
  */
 export function recordRun(
   scenario: Scenario,
   plan: Plan,
-  draw?: (run: Run) => Charts | null,
+  buildCharts?: (run: Run) => Charts | null,
 ): Recording {
   const simulation = new Simulation(scenario, { plan, record: true, recordSent: true })
   scenario = simulation.scenario
   const journal = simulation.journal!
   const steps = sampleEachStep(simulation, () => journal.length)
   const run = simulation.run()
-  const charts = draw?.(run)
+  const charts = buildCharts?.(run)
   const details = new DetailTable()
   const nodes = simulation.nodes
   const late = findLateNodes(scenario, nodes, journal)

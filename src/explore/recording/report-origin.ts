@@ -15,6 +15,7 @@ export interface ExplainedFailure {
   readonly minimal: boolean
   /** The script entries without which the property holds, such as `fault#2`. */
   readonly necessary: readonly string[]
+  /** The causal trace. */
   readonly story: readonly CausalTraceLine[]
   /** The most relevant lines of `story`. */
   readonly steps: readonly CausalTraceLine[]

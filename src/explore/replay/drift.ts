@@ -11,6 +11,7 @@ export interface Drift {
   readonly saved: readonly string[]
   /** The current run's events in that range; empty if it has ended. */
   readonly now: readonly string[]
+  /** A human-readable description of the divergence. */
   readonly sentence: string
 }
 

@@ -6,6 +6,7 @@ import { type FailureRecord, failureFormat, parseFailure } from './failure-recor
 import { downsampleTrail, type Trail } from './prefix-hashes.ts'
 
 const prefix = 'lc1_'
+const checksumLength = 6
 
 /** Whether the text has the prefix of a replay token. */
 export function isToken(text: string): boolean {
@@ -40,8 +41,8 @@ function toTrailFields({ events, every, hashes }: Trail): unknown[] {
  * @throws UsageError if it is truncated, mistyped or from another version.
  */
 export function parseToken(token: string): FailureRecord {
-  const body = token.slice(prefix.length, -6)
-  if (!isToken(token) || computeChecksum(body) !== token.slice(-6))
+  const body = token.slice(prefix.length, -checksumLength)
+  if (!isToken(token) || computeChecksum(body) !== token.slice(-checksumLength))
     throw new UsageError(
       `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not match; was it cut off when it was copied?`,
     )
@@ -62,7 +63,7 @@ export function parseToken(token: string): FailureRecord {
 function computeChecksum(body: string): string {
   let hash = hashText(body) >>> 0
   let text = ''
-  for (let digit = 0; digit < 6; digit++) {
+  for (let digit = 0; digit < checksumLength; digit++) {
     text += base64url[hash & 63]
     hash >>>= 6
   }

@@ -52,8 +52,8 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
   const keepRemaining = <Entry>(kind: keyof ScriptEntries, list: readonly Entry[]) =>
     list.filter((_, index) => !removed[kind].has(index))
   const faults = keepRemaining('fault', entries.fault).flatMap(({ at, fault }) => {
-    const rest = withoutNodes(fault, nodes)
-    return rest === null ? [] : [{ at, fault: rest }]
+    const remainingFault = withoutNodes(fault, nodes)
+    return remainingFault === null ? [] : [{ at, fault: remainingFault }]
   })
   const remaining = all.filter((node) => !nodes.has(node))
   for (const { fault } of inject)
@@ -98,7 +98,8 @@ function resolveEntryIndex(entries: ScriptEntries, kind: string, number: number)
 /** Removes nodes from a fault; `null` if the fault is meaningless without them. */
 function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | null {
   if (removedNodes.size === 0) return fault
-  const rest = (nodes: readonly string[]) => nodes.filter((node) => !removedNodes.has(node))
+  const keepRemaining = (nodes: readonly string[]) =>
+    nodes.filter((node) => !removedNodes.has(node))
   switch (fault.type) {
     case 'heal':
     case 'outage':
@@ -109,23 +110,24 @@ function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | 
         case 'isolate':
           return removedNodes.has(cut.node) ? null : fault
         case 'groups': {
-          const groups = cut.groups.map(rest).filter(({ length }) => length > 0)
+          const groups = cut.groups.map(keepRemaining).filter(({ length }) => length > 0)
           return groups.length < 2 ? null : { ...fault, cut: { ...cut, groups } }
         }
         case 'bridge': {
-          const sides = cut.sides.map(rest).filter(({ length }) => length > 0)
+          const sides = cut.sides.map(keepRemaining).filter(({ length }) => length > 0)
           return removedNodes.has(cut.bridge) || sides.length < 2
             ? null
             : { ...fault, cut: { ...cut, sides } }
         }
         case 'oneWay': {
-          const [from, to] = [rest(cut.from), rest(cut.to)]
+          const [from, to] = [keepRemaining(cut.from), keepRemaining(cut.to)]
           return from.length === 0 || to.length === 0
             ? null
             : { ...fault, cut: { ...cut, from, to } }
         }
         case 'ring': {
-          const ring = rest(cut.ring)
+          const ring = keepRemaining(cut.ring)
+          // A ring of three or fewer nodes is fully connected.
           return ring.length < 4 ? null : { ...fault, cut: { ...cut, ring } }
         }
         default:
@@ -133,13 +135,13 @@ function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | 
       }
     }
     case 'clog': {
-      const [from, to] = [rest(fault.from), rest(fault.to)]
+      const [from, to] = [keepRemaining(fault.from), keepRemaining(fault.to)]
       return from.length === 0 || to.length === 0 ? null : { ...fault, from, to }
     }
     case 'delay':
     case 'degrade': {
       const { from, to, ...change } = fault
-      const [restFrom, restTo] = [from && rest(from), to && rest(to)]
+      const [restFrom, restTo] = [from && keepRemaining(from), to && keepRemaining(to)]
       if (restFrom?.length === 0 || restTo?.length === 0) return null
       return { ...change, ...(restFrom && { from: restFrom }), ...(restTo && { to: restTo }) }
     }

@@ -51,7 +51,7 @@ export class ChangeDetector {
 }
 
 /** Returns the scenario's node kinds, excluding clients. */
-export function kindsUnderTest({ nodes }: Scenario): string[] {
+export function listKindsUnderTest({ nodes }: Scenario): string[] {
   const specs = Object.values(nodes)
   return [...new Set(specs.filter(({ definition }) => !definition.client).map(({ kind }) => kind))]
 }

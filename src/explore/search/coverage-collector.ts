@@ -2,7 +2,7 @@ import { hashText } from '../../kernel/text-hash.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { NodeWatcher } from '../../simulation/simulation-options.ts'
-import { ChangeDetector, kindsUnderTest } from './change-detector.ts'
+import { ChangeDetector, listKindsUnderTest } from './change-detector.ts'
 import type { RunCoverage } from './run-coverage.ts'
 
 /**
@@ -14,7 +14,7 @@ export class CoverageCollector {
 
   /** The value for the `watch` option of the run. */
   watch(scenario: Scenario): NodeWatcher {
-    const kinds = kindsUnderTest(scenario)
+    const kinds = listKindsUnderTest(scenario)
     return (nodes) => {
       const detector = new ChangeDetector(nodes, kinds, scenario.abstract)
       return (node) => {

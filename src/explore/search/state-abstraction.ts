@@ -59,7 +59,7 @@ export class StateAbstraction {
         (combined +
           mix(
             this.currentCounters[offset]!,
-            this.rank(this.currentCounters[offset + 1]!, this.currentCounters[offset + 2]!),
+            this.computeRank(this.currentCounters[offset + 1]!, this.currentCounters[offset + 2]!),
           )) |
         0
     this.states[index] = combined
@@ -72,17 +72,21 @@ export class StateAbstraction {
     return sum
   }
 
-  private rank(suffixHash: number, value: number): number {
+  /**
+   * Counts the distinct higher values among counters with this name suffix, up to `rankMax`; −1 if
+   * the value is 0.
+   */
+  private computeRank(suffixHash: number, value: number): number {
     if (value === 0) return -1
-    let first = -1
+    let higherValue = -1
     for (const counters of this.counters)
       for (let offset = 1; offset < counters.length; offset += 3) {
         const other = counters[offset + 1]!
-        if (counters[offset] !== suffixHash || other <= value || other === first) continue
-        if (first >= 0) return rankMax
-        first = other
+        if (counters[offset] !== suffixHash || other <= value || other === higherValue) continue
+        if (higherValue >= 0) return rankMax
+        higherValue = other
       }
-    return first < 0 ? 0 : 1
+    return higherValue < 0 ? 0 : 1
   }
 
   private hashShape(value: unknown, path: number, suffixHash: number, depth: number): number {
@@ -114,17 +118,17 @@ export class StateAbstraction {
   private hashRecordShape(record: object, path: number, depth: number): number {
     let shape = 25
     for (const field in record) {
-      const { hash, suffixHash, isField } = nextField(field)
+      const { hash, suffixHash, isField } = getNextFieldInfo(field)
       // A record keyed by node ids or other dynamic keys is a collection, and is not inspected.
       if (!isField || this.nodeIds.has(field)) return 26
-      const inner = mix(path, hash)
+      const fieldPath = mix(path, hash)
       shape =
         (shape +
           mix(
-            inner,
+            fieldPath,
             this.hashShape(
               (record as Record<string, unknown>)[field],
-              inner,
+              fieldPath,
               suffixHash,
               depth + 1,
             ),
@@ -141,6 +145,7 @@ interface FieldInfo {
   readonly hash: number
   /** Hash of the name's last word: `term` for `currentTerm`. */
   readonly suffixHash: number
+  /** Whether the key looks like a field name rather than a dynamic key. */
   readonly isField: boolean
   /**
    * The field that followed this one last time. States are traversed in the same order, so this
@@ -164,7 +169,7 @@ function getFieldInfo(text: string): FieldInfo {
 }
 
 /** Like `getFieldInfo`, but skips the map lookup if the field is the predicted one. */
-function nextField(text: string): FieldInfo {
+function getNextFieldInfo(text: string): FieldInfo {
   const expected = lastField.next
   const field = expected !== null && expected.text === text ? expected : getFieldInfo(text)
   lastField.next = field
@@ -191,6 +196,7 @@ function hashWord(text: string): number {
 function isWord(text: string): boolean {
   if (text.length === 0 || text.length > 24) return false
   for (let index = 0; index < text.length; index++) {
+    // Setting bit 5 lowercases an ASCII letter; 97 to 122 are `a` to `z`.
     const code = text.charCodeAt(index) | 32
     if ((code < 97 || code > 122) && text[index] !== '-') return false
   }

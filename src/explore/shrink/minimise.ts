@@ -10,24 +10,24 @@ export function minimise<Item>(
 ): readonly Item[] {
   if (items.length === 0 || fails([])) return []
   let kept = items
-  let chunk = Math.ceil(kept.length / 2)
-  let sinceLastSuccess = 0
+  let chunkSize = Math.ceil(kept.length / 2)
+  let itemsTriedSinceRemoval = 0
   let start = 0
   while (!stop()) {
     if (start >= kept.length) start = 0
-    const rest = [...kept.slice(0, start), ...kept.slice(start + chunk)]
+    const rest = [...kept.slice(0, start), ...kept.slice(start + chunkSize)]
     if (rest.length > 0 && rest.length < kept.length && fails(rest)) {
       kept = rest
-      sinceLastSuccess = 0
-      chunk = Math.min(chunk, Math.max(1, Math.ceil(kept.length / 2)))
+      itemsTriedSinceRemoval = 0
+      chunkSize = Math.min(chunkSize, Math.max(1, Math.ceil(kept.length / 2)))
       continue
     }
-    start += chunk
-    sinceLastSuccess += chunk
-    if (sinceLastSuccess < kept.length) continue
-    if (chunk === 1) break
-    chunk = Math.ceil(chunk / 2)
-    sinceLastSuccess = 0
+    start += chunkSize
+    itemsTriedSinceRemoval += chunkSize
+    if (itemsTriedSinceRemoval < kept.length) continue
+    if (chunkSize === 1) break
+    chunkSize = Math.ceil(chunkSize / 2)
+    itemsTriedSinceRemoval = 0
     start = 0
   }
   return kept

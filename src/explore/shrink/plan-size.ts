@@ -7,7 +7,10 @@ export interface PlanSize {
   readonly faults: number
   readonly operations: number
   readonly nodes: number
-  /** Pinned messages; if the network is still random, all messages sent. */
+  /**
+   * Messages with a fixed outcome and arrival time; if the network is still random, all messages
+   * sent.
+   */
   readonly pins: number
 }
 

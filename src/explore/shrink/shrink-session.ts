@@ -66,12 +66,12 @@ export class ShrinkSession {
   constructor(scenario: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
     const { vitals } = options
     scenario = selectVariant(scenario, plan)
-    const first = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
-    if (first === null)
+    const initialRun = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
+    if (initialRun === null)
       throw new UsageError(
         `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
       )
-    const { sent = [] } = first
+    const { sent = [] } = initialRun
     this.scenario = scenario
     this.original = plan
     this.property = property

@@ -17,11 +17,11 @@ import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pi
 import type { ControlCheck } from './control-check.ts'
 import { minimise } from './minimise.ts'
 import {
-  simplerFaults,
-  simplerOperations,
-  simplerPins,
-  simplerTimers,
-  simplerTimes,
+  listFaultVariants,
+  listSimplerOperations,
+  listSimplerPins,
+  listSimplerTimers,
+  listSimplerTimes,
 } from './simplifications.ts'
 import type { TrialLog } from './trial-log.ts'
 import { restrictToProperty, type TrialRunner } from './trial-runner.ts'
@@ -80,8 +80,9 @@ export class Shrinker {
   /** Removes `until` from the plan if the violation occurs at the same time without it. */
   dropRedundantEndTime(): void {
     const { until, ...rest } = this.plan
-    const at = (plan: Plan) => this.trials.run(plan)?.violations[0]?.at
-    if (until !== undefined && at(rest) === at(this.plan)) this.plan = rest
+    const getViolationTime = (plan: Plan) => this.trials.run(plan)?.violations[0]?.at
+    if (until !== undefined && getViolationTime(rest) === getViolationTime(this.plan))
+      this.plan = rest
   }
 
   private shrinkToFixpoint(): void {
@@ -116,7 +117,7 @@ export class Shrinker {
   private isBetter(plan: Plan): boolean {
     if (
       this.faultsMustEnd &&
-      extendsAnyFault(this.worstCaseFaults(this.plan), this.worstCaseFaults(plan))
+      extendsAnyFault(this.listWorstCaseFaults(this.plan), this.listWorstCaseFaults(plan))
     )
       return false
     const at = this.trials.failsAt(plan)
@@ -132,7 +133,7 @@ export class Shrinker {
    * Lists all faults, assuming the worst for conditional ones: they start at time 0 and their
    * recoveries never fire.
    */
-  private worstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
+  private listWorstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
     const armed = conditions.map((index) => (this.scenario.faults[index] as ConditionalFault).fault)
     const worst = armed.map((fault) => ({
       at: isRecovery(fault) ? Number.POSITIVE_INFINITY : 0,
@@ -188,7 +189,7 @@ export class Shrinker {
   private shortenRun(): void {
     for (;;) {
       const { plan, scenario } = this
-      const simpler = simplerTimes(plan.until ?? scenario.until).filter((time) => time > 0)
+      const simpler = listSimplerTimes(plan.until ?? scenario.until).filter((time) => time > 0)
       if (!simpler.some((until) => this.accept({ ...plan, until }))) return
     }
   }
@@ -197,20 +198,20 @@ export class Shrinker {
     const { plan } = this
     const timed = plan.faults.map((fault) => ({ fault }))
     const armed = plan.conditions.map((condition) => ({ condition }))
-    const withParts = (
+    const withFaults = (
       parts: readonly ({ fault: Plan['faults'][number] } | { condition: number })[],
     ) => ({
       ...plan,
       faults: parts.flatMap((part) => ('fault' in part ? [part.fault] : [])),
       conditions: parts.flatMap((part) => ('condition' in part ? [part.condition] : [])),
     })
-    this.accept(withParts(this.minimiseParts([...timed, ...armed], withParts)))
+    this.accept(withFaults(this.minimiseEntries([...timed, ...armed], withFaults)))
   }
 
   /** Earlier faults give shorter traces. */
   private moveFaultsEarlier(): void {
     while (
-      firstFaultTime(this.plan) >= lateFaultThreshold &&
+      getFirstFaultTime(this.plan) >= lateFaultThreshold &&
       listEarlierVariants(this.plan, 16).some((plan) => this.accept(plan))
     );
   }
@@ -220,13 +221,13 @@ export class Shrinker {
     const all = Object.entries(plan.operations).flatMap(([node, operations]) =>
       operations.map((operation) => ({ node, operation })),
     )
-    const withParts = (parts: readonly { node: string; operation: unknown }[]) => {
+    const withOperations = (parts: readonly { node: string; operation: unknown }[]) => {
       const operations: Record<string, unknown[]> = {}
       for (const node of Object.keys(plan.operations)) operations[node] = []
       for (const { node, operation } of parts) operations[node]!.push(operation)
       return { ...plan, operations }
     }
-    this.accept(withParts(this.minimiseParts(all, withParts)))
+    this.accept(withOperations(this.minimiseEntries(all, withOperations)))
   }
 
   private removeNodes(): void {
@@ -234,17 +235,17 @@ export class Shrinker {
     const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
     // Keep servers for liveness failures, since any protocol fails without them.
     const isNeeded = (id: string) => this.isLiveness && !this.scenario.nodes[id]!.definition.client
-    const withNodes = (part: readonly string[]) => {
-      const kept = new Set(part)
+    const withNodes = (subset: readonly string[]) => {
+      const kept = new Set(subset)
       return { ...plan, nodes: nodes.filter((id) => isNeeded(id) || kept.has(id)) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
-    if (others.length > 0) this.accept(withNodes(this.minimiseParts(others, withNodes)))
+    if (others.length > 0) this.accept(withNodes(this.minimiseEntries(others, withNodes)))
   }
 
   /**
-   * Replaces network randomness with one pin per message, so that irrelevant pins can then be
-   * removed.
+   * Replaces network randomness with one pin (a fixed outcome and arrival time) per message, so
+   * that irrelevant pins can then be removed.
    */
   private pinNetwork(): void {
     if (this.tryFixedLatency() || this.isStopped) return
@@ -252,38 +253,41 @@ export class Shrinker {
       () => this.trials.run(this.plan, { recordSent: true })?.sent,
     )
     if (sent === undefined) return
-    this.accept({ ...this.plan, network: { latency: medianLatency(sent), pins: sent.map(toPin) } })
+    this.accept({
+      ...this.plan,
+      network: { latency: computeMedianLatency(sent), pins: sent.map(toPin) },
+    })
   }
 
   private removePins(): void {
     const { plan } = this
     const { network } = plan
     if (!network) return
-    const withParts = (pins: readonly Pin[]) => ({ ...plan, network: { ...network, pins } })
-    this.accept(withParts(this.minimiseParts(network.pins, withParts)))
+    const withPins = (pins: readonly Pin[]) => ({ ...plan, network: { ...network, pins } })
+    this.accept(withPins(this.minimiseEntries(network.pins, withPins)))
   }
 
   private removeTimerPins(): void {
     const { plan } = this
     if (plan.timers === undefined) return
-    const withParts = (timers: readonly TimerPin[]) => ({ ...plan, timers })
-    const kept = this.minimiseParts(plan.timers, withParts)
-    const { timers, ...untimed } = this.plan
-    this.accept(kept.length === 0 ? untimed : withParts(kept))
+    const withTimers = (timers: readonly TimerPin[]) => ({ ...plan, timers })
+    const kept = this.minimiseEntries(plan.timers, withTimers)
+    const { timers, ...withoutTimers } = this.plan
+    this.accept(kept.length === 0 ? withoutTimers : withTimers(kept))
   }
 
-  private minimiseParts<Part>(
+  private minimiseEntries<Part>(
     parts: readonly Part[],
-    withParts: (parts: readonly Part[]) => Plan,
+    toPlan: (parts: readonly Part[]) => Plan,
   ): readonly Part[] {
-    return minimise(parts, (subset) => this.accept(withParts(subset)), this.stop)
+    return minimise(parts, (subset) => this.accept(toPlan(subset)), this.stop)
   }
 
   /** Excludes variants that end later than the original if `faultsMustEnd` is set. */
   private listSimplerFaults(timed: TimedFault): TimedFault[] {
     const end = getEndTime(timed)
     const locations = getNodeLocations(this.scenario)
-    return simplerFaults(timed, this.plan.nodes, locations).filter(
+    return listFaultVariants(timed, this.plan.nodes, locations).filter(
       (variant) => !this.faultsMustEnd || getEndTime(variant) <= end,
     )
   }
@@ -298,7 +302,7 @@ export class Shrinker {
     for (const [node, operations] of Object.entries(this.plan.operations))
       for (const [index] of operations.entries())
         this.simplify(
-          () => simplerOperations(this.plan.operations[node]![index]),
+          () => listSimplerOperations(this.plan.operations[node]![index]),
           (operation) => ({
             ...this.plan,
             operations: {
@@ -309,7 +313,7 @@ export class Shrinker {
         )
     for (const [index] of (this.plan.network?.pins ?? []).entries())
       this.simplify(
-        () => simplerPins(this.plan.network!.pins[index]!),
+        () => listSimplerPins(this.plan.network!.pins[index]!),
         (pin) => ({
           ...this.plan,
           network: { ...this.plan.network!, pins: this.plan.network!.pins.with(index, pin) },
@@ -317,7 +321,7 @@ export class Shrinker {
       )
     for (const [index] of (this.plan.timers ?? []).entries())
       this.simplify(
-        () => simplerTimers(this.plan.timers![index]!),
+        () => listSimplerTimers(this.plan.timers![index]!),
         (timer) => ({ ...this.plan, timers: this.plan.timers!.with(index, timer) }),
       )
   }
@@ -331,7 +335,7 @@ export class Shrinker {
 const lateFaultThreshold = ms(100)
 
 /** Returns the time of the earliest fault in µs, or −1 if there is none. */
-function firstFaultTime({ faults }: Plan): Micros {
+function getFirstFaultTime({ faults }: Plan): Micros {
   return faults.length === 0 ? -1 : Math.min(...faults.map(({ at }) => at))
 }
 
@@ -340,7 +344,7 @@ function firstFaultTime({ faults }: Plan): Micros {
  * first.
  */
 function listEarlierVariants(plan: Plan, count: number): Plan[] {
-  const first = firstFaultTime(plan)
+  const first = getFirstFaultTime(plan)
   if (first < ms(20)) return []
   const startTimes = Array.from({ length: count }, (_, index) =>
     Math.max(ms(10), Math.floor((first * index) / count / ms(10)) * ms(10)),
@@ -359,20 +363,20 @@ const seedAttemptsMax = 500
  * network could violate properties that hold in the scenario.
  */
 export function listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
-  const seen = sent
+  const latencies = sent
     .flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals))
     .sort((a, b) => a - b)
-  const [min = 0, max = ms(1)] = [seen[0], seen.at(-1)]
-  const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
+  const [min = 0, max = ms(1)] = [latencies[0], latencies.at(-1)]
+  const roundLatencies = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
     (latency) => latency >= Math.floor(min / ms(1)) * ms(1) && latency <= max,
   )
-  if (round.length > 0) return round
-  const median = seen[seen.length >> 1]!
+  if (roundLatencies.length > 0) return roundLatencies
+  const median = latencies[latencies.length >> 1]!
   return [Math.floor(median / ms(1)) * ms(1) || median]
 }
 
 /** Returns the median delay in µs, rounded to whole milliseconds and at least 1 ms. */
-function medianLatency(pins: readonly Pin[]): Micros {
+function computeMedianLatency(pins: readonly Pin[]): Micros {
   const arrivals = pins.flatMap(({ arrivals }) => arrivals).sort((a, b) => a - b)
   return Math.max(1, Math.round((arrivals[arrivals.length >> 1] ?? 0) / ms(1))) * ms(1)
 }

@@ -9,17 +9,18 @@ import type { Pin } from '../../simulation/transport/pinned-network.ts'
  * Returns simpler candidates for a time: zero, rounded fractions of it, then rounded values near
  * it.
  */
-export function simplerTimes(time: Micros): Micros[] {
+export function listSimplerTimes(time: Micros): Micros[] {
   const units = [seconds(10), seconds(1), ms(100), ms(50), ms(10), ms(5), ms(1), 100]
-  const round = units.flatMap((unit) => [
+  const rounded = units.flatMap((unit) => [
     Math.floor(time / unit) * unit,
     Math.ceil(time / unit) * unit,
   ])
-  const halves = [Math.floor(time / 8), Math.floor(time / 4), Math.floor(time / 2)].map(
-    (half) => units.map((unit) => Math.floor(half / unit) * unit).find((value) => value > 0) ?? 0,
+  const fractions = [Math.floor(time / 8), Math.floor(time / 4), Math.floor(time / 2)].map(
+    (fraction) =>
+      units.map((unit) => Math.floor(fraction / unit) * unit).find((value) => value > 0) ?? 0,
   )
   const seen = new Set([time])
-  return [0, ...halves, ...round].filter((candidate) => {
+  return [0, ...fractions, ...rounded].filter((candidate) => {
     const isNew = candidate >= 0 && !seen.has(candidate) && isSimpler(candidate, time)
     seen.add(candidate)
     return isNew
@@ -31,15 +32,15 @@ export function simplerTimes(time: Micros): Micros[] {
  * simplification terminates.
  */
 function isSimpler(a: Micros, b: Micros): boolean {
-  const digits = (time: Micros) => String(time).replace(/0+$/, '').length
-  return digits(a) < digits(b) || (digits(a) === digits(b) && a < b)
+  const countDigits = (time: Micros) => String(time).replace(/0+$/, '').length
+  return countDigits(a) < countDigits(b) || (countDigits(a) === countDigits(b) && a < b)
 }
 
 /**
  * Returns variants of a fault, each simpler in one respect: one node instead of a whole location,
  * no end, a rounder duration, a more recent message to replay, or a rounder start time.
  */
-export function simplerFaults(
+export function listFaultVariants(
   { at, fault }: TimedFault,
   nodes?: readonly string[],
   locations: Readonly<Record<string, Location>> = {},
@@ -55,34 +56,34 @@ export function simplerFaults(
   if ('lasts' in fault && fault.lasts !== undefined) {
     const { lasts, ...permanent } = fault
     if (fault.type !== 'upgrade') variants.push({ at, fault: permanent as Fault })
-    for (const time of simplerTimes(lasts))
+    for (const time of listSimplerTimes(lasts))
       if (time > 0) variants.push({ at, fault: { ...fault, lasts: time } })
   }
   if (fault.type === 'delay')
-    for (const by of simplerTimes(fault.by))
+    for (const by of listSimplerTimes(fault.by))
       if (by > 0) variants.push({ at, fault: { ...fault, by } })
   if (fault.type === 'replay' && fault.back !== undefined) {
-    const { back, ...last } = fault
-    variants.push({ at, fault: last })
+    const { back, ...mostRecent } = fault
+    variants.push({ at, fault: mostRecent })
     for (const fewer of [1, back >> 1, back - 1])
       if (fewer > 0 && fewer < back) variants.push({ at, fault: { ...fault, back: fewer } })
   }
-  for (const time of simplerTimes(at)) variants.push({ at: time, fault })
+  for (const time of listSimplerTimes(at)) variants.push({ at: time, fault })
   return variants
 }
 
 /** Returns variants of an operation with a shorter, rounder `after` delay, if it has one. */
-export function simplerOperations(operation: unknown): unknown[] {
+export function listSimplerOperations(operation: unknown): unknown[] {
   const after = (operation as { after?: unknown } | null)?.after
   if (typeof after !== 'number') return []
   // Never lengthen the delay: an operation postponed to the end of the run cannot complete under
   // any protocol.
-  const sooner = simplerTimes(after).filter((time) => time < after)
+  const sooner = listSimplerTimes(after).filter((time) => time < after)
   return sooner.map((time) => ({ ...(operation as object), after: time }))
 }
 
 /** Returns variants of a pin: without corruption, with one copy fewer, or with a rounder delay. */
-export function simplerPins(pin: Pin): Pin[] {
+export function listSimplerPins(pin: Pin): Pin[] {
   const variants: Pin[] = []
   const { damage, ...undamaged } = pin
   if (damage !== undefined) variants.push(undamaged)
@@ -90,7 +91,7 @@ export function simplerPins(pin: Pin): Pin[] {
     for (const [copy] of pin.arrivals.entries())
       variants.push({ ...pin, arrivals: pin.arrivals.filter((_, other) => other !== copy) })
   for (const [copy, after] of pin.arrivals.entries())
-    for (const time of simplerTimes(after))
+    for (const time of listSimplerTimes(after))
       variants.push({
         ...pin,
         arrivals: pin.arrivals.map((other, index) => (index === copy ? time : other)),
@@ -99,6 +100,6 @@ export function simplerPins(pin: Pin): Pin[] {
 }
 
 /** Returns variants of a timer pin with a rounder delay. */
-export function simplerTimers(pin: TimerPin): TimerPin[] {
-  return simplerTimes(pin.after).map((after) => ({ ...pin, after }))
+export function listSimplerTimers(pin: TimerPin): TimerPin[] {
+  return listSimplerTimes(pin.after).map((after) => ({ ...pin, after }))
 }

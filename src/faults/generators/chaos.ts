@@ -6,11 +6,11 @@ import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
 import type { Fault, TimedFault } from '../fault.ts'
 import {
+  deriveSubstream,
   drawLogUniform,
   type FaultGenerator,
   listPossibleKinds,
   type Span,
-  substream,
 } from '../generator.ts'
 import { clockSkews } from './clock-skews.ts'
 import { clogs } from './clogs.ts'
@@ -111,6 +111,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
   const { include = [], exclude = [] } = options
   const enabled = defaultFaults.filter((kind) => !exclude.includes(kind))
   const kinds: readonly ChaosFault[] = [...new Set([...enabled, ...include])]
+  // A placeholder profile with everything enabled, used only to list the fault kinds.
   const fullProfile: SeedProfile = {
     timing: { every: 1, lastFor: [1, 1] },
     partitions: partitionKinds,
@@ -130,7 +131,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []
       const { every, lastFor } = resolveTiming(options, context.until)
-      const swarm = substream(random, 'swarm')
+      const swarm = deriveSubstream(random, 'swarm')
       const targetNodes = swarm.chance(1, 2)
         ? nodes
         : swarm.sample(nodes, swarm.int(1, nodes.length))
@@ -138,7 +139,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       const changes = drawSubset(swarm, defaultDegradations)
       const selectedKinds = new Set(drawSubset(swarm, kinds))
       const drawn = kinds.flatMap((kind) => {
-        const stream = substream(random, kind)
+        const stream = deriveSubstream(random, kind)
         if (!selectedKinds.has(kind)) return []
         const interval = drawLogUniform(stream, Math.ceil(every / 4), every * 4)
         const profile: SeedProfile = {
@@ -150,7 +151,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
         return createGenerator(kind, options, profile).generate(stream, context)
       })
       const schedule = clusterInTime(
-        substream(random, 'together'),
+        deriveSubstream(random, 'together'),
         drawn,
         Math.ceil(every / 4),
         context.until,

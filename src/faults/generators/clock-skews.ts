@@ -3,11 +3,11 @@ import { type Micros, ms } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { clockDrift, clockJump, type TimedFault, at as timed } from '../fault.ts'
 import {
+  deriveSubstream,
   drawLogUniform,
   type FaultGenerator,
   type Span,
   sortByTime,
-  substream,
 } from '../generator.ts'
 import { drawNodeWindows } from './fault-windows.ts'
 import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
@@ -61,8 +61,8 @@ export function clockSkews(options: ClockSkewOptions): FaultGenerator {
     kinds,
     generate(random, context) {
       const nodes = resolveTargets('clockSkews', options, context)
-      const jumpStream = substream(random, 'clockJump')
-      const driftStream = substream(random, 'clockDrift')
+      const jumpStream = deriveSubstream(random, 'clockJump')
+      const driftStream = deriveSubstream(random, 'clockDrift')
       return sortByTime([
         ...(kinds.includes('clockJump')
           ? drawJumps(jumpStream, options, nodes, context.until, offset)

@@ -64,7 +64,7 @@ export function diskFaults(options: DiskFaultOptions): FaultGenerator {
       const nodes = resolveTargets('diskFaults', options, context)
       const { until } = context
       const drawn: TimedFault[] = []
-      // One µs is left for the restart after the fault.
+      // Leave 1 µs for the restart after the fault.
       for (const { at, node, lasts } of drawNodeWindows(random, options, nodes, until - 1)) {
         const kind = random.pick(kinds)
         const shouldCrash = random.chance(1, 2)

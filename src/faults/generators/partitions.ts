@@ -75,20 +75,20 @@ export function partitions(options: PartitionOptions): FaultGenerator {
   ]
   const listFeasibleShapes = (nodes: readonly string[]) =>
     shapes.filter((shape) => nodes.length >= nodesMinByShape[shape])
-  const listUnits = (nodes: readonly string[], context: FaultOutlook) =>
+  const listPartitionTargets = (nodes: readonly string[], context: FaultOutlook) =>
     by === undefined ? nodes : listLocations('partitions', by, nodes, context)
   return {
     name: 'partitions',
     kinds: toLabels(shapes),
     possible: (context) =>
-      toLabels(listFeasibleShapes(listUnits(options.nodes ?? context.nodes, context))),
+      toLabels(listFeasibleShapes(listPartitionTargets(options.nodes ?? context.nodes, context))),
     generate(random, context) {
       const nodes = resolveTargets('partitions', options, context)
-      const units = listUnits(nodes, context)
-      const possible = listFeasibleShapes(units)
+      const targets = listPartitionTargets(nodes, context)
+      const possible = listFeasibleShapes(targets)
       if (possible.length === 0) return []
       return mapPacked(drawWindows(random, options, context.until), ({ at, lasts }) => {
-        const drawn = drawCut(random, random.pick(possible), random.shuffle(units))
+        const drawn = drawCut(random, random.pick(possible), random.shuffle(targets))
         const cut = by === undefined ? drawn : expandToNodes(drawn, by, nodes, context)
         return timed(at, { type: 'partition', cut, lasts })
       })

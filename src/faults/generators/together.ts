@@ -1,7 +1,7 @@
 import * as is from '../../options/checks.ts'
 import { filterByGeneratorBudgets } from '../admission.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
-import { type FaultGenerator, listPossibleKinds, substream } from '../generator.ts'
+import { deriveSubstream, type FaultGenerator, listPossibleKinds } from '../generator.ts'
 import { budgetShape } from './options.ts'
 
 const checkGenerator = is.satisfying<FaultGenerator>(
@@ -32,7 +32,7 @@ export function together(
       applySharedBudget(filterByGeneratorBudgets(generators, schedule, context), context),
     generate(random, context) {
       const drawn = generators.flatMap((generator, index) =>
-        generator.generate(substream(random, `${index}/${generator.name}`), context),
+        generator.generate(deriveSubstream(random, `${index}/${generator.name}`), context),
       )
       return applySharedBudget(drawn, context)
     },

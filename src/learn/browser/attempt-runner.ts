@@ -12,7 +12,7 @@ export class AttemptRunner {
   /** Aborts the running attempt. */
   stop: () => void = () => {}
 
-  async run(task: AttemptRequest): Promise<Attempt> {
+  async run(request: AttemptRequest): Promise<Attempt> {
     this.stop()
     const worker = await this.nextWorker
     this.nextWorker = this.startWorker()
@@ -41,7 +41,7 @@ export class AttemptRunner {
           ),
         )
       }
-      worker.postMessage(task)
+      worker.postMessage(request)
     })
   }
 

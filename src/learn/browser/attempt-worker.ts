@@ -6,10 +6,11 @@ import { runScript } from './run-script.ts'
 declare global {
   /** Console output of the answer. Set by the engine bundle. */
   var printed: readonly string[]
-  /** Grades an answer. Set by the exercise's grader script. */
+  /** Grades an answer and returns the verdict. Set by the exercise's grader script. */
   var judged: (answer: Answer) => Verdict
   /** The answer's exports. Set by the compiled answer. */
   var answer: Answer
+  // The error thrown while evaluating the answer, if any. Set by the compiled answer.
   var problem: string | null
 }
 

@@ -38,8 +38,8 @@ async function loadTypeScriptSupport(): Promise<Extension> {
         severity: 'warning',
       })),
     ),
-    hoverTooltip(async ({ state }, at) => {
-      const found = await types.quickInfo(state.doc.toString(), at)
+    hoverTooltip(async ({ state }, position) => {
+      const found = await types.quickInfo(state.doc.toString(), position)
       return (
         found && {
           pos: found.from,

@@ -31,13 +31,13 @@ export function Editor({ contents, lesson }: { contents: SiteContents; lesson: L
       if (insert !== view.state.doc.toString())
         view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } })
     })
-    let isOpen = true
+    let isMounted = true
     loadLanguageSupport(contents).then(
       (extension) =>
-        isOpen && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(extension)) }),
+        isMounted && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(extension)) }),
     )
     return () => {
-      isOpen = false
+      isMounted = false
       dispose()
       view.destroy()
     }

@@ -15,7 +15,10 @@ export interface CompletionItem {
 
 const path = '/answer.ts'
 
-/** This parameter is typed against the newest TypeScript, which has no compiler API. */
+/**
+ * The compiler type that @typescript/vfs expects. It resolves to the newest TypeScript, which has
+ * no compiler API, so a cast is needed.
+ */
 type AnyCompiler = Parameters<typeof createVirtualTypeScriptEnvironment>[2]
 
 /** A TypeScript language service over a single in-memory file. */

@@ -9,15 +9,20 @@ declare global {
 
 let file: TypedFile | undefined
 
+/**
+ * The worker's RPC interface: `problems` returns diagnostics, `offers` returns completions, and
+ * `about` documents one completion.
+ */
 const types = {
   open(compiler: string, files: Readonly<Record<string, string>>): void {
     runScript(`${compiler}\nglobalThis.ts = ts`)
     file = new TypedFile(globalThis.ts, files)
   },
   problems: (text: string) => file!.getDiagnostics(text),
-  offers: (text: string, at: number) => file!.getCompletions(text, at),
-  about: (text: string, at: number, name: string) => file!.describeCompletion(text, at, name),
-  quickInfo: (text: string, at: number) => file!.quickInfo(text, at),
+  offers: (text: string, offset: number) => file!.getCompletions(text, offset),
+  about: (text: string, offset: number, name: string) =>
+    file!.describeCompletion(text, offset, name),
+  quickInfo: (text: string, offset: number) => file!.quickInfo(text, offset),
 }
 
 export type TypeService = typeof types

@@ -13,7 +13,9 @@ export interface Exercise<A = Answer> {
 
 /** Grading options. */
 export interface Grading {
-  /** Mixed into the seeds so that students cannot predict them; `null` uses seeds 1, 2, …. */
+  /**
+   * Mixed into the seeds so that students cannot predict them; `null` uses seeds 1, 2, and so on.
+   */
   readonly salt: string | null
   /**
    * Budget for shrinking a failure, in simulated events rather than time, so that every machine

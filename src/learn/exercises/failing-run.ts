@@ -1,7 +1,7 @@
 import type { AnnotatedEvent } from '../../explore/explain/causal-trace.ts'
 import { explain } from '../../explore/explain/explain.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
-import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
@@ -16,7 +16,10 @@ import {
 
 /** Runs up to this length are shown in full; longer ones show only their significant events. */
 const maxShownEvents = 16
-/** A shorter causal trace omits too much, because an event that failed to happen has no causes. */
+/**
+ * A shorter causal trace is not used: it omits too much when the failure is a missing event, which
+ * has no causes.
+ */
 const minCausalTraceLines = 5
 
 /** Shrinks a failing run, formats it to fit on a screen and describes the violation. */

@@ -68,7 +68,7 @@ function formatFailureCount(failures: number, runs: number): string {
   return `It failed in ${failures === 1 ? 'one' : failures} of ${runs} runs. `
 }
 
-/** Enough for an exercise's scenario, and explored within a few seconds. */
+/** The model checker's state limit: enough for an exercise's scenario, and explored in seconds. */
 const maxStates = 200_000
 
 function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict {

@@ -23,6 +23,7 @@ export interface SiteExercise {
   readonly task: string
   readonly hints: readonly string[]
   readonly afterwards: string
+  /** The starter code. */
   readonly start: string
   readonly solution: string
   /** The grader: a script that sets the globals `judged` and `worlds`. */

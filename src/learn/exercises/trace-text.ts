@@ -22,8 +22,8 @@ export function listEvents(scenario: Scenario, plan: Plan): AnnotatedEvent[] {
   const isCrashFault = ({ event: { kind, detail } }: AnnotatedEvent) =>
     (kind === 'fault' || kind === 'fault-end') && ['crash', 'wipe'].includes((detail as Fault).type)
   return events
-    .filter((explained) => !isIdleStart(explained) && !isCrashFault(explained))
-    .map((explained) => ({ ...explained, scriptEntry: null }))
+    .filter((annotated) => !isIdleStart(annotated) && !isCrashFault(annotated))
+    .map((annotated) => ({ ...annotated, scriptEntry: null }))
 }
 
 /** Whether an event changed node state, or is a fault or violation. */
@@ -34,10 +34,10 @@ export function isSignificant({ event: { kind }, changes }: AnnotatedEvent): boo
 export function formatTrace(events: readonly AnnotatedEvent[], { nodes }: Scenario): TraceText {
   const times = formatTimeColumn(events.map(({ event }) => event.at))
   return {
-    story: events.map((explained, row) => {
+    story: events.map((annotated, row) => {
       const description = formatAnnotatedEvent(
-        explained,
-        explained.changes.length > 0 ? payloadLengthMax : undefined,
+        annotated,
+        annotated.changes.length > 0 ? payloadLengthMax : undefined,
       )
       return `${times[row]}  ${truncateLine(simplifyLine(description))}`
     }),

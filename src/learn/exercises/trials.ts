@@ -17,7 +17,8 @@ export interface TrialResults {
   } | null
   readonly failures: number
   /**
-   * Properties in `holds` that were never exercised and goals in `reaches` that were never reached.
+   * The names of safety properties that were never exercised and coverage goals that were never
+   * reached.
    */
   readonly missed: readonly string[]
 }
@@ -64,6 +65,6 @@ export function runTrials(scenario: Scenario, seeds: number, { salt }: Grading):
   return { runs, failing, failures, missed: required.filter((name) => !exercisedNames.has(name)) }
 }
 
-function deriveSeed(number: number, salt: string | null): Seed {
-  return salt === null ? number : `${salt}/${number}`
+function deriveSeed(runNumber: number, salt: string | null): Seed {
+  return salt === null ? runNumber : `${salt}/${runNumber}`
 }

@@ -29,6 +29,7 @@ export interface ExerciseFolder {
   /** The starter code. */
   readonly start: string
   readonly solution: string
+  /** Answers that must fail, each with its expected feedback in `found`. */
   readonly wrong: readonly { readonly found: string; readonly answer: string }[]
 }
 
@@ -38,12 +39,12 @@ export interface ExerciseFolder {
  */
 export function readCourse(folderPath: string): CourseFolder {
   const path = resolve(folderPath)
-  const contents = join(path, 'course.md')
-  if (!existsSync(contents))
+  const indexPath = join(path, 'course.md')
+  if (!existsSync(indexPath))
     throw new UsageError(
       `Expected a course, a folder with a course.md that lists its exercises, got ${relative(process.cwd(), path) || path}.`,
     )
-  const [first = '', ...sections] = readFileSync(contents, 'utf8')
+  const [first = '', ...sections] = readFileSync(indexPath, 'utf8')
     .replaceAll('\r\n', '\n')
     .split(/^## /m)
   const topics = sections.map((section) => {
@@ -54,7 +55,7 @@ export function readCourse(folderPath: string): CourseFolder {
   const exercises = topics.flatMap((topic) => topic.exercises)
   if (exercises.length === 0)
     throw new UsageError(
-      `Expected ${relative(process.cwd(), contents)} to list exercises, such as '- [A lost message](messages/a-lost-message)' below a '## Topic', got none.`,
+      `Expected ${relative(process.cwd(), indexPath)} to list exercises, such as '- [A lost message](messages/a-lost-message)' below a '## Topic', got none.`,
     )
   return {
     path,
@@ -97,17 +98,17 @@ function readExercise(course: string, name: string, topic: string): ExerciseFold
   const markdown = read('exercise.md')
   try {
     const text = parseExerciseText(markdown)
-    const marked = read(text.solution)
-    const answer = (regions: ReadonlyMap<string, string>) =>
-      stripRegionMarkers(replaceRegions(marked, regions))
+    const solutionWithMarkers = read(text.solution)
+    const buildAnswer = (regions: ReadonlyMap<string, string>) =>
+      stripRegionMarkers(replaceRegions(solutionWithMarkers, regions))
     return {
       name,
       topic,
       text,
       checkerPath,
-      start: answer(text.start),
-      solution: stripRegionMarkers(marked),
-      wrong: text.wrong.map(({ found, regions }) => ({ found, answer: answer(regions) })),
+      start: buildAnswer(text.start),
+      solution: stripRegionMarkers(solutionWithMarkers),
+      wrong: text.wrong.map(({ found, regions }) => ({ found, answer: buildAnswer(regions) })),
     }
   } catch (error) {
     if (error instanceof UsageError) throw error

@@ -14,6 +14,7 @@ export interface ExerciseText {
 }
 
 export interface WrongAnswer {
+  /** Text that the feedback on this answer must contain. */
   readonly found: string
   readonly regions: ReadonlyMap<string, string>
 }
@@ -28,8 +29,10 @@ export function parseExerciseText(text: string): ExerciseText {
   if (title === undefined) throw new Error("it begins with no '# Title'")
   const solution = /^Solution: \[[^\]]*\]\(([^)]+)\)$/m.exec(first)
   const parts = sections.map((section) => {
-    const at = section.indexOf('\n')
-    return at < 0 ? [section, ''] : [section.slice(0, at).trim(), section.slice(at + 1).trim()]
+    const lineEnd = section.indexOf('\n')
+    return lineEnd < 0
+      ? [section, '']
+      : [section.slice(0, lineEnd).trim(), section.slice(lineEnd + 1).trim()]
   }) as [heading: string, body: string][]
   const getSections = (name: string) =>
     parts.filter(([heading]) => heading === name).map(([, body]) => body)

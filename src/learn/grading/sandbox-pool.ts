@@ -49,20 +49,21 @@ export class SandboxPool {
     this.next = null
     const child = await (prepared ?? this.spawnSandbox())
     const { memory, time } = this.limits
-    const guard = new AbortController()
+    const abortController = new AbortController()
     const timeout = setTimeout(
-      () => guard.abort(`It took longer than ${time / 1000} s: is there an infinite loop?`),
+      () =>
+        abortController.abort(`It took longer than ${time / 1000} s: is there an infinite loop?`),
       time,
     )
     const memoryPoll = setInterval(() => {
       if (readRssMegabytes(child.pid!) > memory)
-        guard.abort(`It needed more than ${memory} MB of memory.`)
+        abortController.abort(`It needed more than ${memory} MB of memory.`)
     }, 200)
     try {
       send(child, script)
       const [line] = (await Promise.race([
-        once(createInterface({ input: child.stdout }), 'line', { signal: guard.signal }),
-        once(child, 'exit', { signal: guard.signal }).then(() => [null]),
+        once(createInterface({ input: child.stdout }), 'line', { signal: abortController.signal }),
+        once(child, 'exit', { signal: abortController.signal }).then(() => [null]),
       ])) as [string | null]
       return line === null
         ? createFailedAttempt(
@@ -70,7 +71,8 @@ export class SandboxPool {
           )
         : JSON.parse(line)
     } catch (error) {
-      if (guard.signal.aborted) return createFailedAttempt(String(guard.signal.reason))
+      if (abortController.signal.aborted)
+        return createFailedAttempt(String(abortController.signal.reason))
       throw error
     } finally {
       clearTimeout(timeout)

@@ -68,7 +68,7 @@ export function extractCompletions(): SiteNames {
         .map((name) => {
           const text = files[`/lightcone/${file}.d.ts`]!
           const declared = new RegExp(
-            `${docstring}export declare (?:function|const|class) ${name}\\b`,
+            `${docstringPattern}export declare (?:function|const|class) ${name}\\b`,
           ).exec(text)
           return { name, about: stripCommentMarkers(declared?.[1]) }
         }),
@@ -77,21 +77,21 @@ export function extractCompletions(): SiteNames {
   }
 }
 
-const docstring = String.raw`(?:/\*\*((?:(?!\*/)[\s\S])*)\*/\s*)?`
+const docstringPattern = String.raw`(?:/\*\*((?:(?!\*/)[\s\S])*)\*/\s*)?`
 
 /** Returns the members of all `…Context` interfaces. */
 function extractContextMembers(text: string): SiteName[] {
   const members = new Map<string, string>()
   for (const [, body = ''] of text.matchAll(/^export interface \w*Context<.*\{\n([\s\S]*?)^\}/gm))
     for (const [, about, name = ''] of body.matchAll(
-      new RegExp(`^ {4}${docstring}(?:readonly )?(\\w+)[?]?[(:<]`, 'gm'),
+      new RegExp(`^ {4}${docstringPattern}(?:readonly )?(\\w+)[?]?[(:<]`, 'gm'),
     ))
       if (!members.has(name)) members.set(name, stripCommentMarkers(about))
   return [...members].map(([name, about]) => ({ name, about }))
 }
 
-function stripCommentMarkers(about = ''): string {
-  return about.replace(/^\s*\* ?/gm, '').trim()
+function stripCommentMarkers(comment = ''): string {
+  return comment.replace(/^\s*\* ?/gm, '').trim()
 }
 
 /** Reads the declaration files of the given modules and their transitive imports. */

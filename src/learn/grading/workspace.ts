@@ -34,8 +34,8 @@ export class Workspace {
   open(): void {
     try {
       mkdirSync(this.path, { recursive: true })
-      this.writeNew('package.json', packageJson())
-      this.writeNew('tsconfig.json', tsconfig)
+      this.writeIfMissing('package.json', createPackageJson())
+      this.writeIfMissing('tsconfig.json', tsconfig)
       if (!existsSync(join(this.path, PROGRESS_FILE))) this.save()
     } catch (error) {
       if (error instanceof UsageError) throw error
@@ -56,7 +56,7 @@ export class Workspace {
 
   /** Writes the starter code, unless the file exists. */
   begin(exercise: ExerciseFolder): void {
-    this.writeNew(`${exercise.name}.ts`, exercise.start)
+    this.writeIfMissing(`${exercise.name}.ts`, exercise.start)
   }
 
   /** Restores the starter code and returns the path of a backup of the previous answer. */
@@ -91,7 +91,7 @@ export class Workspace {
     this.save()
   }
 
-  takeHint({ name, text }: ExerciseFolder): void {
+  revealHint({ name, text }: ExerciseFolder): void {
     const hints = Math.min((this.progress.hints[name] ?? 0) + 1, text.hints.length)
     this.progress = { ...this.progress, hints: { ...this.progress.hints, [name]: hints } }
     this.save()
@@ -102,7 +102,7 @@ export class Workspace {
     writeFileAtomically(join(this.path, PROGRESS_FILE), [Buffer.from(text)], 'your progress')
   }
 
-  private writeNew(name: string, text: string): void {
+  private writeIfMissing(name: string, text: string): void {
     const path = join(this.path, name)
     if (existsSync(path)) return
     mkdirSync(dirname(path), { recursive: true })
@@ -132,7 +132,7 @@ function readProgress(folder: string): Progress {
  * Lets `npm install` provide the types for the student's editor. It links to the running copy of
  * lightcone, because a version range would install an unrelated package from the registry.
  */
-function packageJson(): string {
+function createPackageJson(): string {
   const devDependencies = { lightcone: `file:${resolvePackagePath('.')}`, typescript: '>=5.8' }
   return `${JSON.stringify({ private: true, type: 'module', devDependencies }, null, 2)}\n`
 }

@@ -2,7 +2,7 @@ import { cloneGraph } from '../../data/clone.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Caller, Connection, NodeId, Suspension } from '../context.ts'
 import type { NodeDefinition } from '../definition.ts'
-import type { RunningNode } from '../world.ts'
+import type { RunningNode } from '../node-environment.ts'
 import { GeneratorTape } from './generator-tape.ts'
 import { UnstartedWaits } from './unstarted-waits.ts'
 

@@ -6,7 +6,7 @@ import { isConnection } from '../connection.ts'
 import type { NodeId } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
 import { NodeInstance } from '../instance/node-instance.ts'
-import type { MessageHandlers, NodeEnvironment, WorkScheduler } from '../world.ts'
+import type { MessageHandlers, NodeEnvironment, WorkScheduler } from '../node-environment.ts'
 import type { GeneratorTape } from './generator-tape.ts'
 
 /**

@@ -29,7 +29,10 @@ export class UnstartedWaits {
   private readonly unstarted: number[] = []
   /** The stack trace of each wait's creation, if enabled. */
   private readonly creationStacks: Map<number, Error> | null
-  /** The id of the oldest unstarted wait. `oldestAge` counts the suspensions since. */
+  /**
+   * The id of the oldest unstarted wait. `oldestAge` counts the suspensions since it became the
+   * oldest.
+   */
   private oldest = -1
   private oldestAge = 0
 

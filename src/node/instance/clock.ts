@@ -36,13 +36,14 @@ export const checkClock = is.options<ClockOptions>({
  * Returns a machine's monotonic clock reading at the start of a run. It varies by minutes between
  * machines, so that comparing their monotonic clocks fails quickly.
  */
-export function monotonicOrigin(machine: string): Micros {
+export function getMonotonicOrigin(machine: string): Micros {
   return hashText(machine) >>> 4
 }
 
 /**
- * A machine's clock, which may be offset, drift and jump. The monotonic clock is the same without
- * offset and jumps. A node's time readings and timers all use it. All arithmetic is on integers.
+ * A machine's clock, which may be offset from true (simulation) time, drift and jump. The monotonic
+ * clock is the same without offset and jumps. A node's time readings and timers all use it. All
+ * arithmetic is on integers.
  */
 export class NodeClock {
   private originTrue: Micros = 0

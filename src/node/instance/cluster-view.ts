@@ -7,9 +7,9 @@ import type { NodeId } from '../context.ts'
 export interface ClusterView {
   /** All nodes, in the order of their declaration. */
   readonly nodes: readonly NodeId[]
-  /** The nodes of its kind, including itself. */
+  /** The nodes of this node's kind, including itself. */
   readonly sameKindNodes: readonly NodeId[]
-  /** Its index in `sameKindNodes`. */
+  /** This node's index in `sameKindNodes`. */
   readonly at: number
 }
 

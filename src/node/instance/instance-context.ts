@@ -20,9 +20,9 @@ import type {
   Wait,
 } from '../context.ts'
 import { operationIndexes } from '../generator/unstarted-waits.ts'
+import { type NodeEnvironment, type RunningNode, submitWork } from '../node-environment.ts'
 import type { SameKindCheck } from '../parts/part-context.ts'
 import type { Cost, Load, SettledCost } from '../work.ts'
-import { type NodeEnvironment, type RunningNode, submitWork } from '../world.ts'
 import { type ClusterView, isOfKind } from './cluster-view.ts'
 import { InstanceDisk } from './instance-disk.ts'
 
@@ -172,19 +172,21 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     this.environment.close(this.instance, connection)
   }
 
-  after(after: Delay | Arrivals, timeout: string, key = ''): void {
-    if (typeof after === 'object' && 'type' in after) {
-      this.awaitArrival(after, timeout, key)
+  after(delayOrRange: Delay | Arrivals, timeout: string, key = ''): void {
+    if (typeof delayOrRange === 'object' && 'type' in delayOrRange) {
+      this.scheduleArrival(delayOrRange, timeout, key)
       return
     }
     const { instance, environment } = this
     const requested =
-      typeof after === 'number' ? after : (this.stream ?? this.openStream()).int(after[0], after[1])
+      typeof delayOrRange === 'number'
+        ? delayOrRange
+        : (this.stream ?? this.openStream()).int(delayOrRange[0], delayOrRange[1])
     const { timerOverrides } = environment
     const delay =
       timerOverrides === null
         ? requested
-        : timerOverrides.next(this.self, timeout, key, requested, after, environment.now)
+        : timerOverrides.next(this.self, timeout, key, requested, delayOrRange, environment.now)
     checkDelay(delay, timeout)
     const deadline = instance.localNow + delay
     const at =
@@ -197,7 +199,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
    * If the same timer is currently firing, measures from its due time, so that a slow node does not
    * lower the arrival rate.
    */
-  private awaitArrival(arrivals: Arrivals, timeout: string, key: string): void {
+  private scheduleArrival(arrivals: Arrivals, timeout: string, key: string): void {
     const { instance, environment } = this
     const { localNow, timers, clock } = instance
     const { now } = environment
@@ -233,9 +235,9 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
 
   addNode(node: NodeId | NodeKind<unknown>, delay: Delay = 0): NodeId | null {
     const { instance, environment } = this
-    const after = typeof delay === 'number' ? delay : this.random.int(delay[0], delay[1])
-    validateWait(after, 'the delay of ctx.addNode(node, delay)')
-    const index = environment.addNode(instance, node, after)
+    const drawnDelay = typeof delay === 'number' ? delay : this.random.int(delay[0], delay[1])
+    validateWait(drawnDelay, 'the delay of ctx.addNode(node, delay)')
+    const index = environment.addNode(instance, node, drawnDelay)
     instance.generator?.tape?.numbers.push(index)
     return this.allNodes[index] ?? null
   }
@@ -329,7 +331,11 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   ): Wait<AnyMessage | null> {
     this.startWait(waitId)
     validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
-    return (yield { type: 'answer', call: this.request(to, message), timeout }) as AnyMessage | null
+    return (yield {
+      type: 'answer',
+      call: this.sendRequest(to, message),
+      timeout,
+    }) as AnyMessage | null
   }
 
   private *runGather(
@@ -346,7 +352,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
         `Expected enough of ctx.gather to be a number of answers, got ${enough}.`,
       )
     const calls = new Set<number>()
-    for (const node of to) calls.add(this.request(node, message))
+    for (const node of to) calls.add(this.sendRequest(node, message))
     // Never wait for more replies than there are requests.
     enough = Math.min(enough, calls.size)
     if (enough <= 0) return []
@@ -412,7 +418,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   }
 
   /** Sends a request and returns its call id. */
-  private request(to: NodeId, message: AnyMessage): number {
+  private sendRequest(to: NodeId, message: AnyMessage): number {
     const { instance, environment } = this
     const call = environment.newCall()
     instance.generator?.tape?.numbers.push(call)

@@ -1,6 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Disk } from '../context.ts'
-import type { RunningNode } from '../world.ts'
+import type { RunningNode } from '../node-environment.ts'
 
 /** The implementation of `ctx.disk`, which adds the scenario's storage latencies. */
 export class InstanceDisk implements Disk {

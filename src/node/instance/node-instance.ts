@@ -6,15 +6,15 @@ import { type Snapshot, snapshotFields } from '../../storage/snapshot.ts'
 import type { AnyMessage, Connection, NodeId, Synced } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
 import { GeneratorRun } from '../generator/generator-run.ts'
-import { getPersistentState, readDurable } from '../persistent-state.ts'
-import { createState, type NodeInput, recoverState, step } from '../step.ts'
 import type {
   MessageHandler,
   MessageHandlers,
   NodeEnvironment,
   RunningNode,
   WorkItem,
-} from '../world.ts'
+} from '../node-environment.ts'
+import { getPersistentState, readDurable } from '../persistent-state.ts'
+import { createState, type NodeInput, recoverState, step } from '../step.ts'
 import type { NodeClock } from './clock.ts'
 import type { ClusterView } from './cluster-view.ts'
 import type { News } from './dirty-tracker.ts'
@@ -170,13 +170,13 @@ export class NodeInstance implements RunningNode {
     this.handle({ type: 'timeout', name, key })
   }
 
-  completeFsync(completion: string, completeFsync: Synced): void {
+  completeFsync(completion: string, synced: Synced): void {
     if (this.generator !== null) {
-      this.generator.completeFsync(completeFsync.ok)
+      this.generator.completeFsync(synced.ok)
       return
     }
     this.ctx.beginEvent(this.index, 0)
-    this.handle({ type: 'synced', completion, synced: completeFsync })
+    this.handle({ type: 'synced', completion, synced })
   }
 
   /** Handles the completion of a work item. */
@@ -238,9 +238,9 @@ export class NodeInstance implements RunningNode {
     // A generator may keep a log in a local variable and bypass the proxy.
     if (logs.length === 0 || run) return this.snapshot()
     this.logs ??= new LongLogs()
-    const written = this.logs.withVersions(this.state, logs, () => this.snapshot())
+    const snapshot = this.logs.withVersions(this.state, logs, () => this.snapshot())
     this.usesLogProxies = this.logs.hasWatchedLogs
-    return written
+    return snapshot
   }
 
   private snapshot(): Snapshot {
@@ -250,7 +250,10 @@ export class NodeInstance implements RunningNode {
     return snapshotFields(state, this.persistent, definition.entries, this.durable, definition.logs)
   }
 
-  /** Whether a new event must be queued. It always must behind a backlog, to preserve order. */
+  /**
+   * Whether a new event must be queued: the node is paused or busy, or has a backlog whose order
+   * must be preserved.
+   */
   mustWait(): boolean {
     if (this.status === 0) return false
     this.setStatus(statusBits.perhapsBusy, this.busyUntil > this.environment.now)

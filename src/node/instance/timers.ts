@@ -44,8 +44,8 @@ class Timer {
  */
 export class Timers {
   /**
-   * The id of the timer whose handler is running, or −1. `firingDueAt` is its due time in true
-   * time.
+   * The id of the timer whose handler is running, or −1. `firingDueAt` is when it was due, in true
+   * (simulation) time.
    */
   firing = -1
   firingDueAt: Micros = 0

@@ -107,7 +107,7 @@ export function composeDefinition(
     disk: disk as unknown as NodeDefinition['disk'],
     // The parent boots first, and its requests to nested protocols are queued until they have
     // booted.
-    boot: registerWrapper(boot ?? noBoot, (state, ctx) =>
+    boot: registerWrapper(boot ?? emptyBootHandler, (state, ctx) =>
       runWithTaskQueue(ctx as Context, () => {
         const instances = kinds.flatMap((part) =>
           Object.keys(part.of(state)).map((id) => [part, id] as const),
@@ -144,7 +144,7 @@ export function composeDefinition(
   }
 }
 
-function noBoot(): void {}
+function emptyBootHandler(): void {}
 
 /** Lists the message types that exactly one singleton nested protocol handles. */
 function listUnambiguousTypes(kinds: readonly PartKind[]): [type: string, part: PartKind][] {

@@ -33,6 +33,7 @@ export type CallerKind = 'part' | 'holder' | 'other'
 
 /** A return address within a nested protocol. It is plain data, so it can be stored. */
 export interface PartCaller extends Caller {
+  /** Where the request came from, which determines how the reply is routed. */
   readonly asker: CallerKind
   /** A correlation value from the parent, passed back with the reply. */
   readonly about?: unknown

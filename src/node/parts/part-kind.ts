@@ -21,10 +21,13 @@ export interface ParentState {
 /** The parent's type-erased callbacks for a nested protocol. */
 export interface ParentHandlers {
   readonly options: (options: unknown, id: string, given: unknown) => unknown
+  /** Called when the protocol replies to a request from the parent. */
   readonly answered:
     | ((state: unknown, reply: AnyMessage, ctx: Context, about: unknown, id: string) => void)
     | null
+  /** Called after each event that the protocol handles. */
   readonly changed: ((state: unknown, part: unknown, ctx: Context, id: string) => void) | null
+  /** Called when a message arrives for an unknown instance. */
   readonly missing: ((state: unknown, id: string, ctx: Context) => void) | null
 }
 
@@ -57,12 +60,12 @@ export class PartKind implements PartDescriptor {
 
   /** Returns the instances in a parent's state, by id. */
   of(state: unknown): Record<string, PartInstance> {
-    const found = (state as Partial<ParentState> | undefined)?.parts?.[this.name]
-    if (found === undefined)
+    const instances = (state as Partial<ParentState> | undefined)?.parts?.[this.name]
+    if (instances === undefined)
       throw new UsageError(
         `Expected the state of a node that has '${this.name}' among its parts, got one without; list it there: defineNode('…', { parts: [${this.name}], … }).`,
       )
-    return found
+    return instances
   }
 
   /** Creates an instance in its initial state. */
@@ -74,9 +77,9 @@ export class PartKind implements PartDescriptor {
   /** Returns the part of an instance that survives a crash. */
   kept(id: string, { state, given }: PartInstance, options: unknown): PartInstance {
     const fields = this.definition.persistent(this.resolveOptions(id, given, options))
-    const kept =
+    const withoutVolatile =
       this.definition.holding?.shed(state, this.resolveOptions(id, given, options)) ?? state
-    return { state: pickFields(kept, fields), ...(given !== undefined && { given }) }
+    return { state: pickFields(withoutVolatile, fields), ...(given !== undefined && { given }) }
   }
 
   /** Rebuilds an instance from its persisted part after a crash. */
@@ -86,10 +89,10 @@ export class PartKind implements PartDescriptor {
     options: unknown,
     self: string,
   ): PartInstance {
-    const unborn = this.unborn(id, given, options, self)
-    Object.assign(unborn.state, state)
-    this.definition.holding?.revive(unborn.state, this.resolveOptions(id, given, options), self)
-    return unborn
+    const instance = this.unborn(id, given, options, self)
+    Object.assign(instance.state, state)
+    this.definition.holding?.revive(instance.state, this.resolveOptions(id, given, options), self)
+    return instance
   }
 
   /** Lists an instance's persistent fields that differ from their initial values. */
@@ -148,6 +151,7 @@ export class PartKind implements PartDescriptor {
     this.run(parentState, ctx, id, caller, { type: 'message', name: message.type, message })
   }
 
+  /** Runs an instance's handler for a timer that has fired. */
   timeout(parentState: unknown, ctx: Context, timeout: string, encodedKey: string): void {
     const [id, key] = decodeTimerKey(encodedKey)
     const keyed = key === '' ? undefined : this.of(parentState)[id]?.keyed
@@ -156,6 +160,7 @@ export class PartKind implements PartDescriptor {
     this.runLocalEvent(parentState, ctx, id, { type: 'timeout', name: timeout, key })
   }
 
+  /** Runs an instance's handler for a completed fsync. */
   synced(parentState: unknown, ctx: Context, completion: string, { file, ok }: Synced): void {
     const [, ...path] = file.split('/')
     const id = this.isSingle ? '' : path.shift()!

@@ -36,8 +36,8 @@ export interface Part<PartState> extends AnyPart {
   /** Returns the protocol's state within the node's state. */
   at(state: object): PartState
   /**
-   * Sends it a request from the parent node. The reply goes to `answered` together with `about`,
-   * which must be plain data.
+   * Sends the protocol a request from the parent node. The reply goes to the `answered` callback
+   * together with `about`, a correlation value that must be plain data.
    */
   ask<Message extends AnyMessage>(
     state: object,
@@ -76,6 +76,7 @@ export interface Parts<PartState, Given> extends AnyPart {
     message: Message,
     about?: unknown,
   ): void
+  /** Like {@link Part.pass}, for the instance `id`. */
   pass<Message extends AnyMessage>(
     state: object,
     ctx: AnyContext,
@@ -111,8 +112,8 @@ export function part<
   return {
     [partKindKey]: kind,
     at: (state) => kind.of(state)['']!.state as PartState,
-    ask: (state, ctx, message, about) => ask(kind, state, ctx, '', message, about),
-    pass: (state, ctx, message) => pass(kind, state, ctx, '', message),
+    ask: (state, ctx, message, about) => sendRequest(kind, state, ctx, '', message, about),
+    pass: (state, ctx, message) => forwardMessage(kind, state, ctx, '', message),
   }
 }
 
@@ -169,8 +170,8 @@ export function parts<
       kind.silence(toContext(ctx), id, instances[id])
       delete instances[id]
     },
-    ask: (state, ctx, id, message, about) => ask(kind, state, ctx, id, message, about),
-    pass: (state, ctx, id, message) => pass(kind, state, ctx, id, message),
+    ask: (state, ctx, id, message, about) => sendRequest(kind, state, ctx, id, message, about),
+    pass: (state, ctx, id, message) => forwardMessage(kind, state, ctx, id, message),
   }
 }
 
@@ -214,7 +215,7 @@ function createPartKind(
   } as ParentHandlers)
 }
 
-function ask(
+function sendRequest(
   kind: PartKind,
   state: object,
   ctx: AnyContext,
@@ -227,7 +228,7 @@ function ask(
   getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
 }
 
-function pass(
+function forwardMessage(
   kind: PartKind,
   state: object,
   ctx: AnyContext,

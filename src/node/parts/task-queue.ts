@@ -17,7 +17,7 @@ export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown 
   try {
     let returned = handler()
     for (const task of queue) {
-      // The caller checks the result, so that a callback which returns a promise is found too.
+      // Return a callback's promise, so that the caller's check rejects async callbacks too.
       const result = task()
       if (isThenable(result)) returned = result
     }

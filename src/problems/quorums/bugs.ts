@@ -16,8 +16,8 @@ export const quorumBugs = {
       "A group's majority is computed from the servers that responded instead of from its total weight.",
     violates: 'agreement',
     rules: {
-      weightOf: (group, answered) =>
-        answered.reduce((weight, server) => weight + (group[server] ?? 0), 0),
+      weightOf: (group, responders) =>
+        responders.reduce((weight, server) => weight + (group[server] ?? 0), 0),
     },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>

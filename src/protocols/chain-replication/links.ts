@@ -45,10 +45,12 @@ function ensureSuccessorLink(state: ChainServer, ctx: Ctx): void {
 function leaveChain(state: ChainServer, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   if (state.needsConfirmation) {
-    // Only a late starter rejoins with the start count that it had as a member.
+    // Only a server whose first start was late can rejoin with the same incarnation number that it
+    // had as a member.
     delete state.needsConfirmation
     state.removedIn = state.configuration!.number
-    // Its predecessor may never hear of the removal, and must send *Sent* again.
+    // The predecessor may never learn of the removal. Closing the connection makes it resend its
+    // *Sent* list.
     if (state.upstream !== null) ctx.close(state.upstream)
   }
   Object.assign(state, {
@@ -77,8 +79,8 @@ function connectToSuccessor(state: ChainServer, ctx: Ctx): void {
 }
 
 /**
- * Sends the configuration to the successor. If it becomes the tail, it responds to the updates that
- * follow on this connection.
+ * Sends `succeed` ("you are my successor") with the configuration. If the successor becomes the
+ * tail, it responds to the updates that follow on this connection.
  */
 function sendSucceed({ downstream, configuration, applied, sent }: ChainServer, ctx: Ctx): void {
   if (downstream === null) return
@@ -140,7 +142,8 @@ export const linkHandlers = {
     ctx.reply({ type: 'copy', applied: state.applied, replica: clone(state.replica) })
   }),
   copy: fromPredecessor<Messages['copy']>((state, { applied, replica }, ctx) => {
-    // Each `succeed` before the first copy asks for another one, which contains nothing new.
+    // Each `succeed` that arrives before the first copy triggers another copy, which has nothing
+    // new.
     const isInnerServer = isUpToDate(state, ctx.self) && !isTail(state, ctx.self)
     if (!selectRules(ctx.options.bug).takesCopy(isInnerServer)) return
     state.applied = applied

@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import type { ChainMessage, Configuration, Messages } from './messages.ts'
 import { getHeartbeatInterval } from './state.ts'
@@ -105,7 +105,8 @@ const checkOptions = is.options<ChainMasterOptions>(
 )
 
 /**
- * Creates and repairs the chain. The paper treats it as one process that never fails (§3.2).
+ * The master, which creates and repairs the chain. The paper treats it as one process that never
+ * fails (§3.2).
  * @throws UsageError for invalid options.
  */
 export const chainMaster = withParsedOptions(master, (options: ChainMasterOptions) =>

@@ -39,21 +39,23 @@ export type ChainMessage =
   | Disconnected
   /** Forwards a client request to the head or the tail. */
   | { readonly type: 'forward'; readonly request: LogRequest; readonly caller: Caller }
-  /** From a server to the master. With `needsConfirmation`, the reply is `confirm`. */
+  /** A server's heartbeat to the master. With `needsConfirmation`, the reply is `confirm`. */
   | {
       readonly type: 'alive'
       readonly starts: number
       readonly number: number
       readonly needsConfirmation?: true
     }
-  /** Unlike `configure`, this cannot be older than the server's start. */
+  /**
+   * The master's reply to a heartbeat. Unlike `configure`, it cannot predate the server's start.
+   */
   | { readonly type: 'confirm'; readonly configuration: Configuration }
   /** From a joining server to the master: it has the full history. */
   | { readonly type: 'ready'; readonly starts: number }
   | { readonly type: 'configure'; readonly configuration: Configuration }
   /**
-   * From a predecessor, before any updates. The tail has acknowledged all updates up to
-   * `acknowledged`.
+   * "You are my successor": sent by a predecessor before any updates. The tail has acknowledged all
+   * updates up to `acknowledged`.
    */
   | {
       readonly type: 'succeed'

@@ -119,7 +119,10 @@ export function chainIsWhole(options: { readonly within?: Micros } = {}): Proper
   )
 }
 
-/** An invariant of each server that answers clients, given the most updates a tail has applied. */
+/**
+ * Creates an invariant of each up-to-date server. `committed` is the most updates that any tail has
+ * applied.
+ */
 function checkAgainstTails(
   name: string,
   check: (server: ChainServer, committed: number, id: NodeId) => Answer,

@@ -4,18 +4,24 @@ export const rules = {
   sendsAgain: (): boolean => true,
   /** A new server has the whole history before it becomes the tail (§3.2). */
   hasHistory: (applied: number, acknowledged: number): boolean => applied >= acknowledged,
-  /** The tail answers updates, as only then every server has them (§3). */
+  /** Only the tail responds to an update, because only then does every server have it (§3). */
   answersUpdates: (_isHead: boolean, isTail: boolean): boolean => isTail,
   /**
-   * Whether a server that is being admitted needs a copy first. Only the connection that has kept
-   * it complete proves that it has every answered update. On a new one, they may be in *Sent*.
+   * Whether a server that is being admitted needs a state copy first. On the connection that has
+   * kept it up to date, it has every acknowledged update. On a new connection, some may still be in
+   * the predecessor's *Sent* list.
    */
   needsCopyToBeAdmitted: (isOnSameConnection: boolean): boolean => !isOnSameConnection,
   /** A server that is listed as joining was removed, even if it never saw that configuration. */
   resetsWhenJoining: (): boolean => true,
-  /** A first start later than the master's may come after the master has removed the server. */
+  /**
+   * A server that first starts after the master does may already have been removed from the chain.
+   */
   needsConfirmation: (isLateFirstStart: boolean): boolean => isLateFirstStart,
-  /** A server may rejoin with the same start count, so that does not identify a stale admission. */
+  /**
+   * Detects a stale admission by configuration number, because a server may rejoin with the same
+   * incarnation number.
+   */
   predatesRemoval: (configuration: number, removedIn = 0): boolean => configuration < removedIn,
   /** A copy empties *Sent*, so a server with a successor in the chain must not take one. */
   takesCopy: (isInnerServer: boolean): boolean => !isInnerServer,

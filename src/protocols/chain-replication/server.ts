@@ -1,6 +1,6 @@
-import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
-import { monotonicOrigin } from '../../node/instance/clock.ts'
+import { getMonotonicOrigin } from '../../node/instance/clock.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
@@ -33,7 +33,7 @@ const checkOptions = is.options<ChainServerOptions>(
  */
 function isStartOfRun(ctx: Ctx): boolean {
   // The model checker's clocks start at 0.
-  return ctx.steadyNow === 0 || ctx.steadyNow === monotonicOrigin(ctx.locate(ctx.self).machine)
+  return ctx.steadyNow === 0 || ctx.steadyNow === getMonotonicOrigin(ctx.locate(ctx.self).machine)
 }
 
 function sendHeartbeat(state: ChainServer, ctx: Ctx): void {
@@ -43,7 +43,7 @@ function sendHeartbeat(state: ChainServer, ctx: Ctx): void {
   // unnecessary.
   const requestsConfirmation = needsConfirmation && configuration !== null
   ctx.send(ctx.options.master, requestsConfirmation ? { ...alive, needsConfirmation } : alive)
-  // The first report may be lost.
+  // Repeated with each heartbeat, because the first `ready` may be lost.
   reportReady(state, ctx)
   ctx.after(getHeartbeatInterval(ctx.options), 'heartbeat')
 }

@@ -46,8 +46,12 @@ export interface ChainServer {
   isAdmitted: boolean
   /** Set from a late first start until the master confirms or removes the server. */
   needsConfirmation?: true
-  /** The configuration that showed a late starter its removal, until it is admitted again. */
+  /**
+   * After a late first start, the number of the configuration that removed this server. Cleared on
+   * readmission.
+   */
   removedIn?: number
+  /** The connection from the predecessor. */
   upstream: Connection | null
   /** The connection to the successor's current incarnation. */
   downstream: {
@@ -55,7 +59,7 @@ export interface ChainServer {
     readonly starts: number
     readonly connection: Connection
   } | null
-  /** *Sent*: passed on, but not acknowledged by the tail (§3.2). */
+  /** The paper's *Sent* list: updates forwarded but not yet acknowledged by the tail (§3.2). */
   sent: (Update & { readonly answer: Applied })[]
 }
 

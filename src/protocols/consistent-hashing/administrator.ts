@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { BaseContext, NodeId } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { checkMember } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'

@@ -8,27 +8,31 @@ import { mergeCell, type StoreContext, type StoreNode } from './store-state.ts'
 import { isMember, isNewer, type View } from './view.ts'
 
 /**
- * Installs a view if it is newer than the node's. This file is why no acknowledged write is lost
- * when the replicas of a key change, and why reads stay linearizable.
+ * Installs a view if it is newer than the node's. The handoff in this file ensures that no
+ * acknowledged write is lost, and that reads stay linearizable, when the replicas of a key change.
  *
  * Views are numbered. A phase of an operation counts the replies of one view only, and a replica
  * that has installed a view ignores earlier ones: it is *fenced*. A node that newly holds a key in
  * view e + 1 serves it only when the view is complete, that is, when every member has finished its
- * transfer. A transfer has the data of all nodes of the base but W − 1, and has fenced all but
- * min(R, W) − 1.
+ * transfer. A transfer finishes once at most W − 1 nodes of the base (the previous membership) have
+ * not handed over their data, and at most min(R, W) − 1 are unfenced.
  *
  * 1. Every read quorum of view e + 1 sees a write that completed in view e. A quorum of nodes that
- *    all held the key before intersects the write's, because R + W > N. Any other quorum has a node
- *    that received the key, from at least one of the write's W replicas.
- * 2. A phase in view e that starts after one has completed in view e + 1 never completes. If the
- *    latter's quorum has only nodes that held the key before, the two quorums share a fenced node.
- *    Otherwise the view was complete, so too few unfenced replicas are left for a quorum.
- * 3. A node that lost its disk newly holds all its keys. Coordinators may have counted its old
- *    acknowledgements, so it is readmitted in a new view, where they collect them again. It hands
- *    over no data, and so is one of the W − 1 that a transfer may miss. If W or more disks are
- *    lost at once, the transfer never ends: the store stops rather than serve stale data.
+ *    all held the key before intersects the write quorum, because R + W > N. Any other quorum has a
+ *    node that received the key from at least one of the write's W replicas.
  *
- * The membership service starts a view only when the last is complete, so these steps chain.
+ * 2. A phase in view e cannot complete if it starts after a phase has completed in view e + 1. If
+ *    the quorum in view e + 1 has only nodes that held the key before, the two quorums share a
+ *    fenced node. Otherwise the view was complete, so too few unfenced replicas are left for a
+ *    quorum.
+ *
+ * 3. A node that lost its disk newly holds all its keys. Coordinators may have counted its old
+ *    acknowledgements, so it is readmitted in a new view, in which they collect them again. It
+ *    hands over no data, and so is one of the W − 1 that a transfer may miss. If W or more disks
+ *    are lost at once, the transfer never ends: the store stops rather than serve stale data.
+ *
+ * The membership service starts a view only when the previous one is complete, so the argument
+ * extends to all views by induction.
  */
 export function install(
   state: StoreNode,
@@ -38,9 +42,9 @@ export function install(
 ): void {
   const before = state.view
   if (before !== null && !isNewer(view, before)) return
-  // A node is admitted by the view that rebuilds it. If it was admitted earlier, the rebuild is
-  // for a dead incarnation whose `hello` arrived late. This one has its keys, and must keep
-  // handing them over in case another node really has lost its disk.
+  // A rebuilt node is admitted by the view that rebuilds it. If this incarnation was admitted
+  // earlier, the rebuild is for a dead one whose `hello` arrived late. This incarnation still has
+  // its keys, and must keep handing them over in case another node really has lost its disk.
   const isIntact = wasAdmitted && !view.complete && view.rebuilding.includes(state.id)
   state.view = isIntact ? { ...view, rebuilding: [] } : view
   dropUnownedKeys(state, view)
@@ -103,8 +107,9 @@ function hasEnoughReplies(
 }
 
 /**
- * With R = 1, a leaving node could serve stale reads on its own. The nodes that receive its keys
- * would fence it, but all of them may lose their disks first, so every member does.
+ * Returns whether the node must pull from the base. With R = 1, a leaving node could serve stale
+ * reads on its own. The nodes that receive its keys would fence it, but they may all lose their
+ * disks first, so every member pulls from it.
  */
 function mustPull({ id, settings }: StoreNode, view: View): boolean {
   const isLeave = view.members.length < view.base.length

@@ -1,6 +1,6 @@
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { checkBug, selectRules } from './bugs.ts'
 import { checkMember, createMembership } from './placement/membership.ts'
@@ -48,10 +48,10 @@ type Ctx = Context<StoreMessage, MembershipOptions>
  * no order, so a `hello` from an unknown incarnation proves nothing: it may be a late message from
  * a dead one. Such a `hello` only queues a rebuild, which is harmless if the node is intact.
  *
- * The one risky step is to complete a view without a member's transfer, which is needed when the
- * member lost its disk in mid-change. The service first asks the node. A reply from an incarnation
- * that is not admitted shows that it was alive after all admitted ones were born, so those are
- * dead: a node's incarnations never overlap.
+ * The only risky step is to complete a view without a member's transfer, which is needed when the
+ * member lost its disk during the change. The service first sends the node `confirmLoss`. A reply
+ * from an unadmitted incarnation proves that it was alive after all admitted ones had started. A
+ * node's incarnations never overlap, so the admitted ones are dead.
  */
 const definition = defineNode<MembershipService, StoreMessage, MembershipOptions>(
   'membership-service',
@@ -108,10 +108,10 @@ const checkOptions = is.options<MembershipOptions>(
 )
 
 /**
- * Hands out the store's views, one after the other: Dynamo's explicit changes of membership
- * (DeCandia et al. 2007, §4.8.1), but decided in one place instead of by gossip. No read or write
- * goes through this node. It may be slow, partitioned or down, but must never lose its disk. In
- * practice it would be a replicated log.
+ * Issues the store's views, one at a time. These are Dynamo's explicit membership changes (DeCandia
+ * et al. 2007, §4.8.1), but decided centrally instead of by gossip. No read or write goes through
+ * this node. It may be slow, partitioned or down, but must never lose its disk. In practice it
+ * would be a replicated log.
  */
 export const membershipService = withParsedOptions(definition, (options: MembershipOptions) => {
   const { members, replicas = 3 } = checkOptions(options, 'membershipService()')
@@ -167,7 +167,7 @@ function tryToComplete(state: MembershipService, ctx: Ctx): boolean {
     if (rebuild === undefined) return false
     if (!skipsMember(rebuild.confirmed === true)) unconfirmed.push(id)
   }
-  // No timer repeats this: the periodic `hello`s lead back here.
+  // No retry timer is needed: each periodic `hello` runs this function again.
   for (const id of unconfirmed)
     ctx.send(id, { type: 'confirmLoss', admissions: state.admitted[id]!.length })
   if (unconfirmed.length > 0) return false

@@ -3,8 +3,8 @@ import type { MembershipService } from './membership-service.ts'
 import type { StoreNode } from './store-state.ts'
 
 /**
- * The dirty-mask bits: the view number changed, or something else that affects acknowledged writes
- * did.
+ * The dirty-mask bits. `view`: the view number changed. `acknowledgements`: the view's
+ * completeness, the incarnation or the latest acknowledged write changed.
  */
 export const dirtyBits = { view: 1, acknowledgements: 2 }
 
@@ -18,6 +18,7 @@ export class StoreChangeDetector implements News {
   private incarnation = -1
   private acknowledged: StoreNode['acknowledged'] = null
 
+  /** Returns the dirty mask of the changes since the previous call. */
   of(state: unknown): number {
     const {
       view,

@@ -35,7 +35,7 @@ export type StoreMessage =
     }
   | { readonly type: 'stored'; readonly operation: string; readonly view: number }
   | { readonly type: 'newerView'; readonly view: View }
-  // A node that receives keys in a new view, and those that held them before.
+  // Handoff: between a node that gains keys in a new view and their previous replicas.
   | { readonly type: 'pull'; readonly view: View }
   | {
       readonly type: 'handedOver'
@@ -66,7 +66,7 @@ export type StoreMessage =
       readonly complete: boolean
     }
   | { readonly type: 'transferred'; readonly incarnation: number; readonly view: number }
-  /** `admitted` are the incarnations of the addressee that may serve. */
+  /** `admitted` lists the recipient's incarnations that may serve keys. */
   | { readonly type: 'view'; readonly view: View; readonly admitted: readonly number[] }
   /** Asks whether the node has outlived the first `admissions` incarnations that were admitted. */
   | { readonly type: 'confirmLoss'; readonly admissions: number }

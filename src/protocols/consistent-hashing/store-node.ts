@@ -1,6 +1,6 @@
 import { ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { repair, repairDifferences, startAntiEntropy } from './anti-entropy.ts'
 import { handleQueried, handleStored, retry, startOperation } from './coordinator.ts'
 import { countEmptySource, handOver, install, pull, takeOver } from './handoff.ts'

@@ -157,7 +157,7 @@ export const noAcknowledgedStoreWriteLost: Property = {
     era(state) {
       const { view } = state
       const step = view === null ? 0 : 2 * view.number + (view.complete ? 1 : 0)
-      // Incarnations have 32 bits, so that the sum is exact.
+      // Incarnation numbers have 32 bits, so the result is exact in a double.
       return ('incarnation' in state ? state.incarnation : 0) * 1_000_000 + step
     },
   }),

@@ -40,7 +40,8 @@ export interface StoreNode {
   operations: Operation[]
   operationCount: number
   /**
-   * The nodes of the view's base whose data has been merged, with this one if it has kept its own.
+   * The nodes of the view's base whose data has been merged. Includes this node if it kept its
+   * disk.
    */
   handedOver: NodeId[]
   /** The nodes of the view's base that have installed the view but lost their data. */
@@ -49,6 +50,7 @@ export interface StoreNode {
   transferred: boolean
   /** How many keys this node received because of changes of membership. */
   received: number
+  /** The latest write that this node acknowledged to a client. Used only by properties. */
   acknowledged: (Version & { readonly key: string }) | null
 }
 

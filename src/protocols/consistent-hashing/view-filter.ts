@@ -8,9 +8,9 @@ type ViewMessage = Extract<StoreMessage, { readonly view: number }>
 type Handler<Message> = (state: StoreNode, message: Message, ctx: StoreContext) => void
 
 /**
- * Wraps a handler so that it sees only messages of the installed view. This is the one place where
- * a store node rejects stale messages. Once a node has installed a view, operations of earlier
- * views get nothing from it, so a handoff sees every write that completes in the previous view.
+ * Wraps a handler so that it sees only messages of the installed view. This is the only place where
+ * a store node rejects stale messages. Once a node has installed a view, it no longer responds to
+ * operations of earlier views, so a handoff sees every write that completes in the previous view.
  */
 export function inCurrentView<Message>(handler: Handler<Message>): Handler<Message & ViewMessage> {
   return (state, message, ctx) => {

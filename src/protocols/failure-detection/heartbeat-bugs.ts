@@ -7,7 +7,7 @@ export const heartbeatRules = {
    * A check that runs much later than scheduled means that this member was paused, and may have
    * unread heartbeats.
    */
-  hasSlept: (lateness: Micros, lookEvery: Micros): boolean => lateness > lookEvery,
+  hasSlept: (lateness: Micros, checkInterval: Micros): boolean => lateness > checkInterval,
 }
 
 /** Planted bugs, keyed by the `bug` option of `heartbeats`. */

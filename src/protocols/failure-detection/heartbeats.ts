@@ -1,7 +1,7 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { type HeartbeatBug, heartbeatBugs, selectHeartbeatRules } from './heartbeat-bugs.ts'
 import {
@@ -133,7 +133,7 @@ const checkOptions = is.options<HeartbeatOptions>({
 })
 
 /**
- * A member of a group in which everybody sends heartbeats to everybody. It detects failures by a
+ * A failure detector in which every member sends heartbeats to all others. It detects failures by a
  * timeout, or by comparing a silence with earlier intervals: phi accrual (Hayashibara et al. 2004).
  */
 export const heartbeats = withParsedOptions(definition, (options: HeartbeatOptions) => {

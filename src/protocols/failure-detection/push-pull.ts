@@ -4,8 +4,8 @@ import type { News } from './member-status.ts'
 import type { Ctx, MemberList, Swim } from './state.ts'
 
 /**
- * Lists grow with the group, so beyond 32 members each doubling adds an interval (memberlist's
- * `pushPullScale`).
+ * Member lists grow with the group, so beyond 32 members each doubling of the group adds `every` to
+ * the interval (memberlist's `pushPullScale`).
  */
 export function scalePushPullInterval(every: Micros, size: number): Micros {
   return every * Math.max(1, bitLength(size - 1) - 4)

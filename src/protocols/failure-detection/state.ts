@@ -13,12 +13,14 @@ export interface Swim {
   newcomers: NodeId[]
   /** The dissemination queue, least transmitted first. `told` counts an update's transmissions. */
   untold: { readonly member: NodeId; readonly told: number }[]
+  /** The current round-robin order of probe targets. */
   round: Round | null
   /**
    * This period's unacknowledged probe, with the number of indirect probes requested and of nacks
    * received.
    */
   probe: { readonly member: NodeId; readonly number: number; helpers: number; nacks: number } | null
+  /** The number of probes sent so far. */
   probes: number
   /** Whether any member has responded, which shows that the group knows this one. */
   isKnown: boolean
@@ -42,6 +44,7 @@ export type SwimMessage =
       readonly asked: NodeId | null
       /** Whether the recipient may not know the sender yet. */
       readonly isNew: boolean
+      /** The piggybacked membership updates. */
       readonly news: readonly News[]
     }
   | {

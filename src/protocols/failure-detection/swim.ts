@@ -1,6 +1,6 @@
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import {
   addNewcomer,
   adjustLocalHealth,

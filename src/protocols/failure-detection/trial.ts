@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import type { Verdict } from './state.ts'
 
@@ -16,6 +16,7 @@ export interface DetectorTrialOptions {
 }
 
 interface Trial {
+  /** When the members were removed, in µs on the monotonic clock. */
   wentAt: Micros
   /** The removed members, each with the worst status reported so far. */
   victims: Record<NodeId, Verdict['standing']>
@@ -57,8 +58,9 @@ const checkOptions = is.options<DetectorTrialOptions>(
 )
 
 /**
- * Removes members and measures how soon the first of the others notices: `time to suspicion` and
- * `time to verdict`. It notes false suspicions and false verdicts about those that remain.
+ * A benchmark node that removes members and measures how soon they are first detected:
+ * `time to suspicion` and `time to verdict`. It also notes false positives about the remaining
+ * members.
  */
 export const detectorTrial = withParsedOptions(definition, (options: DetectorTrialOptions) => {
   const { members, victims } = checkOptions(options, 'detectorTrial()')

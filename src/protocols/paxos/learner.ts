@@ -20,7 +20,7 @@ export interface Learner {
   heard: { readonly acceptor: NodeId; readonly proposal: Proposal }[]
   /** The number of inquiries sent without learning a value. */
   inquiries: number
-  /** What has been chosen, once it is known. */
+  /** The chosen value, once it is known. */
   decided: Value | null
 }
 

@@ -28,7 +28,7 @@ export type PaxosMessage =
    * paragraph).
    */
   | { readonly type: 'rejected'; readonly ballot: Ballot; readonly promised: Ballot }
-  /** A learner asks what has been accepted, as it may have missed it (§2.3). */
+  /** A learner requests the accepted proposal, in case it missed the `accepted` message (§2.3). */
   | { readonly type: 'inquire' }
   /**
    * An undecided learner requests a new proposal, which re-chooses any value already chosen (§2.3).

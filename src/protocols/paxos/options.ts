@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import {
   isQuorum,
@@ -25,8 +25,8 @@ export interface PaxosOptions {
    */
   readonly values?: readonly Value[]
   /**
-   * The range from which each wait before a ballot is drawn, µs. Proposers with equal waits can
-   * keep each other from ever succeeding (Lamport 2001, §2.4).
+   * The range of the random backoff before each ballot, in µs. Proposers with equal backoffs can
+   * livelock (Lamport 2001, §2.4).
    * @defaultValue 50 to 250 ms
    */
   readonly backOff?: readonly [min: Micros, max: Micros]

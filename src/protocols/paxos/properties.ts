@@ -78,8 +78,8 @@ export const oneValueChosenByAcceptors = (acceptors: Deciders): Property =>
 
 /**
  * "An acceptor can accept a proposal numbered n iff it has not responded to a prepare request
- * having a number greater than n" (P1a, Lamport 2001, §2.2), and remembers over a crash what it has
- * promised and accepted (§2.5).
+ * having a number greater than n" (P1a, Lamport 2001, §2.2). Its promise and accepted proposal
+ * survive crashes (§2.5).
  */
 function promisesAreKept<State extends Acceptor>(kind: NodeKind<State>): Property {
   return alwaysStep(

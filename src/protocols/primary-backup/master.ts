@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import type { PrimaryBackupMessage, Roles } from './messages.ts'
 

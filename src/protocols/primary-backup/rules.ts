@@ -1,10 +1,13 @@
 /** The rules of primary–backup that planted bugs break. */
 export const rules = {
-  /** The primary answers once every backup has an operation (§4). */
+  /** The backups that must have an operation before the primary responds: all of them (§4). */
   waitsFor: (backups: readonly string[]): readonly string[] => backups,
   /** A primary whose lease has expired may have been replaced, so it must not respond. */
   mayServe: (steadyNow: number, leaseUntil: number): boolean => steadyNow < leaseUntil,
-  /** A copy from a later primary proves that this one is deposed, before any roles say so. */
+  /**
+   * A state copy from a later term proves that this primary is deposed, even before it receives new
+   * roles.
+   */
   isDeposed: (dataTerm: number, rolesTerm: number): boolean => dataTerm > rolesTerm,
 }
 

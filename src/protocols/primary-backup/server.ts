@@ -1,8 +1,8 @@
 import { clone } from '../../data/clone.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
@@ -49,8 +49,8 @@ export interface PrimaryBackupServer {
   /** Primary only: each follower's acknowledged update count and incarnation. */
   acknowledged: Record<NodeId, { readonly starts: number; readonly applied: number }>
   /**
-   * `applied` when the latest roles were adopted. Later responses wait for the joining server;
-   * earlier ones may not have.
+   * The value of `applied` when the latest roles were adopted. Only responses to later updates wait
+   * for the joining server, so it must catch up to this point.
    */
   appliedBefore: number
   /** The updates that some follower may still lack. */

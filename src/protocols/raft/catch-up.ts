@@ -2,10 +2,10 @@
  * Keeps a snapshot transfer from starving under load.
  *
  * A new snapshot replaces the one in transit and the entries after it, so a transfer that takes
- * longer than `snapshotThreshold` entries would restart for ever. Once that has happened to a
- * responsive follower, the leader postpones its snapshots until the follower is back on the log.
- * etcd likewise pauses compaction while a snapshot is in flight. A follower that falls silent for
- * an election timeout loses this protection, so a dead one cannot make the log grow.
+ * longer than `snapshotThreshold` entries would restart forever. Once a responsive follower's
+ * transfer has been restarted, the leader postpones its snapshots until the follower can catch up
+ * from the log. etcd likewise pauses compaction while a snapshot is in flight. A follower that is
+ * silent for an election timeout loses this protection, so a dead one cannot make the log grow.
  */
 import type { NodeId } from '../../node/context.ts'
 import type { Ctx } from './context.ts'
@@ -35,7 +35,8 @@ export function trackSnapshotTransfer(
 }
 
 /**
- * Called after any response. Ends the pause once a snapshot would not strand the follower again.
+ * Called after any response. Resumes compaction once a new snapshot would no longer discard entries
+ * that the follower needs.
  */
 export function trackCatchUp(server: Server, progress: Progress, ctx: Ctx): void {
   const { catchUpIndex, matchIndex, nextIndex } = progress

@@ -135,7 +135,8 @@ export function handleRequestVote(
     rules.isUpToDate(message, getLogEnd(server))
   if (voteGranted) {
     castVote(server, ctx.from, message.isTransfer, ctx)
-    // After granting a vote it waits before it campaigns (Figure 2), so its pre-vote ends here.
+    // A server that grants a vote waits before campaigning (Figure 2), so its own pre-vote ends
+    // here.
     if (server.role.type === 'preCandidate') server.role = { type: 'follower', leader: null }
     resetElectionTimer(ctx)
   }
@@ -149,8 +150,9 @@ function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: C
 }
 
 /**
- * The remaining time of a lease that this vote would break, µs, or 0. A leader gives up its lease
- * before a transfer. A repeated vote, or one for the known winner of this term, changes nothing.
+ * Returns the remaining time of the lease that this vote would break, in µs, or 0 if it breaks
+ * none. A leader gives up its lease before a transfer. A repeated vote, or one for the known winner
+ * of this term, cannot elect a new leader.
  */
 function getConflictingLease(
   server: Server,

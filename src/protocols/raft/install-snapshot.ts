@@ -32,7 +32,7 @@ export function handleInstallSnapshot(
     respond(0, true)
     return
   }
-  const data = received(server, message)
+  const data = appendChunk(server, message)
   const isComplete = data !== null && message.done
   if (isComplete)
     install(
@@ -49,7 +49,7 @@ export function handleInstallSnapshot(
 }
 
 /** Appends a chunk and returns the snapshot data so far, or `null` if the chunk is out of order. */
-function received(server: Server, message: Messages['installSnapshot']): string | null {
+function appendChunk(server: Server, message: Messages['installSnapshot']): string | null {
   const { lastIncludedIndex, lastIncludedTerm, offset } = message
   const { incoming } = server
   const isSameSnapshot =

@@ -115,8 +115,8 @@ export type AdministratorRequest =
       readonly type: 'changeMembership'
       readonly members: readonly NodeId[]
       /**
-       * Numbers the sender's changes from 1, so that none runs again once it or a later one is
-       * done.
+       * The sender's change number, starting at 1. A change is not run again once it or a later one
+       * has completed.
        */
       readonly sequence?: number
     }

@@ -30,13 +30,13 @@ export interface RaftOptions {
   /** The heartbeat interval, µs. @defaultValue a third of the minimum election timeout */
   readonly heartbeat?: Micros
   /**
-   * Whether a server polls the others before it raises its term (dissertation §9.6). @defaultValue
-   * true
+   * Whether a server polls the others before it raises its term (dissertation §9.6).
+   * @defaultValue true
    */
   readonly preVote?: boolean
   /**
-   * Whether a leader without a majority steps down, and a server that hears a leader ignores
-   * candidates of higher terms (dissertation §6.2 and §4.2.3).
+   * Whether a leader that loses its majority steps down, and a server that has recently heard from
+   * a leader ignores candidates of higher terms (dissertation §6.2 and §4.2.3).
    * @defaultValue true
    */
   readonly checkQuorum?: boolean
@@ -47,7 +47,8 @@ export interface RaftOptions {
    */
   readonly reads?: 'read-index' | 'lease'
   /**
-   * The maximum drift of any clock that leases allow for, in millionths. @defaultValue 10,000 (1%)
+   * The maximum clock drift that leases allow for, in parts per million.
+   * @defaultValue 10,000 (1%)
    */
   readonly driftBound?: number
   /** The number of applied entries at which a snapshot replaces them. @defaultValue 100 */

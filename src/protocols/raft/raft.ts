@@ -1,6 +1,6 @@
-import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { handleCatchUpTimeout } from './catch-up.ts'
 import type { Ctx, TimeoutName } from './context.ts'

@@ -81,7 +81,8 @@ export function handleChangeMembership(
   const { members, sequence } = message
   const id = sequence === undefined ? undefined : { administrator: ctx.from, sequence }
   if (id !== undefined && isCompleted(getCurrentConfiguration(server), id)) {
-    // Until the record is known to be committed, the administrator has to retry.
+    // Respond only once the configuration that records the change is committed. Until then, the
+    // administrator retries.
     if (server.configurationIndex <= server.commitIndex) ctx.reply({ type: 'membershipChanged' })
     return
   }
@@ -98,7 +99,8 @@ export function handleChangeMembership(
     return
   }
   const change = { members: [...members], caller: ctx.caller, ...(id && { id }) }
-  // A duplicate must not refuse the original, which has the same caller and goes ahead.
+  // Do not refuse the pending change if this request merely duplicates it: both have the same
+  // caller.
   if (leader.change !== null && !equal(leader.change, change))
     ctx.replyTo(leader.change.caller, { type: 'refused', reason: 'another change was asked for' })
   leader.change = change

@@ -12,7 +12,7 @@ export function observeTerm(server: Server, term: number, ctx: Ctx): void {
   if (term > server.currentTerm) becomeFollower(server, term, null, ctx)
 }
 
-/** Moves to a higher term, and forgets what belonged to the old one. */
+/** Moves to a higher term, and clears the vote and partial snapshot of the old one. */
 export function enterTerm(server: Server, term: number): void {
   server.currentTerm = term
   server.votedFor = null
@@ -20,7 +20,7 @@ export function enterTerm(server: Server, term: number): void {
   server.incoming = null
 }
 
-/** Follows a leader, or waits for one. */
+/** Converts to follower. `leader` is `null` if it is unknown. */
 export function becomeFollower(
   server: Server,
   term: number,
@@ -82,8 +82,9 @@ export function hasRecentLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): 
 }
 
 /**
- * How long the lease that the server has granted still runs, µs of its own clock; 0 without lease
- * reads. Each message from a leader grants one, and a change of term does not revoke it.
+ * Returns the remaining time of the lease that the server has granted, in µs on its own clock; 0
+ * without lease reads. Each message from a leader grants a lease, and a term change does not revoke
+ * it.
  */
 export function getRemainingLease({ heardFromLeaderAt }: Server, ctx: Ctx): Micros {
   const { reads, electionTimeout } = ctx.options

@@ -76,8 +76,8 @@ export const rules = {
   },
 
   /**
-   * A leader that changes the membership has committed an entry of its term (Ongaro, raft-dev, 10
-   * July 2015).
+   * A leader may change the membership only after committing an entry of its own term (Ongaro,
+   * raft-dev, 10 July 2015).
    */
   mayChangeMembership({ commitIndex }: Server, { noOpIndex }: Leader): boolean {
     return commitIndex >= noOpIndex

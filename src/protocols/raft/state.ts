@@ -30,8 +30,8 @@ export interface Server {
   /** When the last message from a leader arrived, in µs on this server's clock. */
   heardFromLeaderAt: Micros | null
   /**
-   * A history variable for `noVoteDuringLease`: how long the lease that this server had granted
-   * still ran when it voted, µs. A correct server never has this field.
+   * A history variable for `noVoteDuringLease`: the time left on this server's granted lease when
+   * it voted, in µs. A correct server never has this field.
    */
   leaseLeftAtVote?: Micros
   /** The chunks of a snapshot received so far, all from the leader of the current term. */
@@ -60,7 +60,7 @@ export interface Leader {
   readonly type: 'leader'
   /** The index of the no-op that begins the leader's term (§8). */
   readonly noOpIndex: number
-  /** For each other server that has been sent anything. */
+  /** The replication progress of each other server that the leader has contacted. */
   progress: Progress[]
   /**
    * The broadcast counter. A response to round n shows that the follower still recognised the
@@ -72,6 +72,7 @@ export interface Leader {
   /** Reads to be answered, in order of round. */
   reads: PendingRead[]
   change: PendingChange | null
+  /** The leadership transfer in progress. `isAsked` is set once TimeoutNow has been sent. */
   transfer: { readonly to: NodeId; readonly caller: Caller; isAsked: boolean } | null
   /** False once TimeoutNow is sent: another leader may be elected whenever that message arrives. */
   mayUseLease: boolean
@@ -85,7 +86,7 @@ export interface PendingChange {
   readonly id?: ChangeId
 }
 
-/** What a leader knows of another server. */
+/** A leader's replication state for one other server. */
 export interface Progress {
   readonly server: NodeId
   /** The index of the next entry to send. Earlier entries are in flight or known to match. */

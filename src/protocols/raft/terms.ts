@@ -5,8 +5,9 @@
  * - A stale request is refused, so that its sender learns the current term.
  * - A response of a higher term makes the server a follower. A stale response is dropped.
  *
- * A refusal of a stale request carries the current term, and its receiver may lead that term by
- * now. It must not pass for an answer to one of that leader's heartbeats, so it carries no round.
+ * The refusal of a stale request carries the current term, which its receiver may lead by now. It
+ * carries no round, so that it cannot be mistaken for a response to one of that leader's
+ * heartbeats.
  */
 
 import type { Ctx } from './context.ts'

@@ -1,6 +1,8 @@
+// Delay scheduling: for a limited time, a job skips workers that are far from its data.
+
 import type { NodeLocation, Scheduler, SchedulerContext, TaskSet } from './state.ts'
 
-/** Delay scheduling: for a limited time, a job skips workers that are far from its data. */
+/** The locality levels, best first. */
 
 export const localities = ['node-local', 'rack-local', 'off-rack'] as const
 

@@ -10,7 +10,7 @@ import type { Attempt, RegisteredWorker, Scheduler, SchedulerContext } from './s
 import { limitExcludedWorkers, releaseAttempt } from './task-sets.ts'
 
 /** The interval of time-based checks: locality waits, stragglers and starved users. */
-const tickEvery = ms(100)
+const tickInterval = ms(100)
 
 /** The hooks through which a framework such as MapReduce or Spark uses the scheduler. */
 export interface Framework<State, Ctx, Report> {
@@ -39,7 +39,7 @@ export function createMaster<
     makeOffers(scheduler, (attempt) => framework.describe(state, attempt, ctx), ctx)
     if (scheduler.isTicking || scheduler.ranking.length === 0) return
     scheduler.isTicking = true
-    ctx.after(tickEvery, 'tick')
+    ctx.after(tickInterval, 'tick')
     schedulePing(ctx)
   }
 
@@ -90,8 +90,8 @@ export function createMaster<
       const { ranking, users } = scheduler
       scheduler.isTicking = ranking.length > 0
       if (!scheduler.isTicking) return
-      ctx.after(tickEvery, 'tick')
-      scheduler.busyFor += tickEvery
+      ctx.after(tickInterval, 'tick')
+      scheduler.busyFor += tickInterval
       if (ctx.options.speculation) findStragglers(scheduler, ctx)
       if (ctx.options.preemptAfter !== Infinity)
         preempt(scheduler, (attempt) => framework.describe(state, attempt, ctx), ctx)

@@ -6,8 +6,8 @@ import { type Rules, rules } from './rules.ts'
 import type { Entitlement } from './shares.ts'
 
 /**
- * Who gets a free worker: the oldest job (`fifo`), the user with the fewest CPUs (`fair`), or the
- * user with the lowest dominant share (`drf`).
+ * Decides which job gets a free worker: the oldest (`fifo`), that of the user with the fewest CPUs
+ * (`fair`), or that of the user with the lowest dominant share (`drf`).
  */
 export type SchedulingPolicy = 'fifo' | 'fair' | 'drf'
 
@@ -135,7 +135,8 @@ export function validateSubmissions(
       )
   const names = new Set<string>()
   for (const { name, user = name, demand } of submissions) {
-    // Schedulers keep jobs and users in records, where such a name would always seem to be present.
+    // Schedulers use job and user names as object keys, where an inherited name such as
+    // `constructor` would always seem present.
     for (const key of [name, user])
       is.ensure(
         !(key in Object.prototype),

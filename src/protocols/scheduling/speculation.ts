@@ -34,7 +34,7 @@ export function takeStraggler(
   )
   if (position < 0) return null
   const attempt = attempts[set.stragglers.splice(position, 1)[0]!]!
-  // It may need another backup, should this one die.
+  // The attempt may need another backup if this backup dies.
   attempt.isStraggler = false
   return { index: attempt.index, level: null }
 }

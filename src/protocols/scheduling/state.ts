@@ -88,11 +88,14 @@ export interface Scheduler {
   total: Resources
   /** The users that have open task sets. */
   readonly users: Record<string, User>
+  /** The names of the users, in the order in which they are served. */
   readonly ranking: string[]
+  /** The counter from which each user's `turn` is assigned. */
   turns: number
   readonly sets: Record<string, TaskSet>
   /** The running attempts, oldest first. */
   readonly attempts: Record<AttemptId, Attempt>
+  /** The number of attempts launched so far. */
   launched: number
   lostWorkers: number
   /** The workers to consider in the next round of offers. */

@@ -103,10 +103,10 @@ export function setStatus(
   if (!set.isHeld) addWaiting(scheduler, set, set.counts.idle - idle)
 }
 
-function addWaiting(scheduler: Scheduler, set: TaskSet, tasks: number): void {
+function addWaiting(scheduler: Scheduler, set: TaskSet, taskCount: number): void {
   const user = scheduler.users[set.user]!
-  user.waiting = addResources(user.waiting, set.demand, tasks)
-  if (tasks > 0) scheduler.toOffer = 'all'
+  user.waiting = addResources(user.waiting, set.demand, taskCount)
+  if (taskCount > 0) scheduler.toOffer = 'all'
 }
 
 /**

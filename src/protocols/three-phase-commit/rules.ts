@@ -26,7 +26,7 @@ export const rules: ThreePhaseCommitRules = {
   // Sites that did not acknowledge have failed, so every operational site is committable.
   withoutAcks: () => 'commit',
   mayAbortAlone: () => false,
-  // TR3 and TR4.
+  // Termination rules TR3 and TR4 (Bernstein, Hadzilacos & Goodman 1987, §7.5).
   terminate: (statuses) => (statuses.includes('committable') ? 'commit' : 'abort'),
   /**
    * Returns a group of recovered sites whose UP sets all equal that group: they were the last to

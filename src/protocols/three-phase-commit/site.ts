@@ -89,6 +89,11 @@ export interface Site {
   isSending: boolean
 }
 
+/**
+ * The timers: `answers` waits for responses to the coordinator, `coordinator` waits for the
+ * coordinator, `others` repeats a recovered site's decision request, and `sending` paces a
+ * broadcast.
+ */
 export type ThreePhaseCommitTimeout = 'answers' | 'coordinator' | 'others' | 'sending'
 export type Ctx = Context<ThreePhaseCommitMessage, ThreePhaseCommitOptions, ThreePhaseCommitTimeout>
 

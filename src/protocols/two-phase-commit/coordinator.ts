@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'

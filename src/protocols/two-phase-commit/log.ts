@@ -1,6 +1,6 @@
 /** The distributed transaction log (DT log) of a site. */
 export interface DtLog<LogRecord> {
-  /** What is on stable storage. */
+  /** The records on stable storage. */
   log: LogRecord[]
   /** Records written but not forced. The next forced write flushes them; a crash loses them. */
   tail: LogRecord[]

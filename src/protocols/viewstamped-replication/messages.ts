@@ -33,8 +33,8 @@ export type ViewstampedReplicationMessage =
       readonly commitNumber: number
     })
   /**
-   * The sender has all operations up to `opNumber`; `round` is that of the Commit which this
-   * answers, or 0.
+   * The sender has all operations up to `opNumber`. `round` echoes the round of a Commit message;
+   * it is 0 in response to any other message.
    */
   | (WithViewNumber & {
       readonly type: 'prepareOk'

@@ -31,9 +31,14 @@ export interface Primary {
   waiting: { readonly opNumber: number; readonly caller: Caller }[]
   /** The op-number at the start of the view. Earlier views committed nothing above it. */
   readonly barrier: number
+  /** The number of the latest round of Commit messages. */
   round: number
   /** The latest round of Commit messages that each backup has acknowledged. */
   readonly heard: Record<NodeId, number>
+  /**
+   * Pending reads. Each waits for a majority to acknowledge `round`, and for `opNumber` to be
+   * executed.
+   */
   readonly reads: {
     readonly caller: Caller
     readonly command: unknown
@@ -45,6 +50,7 @@ export interface Primary {
 /** A replica between two views: it takes part in neither. */
 export interface ViewChange {
   readonly type: 'viewChange'
+  /** The replicas known to have started this view change. */
   readonly startedBy: NodeId[]
   hasSentLog: boolean
   /** The DoViewChange messages received. Used only by the new view's primary. */

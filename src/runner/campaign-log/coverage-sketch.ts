@@ -4,7 +4,7 @@ import { mix } from '../../kernel/mix.ts'
 const SKETCH_SIZE = 4_096
 
 /**
- * Estimates the number of distinct coverage points with a k-minimum-values sketch. A night of Raft
+ * Estimates the number of distinct coverage points with a k-minimum-values sketch. A long campaign
  * reaches too many to store, so only the k smallest hashes are kept; their density gives the total.
  */
 export class CoverageSketch {

@@ -27,11 +27,14 @@ export interface LogEntry {
   readonly run: string
   readonly at: string
   readonly scenario: string
+  /** The hash of the scenario's code. */
   readonly code: string
+  /** lightcone's version and build hash. */
   readonly engine: string
   readonly strategy: string
   readonly until?: Micros
   readonly seeds: readonly SeedRange[]
+  /** The number of adversary-guided runs. */
   readonly games: number
   readonly events: number
   readonly failed: number
@@ -50,9 +53,9 @@ type Rule = readonly [expected: string, fits: (value: unknown) => boolean]
 
 const isText = (value: unknown) => typeof value === 'string'
 const isCount = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0
-const text: Rule = ['a string', isText]
-const count: Rule = ['a whole number', isCount]
-const timestamp: Rule = [
+const textRule: Rule = ['a string', isText]
+const countRule: Rule = ['a whole number', isCount]
+const timestampRule: Rule = [
   'a time with its zone, such as "2030-01-31T22:00:00Z"',
   (value) =>
     isText(value) &&
@@ -60,7 +63,7 @@ const timestamp: Rule = [
     !Number.isNaN(Date.parse(value)),
 ]
 
-function listOf<Item>(expected: string, isValid: (item: Item) => boolean): Rule {
+function createListRule<Item>(expected: string, isValid: (item: Item) => boolean): Rule {
   return [
     `a list of ${expected}`,
     (value) => Array.isArray(value) && value.every((item) => item !== null && isValid(item)),
@@ -69,24 +72,24 @@ function listOf<Item>(expected: string, isValid: (item: Item) => boolean): Rule 
 
 const rules: Readonly<Record<Exclude<keyof LogEntry, 'until'>, Rule>> = {
   ...{
-    run: timestamp,
-    at: timestamp,
-    scenario: text,
-    code: text,
-    engine: text,
-    strategy: text,
-    hash: text,
+    run: timestampRule,
+    at: timestampRule,
+    scenario: textRule,
+    code: textRule,
+    engine: textRule,
+    strategy: textRule,
+    hash: textRule,
   },
-  ...{ games: count, events: count, failed: count },
-  seeds: listOf<SeedRange>(
+  ...{ games: countRule, events: countRule, failed: countRule },
+  seeds: createListRule<SeedRange>(
     '{ first, last }',
     ({ first, last }) => isCount(first) && isCount(last) && first <= last,
   ),
-  failures: listOf<LoggedFailure>(
+  failures: createListRule<LoggedFailure>(
     '{ property, seed, count }',
     (failure) => isText(failure.property) && isText(failure.seed) && isCount(failure.count),
   ),
-  situations: listOf('numbers', Number.isFinite),
+  situations: createListRule('numbers', Number.isFinite),
 }
 
 /**

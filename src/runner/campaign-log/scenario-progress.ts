@@ -51,7 +51,7 @@ export class ScenarioLog {
   }
 
   /** @param batch the results of these seeds and their guided runs that the campaign counted */
-  add({ done, discoveries }: RangeFindings, batch: Batch, trouble: RunError | null): void {
+  add({ done, discoveries }: RangeFindings, batch: Batch, runError: RunError | null): void {
     const { pending, coverage } = this
     pending.seeds.push(...done)
     pending.hash.merge(batch.hash)
@@ -63,9 +63,9 @@ export class ScenarioLog {
       const previous = pending.failures.get(property) ?? { property, seed, count: 0 }
       pending.failures.set(property, { ...previous, count: previous.count + count })
     }
-    if (trouble !== null) {
-      const property = RUN_ERROR_PROPERTIES[trouble.type]
-      const seed = `${trouble.type === 'stuck' && trouble.areGames ? 'game ' : ''}${trouble.seed}`
+    if (runError !== null) {
+      const property = RUN_ERROR_PROPERTIES[runError.type]
+      const seed = `${runError.type === 'stuck' && runError.areGames ? 'game ' : ''}${runError.seed}`
       pending.failures.set(property, { property, seed, count: 1 })
       pending.failed++
     }
@@ -79,12 +79,12 @@ export class ScenarioLog {
   addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
     const { violated, judgements, notShown, notReached } = evaluateBatch(scenario, batch)
-    const broken = [
+    const failedProperties = [
       ...violated.filter((name) => name in judgements),
       ...notShown.map((name) => `some seed violates ${name}`),
       ...notReached.map((name) => `some seed reaches ${name}`),
     ]
-    for (const property of broken)
+    for (const property of failedProperties)
       this.pending.failures.set(property, { property, seed: ALL_SEEDS, count: 0 })
   }
 

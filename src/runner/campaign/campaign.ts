@@ -45,6 +45,7 @@ export interface RunErrorReport {
   readonly type: RunError['type']
   /** A seed number, or a guided run label such as `game 3`. */
   readonly seed: number | string
+  /** The error message. */
   readonly sentence: string
 }
 
@@ -86,6 +87,7 @@ export class Campaign {
    */
   private readonly partialSums: Batch[] = []
   private readonly violated = new Set<string>()
+  /** The hang or nondeterminism that ended the campaign, if any. */
   trouble: RunError | null = null
   private isSaturated = false
 
@@ -112,17 +114,20 @@ export class Campaign {
   runRange(seeds: SeedRange, areGames = false): Promise<RangeFindings> {
     const { file, scenario } = this.loaded
     const { until, checkDeterminism, stall, progress, watchEvery = 0 } = this.options
-    const order = {
+    const workItem = {
       ...{ file, seeds, areGames, checkDeterminism, stall, nodes: Object.keys(scenario.nodes) },
       watchEvery: this.novelty === null ? watchEvery : 1,
       ...(until !== undefined && { until }),
     }
-    return this.dispatcher.run(scenario, order, this.signal, (increment) =>
+    return this.dispatcher.run(scenario, workItem, this.signal, (increment) =>
       progress(increment, file),
     )
   }
 
-  /** Executes the guided runs budgeted by a generation's seeds, stopping at the first failure. */
+  /**
+   * Executes a generation's guided runs, stopping at the first failure. Their budget depends on the
+   * generation's seeds.
+   */
   async runGuided({ firstGame }: Generation, seeds: RangeFindings): Promise<RangeFindings | null> {
     if (firstGame === null || this.options.strategy !== 'adversary') return null
     const { scenario } = this.loaded
@@ -187,15 +192,15 @@ export class Campaign {
 }
 
 async function describeRunError(
-  trouble: RunError,
+  runError: RunError,
   { file, scenario }: LoadedScenario,
   stall: number,
 ): Promise<RunErrorReport> {
-  if (trouble.type === 'stuck') {
-    const { type, seed, areGames, sentence } = trouble
+  if (runError.type === 'stuck') {
+    const { type, seed, areGames, sentence } = runError
     return { type, seed: areGames ? `game ${seed}` : seed, sentence }
   }
-  const { type, seed, plan } = trouble
+  const { type, seed, plan } = runError
   const sentence = await runInWorker<DifferenceTask, never, string>(
     'determinism-worker',
     { file, plan },

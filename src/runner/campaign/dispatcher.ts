@@ -14,7 +14,7 @@ export interface Workers {
   /** Number of generations that may start before the oldest one finishes. */
   readonly maxGenerationsAhead: number
   /** Rejects once the signal is aborted. */
-  run(order: WorkItem, signal: AbortSignal): Promise<WorkResult>
+  run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult>
   /**
    * Returns one single-job `Workers` per job. Present only if tasks can be assigned to specific
    * workers.
@@ -53,11 +53,11 @@ export class Dispatcher {
   /** Runs all seeds or guided runs of a request. If aborted, returns the completed part. */
   async run(
     scenario: Scenario,
-    order: WorkItem,
+    workItem: WorkItem,
     signal: AbortSignal,
     progress: (increment: Batch) => void,
   ): Promise<RangeFindings> {
-    const kind = order.areGames ? 'games' : 'seeds'
+    const kind = workItem.areGames ? 'games' : 'seeds'
     const taskSizes = this.taskSizes.get(scenario) ?? {
       seeds: INITIAL_TASK_SIZE,
       games: INITIAL_TASK_SIZE,
@@ -66,7 +66,7 @@ export class Dispatcher {
     const controllers = new Map<number, AbortController>()
     const tasks: Promise<RangeFindings[]>[] = []
     const errors: unknown[] = []
-    let last = signal.aborted ? -1 : order.seeds.last
+    let last = signal.aborted ? -1 : workItem.seeds.last
     const stopAfter = (seed: number) => {
       last = Math.min(last, seed)
       for (const [first, controller] of controllers) if (first > last) controller.abort()
@@ -78,7 +78,7 @@ export class Dispatcher {
       this.inFlight++
       try {
         const { batch, discoveries, trouble, took } = await this.workers.run(
-          { ...order, seeds },
+          { ...workItem, seeds },
           controller.signal,
         )
         taskSizes[kind] = Math.ceil(
@@ -104,7 +104,7 @@ export class Dispatcher {
     }
     signal.addEventListener('abort', abortAll)
     this.dispatchQueue = this.dispatchQueue.then(async () => {
-      for (let first = order.seeds.first; first <= last; ) {
+      for (let first = workItem.seeds.first; first <= last; ) {
         await this.waitForSlot()
         if (first > last) break
         const count = Math.min(taskSizes[kind], this.maxTaskSize(last - first + 1))

@@ -48,9 +48,9 @@ export class LocalWorkers implements Workers {
     return this.useMainThread && this.mainThreadFiles.size === 1
   }
 
-  async run(order: WorkItem, signal: AbortSignal): Promise<WorkResult> {
+  async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
-    const { seeds, areGames, stall, nodes } = order
+    const { seeds, areGames, stall, nodes } = workItem
     const watchdogBuffer = createWatchdogBuffer()
     const controller = new AbortController()
     const onAbort = () => controller.abort()
@@ -61,7 +61,7 @@ export class LocalWorkers implements Workers {
       controller.abort()
     })
     try {
-      return await this.dispatch({ ...order, watchdogBuffer }, controller.signal)
+      return await this.dispatch({ ...workItem, watchdogBuffer }, controller.signal)
     } catch (error) {
       if (stuck === undefined) throw restoreUsageError(error)
     } finally {
@@ -71,7 +71,7 @@ export class LocalWorkers implements Workers {
     // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
     // not depend on task boundaries.
     const before = await this.run(
-      { ...order, seeds: { first: seeds.first, last: stuck.seed - 1 } },
+      { ...workItem, seeds: { first: seeds.first, last: stuck.seed - 1 } },
       signal,
     )
     return { ...before, trouble: before.trouble ?? stuck }
@@ -110,15 +110,16 @@ export class LocalWorkers implements Workers {
     return result
   }
 
+  /** Records a task's duration and returns whether to switch to worker threads. */
   private recordAndCheckHandoff({ file, seeds, areGames }: RunTask, { took }: WorkResult): boolean {
     this.mainThreadMs += took
     const scenarios = this.mainThreadFiles.add(file).size
-    const left = areGames ? 0 : ((this.lastSeed - seeds.last) * took) / countSeeds(seeds)
+    const remainingMs = areGames ? 0 : ((this.lastSeed - seeds.last) * took) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
     return (
       this.jobs > 1 &&
       !isDebugging() &&
-      shouldUseWorkerThreads({ elapsedMs: this.mainThreadMs, remainingMs: left, scenarios })
+      shouldUseWorkerThreads({ elapsedMs: this.mainThreadMs, remainingMs, scenarios })
     )
   }
 }

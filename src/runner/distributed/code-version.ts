@@ -19,7 +19,7 @@ const HASH_DIGITS = 16
 export async function computeCodeVersion(files: readonly ScenarioFile[]): Promise<CodeVersion> {
   const scenarios = []
   for (const file of files) scenarios.push({ name: file.name, code: await hashScenario(file) })
-  return { engine: engineVersion(), scenarios }
+  return { engine: getEngineVersion(), scenarios }
 }
 
 /**
@@ -31,9 +31,9 @@ export async function findMatchingFiles(
   { engine, scenarios }: CodeVersion,
   findCandidates: (name: string) => readonly ScenarioFile[],
 ): Promise<ScenarioFile[]> {
-  if (engine !== engineVersion())
+  if (engine !== getEngineVersion())
     throw new UsageError(
-      `Expected lightcone ${engine}, which the run uses, got ${engineVersion()}; install from the same lockfile everywhere.`,
+      `Expected lightcone ${engine}, which the run uses, got ${getEngineVersion()}; install from the same lockfile everywhere.`,
     )
   const files = []
   for (const { name, code } of scenarios) {
@@ -57,7 +57,7 @@ async function hashScenario(file: ScenarioFile): Promise<string> {
  * Includes a build hash, because two commits can share a version number. Hashing the entry points
  * suffices: they import the other chunks by content hash.
  */
-function engineVersion(): string {
+function getEngineVersion(): string {
   const hash = createHash('sha256')
   for (const name of [
     'cli/main',

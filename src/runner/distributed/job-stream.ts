@@ -27,7 +27,10 @@ export interface ClaimedJob {
   readonly job: Job
 }
 
-/** A message from a worker to the coordinator. */
+/**
+ * A message from a worker to the coordinator: a heartbeat (`alive`), a notice that it leaves the
+ * run (`refusal`), a claim of an expired job (`takeover`), or a job's result (`answer`).
+ */
 export type Message =
   | { readonly type: 'alive'; readonly worker: string; readonly threads: number }
   | { readonly type: 'refusal'; readonly worker: string; readonly reason: string }

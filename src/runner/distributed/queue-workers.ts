@@ -69,6 +69,7 @@ export class QueueWorkers implements Workers {
     { readonly threads: number; readonly lastHeartbeatAt: number }
   >()
   private readonly reportedFailures = new Set<string>()
+  /** Logical clock: the number of the coordinator's heartbeats so far. */
   private now = 0
   private lastWorkerSeenAt = 0
   /** The last time at which Redis held a job or delivered a result. */

@@ -45,10 +45,10 @@ export async function connectToRedis(url: string): Promise<Redis> {
     disconnectTimeout: 100,
   })
   let cause: Error | undefined
-  const remember = (error: Error) => {
+  const recordError = (error: Error) => {
     cause ??= error
   }
-  await redis.on('error', remember).connect().catch(remember)
+  await redis.on('error', recordError).connect().catch(recordError)
   if (cause === undefined) return redis
   redis.disconnect()
   throw new UsageError(

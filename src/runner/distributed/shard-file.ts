@@ -24,6 +24,7 @@ export interface ShardedRun extends CodeVersion {
 export interface Slice {
   readonly scenario: number
   readonly first: number
+  /** The results of the slice's seeds and guided runs. */
   readonly harvest: GenerationResult
 }
 

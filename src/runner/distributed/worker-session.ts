@@ -141,7 +141,8 @@ export class WorkerSession {
         .catch(this.worker.reportError)
       this.completedJobs++
     } catch (error) {
-      // An error on this machine is not a finding. Leave, so that another worker can take the job.
+      // A local error is not a test failure. Leave the run, so that another worker can take the
+      // job.
       await this.end(error instanceof Error ? error.message : String(error))
     }
   }

@@ -73,7 +73,7 @@ export function normalizeHistory(
       )
     if (microOperations !== undefined) {
       const value = normalizeTransaction(input.value, process)
-      // The reader leaves out a completion that repeats its invocation.
+      // The history reader omits a completion's value if it equals the invocation's.
       const result = f === 'txn' ? (output ?? input.value) : output
       return {
         ...operation,

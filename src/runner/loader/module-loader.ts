@@ -1,6 +1,6 @@
-// Runs users' scenario files. A project's own files, and TypeScript anywhere, are compiled and run
-// here; the JavaScript of packages is left to Node. A compiled file with static imports is a
-// generator that yields the specifier of each, so `import` can drive it asynchronously and
+// Runs users' scenario files. This loader compiles and runs a project's own files and all
+// TypeScript; Node loads the JavaScript of packages. A compiled file with static imports is a
+// generator that yields each import's specifier, so `import` can drive it asynchronously and
 // `require` synchronously.
 import { realpathSync } from 'node:fs'
 import Module from 'node:module'
@@ -17,7 +17,7 @@ import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
 import { importLightcone } from './library-imports.ts'
 import { findSourcePosition, registerSourceMap } from './stack-traces.ts'
 
-/** A file that is running or has run. It is also the `module` of CommonJS. */
+/** A module that is being or has been evaluated. It doubles as the CommonJS `module` object. */
 export interface LoadedModule {
   readonly filename: string
   readonly compiled: CompiledFile
@@ -80,7 +80,8 @@ export class ModuleLoader {
     try {
       const body = this.start(module)
       for (let step = await body?.next(); step?.done === false; ) {
-        // In an array, as a namespace with an export called `then` would be taken for a promise.
+        // Wrapped in an array, because a namespace that exports `then` would be treated as a
+        // promise.
         const [namespace] = await (module.compiled.isModule
           ? this.importAsync(step.value, module, true)
           : this.requireAsync(step.value, module))
@@ -135,7 +136,7 @@ export class ModuleLoader {
     const namespace = await import(
       /* @vite-ignore */ path === specifier ? path : pathToFileURL(path).href
     )
-    // Node finds the named exports of CommonJS by a scan of its text, which misses some.
+    // Node detects the named exports of CommonJS by scanning its source, which misses some.
     const script = libraryRequire.cache[path]
     const isScript = script !== undefined && !isModuleNamespaceObject(script.exports)
     return [isScript ? wrapCommonJs(script.exports, honoursEsModule) : namespace]
@@ -278,7 +279,9 @@ function findTarget(
   }
 }
 
-/** The imported names that are left once types are removed; `null` if any name may be used. */
+/**
+ * Returns the imported names that remain after types are erased; `null` if any name may be used.
+ */
 function listUsedNames(
   specifier: string,
   { importedNames, code }: CompiledFile,

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import {
+  getNameWithin,
   getScenarioName,
   isFile,
   isFolder,
-  nameWithin,
   projectFolder,
   scenarioFolder,
 } from '../../corpus/project.ts'
@@ -138,7 +138,9 @@ function sortByName(files: readonly FoundFile[]): FoundFile[] {
 
 function toScenarioFile(path: string): ScenarioFile {
   const name =
-    nameWithin(scenarioFolder(), path) ?? nameWithin(builtInFolder, path) ?? getScenarioName(path)
+    getNameWithin(scenarioFolder(), path) ??
+    getNameWithin(builtInFolder, path) ??
+    getScenarioName(path)
   return { name, path: resolve(path) }
 }
 

@@ -56,7 +56,7 @@ function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scen
  */
 export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
   const text = readSource(file)
-  if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || exportsByDefault(text)))
+  if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || hasDefaultExport(text)))
     return null
   try {
     const exported = await importDefault(file)
@@ -84,10 +84,10 @@ function readSource({ path }: ScenarioFile): string {
  */
 function isTest(path: string, text: string): boolean {
   if (/\bfrom\s*['"](?:vitest|node:test)['"]/.test(text)) return true
-  return /\.(?:test|spec)\.m?[jt]s$/.test(path) && !exportsByDefault(text)
+  return /\.(?:test|spec)\.m?[jt]s$/.test(path) && !hasDefaultExport(text)
 }
 
-function exportsByDefault(text: string): boolean {
+function hasDefaultExport(text: string): boolean {
   return /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\b/.test(text)
 }
 

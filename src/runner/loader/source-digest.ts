@@ -32,15 +32,15 @@ const requiredFilesPlugin: Plugin = {
 }
 
 /**
- * The SHA-256 of a scenario file with all that it imports, except lightcone and Node, and of the
- * real programs that it runs. Comments and layout of the scenario's files do not count.
- * @throws UsageError when the code cannot be bundled, or has to be loaded and cannot.
+ * Returns the SHA-256 of a scenario file, its imports (except lightcone and Node built-ins) and the
+ * Node.js programs that it runs. Comments and formatting in the scenario's files are ignored.
+ * @throws UsageError if the code cannot be bundled or loaded.
  */
 export async function sourceDigest(file: ScenarioFile): Promise<string> {
   const code = await bundle(file, true)
   const hash = createHash('sha256').update(code)
   if (loadsAtRunTime.test(code)) {
-    // With a loader of its own: a long-lived worker may have loaded an earlier version.
+    // Use a fresh loader: a long-lived worker may have cached an earlier version.
     const loader = new ModuleLoader()
     const scenario = await loadScenario(file, loader)
     for (const compiled of loader.listCode()) hash.update(compiled)

@@ -26,7 +26,9 @@ export interface Declaration {
   readonly uses: ReadonlySet<string>
 }
 
-/** The global function that instrumented code calls to ask whether a mutant is active. */
+/**
+ * The name of the global function that instrumented code calls to check whether a mutant is active.
+ */
 export const MUTANT_SWITCH_NAME = 'lightconeMutant'
 
 interface MutationSite extends Mutations {

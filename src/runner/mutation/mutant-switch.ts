@@ -71,9 +71,9 @@ export class MutantSwitch {
   }
 
   private wrapGenerator<Yielded>(
-    wrapGenerator: Generator<Yielded, void, unknown>,
+    generator: Generator<Yielded, void, unknown>,
   ): Generator<Yielded, void, unknown> {
-    wrapGenerator.next = this.wrapHandler(wrapGenerator.next.bind(wrapGenerator))
-    return wrapGenerator
+    generator.next = this.wrapHandler(generator.next.bind(generator))
+    return generator
   }
 }

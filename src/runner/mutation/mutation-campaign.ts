@@ -49,14 +49,14 @@ export class MutationCampaign {
   /** Runs the mutants concurrently and reports each result as it arrives. */
   async runMutants(
     mutants: readonly number[],
-    originals: readonly BaselineRun[],
+    baselineRuns: readonly BaselineRun[],
     onResult: (mutant: number, result: MutantResult) => void,
   ): Promise<void> {
     const remaining = mutants.values()
     const work = async () => {
       for (const mutant of remaining) {
         if (this.options.signal.aborted) return
-        const result = await this.runMutant(mutant, originals)
+        const result = await this.runMutant(mutant, baselineRuns)
         if (result !== null) onResult(mutant, result)
       }
     }
@@ -69,10 +69,10 @@ export class MutationCampaign {
 
   private async runMutant(
     mutant: number,
-    originals: readonly BaselineRun[],
+    baselineRuns: readonly BaselineRun[],
   ): Promise<MutantResult | null> {
-    const notCovering = originals.filter(({ reached }) => reached[mutant] === 0)
-    const covering = originals.filter(({ reached }) => reached[mutant] === 1)
+    const notCovering = baselineRuns.filter(({ reached }) => reached[mutant] === 0)
+    const covering = baselineRuns.filter(({ reached }) => reached[mutant] === 1)
     if (covering.length === 0) return { type: 'never ran' }
     const reachedElsewhere = new Set(
       notCovering.flatMap(({ scenario, reachedProperties }) =>

@@ -18,11 +18,11 @@ export function findNodeMutants(
   for (const declaration of declarations)
     for (const name of declaration.names)
       byName.set(name, [...(byName.get(name) ?? []), declaration])
-  const numbers = mutants.map((_, index) => index + 1)
+  const mutantIds = mutants.map((_, index) => index + 1)
   const nodeDeclarations = new Set(
-    numbers
-      .filter((number) => baselineRuns.some(({ reached }) => reached[number] === 1))
-      .map((number) => declarations[mutants[number - 1]!.declaration]!),
+    mutantIds
+      .filter((mutantId) => baselineRuns.some(({ reached }) => reached[mutantId] === 1))
+      .map((mutantId) => declarations[mutants[mutantId - 1]!.declaration]!),
   )
   // Iteration also visits the declarations added along the way.
   for (const { path, uses } of nodeDeclarations)
@@ -30,7 +30,7 @@ export function findNodeMutants(
       for (const declaration of byName.get(name) ?? [])
         if (collectTransitiveImports(path, imports).has(declaration.path))
           nodeDeclarations.add(declaration)
-  return numbers.filter((number) =>
-    nodeDeclarations.has(declarations[mutants[number - 1]!.declaration]!),
+  return mutantIds.filter((mutantId) =>
+    nodeDeclarations.has(declarations[mutants[mutantId - 1]!.declaration]!),
   )
 }

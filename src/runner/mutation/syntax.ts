@@ -1,9 +1,6 @@
 import { parseSync } from 'rolldown/utils'
 
-/**
- * A node of the syntax tree (ESTree with TypeScript's additions), as loosely typed as a tree walk
- * needs it.
- */
+/** A loosely typed syntax tree node (ESTree with TypeScript extensions). */
 export interface SyntaxNode {
   readonly type: string
   readonly start: number

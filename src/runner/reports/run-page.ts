@@ -51,14 +51,14 @@ export async function runAndRenderReport(
   const explanation =
     task.explanation ??
     (recording.verdict === 'violated' && violated !== undefined
-      ? explainWithin(budget, scenario, plan, violated, vitals)
+      ? explainWithinBudget(budget, scenario, plan, violated, vitals)
       : null)
   const told = explanation && toViewerExplanation(explanation, plan)
   const origin = { engine: version, scenario: file.name, commands, notLive: problem, told }
   return { html: renderReportHtml(recording, origin, code, isServed), problem }
 }
 
-function explainWithin(
+function explainWithinBudget(
   budget: number,
   scenario: Scenario,
   plan: Plan,
@@ -66,15 +66,15 @@ function explainWithin(
   vitals: Int32Array,
 ): Explanation {
   const startTime = Date.now()
-  const lines = new SourceLocator()
+  const locator = new SourceLocator()
   try {
     return explain(scenario, plan, property, {
       vitals,
-      sourceOf: (handler) => lines.locate(handler),
+      sourceOf: (handler) => locator.locate(handler),
       stop: () => Date.now() - startTime > budget,
     })
   } finally {
-    lines.close()
+    locator.close()
   }
 }
 

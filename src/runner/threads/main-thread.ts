@@ -78,7 +78,7 @@ export async function runInlineOrInWorker<Task extends ScenarioTask, Progress, R
 export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
   module: keyof typeof workerModules,
   task: Task,
-  onNote?: (progress: Progress) => void,
+  onProgress?: (progress: Progress) => void,
 ): Promise<{ readonly answer: Result } | null> {
   const scenario = await loadScenario(task.file)
   if (scenariosAlreadyRun.has(scenario)) return null
@@ -94,7 +94,7 @@ export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
     // Yield to the event loop so that a pending Ctrl-C is handled.
     if (done === null) return await setImmediate(null)
     const answer = await done.answer
-    for (const progress of drainMessages<Progress>(port1)) onNote?.(progress)
+    for (const progress of drainMessages<Progress>(port1)) onProgress?.(progress)
     return { answer }
   } finally {
     port1.close()

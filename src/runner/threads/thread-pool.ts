@@ -1,7 +1,7 @@
 import { isMainThread } from 'node:worker_threads'
 import type { Tinypool } from 'tinypool'
 import { UsageError } from '../../kernel/errors.ts'
-import { refuseExit } from '../../simulation/determinism-guard.ts'
+import { throwOnExit } from '../../simulation/determinism-guard.ts'
 import { resolveLibraryModule } from '../package-paths.ts'
 import { connectWatchdog, isDebugging } from './watchdog.ts'
 
@@ -25,7 +25,7 @@ export async function createThreadPool(module: string, threads: number): Promise
 export function beginTask(watchdogBuffer: SharedArrayBuffer): void {
   connectWatchdog(watchdogBuffer)
   // In a worker, process.exit ends only the thread, and the pool would wait for its result forever.
-  if (!isMainThread) process.exit = refuseExit
+  if (!isMainThread) process.exit = throwOnExit
 }
 
 /**

@@ -9,7 +9,7 @@ import { createWatchdogBuffer, type Stall, startWatchdog, watchdogLayout } from 
 
 /** Fields added to every task that is sent to a worker thread. */
 export interface ThreadTask {
-  /** Shared with the watchdog; see {@link pulseLayout}. */
+  /** Shared with the watchdog; see {@link watchdogLayout}. */
   readonly watchdogBuffer: SharedArrayBuffer
   /** The port for progress messages. */
   readonly port: MessagePort
@@ -56,8 +56,8 @@ export function defineWorker<Task, Result>(work: (task: Task & ThreadTask) => Pr
 export interface ScenarioWorker<Task, Result> {
   (task: Task & ThreadTask): Promise<Reply<Result>>
   /**
-   * Must run all user code before its first `await`, because the timeout covers only the
-   * synchronous part.
+   * Runs the task on the calling thread. Must run all user code before its first `await`, because
+   * the timeout covers only the synchronous part.
    */
   readonly here: (scenario: Scenario, task: Task & ThreadTask) => Result | Promise<Result>
 }
@@ -102,10 +102,10 @@ export async function runInPool<Task, Progress, Result>(
   { stall, nodes, onProgress, signal, kill, transfer = [] }: ThreadOptions<Progress>,
 ): Promise<Result> {
   const watchdogBuffer = createWatchdogBuffer()
-  const vitals = new Int32Array(watchdogBuffer)
+  const progressCounters = new Int32Array(watchdogBuffer)
   const { port1, port2 } = new MessageChannel()
   port1.on('message', (progress: Progress) => onProgress?.(progress))
-  const onStop = () => Atomics.store(vitals, watchdogLayout.stopAt, 1)
+  const onStop = () => Atomics.store(progressCounters, watchdogLayout.stopAt, 1)
   if (signal?.aborted) onStop()
   signal?.addEventListener('abort', onStop)
   const killController = new AbortController()

@@ -4,7 +4,8 @@ import inspector from 'node:inspector'
 import { activities, activityLayout, publishActivity } from '../../kernel/activity.ts'
 
 /**
- * Indices into the watchdog buffer. The first two are a simulation's progress counters (its
+ * Indices into the watchdog buffer: the number of events, the index of the current node, the number
+ * of runs started, and a stop-request flag. The first two are a simulation's progress counters (its
  * `vitals` option).
  */
 export const watchdogLayout = { eventsAt: 0, nodeAt: 1, runsAt: 2, stopAt: 3 } as const
@@ -32,7 +33,7 @@ export function isDebugging(): boolean {
 export interface Stall {
   /** How many runs the task had started. */
   readonly runs: number
-  /** What is stuck, for the user. */
+  /** A user-facing description of the hang. */
   readonly message: string
 }
 

@@ -5,7 +5,7 @@ import { deserialize, serialize } from 'node:v8'
 import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { SavedLevels } from '../../verify/shards/level-coordinator.ts'
-import { mapArrays, type PartWithArrays } from '../../verify/shards/search-snapshot.ts'
+import { mapArrays, type SnapshotWithArrays } from '../../verify/shards/search-snapshot.ts'
 import type { SearchState } from './parallel-search.ts'
 
 /**
@@ -43,7 +43,7 @@ interface Layout {
 interface SerializedValues {
   readonly levels: SavedLevels
   /** Per-thread search state. Its arrays are stored after the values. */
-  readonly parts: readonly PartWithArrays<ArrayRef>[]
+  readonly parts: readonly SnapshotWithArrays<ArrayRef>[]
 }
 
 const format = 'lightcone checkpoint'

@@ -19,6 +19,7 @@ export interface SearchState {
 }
 
 export interface ShardedOptions extends Pick<VerifyOptions, 'seed' | 'bounds' | 'reductions'> {
+  /** Progress counters read by the watchdog. */
   readonly vitals: Int32Array
   /** Connections to the worker threads, which `startWorkers` starts on demand. */
   readonly links: readonly ShardLink[]
@@ -142,7 +143,7 @@ export class ParallelModelChecker {
 
   private attachWorkers(): void {
     this.workers = this.options.links
-    const joinRequests = this.search.levels.invite(this.workers.length, sharedMemory)
+    const joinRequests = this.search.levels.createJoinRequests(this.workers.length, sharedMemory)
     for (const [index, worker] of this.workers.entries())
       worker.sendJoinRequest(joinRequests[index]!)
   }

@@ -10,6 +10,7 @@ import { SearchAbandonedError } from './main-thread-attempt.ts'
 interface VerifyThreadsOptions {
   /** Maximum number of threads. */
   readonly jobs: number
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
   readonly nodes: readonly string[]
   readonly signal: AbortSignal

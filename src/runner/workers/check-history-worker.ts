@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
 import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import { type HistoryFormat, HistoryReader } from '../../checkers/formats/history-reader.ts'
-import { AmbiguousOrder } from '../../checkers/formats/operation-pairing.ts'
+import { AmbiguousOrderError } from '../../checkers/formats/operation-pairing.ts'
 import type { History } from '../../checkers/history.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -55,9 +55,9 @@ export default defineWorker(
       }
     }
     const parsed = await readHistoryFile(task)
-    if (!(parsed instanceof AmbiguousOrder)) return check(parsed, true)
-    // Timestamps that are slightly out of order rarely matter, so the user is asked only if they
-    // do.
+    if (!(parsed instanceof AmbiguousOrderError)) return check(parsed, true)
+    // Slightly out-of-order timestamps rarely matter, so require `--order` only if the two orders
+    // give different verdicts.
     const byFile = check(parsed.byFile, false)
     if (parsed.byTime !== null && check(parsed.byTime, false).verdict === byFile.verdict)
       return byFile
@@ -68,7 +68,7 @@ export default defineWorker(
 /** Streams the file, so that the whole text is never in memory. */
 async function readHistoryFile(
   task: CheckHistoryTask,
-): Promise<History<ReadOperation, unknown> | AmbiguousOrder> {
+): Promise<History<ReadOperation, unknown> | AmbiguousOrderError> {
   const { path, input } = task
   const format =
     task.format && parseChoice('--format', task.format, ['edn', 'json', 'log'] as const)
@@ -84,7 +84,7 @@ async function readHistoryFile(
     for await (const text of chunks) reader.push(text)
     return reader.finish()
   } catch (error) {
-    if (error instanceof AmbiguousOrder) return error
+    if (error instanceof AmbiguousOrderError) return error
     if (error instanceof UsageError) throw prefixWithPath(path, error)
     const { code } = error as NodeJS.ErrnoException
     if (code === undefined) throw error

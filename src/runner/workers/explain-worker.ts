@@ -39,10 +39,10 @@ export interface ShrinkProgress {
 export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
   const { file, seed, failure, also, alone, budget, watchdogBuffer, port } = task
   const scenario = await loadScenario(file)
-  const vitals = new Int32Array(watchdogBuffer)
+  const progressCounters = new Int32Array(watchdogBuffer)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
-  const violated = simulate(checkedScenario, { plan, vitals }).violations.map(
+  const violated = simulate(checkedScenario, { plan, vitals: progressCounters }).violations.map(
     ({ property }) => property,
   )
   const property = task.property ?? violated[0]
@@ -53,20 +53,20 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     )
   const startTime = Date.now()
   let lastReportTime = startTime
-  const lines = new SourceLocator()
+  const locator = new SourceLocator()
   const stop = () =>
-    Date.now() - startTime > budget || Atomics.load(vitals, watchdogLayout.stopAt) === 1
+    Date.now() - startTime > budget || Atomics.load(progressCounters, watchdogLayout.stopAt) === 1
   const fails = (other: Plan) =>
-    simulate(checkedScenario, { plan: other, vitals }).violations.some(
+    simulate(checkedScenario, { plan: other, vitals: progressCounters }).violations.some(
       (violation) => violation.property === property,
     )
   const others = () =>
     also.length === 0
-      ? findOtherFailures(scenario, plan, property, { stop, vitals })
+      ? findOtherFailures(scenario, plan, property, { stop, vitals: progressCounters })
       : also.map((other) => planOf(scenario, other)).filter(fails)
   return explain(scenario, plan, property, {
-    sourceOf: (handler) => lines.locate(handler),
-    vitals,
+    sourceOf: (handler) => locator.locate(handler),
+    vitals: progressCounters,
     stop,
     // A plan with pinned network decisions is already shrunk, so the user wants exactly this
     // failure.

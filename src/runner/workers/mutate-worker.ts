@@ -41,8 +41,10 @@ export default async function work(
 ): Promise<Baseline | MutantResult> {
   beginTask(task.watchdogBuffer)
   const runner = await createRunner(task)
-  const vitals = new Int32Array(task.watchdogBuffer)
-  return 'mutant' in task ? runner.runMutant(task, vitals) : runner.runBaseline(task, vitals)
+  const progressCounters = new Int32Array(task.watchdogBuffer)
+  return 'mutant' in task
+    ? runner.runMutant(task, progressCounters)
+    : runner.runBaseline(task, progressCounters)
 }
 
 let cachedModule: {
@@ -75,12 +77,15 @@ class MutantRunner {
   }
 
   /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
-  runBaseline({ scenario, seeds, useAdversary }: BaselineTask, vitals: Int32Array): Baseline {
-    const originals: BaselineRun[] = []
+  runBaseline(
+    { scenario, seeds, useAdversary }: BaselineTask,
+    progressCounters: Int32Array,
+  ): Baseline {
+    const baselineRuns: BaselineRun[] = []
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       this.mutantSwitch.reached.fill(0)
-      const outcome = this.runTrial(trial, vitals)
+      const outcome = this.runTrial(trial, progressCounters)
       if (outcome.reason !== null) return { ...trial, reason: outcome.reason }
       if (trial.type === 'seed') {
         tally.seeds++
@@ -90,7 +95,7 @@ class MutantRunner {
         tally.eventsOfGames += outcome.events
       }
       const { hash, shows } = outcome
-      originals.push({
+      baselineRuns.push({
         ...trial,
         hash,
         reachedProperties: shows,
@@ -101,43 +106,51 @@ class MutantRunner {
     this.mutantSwitch.activeMutant = 0
     for (let number = seeds.first; number <= seeds.last; number++) {
       const failure = attempt({ scenario, type: 'seed', number })
-      if (failure !== null) return { runs: originals, failure }
+      if (failure !== null) return { runs: baselineRuns, failure }
     }
     const remainingGuidedRuns = () =>
       useAdversary ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally) : 0
     for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
       for (; remaining > 0; remaining--) {
         const failure = attempt({ scenario, type: 'game', number: seeds.first + tally.games })
-        if (failure !== null) return { runs: originals, failure }
+        if (failure !== null) return { runs: baselineRuns, failure }
       }
-    return { runs: originals, failure: null }
+    return { runs: baselineRuns, failure: null }
   }
 
-  runMutant({ mutant, trials, expectedProperties }: MutantTask, vitals: Int32Array): MutantResult {
+  runMutant(
+    { mutant, trials, expectedProperties }: MutantTask,
+    progressCounters: Int32Array,
+  ): MutantResult {
     this.mutantSwitch.activeMutant = mutant
     let differed = false
-    const shown = new Set<string>()
+    const reachedKeys = new Set<string>()
     for (const { hash, ...trial } of trials) {
-      const { reason, ...outcome } = this.runTrial(trial, vitals)
+      const { reason, ...outcome } = this.runTrial(trial, progressCounters)
       if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
       if (outcome.hash !== hash) differed = true
-      for (const name of outcome.shows) shown.add(`${trial.scenario} ${name}`)
+      for (const name of outcome.shows) reachedKeys.add(`${trial.scenario} ${name}`)
     }
     const missing = expectedProperties.find(
-      ({ scenario, name }) => !shown.has(`${scenario} ${name}`),
+      ({ scenario, name }) => !reachedKeys.has(`${scenario} ${name}`),
     )
     if (missing === undefined) return { type: 'lived', differed }
     const { name, ...trial } = missing
     return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }
   }
 
-  private runTrial({ scenario: index, type, number }: Trial, vitals: Int32Array): TrialOutcome {
-    vitals[watchdogLayout.runsAt]!++
+  private runTrial(
+    { scenario: index, type, number }: Trial,
+    progressCounters: Int32Array,
+  ): TrialOutcome {
+    progressCounters[watchdogLayout.runsAt]!++
     const scenario = this.scenarios[index]!
     try {
       if (type === 'game') {
         this.adversaries[index] ??= new Adversary(scenario)
-        const { events, failingRun } = this.adversaries[index].run(number, { vitals })
+        const { events, failingRun } = this.adversaries[index].run(number, {
+          vitals: progressCounters,
+        })
         return failingRun === null
           ? { events, hash: `${events}`, shows: [], reason: null }
           : summarizeRun(scenario, failingRun)
@@ -145,7 +158,12 @@ class MutantRunner {
       const plan = planOf(scenario, number)
       return summarizeRun(
         scenario,
-        simulate(scenario, { plan, vitals, messages: 'trusted', deepHash: 'exact' }),
+        simulate(scenario, {
+          plan,
+          vitals: progressCounters,
+          messages: 'trusted',
+          deepHash: 'exact',
+        }),
       )
     } catch (error) {
       // The run cannot continue: for example, virtual time does not advance or a node sends to an
@@ -159,6 +177,7 @@ class MutantRunner {
 interface TrialOutcome {
   readonly events: number
   readonly hash: string
+  /** The violated properties and the `sometimes` properties that the run reached. */
   readonly shows: readonly string[]
   /** The violated property or error that fails the trial; `null` if it passes. */
   readonly reason: string | null

@@ -55,8 +55,12 @@ export default defineScenarioWorker(
     const { seed, failure, until, exportTo, watchdogBuffer, port } = task
     const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
     const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
-    const vitals = new Int32Array(watchdogBuffer)
-    const simulation = new Simulation(checkedScenario, { plan, record: true, vitals })
+    const progressCounters = new Int32Array(watchdogBuffer)
+    const simulation = new Simulation(checkedScenario, {
+      plan,
+      record: true,
+      vitals: progressCounters,
+    })
     if (until !== null) runTo(simulation, until)
     const nodes =
       until === null
@@ -73,13 +77,13 @@ export default defineScenarioWorker(
       }
       if (lines.length > 0) port.postMessage(lines.join('\n'))
     }
-    if (exportTo !== null) await writeExport(run, exportTo, () => vitals[0]!++)
+    if (exportTo !== null) await writeExport(run, exportTo, () => progressCounters[0]!++)
     const drift = failure ? classifyReplay(failure, run, until !== null).drift : null
     return {
       ...{ verdict, violations, events, endedAt, hash, stats, nodes },
       drift: drift?.sentence ?? null,
       causes: task.transcript
-        ? violations.map((violation) => describeCause(scenario, plan, violation, vitals))
+        ? violations.map((violation) => describeCause(scenario, plan, violation, progressCounters))
         : [],
       script: formatScript(scenario, plan),
       dueFaults: plan.faults.filter(({ at }) => at <= endedAt).length,

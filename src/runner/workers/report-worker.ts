@@ -18,9 +18,9 @@ const budget = 5_000
 /** Runs a plan and writes its HTML report. */
 export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
   const { file, target, watchdogBuffer } = task
-  const vitals = new Int32Array(watchdogBuffer)
+  const progressCounters = new Int32Array(watchdogBuffer)
   const { html, problem } = await runAndRenderReport(await loadScenario(file), task, {
-    vitals,
+    vitals: progressCounters,
     budget,
   })
   try {

@@ -57,6 +57,10 @@ export interface WorkResult extends Findings {
   readonly hasLoaded?: boolean
 }
 
+/**
+ * A run without a result: it was nondeterministic (`difference`), or it hung or could not continue
+ * (`stuck`). `sentence` is the error message.
+ */
 export type RunError =
   | { readonly type: 'difference'; readonly seed: number; readonly plan: Plan }
   /** For a guided run, `seed` is its index. */
@@ -95,19 +99,19 @@ export default async function run(task: RunTask): Promise<WorkResult> {
 export function runTask(scenario: Scenario, task: RunTask): WorkResult {
   const { seeds, areGames } = task
   const startTime = performance.now()
-  const runs = new TaskRunner(scenario, task)
+  const runner = new TaskRunner(scenario, task)
   const batches = [emptyBatch(scenario)]
   const partialSums: Batch[] = []
-  let trouble: RunError | null = null
-  for (let seed = seeds.first; seed <= seeds.last && trouble === null; seed++) {
+  let runError: RunError | null = null
+  for (let seed = seeds.first; seed <= seeds.last && runError === null; seed++) {
     if (batches.length === MERGE_INTERVAL) partialSums.push(mergeBatches(...batches.splice(0)))
-    runs.vitals[watchdogLayout.runsAt] = seed - seeds.first + 1
+    runner.vitals[watchdogLayout.runsAt] = seed - seeds.first + 1
     try {
-      if (areGames) batches.push(runs.runGuided(seed))
+      if (areGames) batches.push(runner.runGuided(seed))
       else {
-        const { batch, divergentPlan } = runs.runSeed(seed)
+        const { batch, divergentPlan } = runner.seed(seed)
         batches.push(batch)
-        if (divergentPlan !== null) trouble = { type: 'difference', seed, plan: divergentPlan }
+        if (divergentPlan !== null) runError = { type: 'difference', seed, plan: divergentPlan }
       }
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
@@ -116,18 +120,19 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
         throw new UsageError(`In the scenario '${scenario.title}': ${error.message}`, {
           code: error.code,
         })
-      trouble = { type: 'stuck', seed, areGames, sentence: error.message }
+      runError = { type: 'stuck', seed, areGames, sentence: error.message }
     }
   }
   return {
     batch: mergeBatches(...partialSums, ...batches),
-    discoveries: runs.discoveries,
-    trouble,
+    discoveries: runner.discoveries,
+    trouble: runError,
     took: performance.now() - startTime,
   }
 }
 
 class TaskRunner {
+  /** Progress counters shared with the watchdog. */
   readonly vitals: Int32Array
   readonly discoveries: RunCoverage[] = []
   private readonly scenario: Scenario
@@ -144,11 +149,11 @@ class TaskRunner {
   }
 
   /** Runs one seed. With `checkDeterminism`, also returns the plan if two runs of it diverged. */
-  runSeed(runSeed: number): { readonly batch: Batch; readonly divergentPlan: Plan | null } {
+  seed(seed: number): { readonly batch: Batch; readonly divergentPlan: Plan | null } {
     const { scenario, vitals, expected, seenExpected, discoveries } = this
     const { watchEvery, until, checkDeterminism } = this.task
-    const plan = { ...planOf(scenario, runSeed), ...(until !== undefined && { until }) }
-    const situations = watchEvery > 0 && runSeed % watchEvery === 0 ? new CoverageCollector() : null
+    const plan = { ...planOf(scenario, seed), ...(until !== undefined && { until }) }
+    const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
     const options: SimulationOptions = { plan, vitals }
     // The deep hash also covers payloads and states. Compute it before the normal run, while
     // module-level caches are still empty.
@@ -157,11 +162,11 @@ class TaskRunner {
     const firstHash = checkDeterminism ? computeDeepHash() : null
     const result = simulate(scenario, {
       ...options,
-      ...(situations && { watch: situations.watch(scenario) }),
+      ...(coverage && { watch: coverage.watch(scenario) }),
       messages: 'trusted',
       perils: true,
     })
-    if (situations !== null) discoveries.push(situations.toRunCoverage(runSeed, result))
+    if (coverage !== null) discoveries.push(coverage.toRunCoverage(seed, result))
     const run = diagnoseMessageMutation(scenario, options, result)
     // Keep only the first seed of each expected violation, because building its message can take
     // longer than the run.

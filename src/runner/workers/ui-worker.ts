@@ -30,10 +30,10 @@ const budget = 2_000
 /** Runs seeds until one fails and renders its report. */
 export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult> => {
   const { file, seeds, shownSeed, watchdogBuffer } = task
-  const vitals = new Int32Array(watchdogBuffer)
-  const copy = await loadFreshScenario(file)
-  const scenario = copy ?? (await loadScenario(file))
-  const { failing, undecided } = runSeeds(scenario, seeds, shownSeed, vitals)
+  const progressCounters = new Int32Array(watchdogBuffer)
+  const freshScenario = await loadFreshScenario(file)
+  const scenario = freshScenario ?? (await loadScenario(file))
+  const { failing, undecided } = runSeeds(scenario, seeds, shownSeed, progressCounters)
   const seed = failing?.seed ?? shownSeed ?? seeds.first
   const commands = [formatCommand('replay', file.name, '--seed', `${seed}`)]
   const { html } = await runAndRenderReport(
@@ -45,7 +45,7 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
       explanation: null,
       commands,
     },
-    { vitals, budget, isServed: true },
+    { vitals: progressCounters, budget, isServed: true },
   )
   const count = seeds.last - seeds.first + 1
   const summary = failing
@@ -55,7 +55,7 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
       : count === 1
         ? `✓ seed ${seed} passes`
         : `✓ ${count} seeds pass`
-  return { html, seed, summary, isThreadReusable: copy !== null }
+  return { html, seed, summary, isThreadReusable: freshScenario !== null }
 })
 
 interface FailingRun {
@@ -69,13 +69,13 @@ function runSeeds(
   scenario: Scenario,
   { first, last }: SeedRange,
   shownSeed: number | null,
-  vitals: Int32Array,
+  progressCounters: Int32Array,
 ): { readonly failing: FailingRun | null; readonly undecided: ReadonlySet<number> } {
   const undecided = new Set<number>()
-  const tried = shownSeed === null ? [] : [shownSeed]
-  for (let seed = first; seed <= last; seed++) tried.push(seed)
-  for (const seed of tried) {
-    const { verdict, violations, plan } = simulate(scenario, { seed, vitals })
+  const seedOrder = shownSeed === null ? [] : [shownSeed]
+  for (let seed = first; seed <= last; seed++) seedOrder.push(seed)
+  for (const seed of seedOrder) {
+    const { verdict, violations, plan } = simulate(scenario, { seed, vitals: progressCounters })
     const [violation] = violations
     if (violation !== undefined)
       return { failing: { seed, plan, property: violation.property }, undecided }

@@ -27,9 +27,14 @@ export interface ShardTask {
 export default defineWorker(async (task: ShardTask & ThreadTask): Promise<never> => {
   const { file, seed, bounds, reductions, link, watchdogBuffer } = task
   const scenario = await loadScenario(file)
-  const vitals = new Int32Array(watchdogBuffer)
+  const progressCounters = new Int32Array(watchdogBuffer)
   const nextMessage = async () => ((await once(link, 'message')) as [unknown])[0]
-  const { shard } = createShardedSearch(scenario, { seed, bounds, reductions, vitals })
+  const { shard } = createShardedSearch(scenario, {
+    seed,
+    bounds,
+    reductions,
+    vitals: progressCounters,
+  })
   const first = nextMessage()
   link.postMessage('ready')
   shard.join((await first) as JoinRequest, sharedMemory)

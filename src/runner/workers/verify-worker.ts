@@ -76,12 +76,12 @@ export default defineScenarioWorker(
       watchdogBuffer,
       port,
     } = task
-    const vitals = new Int32Array(watchdogBuffer)
+    const progressCounters = new Int32Array(watchdogBuffer)
     const startTime = Date.now()
     let lastReportTime = startTime
-    const isStopped = () => Atomics.load(vitals, watchdogLayout.stopAt) === 1
+    const isStopped = () => Atomics.load(progressCounters, watchdogLayout.stopAt) === 1
     const hooks = {
-      vitals,
+      vitals: progressCounters,
       stop: () =>
         isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null,
       progress: (progress: VerifyProgress) => {
@@ -108,7 +108,7 @@ export default defineScenarioWorker(
         writeCheckpoint(path, header, state)
         isSaved = true
       } catch (error) {
-        // Keep searching: the progress is worth keeping, and disk space may be available next time.
+        // Keep searching: the progress is valuable, and the next checkpoint may succeed.
         isSaved = false
         const checkpointError = error instanceof Error ? error.message : String(error)
         port.postMessage({ checkpointError } satisfies VerifyMessage)
@@ -128,7 +128,7 @@ export default defineScenarioWorker(
         toExplain === undefined
           ? null
           : explain(scenario, toExplain.plan, toExplain.property, {
-              vitals,
+              vitals: progressCounters,
               stop: () => isStopped() || Date.now() - shrinkStartTime > budget,
             })
       return { verification, explanation, took, isSaved }

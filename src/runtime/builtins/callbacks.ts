@@ -2,7 +2,7 @@ import { promisify as nodePromisify } from 'node:util'
 import { currentProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'
-import { invalidArgTypeError } from '../system-error.ts'
+import { createInvalidArgTypeError } from '../system-error.ts'
 
 export type AnyFunction = (...args: never[]) => unknown
 export type Callback = (error: unknown, ...results: unknown[]) => void
@@ -10,7 +10,8 @@ export type Callback = (error: unknown, ...results: unknown[]) => void
 export function requireFunction(
   callback: unknown,
 ): asserts callback is (...args: unknown[]) => unknown {
-  if (typeof callback !== 'function') throw invalidArgTypeError('callback', 'function', callback)
+  if (typeof callback !== 'function')
+    throw createInvalidArgTypeError('callback', 'function', callback)
 }
 
 export function promisify(original: AnyFunction): (...args: unknown[]) => Promise<unknown> {

@@ -121,13 +121,13 @@ Object.defineProperty(UtcDate.prototype, 'constructor', {
 
 // Node.js timestamps events with the real clock. A program instead sees the virtual time of its
 // first read.
-const realStamp = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')?.get
-const stamps = new WeakMap<Event, number>()
-if (realStamp !== undefined)
+const getRealTimestamp = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')?.get
+const eventTimestamps = new WeakMap<Event, number>()
+if (getRealTimestamp !== undefined)
   Object.defineProperty(Event.prototype, 'timeStamp', {
     get(this: Event) {
-      if (isInProcess() && !stamps.has(this)) stamps.set(this, uptime())
-      return stamps.get(this) ?? realStamp.call(this)
+      if (isInProcess() && !eventTimestamps.has(this)) eventTimestamps.set(this, uptime())
+      return eventTimestamps.get(this) ?? getRealTimestamp.call(this)
     },
   })
 

@@ -57,9 +57,10 @@ function requireDeterministicKey(key: node.SignKeyObjectInput | node.KeyObject):
  * Hashes and ciphers are native streams. Give them the emulated async iterator, since theirs uses
  * native promises.
  */
-function withAsyncIterator(make: AnyFunction): AnyFunction {
+function withAsyncIterator(createStream: AnyFunction): AnyFunction {
   const { [Symbol.asyncIterator]: iterate } = stream.Readable.prototype
-  return (...args) => Object.assign(make(...args) as object, { [Symbol.asyncIterator]: iterate })
+  return (...args) =>
+    Object.assign(createStream(...args) as object, { [Symbol.asyncIterator]: iterate })
 }
 
 export const webcrypto = {

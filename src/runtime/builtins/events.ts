@@ -3,7 +3,7 @@ import { unsupported } from '../emulated-process.ts'
 import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'
-import { abortError } from '../system-error.ts'
+import { createAbortError } from '../system-error.ts'
 
 type EventSource = NodeEmitter | EventTarget
 type Listener = (...args: unknown[]) => void
@@ -22,10 +22,10 @@ function listen(
   onError: Listener,
   onClose = onEvent,
 ): () => void {
-  if (signal?.aborted) throw abortError(signal)
+  if (signal?.aborted) throw createAbortError(signal)
   const subscriptions: [EventSource, string, Listener][] = [[source, name, onEvent]]
   if (name !== 'error' && 'on' in source) subscriptions.push([source, 'error', onError])
-  if (signal) subscriptions.push([signal, 'abort', () => onError(abortError(signal))])
+  if (signal) subscriptions.push([signal, 'abort', () => onError(createAbortError(signal))])
   for (const eventName of close) subscriptions.push([source, eventName, onClose])
   for (const [from, event, listener] of subscriptions)
     if ('on' in from) from.on(event, listener)

@@ -13,7 +13,7 @@ import { createDate, getDateClass, getPerformance } from './clocks.ts'
 import { webcrypto } from './crypto.ts'
 import { getProcess } from './process.ts'
 import { getConsole } from './standard-streams.ts'
-import { webStreams } from './streams.ts'
+import { getWebStreams } from './streams.ts'
 import { queueMicrotask, Timeout, timers } from './timers.ts'
 
 /** Returns an object that inherits from `original` and overrides some properties. */
@@ -154,7 +154,7 @@ const sharedGlobals = {
 
 /** Globals that are created on a process's first access. */
 const lazyGlobals: Record<string, () => unknown> = {
-  ...Object.fromEntries(WEB_STREAM_GLOBALS.map((name) => [name, () => webStreams()[name]])),
+  ...Object.fromEntries(WEB_STREAM_GLOBALS.map((name) => [name, () => getWebStreams()[name]])),
   process: getProcess,
   console: getConsole,
   performance: getPerformance,

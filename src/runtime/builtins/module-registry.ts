@@ -35,7 +35,7 @@ import { createGlobal } from './globals.ts'
 import { getProcess, os, path } from './process.ts'
 import { Interface } from './readline.ts'
 import { getConsole } from './standard-streams.ts'
-import { consumers, stream, webStreams } from './streams.ts'
+import { consumers, getWebStreams, stream } from './streams.ts'
 import { timerPromises, timers } from './timers.ts'
 import { createZlib } from './zlib.ts'
 
@@ -54,7 +54,7 @@ interface BuiltinSpec {
 }
 
 /** Makes a class callable without `new`, like Node.js's classes. */
-function callable<Class extends new (...args: never[]) => object>(target: Class): Class {
+function makeCallable<Class extends new (...args: never[]) => object>(target: Class): Class {
   return new Proxy(share(target), {
     apply: (_, receiver, args) =>
       receiver instanceof target
@@ -120,12 +120,12 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   'fs/promises': { overrides: () => fsPromises },
   http: {
     overrides: () => ({
-      Agent: callable(Agent),
-      Server: callable(HttpServer),
+      Agent: makeCallable(Agent),
+      Server: makeCallable(HttpServer),
       ClientRequest,
-      IncomingMessage: callable(IncomingMessage),
+      IncomingMessage: makeCallable(IncomingMessage),
       OutgoingMessage,
-      ServerResponse: callable(ServerResponse),
+      ServerResponse: makeCallable(ServerResponse),
       createServer: createFactory(HttpServer),
       request: createFactory(ClientRequest),
       get: (...args: unknown[]) => new ClientRequest(...args).end(),
@@ -137,9 +137,9 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   module: { overrides: () => ({ createRequire }), pure: /^isBuiltin$/ },
   net: {
     overrides: () => ({
-      Socket: callable(Socket),
-      Stream: callable(Socket),
-      Server: callable(Server),
+      Socket: makeCallable(Socket),
+      Stream: makeCallable(Socket),
+      Server: makeCallable(Server),
       connect,
       createConnection: connect,
       createServer: createFactory(Server),
@@ -156,7 +156,7 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   'readline/promises': readline,
   'stream/consumers': { overrides: () => consumers },
   'stream/promises': { overrides: () => stream.promises },
-  'stream/web': { overrides: webStreams },
+  'stream/web': { overrides: getWebStreams },
   string_decoder: PASS_THROUGH,
   timers: { overrides: () => timers },
   'timers/promises': { overrides: () => timerPromises },

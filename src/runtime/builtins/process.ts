@@ -11,7 +11,7 @@ import { home } from '../files/volume.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { share } from '../realm/patches.ts'
 import { getNodeAddress, loopback } from '../sockets/addresses.ts'
-import { socketError } from '../system-error.ts'
+import { createSocketError } from '../system-error.ts'
 import { hrtime, uptime } from './clocks.ts'
 import { EventEmitter } from './events.ts'
 import { getOutput, getStderr, getStdin, getStdout } from './standard-streams.ts'
@@ -88,7 +88,7 @@ const processPrototype = {
   dlopen: unsupported('a native addon', 'use a package without one'),
   kill(pid: number, signalOrNumber: string | number = 'SIGTERM'): boolean {
     const owner = currentProcess()
-    if (pid !== owner.pid) throw socketError('ESRCH', 'kill')
+    if (pid !== owner.pid) throw createSocketError('ESRCH', 'kill')
     if (signalOrNumber === 0) return true
     const signal =
       Object.entries(constants.signals).find(([, number]) => number === signalOrNumber)?.[0] ??

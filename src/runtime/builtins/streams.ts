@@ -49,15 +49,15 @@ function loadSharedLibrary(name: string): unknown {
 }
 
 /**
- * `node:stream`, from the `readable-stream` package. It thus uses emulated promises and behaves the
- * same on every Node.js version.
+ * `node:stream`, loaded from the `readable-stream` package so that it uses emulated promises and
+ * behaves the same on every Node.js version.
  */
 export const stream = (loadSharedLibrary('readable-stream') as { Stream: typeof NodeStream }).Stream
 
 let web: typeof WebStreams | undefined
 
 /** `node:stream/web`. */
-export function webStreams(): typeof WebStreams {
+export function getWebStreams(): typeof WebStreams {
   web ??= share(loadSharedLibrary('web-streams-polyfill')) as typeof WebStreams
   return web
 }
@@ -66,10 +66,10 @@ export function webStreams(): typeof WebStreams {
 export function toWeb(
   source: AsyncIterable<unknown> | Iterable<unknown>,
 ): WebStreams.ReadableStream {
-  return webStreams().ReadableStream.from(source)
+  return getWebStreams().ReadableStream.from(source)
 }
 
-// The package leaves these out.
+// The `readable-stream` package omits these.
 Object.assign(stream.Readable, {
   toWeb,
   fromWeb: (source: AsyncIterable<unknown>, options?: object) =>

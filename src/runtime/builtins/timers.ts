@@ -4,7 +4,7 @@ import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/corouti
 import { jobs } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 import type { Task } from '../loop/task-queue.ts'
-import { abortError } from '../system-error.ts'
+import { createAbortError } from '../system-error.ts'
 import { requireFunction } from './callbacks.ts'
 
 /**
@@ -146,10 +146,10 @@ function wait(
   { signal, ref = true }: WaitOptions = {},
 ): Promise<unknown> {
   return new ProgramPromise((resolve, reject) => {
-    if (signal?.aborted) throw abortError(signal)
+    if (signal?.aborted) throw createAbortError(signal)
     const abort = () => {
       timer.close()
-      reject(abortError(signal!))
+      reject(createAbortError(signal!))
     }
     const timer = start(() => {
       signal?.removeEventListener('abort', abort)

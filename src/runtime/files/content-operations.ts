@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { getOutput } from '../builtins/standard-streams.ts'
 import { toBuffer } from '../sockets/packets.ts'
-import { abortError, invalidArgTypeError } from '../system-error.ts'
+import { createAbortError, createInvalidArgTypeError } from '../system-error.ts'
 import { metadataWrites } from './metadata-operations.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
 
@@ -83,13 +83,13 @@ function* withOpenFile<Result>(
   { flag, mode, signal }: FileOptions,
   use: (fd: number) => IoSteps<Result>,
 ): IoSteps<Result> {
-  if (signal?.aborted) throw abortError(signal)
+  if (signal?.aborted) throw createAbortError(signal)
   const fdOrPath: unknown = Object(file).fd ?? file
   if (typeof fdOrPath === 'number') return yield* use(fdOrPath)
   yield 'read'
   const fd = metadataWrites.open(file as Path, flag ?? defaultFlag, mode)
   try {
-    if (signal?.aborted) throw abortError(signal)
+    if (signal?.aborted) throw createAbortError(signal)
     return yield* use(fd)
   } finally {
     getOpenFiles().close(fd)
@@ -108,7 +108,7 @@ function readFile(file: File, rawOptions?: FileOptions): IoSteps<Data> {
 function createFileWriter(flag: string) {
   return (file: File, data: Data, rawOptions?: FileOptions): IoSteps<void> => {
     if (typeof data !== 'string' && !ArrayBuffer.isView(data))
-      throw invalidArgTypeError('data', 'string', data)
+      throw createInvalidArgTypeError('data', 'string', data)
     const options = normalizeOptions(rawOptions)
     return withOpenFile(file, flag, options, function* (fd) {
       yield* write(fd, toBuffer(data, options.encoding))

@@ -7,7 +7,7 @@ import { metadataReads, metadataWrites } from './metadata-operations.ts'
 
 type FsOperation = (...args: unknown[]) => IoSteps
 
-function asSingleStep(
+function toSingleStepOperations(
   ioKind: 'read' | 'write',
   functions: Record<string, AnyFunction>,
 ): Record<string, FsOperation> {
@@ -24,8 +24,8 @@ function asSingleStep(
  * forms drive that generator.
  */
 export const fsOperations = {
-  ...asSingleStep('read', metadataReads),
-  ...asSingleStep('write', metadataWrites),
+  ...toSingleStepOperations('read', metadataReads),
+  ...toSingleStepOperations('write', metadataWrites),
   ...contentOperations,
 } as unknown as Record<string, FsOperation>
 

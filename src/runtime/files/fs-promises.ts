@@ -74,14 +74,17 @@ class FileHandle extends EventEmitter {
 
 share(FileHandle)
 
-const byPath = Object.keys(fsOperations).filter(
+const pathOperationNames = Object.keys(fsOperations).filter(
   (name) => !/^(f.*|readv?|writev?|close)$/.test(name),
 )
 
 /** `node:fs/promises`. */
 export const fsPromises = {
   ...Object.fromEntries(
-    byPath.map((name) => [name, (...args: unknown[]) => callWithBufferedData(name, args)]),
+    pathOperationNames.map((name) => [
+      name,
+      (...args: unknown[]) => callWithBufferedData(name, args),
+    ]),
   ),
   open: (...args: unknown[]): Promise<unknown> =>
     callWithPromise('open', args).then((fd) => new FileHandle(fd as number)),

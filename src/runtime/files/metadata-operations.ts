@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { currentProcess } from '../emulated-process.ts'
-import { createCodedError, fileError } from '../system-error.ts'
+import { createCodedError, createFileError } from '../system-error.ts'
 import type { Inode } from './inode.ts'
 import { getOpenFiles, type Path, pathToString } from './open-files.ts'
 import { Dirent, Stats } from './stats.ts'
@@ -59,7 +59,7 @@ export const metadataReads = {
     encodeName(getOpenFiles().resolveExisting(path, 'realpath').path, options),
   readlink(path: Path): string {
     const { kind, target } = getOpenFiles().resolveExisting(path, 'readlink', false).inode
-    if (kind !== 'link') throw fileError('EINVAL', 'readlink', pathToString(path))
+    if (kind !== 'link') throw createFileError('EINVAL', 'readlink', pathToString(path))
     return target
   },
   close: (fd: number) => getOpenFiles().close(fd),
@@ -96,10 +96,10 @@ function rename(oldPath: Path, newPath: Path): void {
   if (from.inode === to.inode) return
   const isDirectory = from.inode.kind === 'directory'
   if (to.path.startsWith(`${from.path}/`))
-    throw fileError('EINVAL', 'rename', pathToString(oldPath))
+    throw createFileError('EINVAL', 'rename', pathToString(oldPath))
   if (to.inode && isDirectory !== (to.inode.kind === 'directory'))
-    throw fileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', pathToString(oldPath))
-  if (to.inode?.entries.size) throw fileError('ENOTEMPTY', 'rename', pathToString(oldPath))
+    throw createFileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', pathToString(oldPath))
+  if (to.inode?.entries.size) throw createFileError('ENOTEMPTY', 'rename', pathToString(oldPath))
   files.volume.updateEntries({ ...from, inode: undefined }, { ...to, inode: from.inode })
 }
 
@@ -147,17 +147,17 @@ export const metadataWrites = {
       getOpenFiles().resolveDirectory(path, 'rmdir', false).inode.entries.size > 0 &&
       !options?.recursive
     )
-      throw fileError('ENOTEMPTY', 'rmdir', pathToString(path))
+      throw createFileError('ENOTEMPTY', 'rmdir', pathToString(path))
     rm(path, { recursive: true })
   },
   unlink(path: Path): void {
     if (getOpenFiles().resolveExisting(path, 'unlink', false).inode.kind === 'directory')
-      throw fileError('EISDIR', 'unlink', pathToString(path))
+      throw createFileError('EISDIR', 'unlink', pathToString(path))
     rm(path, {})
   },
   link(existing: Path, path: Path): void {
     const { inode } = getOpenFiles().resolveExisting(existing, 'link', false)
-    if (inode.kind === 'directory') throw fileError('EPERM', 'link', pathToString(existing))
+    if (inode.kind === 'directory') throw createFileError('EPERM', 'link', pathToString(existing))
     getOpenFiles().volume.updateEntries({ ...getOpenFiles().resolveNew(path, 'link'), inode })
   },
   symlink(target: Path, path: Path): void {
@@ -169,7 +169,7 @@ export const metadataWrites = {
   },
   truncate(path: Path, size = 0): void {
     const { inode } = getOpenFiles().resolveExisting(path, 'open')
-    if (inode.kind === 'directory') throw fileError('EISDIR', 'open', pathToString(path))
+    if (inode.kind === 'directory') throw createFileError('EISDIR', 'open', pathToString(path))
     getOpenFiles().volume.truncate(inode, Math.max(0, size))
   },
   ftruncate: (fd: number, size = 0) =>

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { posix } from 'node:path'
 import { type EmulatedProcess, perProcess } from '../emulated-process.ts'
-import { createCodedError, fileError, invalidArgTypeError } from '../system-error.ts'
+import { createCodedError, createFileError, createInvalidArgTypeError } from '../system-error.ts'
 import { Inode } from './inode.ts'
 import { type Entry, home, type Volume } from './volume.ts'
 
@@ -42,7 +42,7 @@ function parseFlags(flags: string | number): number {
 export function pathToString(path: Path): string {
   if (path instanceof URL) return decodeURIComponent(path.pathname)
   if (typeof path !== 'string' && !Buffer.isBuffer(path))
-    throw invalidArgTypeError('path', 'string', path)
+    throw createInvalidArgTypeError('path', 'string', path)
   return String(path)
 }
 
@@ -70,7 +70,7 @@ class OpenFiles {
   /** Resolves a path whose parent directory must exist. */
   resolveEntry(path: Path, syscall: string, followsLink = false): Entry {
     const entry = this.locate(path, followsLink)
-    if (typeof entry === 'string') throw fileError(entry, syscall, pathToString(path))
+    if (typeof entry === 'string') throw createFileError(entry, syscall, pathToString(path))
     return entry
   }
 
@@ -80,13 +80,13 @@ class OpenFiles {
     followsLink = true,
   ): Entry & { readonly inode: Inode } {
     const entry = this.resolveEntry(path, syscall, followsLink)
-    if (entry.inode === undefined) throw fileError('ENOENT', syscall, pathToString(path))
+    if (entry.inode === undefined) throw createFileError('ENOENT', syscall, pathToString(path))
     return { ...entry, inode: entry.inode }
   }
 
   resolveNew(path: Path, syscall: string): Entry {
     const entry = this.resolveEntry(path, syscall)
-    if (entry.inode !== undefined) throw fileError('EEXIST', syscall, pathToString(path))
+    if (entry.inode !== undefined) throw createFileError('EEXIST', syscall, pathToString(path))
     return entry
   }
 
@@ -96,7 +96,8 @@ class OpenFiles {
     followsLink = true,
   ): Entry & { readonly inode: Inode } {
     const entry = this.resolveExisting(path, syscall, followsLink)
-    if (entry.inode.kind !== 'directory') throw fileError('ENOTDIR', syscall, pathToString(path))
+    if (entry.inode.kind !== 'directory')
+      throw createFileError('ENOTDIR', syscall, pathToString(path))
     return entry
   }
 
@@ -117,7 +118,7 @@ class OpenFiles {
       entry.inode ??
       Object.assign(this.volume.create(entry, 'file', 'open'), { mode: mode & 0o755 })
     if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR))
-      throw fileError('EISDIR', 'open', pathToString(path))
+      throw createFileError('EISDIR', 'open', pathToString(path))
     if (flags & O_TRUNC && entry.inode) this.volume.truncate(inode, 0)
     const free = this.descriptors.indexOf(undefined, 3)
     const fd = free < 0 ? this.descriptors.length : free
@@ -131,9 +132,9 @@ class OpenFiles {
   }
 
   getOpenFile(fd: number, syscall: string): OpenFile {
-    if (typeof fd !== 'number') throw invalidArgTypeError('fd', 'number', fd)
+    if (typeof fd !== 'number') throw createInvalidArgTypeError('fd', 'number', fd)
     const file = this.descriptors[fd]
-    if (file === undefined) throw fileError('EBADF', syscall)
+    if (file === undefined) throw createFileError('EBADF', syscall)
     return file
   }
 
@@ -143,8 +144,8 @@ class OpenFiles {
    */
   read(fd: number, length: number, position: number): Buffer {
     const file = this.getOpenFile(fd, 'read')
-    if (file.flags & O_WRONLY) throw fileError('EBADF', 'read')
-    if (file.inode.kind === 'directory') throw fileError('EISDIR', 'read')
+    if (file.flags & O_WRONLY) throw createFileError('EBADF', 'read')
+    if (file.inode.kind === 'directory') throw createFileError('EISDIR', 'read')
     const bytes = this.volume.read(file.inode, position < 0 ? file.position : position, length)
     if (position < 0) file.position += bytes.length
     return bytes
@@ -154,7 +155,7 @@ class OpenFiles {
   write(fd: number, bytes: Uint8Array, position: number): boolean {
     const file = this.getOpenFile(fd, 'write')
     const { inode, flags } = file
-    if (!(flags & (O_WRONLY | O_RDWR))) throw fileError('EBADF', 'write')
+    if (!(flags & (O_WRONLY | O_RDWR))) throw createFileError('EBADF', 'write')
     const offset = flags & O_APPEND ? inode.contents.size : position < 0 ? file.position : position
     this.volume.write(inode, offset, bytes)
     if (position < 0) file.position = offset + bytes.length

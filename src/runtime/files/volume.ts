@@ -9,7 +9,7 @@ import type { LaunchConfig } from '../launch.ts'
 import { imageFolder } from '../loader/project-image.ts'
 import { watchFile } from '../loader/watch-mode.ts'
 import { toBuffer } from '../sockets/packets.ts'
-import { type ErrorCode, fileError } from '../system-error.ts'
+import { createFileError, type ErrorCode } from '../system-error.ts'
 import { Inode } from './inode.ts'
 import { UnsyncedChanges } from './unsynced-changes.ts'
 
@@ -45,8 +45,8 @@ export class Volume implements MountedFileSystem {
   }
 
   /** @param followsLink whether to follow a symbolic link in the last path component */
-  locate(path: string, followsLink: boolean, links = 0): Entry | ErrorCode {
-    if (links > MAX_SYMLINK_DEPTH) return 'ELOOP'
+  locate(path: string, followsLink: boolean, symlinkDepth = 0): Entry | ErrorCode {
+    if (symlinkDepth > MAX_SYMLINK_DEPTH) return 'ELOOP'
     const root = this.rootInode ?? this.format()
     const names = path.split('/').filter((name) => name !== '')
     let entry: Entry = { directory: root, name: '', inode: root, path }
@@ -60,7 +60,7 @@ export class Volume implements MountedFileSystem {
         return this.locate(
           posix.resolve('/', ...names.with(index, inode.target)),
           followsLink,
-          links + 1,
+          symlinkDepth + 1,
         )
       entry = { directory, name, inode, path }
     }
@@ -68,7 +68,7 @@ export class Volume implements MountedFileSystem {
   }
 
   create(entry: Entry, kind: Inode['kind'], syscall: string): Inode {
-    if (this.injectsFault('full')) throw fileError('ENOSPC', syscall, entry.path)
+    if (this.injectsFault('full')) throw createFileError('ENOSPC', syscall, entry.path)
     const inode = new Inode(kind, ++this.inodeCount, now())
     this.updateEntries({ ...entry, inode })
     return inode
@@ -104,7 +104,7 @@ export class Volume implements MountedFileSystem {
 
   write(inode: Inode, offset: number, data: Uint8Array): void {
     if (data.length === 0) return
-    if (this.injectsFault('full')) throw fileError('ENOSPC', 'write')
+    if (this.injectsFault('full')) throw createFileError('ENOSPC', 'write')
     const bytes = Buffer.from(data)
     inode.contents.write(offset, bytes)
     inode.modifiedAt = now()
@@ -125,13 +125,17 @@ export class Volume implements MountedFileSystem {
   sync({ unsynced }: Inode, startedAt: Micros): void {
     if (this.injectsFault('fsync-fails')) {
       unsynced.drop(this.time)
-      throw fileError('EIO', 'fsync')
+      throw createFileError('EIO', 'fsync')
     }
     if (this.injectsFault('fsync-lies')) return
     unsynced.sync(startedAt, this.time)
     this.journal.sync(startedAt, this.time)
   }
 
+  /**
+   * Makes a file's unsynced changes durable, as the operating system's write-back does. Returns
+   * false if it had none.
+   */
   writeBack(file: string): boolean {
     const entry = this.locate(posix.resolve(home, file), true)
     if (typeof entry === 'string' || entry.inode === undefined) return false
@@ -173,6 +177,7 @@ export class Volume implements MountedFileSystem {
     return disk.faults.has(fault)
   }
 
+  /** Creates the root directory and the initial files. */
   private format(): Inode {
     const root = new Inode('directory', ++this.inodeCount, epoch)
     this.rootInode = root

@@ -1,7 +1,7 @@
 import { urlToHttpOptions } from 'node:url'
 import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
-import { abortError, createCodedError, createStacklessError } from '../system-error.ts'
+import { createAbortError, createCodedError, createStacklessError } from '../system-error.ts'
 import {
   Agent,
   type Destination,
@@ -13,7 +13,7 @@ import { memoize, token } from './header-fields.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import type { HeadersInput } from './outgoing-headers.ts'
 import { closeMessage, OutgoingMessage } from './outgoing-message.ts'
-import { HttpParser, keepsAlive, type MessageHead } from './parser.ts'
+import { HttpParser, isKeepAlive, type MessageHead } from './parser.ts'
 
 interface RequestOptions extends Destination {
   readonly protocol?: string
@@ -48,8 +48,8 @@ function normalizeOptions(first: unknown, second: unknown): RequestOptions {
 }
 
 /**
- * Removes the listeners of each socket. They are added once per socket and dispatch to its current
- * request.
+ * For each socket, a function that removes its listeners. The listeners are added once per socket
+ * and dispatch to its current request.
  */
 const socketUnsubscribers = new WeakMap<Socket, () => void>()
 
@@ -80,7 +80,7 @@ export class ClientRequest extends OutgoingMessage {
         TypeError,
       )
     const callback = third ?? second ?? first
-    // There is one response at most, and `once` costs more.
+    // Use `on`: there is at most one response, and `once` is slower.
     if (typeof callback === 'function') this.on('response', callback as () => void)
     this.method = options.method ? normalizeMethod(options.method) : 'GET'
     this.host = options.hostname || options.host || 'localhost'
@@ -227,7 +227,7 @@ export class ClientRequest extends OutgoingMessage {
   }
 
   #abortOnSignal(signal: AbortSignal): void {
-    const abort = () => this.destroy(abortError(signal))
+    const abort = () => this.destroy(createAbortError(signal))
     if (signal.aborted) abort()
     signal.addEventListener('abort', abort)
     this.once('close', () => signal.removeEventListener('abort', abort))
@@ -276,7 +276,7 @@ export class ClientRequest extends OutgoingMessage {
     } else {
       this.res = response
       socket._keepAliveMs = head.fields.keepAliveMs
-      this.shouldKeepAlive &&= keepsAlive(head)
+      this.shouldKeepAlive &&= isKeepAlive(head)
       response.on('end', () =>
         this.writableFinished ? this.#release() : this.once('finish', () => this.#release()),
       )
@@ -291,7 +291,7 @@ export class ClientRequest extends OutgoingMessage {
       return
     }
     this.#detachSocket()
-    jobs.ticks.push(free, socket)
+    jobs.ticks.push(emitFree, socket)
   }
 
   #detachSocket(): void {
@@ -301,6 +301,6 @@ export class ClientRequest extends OutgoingMessage {
   }
 }
 
-function free(socket: Socket): void {
+function emitFree(socket: Socket): void {
   socket.emit('free')
 }

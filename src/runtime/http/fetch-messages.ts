@@ -36,8 +36,8 @@ export let takeContent: (body: Body) => Content
  */
 class Body {
   /**
-   * A native `Headers` or `AbortSignal` costs more to create than a request does to simulate, so
-   * both are created lazily.
+   * Kept as plain pairs until first accessed, because creating a native `Headers` costs more than
+   * simulating a request.
    */
   #headers: Headers | HeaderPair[]
   #content: Content

@@ -1,7 +1,7 @@
 import { nextTick } from '../loop/jobs.ts'
 import { toLatin1 } from '../sockets/packets.ts'
 import { Socket } from '../sockets/socket.ts'
-import { createCodedError, invalidArgTypeError } from '../system-error.ts'
+import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
 import { formatHeaderLines, type HeaderValue, OutgoingHeaders } from './outgoing-headers.ts'
 
 type Done = (error?: Error | null) => void
@@ -25,9 +25,9 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   _finished: (() => void) | null = null
   protected _hasBody = true
   /** Writes queued until a socket is assigned. */
-  #waiting: { readonly bytes: string; readonly done: Done | undefined }[] | null = null
-  #written = 0
-  #waitingBytes = 0
+  #queuedWrites: { readonly bytes: string; readonly done: Done | undefined }[] | null = null
+  #writtenBytes = 0
+  #queuedBytes = 0
   #isHeadSent = false
   #trailers = ''
   /** The body length, if the whole body was passed to `end()` before the head was built. */
@@ -52,7 +52,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   get writableLength(): number {
-    return this.socket?.writableLength ?? this.#waitingBytes
+    return this.socket?.writableLength ?? this.#queuedBytes
   }
 
   addTrailers(trailers: Record<string, HeaderValue> | [string, HeaderValue][]): void {
@@ -81,7 +81,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
         'May not write null values to stream',
         TypeError,
       )
-    const bytes = bytesIn(chunk, encoding)
+    const bytes = encodeChunk(chunk, encoding)
     const done = asCallback(encoding) ?? asCallback(callback)
     if (!this.finished && !this.destroyed) return this.#send(bytes, false, done)
     const error = this.finished
@@ -94,7 +94,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
 
   end(chunk?: unknown, encoding?: unknown, callback?: unknown): this {
     const done = asCallback(chunk) ?? asCallback(encoding) ?? asCallback(callback)
-    const bytes = chunk && chunk !== done ? bytesIn(chunk, encoding) : ''
+    const bytes = chunk && chunk !== done ? encodeChunk(chunk, encoding) : ''
     if (this.finished && bytes !== '') this.write(chunk, done)
     else if (this.writableFinished)
       done?.(
@@ -127,10 +127,10 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     this.socket = socket
     socket._httpMessage = this
     this.emit('socket', socket)
-    const waiting = this.#waiting
-    if (waiting === null) return
-    this.#waiting = null
-    for (const { bytes, done } of waiting) this._writeRaw(bytes, done)
+    const queuedWrites = this.#queuedWrites
+    if (queuedWrites === null) return
+    this.#queuedWrites = null
+    for (const { bytes, done } of queuedWrites) this._writeRaw(bytes, done)
     if (this.writableNeedDrain && !socket.writableNeedDrain) this._drained()
   }
 
@@ -150,7 +150,12 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
    * @param needsFraming whether to add Content-Length or Transfer-Encoding if neither is set
    * @param keepAlive the header lines to add for a persistent connection
    */
-  protected _makeHead(firstLine: string, frames: boolean, date: string, keepAlive: string): void {
+  protected _makeHead(
+    firstLine: string,
+    needsFraming: boolean,
+    date: string,
+    keepAlive: string,
+  ): void {
     let head = firstLine + this._formatHeaders() + date
     const connection = this._find('connection')
     const coding = this._find('transfer-encoding')
@@ -158,22 +163,22 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     if (connection !== undefined) this.shouldKeepAlive = !/close/i.test(`${connection.value}`)
     else if (this._needsDefault('connection'))
       head += this.shouldKeepAlive ? keepAlive : 'Connection: close\r\n'
-    if (frames && coding === undefined && this._find('content-length') === undefined)
-      head += this.#framing()
+    if (needsFraming && coding === undefined && this._find('content-length') === undefined)
+      head += this.#chooseFraming()
     this._header = `${head}\r\n`
   }
 
   protected _writeRaw(bytes: string, done?: Done): boolean {
     const { socket } = this
-    if (socket !== null && this.#waiting === null)
+    if (socket !== null && this.#queuedWrites === null)
       return socket.writable && Socket.send(socket, bytes, done)
-    if (this.#waiting === null) this.#waiting = [{ bytes, done }]
-    else this.#waiting.push({ bytes, done })
-    this.#waitingBytes += bytes.length
-    return this.#waitingBytes < highWaterMark
+    if (this.#queuedWrites === null) this.#queuedWrites = [{ bytes, done }]
+    else this.#queuedWrites.push({ bytes, done })
+    this.#queuedBytes += bytes.length
+    return this.#queuedBytes < highWaterMark
   }
 
-  #framing(): string {
+  #chooseFraming(): string {
     if (
       this.#length !== null &&
       this._needsDefault('content-length') &&
@@ -186,27 +191,27 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   #requireLength(length: number, isLast: boolean): void {
-    const said = Number(this.getHeader('content-length') ?? length)
-    if (length > said || (isLast && length < said))
+    const declaredLength = Number(this.getHeader('content-length') ?? length)
+    if (length > declaredLength || (isLast && length < declaredLength))
       throw createCodedError(
         'ERR_HTTP_CONTENT_LENGTH_MISMATCH',
-        `Expected a body of ${said} bytes, as its header says, got ${length}.`,
+        `Expected a body of ${declaredLength} bytes, as its header says, got ${length}.`,
       )
-    this.#written = length
+    this.#writtenBytes = length
   }
 
   #send(body: string, isLast: boolean, done?: Done): boolean {
     if (this.strictContentLength && this._hasBody)
-      this.#requireLength(this.#written + body.length, isLast)
+      this.#requireLength(this.#writtenBytes + body.length, isLast)
     if (this._header === null) this._implicitHeader()
     let text = this.#isHeadSent ? '' : (this._header ?? '')
     this.#isHeadSent = true
     if (this._hasBody && body !== '')
       text += this.chunkedEncoding ? `${body.length.toString(16)}\r\n${body}\r\n` : body
     if (this._hasBody && isLast && this.chunkedEncoding) text += `0\r\n${this.#trailers}\r\n`
-    const takesMore = this._writeRaw(text, done)
-    this.writableNeedDrain ||= !takesMore
-    return takesMore
+    const canWriteMore = this._writeRaw(text, done)
+    this.writableNeedDrain ||= !canWriteMore
+    return canWriteMore
   }
 }
 
@@ -217,12 +222,12 @@ export function closeMessage(message: OutgoingMessage): void {
   message.emit('close')
 }
 
-function asCallback(given: unknown): Done | undefined {
-  return typeof given === 'function' ? (given as Done) : undefined
+function asCallback(value: unknown): Done | undefined {
+  return typeof value === 'function' ? (value as Done) : undefined
 }
 
-function bytesIn(chunk: unknown, encoding: unknown): string {
+function encodeChunk(chunk: unknown, encoding: unknown): string {
   if (typeof chunk !== 'string' && !(chunk instanceof Uint8Array))
-    throw invalidArgTypeError('chunk', 'string', chunk)
+    throw createInvalidArgTypeError('chunk', 'string', chunk)
   return toLatin1(chunk, typeof encoding === 'string' ? (encoding as BufferEncoding) : 'utf8')
 }

@@ -56,7 +56,7 @@ const parseHead = memoize((text): MessageHead | string | null => {
   }
 })
 
-export function keepsAlive({ version, fields }: MessageHead): boolean {
+export function isKeepAlive({ version, fields }: MessageHead): boolean {
   return version === '1.1' ? fields.connection !== 'close' : fields.connection === 'keep-alive'
 }
 

@@ -9,7 +9,7 @@ import { hasNoBody } from './parser.ts'
 
 let cachedDate = { second: 0, line: '' }
 
-function dateLine(): string {
+function formatDateHeader(): string {
   const second = Math.floor(now() / 1_000)
   if (second !== cachedDate.second)
     cachedDate = { second, line: `Date: ${createDate(second * 1_000).toUTCString()}\r\n` }
@@ -62,8 +62,8 @@ export class ServerResponse extends OutgoingMessage {
     this._makeHead(
       `HTTP/1.1 ${status} ${this.statusMessage}\r\n`,
       this._hasBody && !isHttp10,
-      this.sendDate && this._needsDefault('date') ? dateLine() : '',
-      this.#keepAlive(),
+      this.sendDate && this._needsDefault('date') ? formatDateHeader() : '',
+      this.#formatKeepAliveHeaders(),
     )
     return this
   }
@@ -89,7 +89,7 @@ export class ServerResponse extends OutgoingMessage {
     if (Link !== '') this._writeRaw(`HTTP/1.1 103 Early Hints\r\n${lines.join('')}\r\n`, done)
   }
 
-  #keepAlive(): string {
+  #formatKeepAliveHeaders(): string {
     if (this.maxRequestsOnConnectionReached) return 'Connection: close\r\n'
     if (!this._keepAliveTimeout || !this._needsDefault('keep-alive'))
       return 'Connection: keep-alive\r\n'

@@ -8,7 +8,7 @@ import type { Socket } from '../sockets/socket.ts'
 import { createStacklessError } from '../system-error.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import { closeMessage } from './outgoing-message.ts'
-import { HttpParser, keepsAlive, type MessageHead } from './parser.ts'
+import { HttpParser, isKeepAlive, type MessageHead } from './parser.ts'
 import { ServerResponse } from './server-response.ts'
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void
@@ -181,7 +181,7 @@ export class ServerConnection {
       this.handOver('upgrade', request)
     else {
       const response = new (server._options.ServerResponse ?? ServerResponse)(request)
-      response.shouldKeepAlive = keepsAlive(head)
+      response.shouldKeepAlive = isKeepAlive(head)
       response._keepAliveTimeout = server.keepAliveTimeout
       response._maxRequestsPerSocket = server.maxRequestsPerSocket
       response.maxRequestsOnConnectionReached =
@@ -218,6 +218,10 @@ export class ServerConnection {
     return false
   }
 
+  /**
+   * Passes the socket to the server's `upgrade` or `connect` listeners and stops parsing HTTP on
+   * it.
+   */
   private handOver(event: string, request: IncomingMessage): void {
     const { socket } = this
     this.connections.delete(this)

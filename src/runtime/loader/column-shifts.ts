@@ -1,10 +1,10 @@
-// Lowering keeps code on its line but moves it sideways, and the compiler may put several source
-// lines on one. To look a position up in the compiler's source map, its shift is undone first.
+// Lowering preserves line numbers but shifts columns, and the compiler may merge several source
+// lines into one. A position's shift must be undone before it is looked up in the compiler's source
+// map.
 import type { Position } from '../../compiler/source-map.ts'
 
 /**
- * From this line and column of the lowered code onward, columns exceed the original ones by
- * `delta`.
+ * From `line` and `column` of the lowered code onward, columns exceed the original ones by `by`.
  */
 export type ColumnShift = readonly [line: number, column: number, by: number]
 

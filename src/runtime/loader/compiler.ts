@@ -22,7 +22,7 @@ import { undoShift } from './column-shifts.ts'
 import { type Lowered, lower, moduleParameters } from './lowering.ts'
 import type { SyntaxNode } from './syntax.ts'
 
-/** Plain data, for the cache. */
+/** The serializable result of compiling and lowering a file, as stored in the cache. */
 interface Translated extends Lowered, Partial<Omit<CompiledFile, 'code'>> {}
 
 /** A file that is ready to be run by any number of processes. */
@@ -54,7 +54,7 @@ export function compileProgramFile(path: string, forcesModule = false): Compiled
     const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
     const findSource = (position: Position) =>
       map?.find(undoShift(value.shifts, position)) ?? position
-    // In a block, an ES module may declare `require` or `__dirname` itself.
+    // The extra block lets an ES module declare its own `require` or `__dirname`.
     const code = value.isModule
       ? `function*(${moduleParameters}){"use strict";{${value.code}\n}}`
       : `function(${moduleParameters}){${value.code}\n}`
@@ -117,11 +117,12 @@ function translate(path: string, inputs: InputTracker, forcesModule: boolean): T
   throw new CompileError(error.message, path, line, column)
 }
 
-/** Whether neither its extension nor its package makes it TypeScript or an ES module. */
+/** Whether the file may be plain CommonJS, judging by its extension and its package's `type`. */
 function mayBeScript(path: string, inputs: InputTracker): boolean {
   if (!path.endsWith('.js')) return !isTypeScript(path) && !path.endsWith('.mjs')
   if (!isInstalled(path)) return inputs.readNearestField('package.json', path, 'type') !== 'module'
-  // Not an input of the cache entry: a large package would have it read for each of its files.
+  // Do not track this package.json as a cache input: it would be reread for every file of the
+  // package.
   const folder = findFolderWith('package.json', path)
   return (
     folder === null ||

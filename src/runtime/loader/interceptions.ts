@@ -7,7 +7,9 @@ const MUTATING_REFLECTION_METHODS =
   /^(assign|set|definePropert(y|ies)|deleteProperty|setPrototypeOf|freeze|seal|preventExtensions)$/
 const LOCALE_METHODS = /^(localeCompare|toLocale(Date|Time)?String|toLocale(Upper|Lower)Case)$/
 
-/** Matches by suffix, because packages alias the two under names such as `$Object`. */
+/**
+ * Matches by suffix, because packages alias `Object` and `Reflect` under names such as `$Object`.
+ */
 const isObjectOrReflect = (node: SyntaxNode | null) => /(Object|Reflect)$/.test(node?.name ?? '')
 
 /** Returns the property name of a member expression, if it is static. */

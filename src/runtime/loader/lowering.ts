@@ -117,7 +117,7 @@ class Lowering {
   }
 
   private lowerNode(node: SyntaxNode, parent: SyntaxNode): string {
-    if (isFunction(node)) return this.function(node, parent)
+    if (isFunction(node)) return this.lowerFunction(node, parent)
     switch (node.type) {
       case 'Identifier':
         return this.lowerIdentifier(node, parent)
@@ -187,7 +187,8 @@ class Lowering {
     if (callee.name === 'require') this.addDependency(specifier, 'require')
     else if (callee.name === '$lcLink' || callee.name === '$lcImport')
       this.addDependency(specifier, 'import')
-    // Under another name, the calls of `require` are not recognized.
+    // If the result of `createRequire` is not named `require`, its calls cannot be found
+    // statically.
     else if (
       /createRequire\)?$/.test(
         this.source.slice(Math.max(callee.start, callee.end - 14), callee.end),
@@ -209,10 +210,11 @@ class Lowering {
     return `${parent.operator === 'typeof' || ALWAYS_DEFINED_GLOBALS.test(name) ? '$global' : '$declared'}.${name}`
   }
 
-  private function(node: SyntaxNode, parent: SyntaxNode): string {
+  private lowerFunction(node: SyntaxNode, parent: SyntaxNode): string {
     if (!node.async) return this.withFunctionContext(node, () => this.lowerSpan(node))
     const { type, id, generator } = node
-    if (type === 'FunctionDeclaration') return `function*${id!.name}${this.signatureAndBody(node)}`
+    if (type === 'FunctionDeclaration')
+      return `function*${id!.name}${this.lowerSignatureAndBody(node)}`
     const name = JSON.stringify((id ?? parent.id ?? parent.key ?? parent.left)?.name ?? '')
     const isArrow = type === 'ArrowFunctionExpression'
     const hasThis =
@@ -229,13 +231,13 @@ class Lowering {
 
   /** Lowers an async function to an expression that evaluates to a generator function. */
   private lowerToGenerator(node: SyntaxNode): string {
-    const rest = this.signatureAndBody(node)
+    const rest = this.lowerSignatureAndBody(node)
     return usesSuper(node)
       ? `{__proto__:$lc.outer($key=>super[$key]),*body${rest}}.body`
       : `function*${rest}`
   }
 
-  private signatureAndBody(node: SyntaxNode): string {
+  private lowerSignatureAndBody(node: SyntaxNode): string {
     const { params, body } = node
     const from = params[0]?.start ?? body.start
     const to = params.at(-1)?.end ?? body.start
@@ -277,9 +279,10 @@ class Lowering {
     }
     if (!value.async || (type === 'Property' && !node.method)) return this.lowerSpan(node)
     const name = node.computed ? `[${this.lowerNode(key, node)}]` : this.lowerNode(key, node)
-    if (type === 'Property' && !usesSuper(value)) return `${name}:${this.function(value, node)}`
+    if (type === 'Property' && !usesSuper(value))
+      return `${name}:${this.lowerFunction(value, node)}`
     const before = type === 'Property' ? '' : node.static ? ';static ' : ';'
-    if (isWrappedByClass(node)) return `${before}*${name}${this.signatureAndBody(value)}`
+    if (isWrappedByClass(node)) return `${before}*${name}${this.lowerSignatureAndBody(value)}`
     // This creates a generator function on every call, which is slow, but these methods cannot be
     // wrapped after their definition.
     return `${before}${name}(){return $lc.${value.generator ? 'generate' : 'spawn'}(${this.lowerToGenerator(value)},this,arguments)}`

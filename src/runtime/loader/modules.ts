@@ -84,7 +84,8 @@ export class ProgramModules {
     this.cache[virtualPath] = instance
     instance.require = this.createRequire(source, instance)
     const load = (specifier: unknown) => this.import(source, String(specifier), instance)
-    // As in Node, the module runs only after the code that called import().
+    // As in Node, `import()` evaluates the module asynchronously, after the calling code has
+    // finished.
     const loadLater = (specifier: unknown) =>
       EmulatedPromise.resolve(String(specifier)).then((text) =>
         load(text).then((namespace) => namespace),

@@ -22,14 +22,17 @@ export class SourceFile {
     import: new Map<string, SourceFile | null>(),
   }
   private cachedCompiled: Compiled | null = null
-  /** The size and time of the file when it was compiled. */
+  /** The file's size and ctime when it was compiled. */
   private stamp = ''
 
   constructor(image: ProjectImage, path: string) {
-    const within = relative(image.root, path).replaceAll('\\', '/')
+    const relativePath = relative(image.root, path).replaceAll('\\', '/')
     this.image = image
     this.path = path
-    this.virtualPath = posix.join(imageFolder, within.replace(/^\.\.\/.*?(?=node_modules\/)/, ''))
+    this.virtualPath = posix.join(
+      imageFolder,
+      relativePath.replace(/^\.\.\/.*?(?=node_modules\/)/, ''),
+    )
     this.folder = posix.dirname(this.virtualPath)
   }
 
@@ -49,7 +52,7 @@ export class SourceFile {
 
   /** Whether the file, its configuration or the targets of its imports have changed. */
   get isStale(): boolean {
-    // Packages have thousands of files, and are seldom edited: they are not read again.
+    // Packages have thousands of files that rarely change, so compare stamps instead of contents.
     if (isInstalled(this.path))
       return this.cachedCompiled !== null && this.stamp !== readStamp(this.path)
     if (this.cachedCompiled !== null && !areUnchanged(this.cachedCompiled.inputs)) return true
@@ -166,15 +169,15 @@ export function precompile(entry: SourceFile): SourceFile[] {
     } catch (error) {
       if (!source.virtualPath.includes('/node_modules/')) throw error
     }
-  const blocked = findAwaiting(compiled).filter((source) => !source.compiled.isModule)
+  const blocked = findAsyncModules(compiled).filter((source) => !source.compiled.isModule)
   if (blocked.length === 0) return compiled
-  // CommonJS cannot wait for an import. Node, given the sources, runs these as ES modules too.
+  // CommonJS cannot await an import, so compile these files as ES modules, as Node would run them.
   for (const source of blocked) source.compileAsModule()
   return precompile(entry)
 }
 
 /** The files that have a top-level await, or reach one through static imports. */
-function findAwaiting(sources: readonly SourceFile[]): SourceFile[] {
+function findAsyncModules(sources: readonly SourceFile[]): SourceFile[] {
   const awaiting = new Set(sources.filter(({ compiled }) => compiled.hasTopLevelAwait))
   for (const target of awaiting)
     for (const source of sources) {

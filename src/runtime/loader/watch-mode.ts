@@ -1,6 +1,6 @@
-// Vitest re-runs a test when a file that it imports is saved. A program is read, not imported, so
-// its files are added to vitest's module graph here. Vitest has no public API for that: this uses
-// the call with which its workers report natively imported modules, from version 4.1 on.
+// Vitest re-runs a test when a file that it imports is saved. Programs are read, not imported, so
+// this module adds their files to vitest's module graph. Vitest has no public API for that, so it
+// uses the internal RPC by which workers (4.1 and later) report natively imported modules.
 import { isInstalled } from '../../compiler/files.ts'
 
 interface VitestWorker {
@@ -23,7 +23,7 @@ export function watchFile(path: string): void {
   const edge = `${filepath}\n${path}`
   if (known.has(edge)) return
   reported.set(worker, known.add(edge))
-  // After the run, during which timers and process.nextTick belong to the simulation.
+  // Defer until the run has ended, because the simulation replaces timers and process.nextTick.
   Promise.resolve()
     .then(() => rpc?.ensureModuleGraphEntry(path.replaceAll('\\', '/'), filepath))
     .catch(() => undefined)

@@ -13,8 +13,8 @@ type IteratorMethod = 'next' | 'throw' | 'return'
 type Step = IteratorResult<unknown, unknown>
 type IteratorMethods = Partial<Record<IteratorMethod, (value?: unknown) => unknown>>
 
-const asyncFunctions = Object.getPrototypeOf(async () => {})
-const asyncGeneratorFunctions = Object.getPrototypeOf(async function* () {})
+const asyncFunctionPrototype = Object.getPrototypeOf(async () => {})
+const asyncGeneratorFunctionPrototype = Object.getPrototypeOf(async function* () {})
 
 /** Runs a lowered async function and returns its promise. */
 export function spawn(
@@ -120,14 +120,14 @@ export class EmulatedAsyncGenerator {
   #forwardToDelegate(inner: IteratorMethods, method: IteratorMethod, input: unknown): void {
     this.#delegate = null
     const fail = (error: unknown) => this.#resume('throw', error)
-    const take = (step: unknown) => {
+    const onStep = (step: unknown) => {
       const { value, done = false } = step as Step
       this.#delegate = done ? null : inner
       if (done) this.#resume(method === 'return' ? method : 'next', value)
       else this.#completeRequest(resolveWith, { value, done })
     }
     try {
-      if (inner[method]) whenSettled(inner[method](input), take, fail)
+      if (inner[method]) whenSettled(inner[method](input), onStep, fail)
       else this.#resume(method, input)
     } catch (error) {
       fail(error)
@@ -146,14 +146,14 @@ function getAsyncIterator(source: unknown): IteratorMethods {
   if (asyncIterator !== undefined) return asyncIterator as IteratorMethods
   const iterator = iterable?.[Symbol.iterator]?.()
   if (iterator === undefined) throw new TypeError(`${typeof source} is not async iterable`)
-  const awaited = (method: IteratorMethod) => (input: unknown) => {
+  const toAsyncMethod = (method: IteratorMethod) => (input: unknown) => {
     const { value, done } = iterator[method]?.(input) ?? { value: input, done: true }
     return EmulatedPromise.resolve(value).then((settled) => ({ value: settled, done }))
   }
   return {
-    next: awaited('next'),
-    return: awaited('return'),
-    ...(iterator.throw && { throw: awaited('throw') }),
+    next: toAsyncMethod('next'),
+    return: toAsyncMethod('return'),
+    ...(iterator.throw && { throw: toAsyncMethod('throw') }),
   }
 }
 
@@ -213,7 +213,7 @@ function wrap(
   if (body.length > 0) Object.defineProperty(asyncFunction, 'length', { value: body.length })
   return Object.setPrototypeOf(
     asyncFunction,
-    isGenerator ? asyncGeneratorFunctions : asyncFunctions,
+    isGenerator ? asyncGeneratorFunctionPrototype : asyncFunctionPrototype,
   )
 }
 
@@ -229,6 +229,7 @@ export const coroutines = {
    * has no semicolon.
    */
   same: (value: unknown) => value,
+  /** Replaces the lowered method `home[name]` with an async function. */
   method(home: Record<string, unknown>, name: string, isGenerator: boolean): void {
     home[name] = wrap(home[name] as Body, isGenerator)
   },

@@ -59,16 +59,16 @@ export const client = defineProgram<Record<never, never>, Body, ClientOptions>('
     }
     for (let tries = 0; tries < FINAL_ATTEMPTS; tries++) {
       yield* ctx.sleep(Math.max(0, duration + recovery + tries * timeout - ctx.now))
-      if (yield* finish(session, ctx)) return
+      if (yield* runFinalOperation(session, ctx)) return
     }
   },
 })
 
 /**
- * Runs the workload's final operation, and repeats it until the client has read its own messages or
- * stops advancing: a poll may return part of one log only. Returns whether nothing is left to do.
+ * Repeats the workload's final operation until the client has read its own messages or stops
+ * advancing, because a poll may return only part of a log. Returns true if nothing is left to read.
  */
-function* finish(session: Session, ctx: Ctx): Wait<boolean> {
+function* runFinalOperation(session: Session, ctx: Ctx): Wait<boolean> {
   const { last: finalOperation, countUnread } = workloads[ctx.options.workload]
   for (;;) {
     const before = sumOffsets(session)

@@ -55,6 +55,7 @@ export interface MaelstromOptions {
    * @defaultValue `'strict-serializable'`
    */
   readonly consistency?: ConsistencyModel
+  /** Options for the program, as for `program()`. */
   readonly program?: ProgramOptions<object>
 }
 
@@ -70,7 +71,9 @@ export interface MaelstromParts {
    * kind of operation succeeds.
    */
   readonly holds: readonly [promise: Property, answers: Property, successes: Property]
+  /** The time at which all faults end, in µs. */
   readonly healAt: Micros
+  /** The end time of a run, in µs. */
   readonly until: Micros
 }
 

@@ -22,10 +22,10 @@ function defineHistoryProperty(
   return createHistoryProperty(name, (history) => {
     const all = history as History<Input>
     const completed = all.filter(({ outcome }) => outcome === 'ok')
-    const sentences = findViolations(completed, all).slice(0, 1)
+    const messages = findViolations(completed, all).slice(0, 1)
     return {
-      verdict: sentences.length > 0 ? 'invalid' : completed.length > 0 ? 'valid' : 'unknown',
-      messages: sentences,
+      verdict: messages.length > 0 ? 'invalid' : completed.length > 0 ? 'valid' : 'unknown',
+      messages,
     }
   })
 }
@@ -106,7 +106,8 @@ export const countersAddUp = defineHistoryProperty(
 )
 
 /**
- * As `intactLogs()`. Once the logs were polled to their ends, an unseen message is an error too.
+ * Like `intactLogs()`, but once the logs have been drained, a message that was never polled is also
+ * an error.
  */
 export const logsAreIntact = createHistoryProperty('intact logs', (history, isCutShort) => {
   const drained = !isCutShort && isDrained(history as History<Input>)

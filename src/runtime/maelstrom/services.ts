@@ -68,7 +68,7 @@ export const services = {
   'lin-kv': defineService('lin-kv', KEY_VALUE_TYPES, (store, versions, request) =>
     applyAt(store, versions, request, 0),
   ),
-  // An operation that changes nothing may use any snapshot since the latest that its node has seen.
+  // An operation that changes nothing may read any snapshot at or after the last one its node saw.
   'seq-kv': defineService(
     'seq-kv',
     KEY_VALUE_TYPES,

@@ -12,8 +12,8 @@ import { createHistoryProperty } from '../../checkers/history-property.ts'
 import { equal } from '../../data/equal.ts'
 import type { Input } from './properties.ts'
 
-/** The largest probability that does not count as bad luck. */
-const significance = 1 / 10_000
+/** An outcome less probable than this is not attributed to chance. */
+const SIGNIFICANCE_LEVEL = 1 / 10_000
 
 interface Tally {
   attempts: number
@@ -32,7 +32,7 @@ export const everyKindSucceeds = createHistoryProperty(
       ({ attempts, successes }) => (attempts - successes + 1) / (attempts + 2),
     )
     const failureRate = Math.min(1, ...rates)
-    const sentences = tallies
+    const messages = tallies
       .filter(
         ([, { attempts, successes }]) => successes === 0 && isImprobable(failureRate, attempts),
       )
@@ -40,10 +40,10 @@ export const everyKindSucceeds = createHistoryProperty(
         ([f, { attempts }]) =>
           `no ${f} succeeded in ${attempts} attempts, although other operations did; if a fault lasted the whole run, increase 'duration'`,
       )
-    if (sentences.length > 0) return { verdict: 'invalid', messages: sentences }
+    if (messages.length > 0) return { verdict: 'invalid', messages }
     return {
       verdict: tallies.some(([, { successes }]) => successes > 0) ? 'valid' : 'unknown',
-      messages: sentences,
+      messages,
     }
   },
 )
@@ -51,7 +51,7 @@ export const everyKindSucceeds = createHistoryProperty(
 function isImprobable(failureRate: number, attempts: number): boolean {
   let probability = 1
   for (let attempt = 0; attempt < attempts; attempt++) probability *= failureRate
-  return probability < significance
+  return probability < SIGNIFICANCE_LEVEL
 }
 
 function countByKind(history: History<Input>): Map<string, Tally> {
@@ -62,7 +62,7 @@ function countByKind(history: History<Input>): Map<string, Tally> {
     const { f, key, value } = input
     if (f === 'write' && outcome !== 'failed') values.set(key, outcome === 'ok' ? value : undefined)
     if (f === 'read' && outcome === 'ok') values.set(key, output)
-    // A compare-and-set that expects another value is right to fail.
+    // Skip a compare-and-set that expected a different value, since it should fail.
     if (f === 'cas' && outcome !== 'ok' && !equal((value as unknown[])[0], values.get(key)))
       continue
     const tally = tallies.get(f) ?? { attempts: 0, successes: 0 }

@@ -28,7 +28,7 @@ export type ExpectedField = readonly [
 export interface Session {
   /** The next offset to read in each log. */
   offsets: Record<string, number>
-  /** For each log, the offset after the last message of this client that was acknowledged. */
+  /** For each log, the offset after this client's last acknowledged message. */
   readonly acknowledged: Record<string, number>
   /**
    * Sends a request and returns the expected field of the response. An error response or a timeout

@@ -1,8 +1,8 @@
 /** A 106-bit number represented as the sum of two doubles. `high` is the nearest double. */
 export type DoubleDouble = readonly [high: number, low: number]
 
-export const wide = (x: number): DoubleDouble => [x, 0]
-export const one = wide(1)
+export const fromDouble = (x: number): DoubleDouble => [x, 0]
+export const one = fromDouble(1)
 
 function twoSum(a: number, b: number): DoubleDouble {
   const high = a + b
@@ -39,12 +39,14 @@ export function times(a: DoubleDouble, b: DoubleDouble): DoubleDouble {
 
 export function divide(a: DoubleDouble, b: DoubleDouble): DoubleDouble {
   const high = a[0] / b[0]
-  return twoSum(high, minus(a, times(b, wide(high)))[0] / b[0])
+  return twoSum(high, minus(a, times(b, fromDouble(high)))[0] / b[0])
 }
 
 export function sqrt(a: DoubleDouble): DoubleDouble {
   const high = Math.sqrt(a[0])
-  return high === 0 ? a : twoSum(high, minus(a, times(wide(high), wide(high)))[0] / (2 * high))
+  return high === 0
+    ? a
+    : twoSum(high, minus(a, times(fromDouble(high), fromDouble(high)))[0] / (2 * high))
 }
 
 const bits = new DataView(new ArrayBuffer(8))

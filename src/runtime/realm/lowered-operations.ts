@@ -28,7 +28,7 @@ export const runtime = {
   },
 }
 
-/** `Array.fromAsync` with the process's promises, whether this version of Node has it or not. */
+/** `Array.fromAsync` using emulated promises. Available on every Node.js version. */
 function fromAsync(
   items: ArrayLike<unknown>,
   map?: (item: unknown, index: number) => unknown,

@@ -2,6 +2,7 @@ import { jobs } from '../loop/jobs.ts'
 import {
   type DoubleDouble,
   divide,
+  fromDouble,
   getExponent,
   minus,
   one,
@@ -10,31 +11,33 @@ import {
   scaleByPowerOfTwo,
   sqrt,
   times,
-  wide,
 } from './double-double.ts'
 
 const { abs, max, min, round, sign } = Math
-const two = wide(2)
+const two = fromDouble(2)
 const ln2: DoubleDouble = [Math.LN2, 2.3190468138462996e-17]
 const halfPi: DoubleDouble = [Math.PI / 2, 6.123233995736766e-17]
 const halfPiRemainder = -1.4973849048591698e-33
 
 const inverseFactorials = [one]
-for (let n = 1; n < 22; n++) inverseFactorials.push(divide(inverseFactorials[n - 1]!, wide(n)))
+for (let n = 1; n < 22; n++)
+  inverseFactorials.push(divide(inverseFactorials[n - 1]!, fromDouble(n)))
 
 // Taylor series: (eˣ − 1) / x in x; cos x and sin x / x in −x²; artanh x / x in x², which equals
 // arctan x / x in −x².
 const expSeries = polynomial(inverseFactorials.slice(1, 18))
 const cosSeries = polynomial(inverseFactorials.filter((_, n) => n % 2 === 0))
 const sinSeries = polynomial(inverseFactorials.filter((_, n) => n % 2 === 1))
-const artanhSeries = polynomial(Array.from({ length: 15 }, (_, n) => divide(one, wide(2 * n + 1))))
+const artanhSeries = polynomial(
+  Array.from({ length: 15 }, (_, n) => divide(one, fromDouble(2 * n + 1))),
+)
 
 const square = (x: DoubleDouble) => times(x, x)
-const negative = (x: DoubleDouble) => minus(wide(0), x)
+const negative = (x: DoubleDouble) => minus(fromDouble(0), x)
 
 function exp(x: DoubleDouble): DoubleDouble {
   const n = round(x[0] / Math.LN2)
-  const remainder = minus(x, times(ln2, wide(n)))
+  const remainder = minus(x, times(ln2, fromDouble(n)))
   return scaleByPowerOfTwo(plus(one, times(remainder, expSeries(remainder))), n)
 }
 
@@ -42,7 +45,7 @@ function log(x: DoubleDouble): DoubleDouble {
   const n = getExponent(x[0])
   const mantissa = scaleByPowerOfTwo(x, -n)
   const z = divide(minus(mantissa, one), plus(mantissa, one))
-  return plus(times(ln2, wide(n)), times(plus(z, z), artanhSeries(square(z))))
+  return plus(times(ln2, fromDouble(n)), times(plus(z, z), artanhSeries(square(z))))
 }
 
 /** Returns sin(x + quarters · π/2). */
@@ -50,8 +53,8 @@ function sin(x: number, quarters: number): DoubleDouble {
   if (abs(x) > 1e15) jobs.owner.abortUnsupported(`an angle of ${x}`, 'keep angles below 1e15')
   const n = round(x / halfPi[0])
   const remainder = [...halfPi, halfPiRemainder].reduce(
-    (total, part) => minus(total, times(wide(n), wide(part))),
-    wide(x),
+    (total, part) => minus(total, times(fromDouble(n), fromDouble(part))),
+    fromDouble(x),
   )
   const quadrant = ((n % 4) + quarters) & 3
   const negativeSquare = negative(square(remainder))
@@ -75,13 +78,14 @@ function angle(y: DoubleDouble, x: DoubleDouble): DoubleDouble {
 function pow(x: number, y: number): number {
   if (x < 0) return y % 2 === 0 ? pow(-x, y) : -pow(-x, y)
   if (x === 1) return x
-  if (!Number.isInteger(y) || abs(y) > 1_000) return exp(times(log(wide(x)), wide(y)))[0]
+  if (!Number.isInteger(y) || abs(y) > 1_000)
+    return exp(times(log(fromDouble(x)), fromDouble(y)))[0]
   // Exponentiation by squaring is faster, and rounds correctly when the result is halfway between
   // two doubles, as 10²³ is.
   const n = getExponent(x)
   let product = one
   for (
-    let factor = scaleByPowerOfTwo(wide(x), -n), remainingBits = abs(y);
+    let factor = scaleByPowerOfTwo(fromDouble(x), -n), remainingBits = abs(y);
     remainingBits > 0;
     remainingBits >>= 1, factor = square(factor)
   )
@@ -92,16 +96,18 @@ function pow(x: number, y: number): number {
 function hypot(...sides: number[]): number {
   const n = getExponent(max(...sides.map(abs)))
   return scaleByPowerOfTwo(
-    sqrt(sides.map((side) => square(scaleByPowerOfTwo(wide(side), -n))).reduce(plus)),
+    sqrt(sides.map((side) => square(scaleByPowerOfTwo(fromDouble(side), -n))).reduce(plus)),
     n,
   )[0]
 }
 
-const ln10 = log(wide(10))
-const halfExp = (x: number) => exp(minus(wide(x), ln2))
-const sqrtOneMinusSquare = (x: number) => sqrt(minus(one, square(wide(x))))
+const ln10 = log(fromDouble(10))
+const halfExp = (x: number) => exp(minus(fromDouble(x), ln2))
+const sqrtOneMinusSquare = (x: number) => sqrt(minus(one, square(fromDouble(x))))
 const inverseHyperbolic = (x: number, shift: number) =>
-  x > 1e20 ? plus(log(wide(x)), ln2) : log(plus(wide(x), sqrt(plus(square(wide(x)), wide(shift)))))
+  x > 1e20
+    ? plus(log(fromDouble(x)), ln2)
+    : log(plus(fromDouble(x), sqrt(plus(square(fromDouble(x)), fromDouble(shift)))))
 /** Extends a function to negative x by f(−x) = −f(x). Assumes f(x) ≈ x near zero. */
 const extendOdd = (forPositive: (x: number) => DoubleDouble) => (x: number) =>
   abs(x) < 1e-9 ? x : sign(x) * forPositive(abs(x))[0]
@@ -110,28 +116,31 @@ const extendOdd = (forPositive: (x: number) => DoubleDouble) => (x: number) =>
 const implementations: Record<string, (...args: number[]) => number> = {
   pow,
   hypot,
-  exp: (x) => exp(wide(x))[0],
+  exp: (x) => exp(fromDouble(x))[0],
   expm1: (x) =>
-    abs(x) < 0.25 ? times(wide(x), expSeries(wide(x)))[0] : minus(exp(wide(max(x, -50))), one)[0],
-  log: (x) => log(wide(x))[0],
-  log1p: (x) => (abs(x) < 1e-20 ? x : log(plus(one, wide(x)))[0]),
-  log2: (x) => divide(log(wide(x)), ln2)[0],
-  log10: (x) => divide(log(wide(x)), ln10)[0],
-  cbrt: (x) => sign(x) * exp(divide(log(wide(abs(x))), wide(3)))[0],
+    abs(x) < 0.25
+      ? times(fromDouble(x), expSeries(fromDouble(x)))[0]
+      : minus(exp(fromDouble(max(x, -50))), one)[0],
+  log: (x) => log(fromDouble(x))[0],
+  log1p: (x) => (abs(x) < 1e-20 ? x : log(plus(one, fromDouble(x)))[0]),
+  log2: (x) => divide(log(fromDouble(x)), ln2)[0],
+  log10: (x) => divide(log(fromDouble(x)), ln10)[0],
+  cbrt: (x) => sign(x) * exp(divide(log(fromDouble(abs(x))), fromDouble(3)))[0],
   sin: (x) => sin(x, 0)[0],
   cos: (x) => sin(x, 1)[0],
   tan: (x) => divide(sin(x, 0), sin(x, 1))[0],
-  asin: extendOdd((x) => angle(wide(x), sqrtOneMinusSquare(x))),
-  acos: (x) => angle(sqrtOneMinusSquare(x), wide(x))[0],
-  atan: extendOdd((x) => angle(wide(x), one)),
-  atan2: (y, x) => sign(y || 1 / y) * (y === 0 ? Math.PI : angle(wide(abs(y)), wide(x))[0]),
+  asin: extendOdd((x) => angle(fromDouble(x), sqrtOneMinusSquare(x))),
+  acos: (x) => angle(sqrtOneMinusSquare(x), fromDouble(x))[0],
+  atan: extendOdd((x) => angle(fromDouble(x), one)),
+  atan2: (y, x) =>
+    sign(y || 1 / y) * (y === 0 ? Math.PI : angle(fromDouble(abs(y)), fromDouble(x))[0]),
   sinh: extendOdd((x) => minus(halfExp(x), halfExp(-x))),
   cosh: (x) => plus(halfExp(x), halfExp(-x))[0],
-  tanh: extendOdd((x) => minus(one, divide(two, plus(exp(wide(2 * min(x, 50))), one)))),
+  tanh: extendOdd((x) => minus(one, divide(two, plus(exp(fromDouble(2 * min(x, 50))), one)))),
   asinh: extendOdd((x) => inverseHyperbolic(x, 1)),
   acosh: (x) => inverseHyperbolic(x, -1)[0],
   atanh: extendOdd((x) =>
-    scaleByPowerOfTwo(log(divide(plus(one, wide(x)), minus(one, wide(x)))), -1),
+    scaleByPowerOfTwo(log(divide(plus(one, fromDouble(x)), minus(one, fromDouble(x)))), -1),
   ),
 }
 

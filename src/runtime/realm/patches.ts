@@ -36,8 +36,8 @@ export function share<Value>(value: Value): Value {
 }
 
 /**
- * Lowered code calls this with each object that it is about to modify. Snapshots the object if it
- * is shared.
+ * The write barrier: lowered code calls this with each object that it is about to modify. Snapshots
+ * the object if it is shared.
  */
 export function changing<Target>(target: Target): Target {
   if (sharedObjects.has(target) && !originals.has(target as object))

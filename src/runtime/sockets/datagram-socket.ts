@@ -1,7 +1,7 @@
 import { EventEmitter } from '../builtins/events.ts'
 import { currentProcess, HandleRef, unsupported } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { createCodedError, socketError } from '../system-error.ts'
+import { createCodedError, createSocketError } from '../system-error.ts'
 import { findNodeByAddress, parsePort, resolveHostname } from './addresses.ts'
 import { toBuffer } from './packets.ts'
 import { getPorts, type SocketAddress } from './ports.ts'
@@ -91,7 +91,7 @@ export class DatagramSocket extends EventEmitter {
 
   address(): object {
     this.#requireOpen()
-    if (this.#localAddress === null) throw socketError('EBADF', 'getsockname')
+    if (this.#localAddress === null) throw createSocketError('EBADF', 'getsockname')
     return { ...this.#localAddress, family: 'IPv4' }
   }
 
@@ -130,8 +130,9 @@ export class DatagramSocket extends EventEmitter {
   #transmit(bytes: Buffer, port: number, hostname: string): Error | null {
     if (this.#localAddress === null) this.bind()
     const address = resolveHostname(hostname)
-    if (address === null) return socketError('ENOTFOUND', 'getaddrinfo', { hostname })
-    if (bytes.length > MAX_DATAGRAM_BYTES) return socketError('EMSGSIZE', 'send', { address, port })
+    if (address === null) return createSocketError('ENOTFOUND', 'getaddrinfo', { hostname })
+    if (bytes.length > MAX_DATAGRAM_BYTES)
+      return createSocketError('EMSGSIZE', 'send', { address, port })
     const packet = {
       type: 'UDP',
       port,

@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import { promisify as nodePromisify } from 'node:util'
 import { promisify } from '../builtins/callbacks.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
-import { socketError } from '../system-error.ts'
+import { createSocketError } from '../system-error.ts'
 import { findNodeByAddress, resolveHostname } from './addresses.ts'
 
 type Callback = (error: Error | null, ...results: unknown[]) => void
@@ -21,7 +21,7 @@ function defineQuery(
     const found = address === null ? null : getRecord(address, Object(rest[0]))
     currentProcess().scheduleRequest('system', QUERY_LATENCY, () =>
       found === null
-        ? callback(socketError('ENOTFOUND', syscall, { hostname }))
+        ? callback(createSocketError('ENOTFOUND', syscall, { hostname }))
         : callback(null, found),
     )
   }

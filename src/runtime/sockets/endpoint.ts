@@ -1,7 +1,7 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
 import { currentProcess, HandleRef } from '../emulated-process.ts'
 import type { Task } from '../loop/task-queue.ts'
-import { type ErrorCode, socketError } from '../system-error.ts'
+import { createSocketError, type ErrorCode } from '../system-error.ts'
 import { type Packet, segmentSize, windowSize } from './packets.ts'
 
 /** Delivers packets to the peer exactly once and in order. */
@@ -28,6 +28,7 @@ export class Endpoint {
   readonly context = this.owner.jobs.context
   private readonly wire: Wire
   private outbox = ''
+  /** The remaining send window, in bytes. */
   private credit = windowSize
   /** Called once all written data has fitted into the peer's window. */
   private onWritten: ((error?: Error) => void) | null = null
@@ -72,7 +73,7 @@ export class Endpoint {
   /** Writes within one event are sent together, as they usually arrive together in reality. */
   write(bytes: string, done: (error?: Error) => void): void {
     if (this.peer !== 'open') {
-      const error = this.peer === 'reset' ? socketError('EPIPE', 'write') : undefined
+      const error = this.peer === 'reset' ? createSocketError('EPIPE', 'write') : undefined
       this.peer = 'reset'
       done(error)
       return
@@ -140,7 +141,7 @@ export class Endpoint {
     this.keepAlive(null)
     if (resets && this.peer === 'open') this.wire.send({ type: 'RST' })
     this.wire.close()
-    if (!this.owner.hasExited) this.onWritten?.(socketError('ECANCELED', 'write'))
+    if (!this.owner.hasExited) this.onWritten?.(createSocketError('ECANCELED', 'write'))
   }
 
   private enqueue(bytes: string): void {

@@ -1,6 +1,6 @@
 import type { Connection, NodeId } from '../../node/context.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
-import { socketError } from '../system-error.ts'
+import { createSocketError } from '../system-error.ts'
 import {
   findNodeByAddress,
   getNodeAddress,
@@ -41,14 +41,15 @@ class Bindings<Arrival> {
     handler: (arrival: Arrival, from: SocketAddress) => void,
   ): SocketAddress | Error {
     const address = resolveHostname(name)
-    if (address === null) return socketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
+    if (address === null) return createSocketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
     const socketAddress = {
       address,
       port: requestedPort === 0 ? this.allocatePort() : requestedPort,
     }
     if (findNodeByAddress(address) !== currentProcess().host.id)
-      return socketError('EADDRNOTAVAIL', syscall, socketAddress)
-    if (this.bound.has(socketAddress.port)) return socketError('EADDRINUSE', syscall, socketAddress)
+      return createSocketError('EADDRNOTAVAIL', syscall, socketAddress)
+    if (this.bound.has(socketAddress.port))
+      return createSocketError('EADDRINUSE', syscall, socketAddress)
     this.bound.set(socketAddress.port, { address, handler })
     return socketAddress
   }

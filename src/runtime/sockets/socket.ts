@@ -4,7 +4,7 @@ import { timers } from '../builtins/timers.ts'
 import { currentProcess, HandleRef } from '../emulated-process.ts'
 import { jobs } from '../loop/jobs.ts'
 import type { Task } from '../loop/task-queue.ts'
-import { createCodedError, type ErrorCode, socketError } from '../system-error.ts'
+import { createCodedError, createSocketError, type ErrorCode } from '../system-error.ts'
 import {
   findNodeByAddress,
   getNodeAddress,
@@ -133,7 +133,7 @@ export class Socket extends stream.Duplex {
     else if (address !== null) jobs.ticks.push(() => onLookup(null, address), undefined)
     else
       currentProcess().scheduleRequest('system', 1_000, () =>
-        onLookup(socketError('ENOTFOUND', 'getaddrinfo', { hostname }), ''),
+        onLookup(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), ''),
       )
     return this
   }
@@ -231,9 +231,9 @@ export class Socket extends stream.Duplex {
     const owner = this.#owner
     const node = findNodeByAddress(remote.address)
     const fail = (error: Error) => owner.scheduleRequest('system', 1_000, () => this.destroy(error))
-    if (node === undefined) fail(socketError('EHOSTUNREACH', 'connect', { ...remote }))
+    if (node === undefined) fail(createSocketError('EHOSTUNREACH', 'connect', { ...remote }))
     else if (localAddress && findNodeByAddress(localAddress) !== owner.host.id)
-      fail(socketError('EADDRNOTAVAIL', 'bind', { address: localAddress }))
+      fail(createSocketError('EADDRNOTAVAIL', 'bind', { address: localAddress }))
     else {
       const from = localPort || getPorts().tcp.allocatePort()
       this.#attach(getPorts().connect(node, remote.port, from), from, remote)
@@ -308,10 +308,10 @@ export class Socket extends stream.Duplex {
       failed: (code: ErrorCode) =>
         this.destroy(
           this.connecting
-            ? socketError(typeof remote.port === 'string' ? 'ENOENT' : code, 'connect', {
+            ? createSocketError(typeof remote.port === 'string' ? 'ENOENT' : code, 'connect', {
                 ...remote,
               })
-            : socketError(code, 'read'),
+            : createSocketError(code, 'read'),
         ),
     }
   }

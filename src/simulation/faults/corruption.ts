@@ -14,7 +14,7 @@ import type { AnyMessage } from '../../node/context.ts'
  * A copy of a message with one field other than its `type` silently changed: a bit of a number, a
  * character of a string, or a boolean. The same `bits` always cause the same damage.
  */
-export function corruptedCopy(message: AnyMessage, bits: number): AnyMessage {
+export function createCorruptedCopy(message: AnyMessage, bits: number): AnyMessage {
   const leaves = listLeaves(message)
   const leaf = leaves[(deriveDraw(bits, 21) >>> 0) % Math.max(1, leaves.length)]
   return leaf ? leaf.replace(corruptValue(leaf.value, deriveDraw(bits, 22) >>> 0)) : clone(message)
@@ -25,7 +25,7 @@ export interface Leaf {
   /** The name of its field, or its position in an array, a set or a map. */
   readonly key: string
   readonly value: unknown
-  /** A copy of the whole message with another value in this one place. */
+  /** Returns a copy of the whole message with this leaf replaced. */
   replace(value: unknown): AnyMessage
 }
 
@@ -78,7 +78,7 @@ export function corruptValue(value: unknown, bits: number): unknown {
   if (typeof value === 'bigint') return value ^ (1n << BigInt(bits % 5))
   if (typeof value === 'number') {
     if (!Number.isSafeInteger(value)) return Number.isNaN(value) ? 0 : -value
-    // Not by ^, which truncates a number to 32 bits.
+    // Avoid `^`, which truncates a number to 32 bits.
     const bit = 1 << (bits % 5)
     return Math.floor(value / bit) % 2 === 0 ? value + bit : value - bit
   }

@@ -44,8 +44,8 @@ interface CrashStats {
   /** Restarts with the disk intact. */
   restarts: number
   /**
-   * Restarts after a crash with inbound messages in flight. In `staleDeliveries` of them, one was
-   * still in flight.
+   * Restarts after a crash with inbound messages in flight. `staleDeliveries` counts those at which
+   * such a message was still in flight.
    */
   restartsWithInbound: number
   staleDeliveries: number
@@ -162,14 +162,14 @@ export class FaultCoverageTracker {
         fieldsAtRestart,
       },
     ] of this.statsByKind) {
-      for (const { name, senderKind, sent: all } of types.all)
+      for (const { name, senderKind, sent: sentCount } of types.all)
         if (senderKind === kind)
           add(
             'message behind',
             kind,
             name,
             inFlightAtCrash.get(name) ?? 0,
-            all < crashes ? all : crashes,
+            sentCount < crashes ? sentCount : crashes,
           )
       if (this.takesTimeToPersist && persistsAnything(instances, kind))
         add('write lost', kind, '', lostWrites, crashes)

@@ -4,7 +4,7 @@ import { expandOutage } from '../../faults/outage.ts'
 import { NodeClock } from '../../node/instance/clock.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
-import type { ActiveFault, FaultTarget } from '../fault-target.ts'
+import type { ActiveFault, FaultTarget } from './fault-target.ts'
 import { NodeOutages } from './node-outages.ts'
 
 /** Applies faults to a simulation, and reverts them when they end. */

@@ -17,7 +17,7 @@ interface ActiveDelay {
   readonly counts: Map<string, number>
 }
 
-/** A message that waits outside the network, where partitions do not reach it. */
+/** A delayed message. It waits outside the network, so partitions do not affect it. */
 export interface HeldMessage extends IndexedMessage {
   readonly type: MessageType
   /** The journal entry in which it was sent. */
@@ -113,7 +113,10 @@ export class MessageDelays {
     this.eventList.schedule(this.capAtHeal(arrival, delay), entryKinds.release, -1, held)
   }
 
-  /** No fault outlasts `healAt`, from which liveness properties count. */
+  /**
+   * Adds the delay, capped at `healAt`: no fault may outlast it, because liveness properties are
+   * measured from then.
+   */
   private capAtHeal(arrival: Micros, delay: Micros): Micros {
     return Math.max(
       arrival,

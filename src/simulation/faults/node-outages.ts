@@ -2,7 +2,7 @@ import type { Fault } from '../../faults/fault.ts'
 import { faultLabel } from '../../faults/label.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { FaultTarget } from '../fault-target.ts'
+import type { FaultTarget } from './fault-target.ts'
 
 type StopFault = Extract<Fault, { type: 'crash' | 'wipe' | 'upgrade' }>
 type PauseFault = Extract<Fault, { type: 'pause' }>

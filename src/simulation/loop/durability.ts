@@ -3,7 +3,7 @@ import { needsWrite, type Snapshot } from '../../storage/snapshot.ts'
 import type { Departures } from '../transport/departures.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 
-/** Makes what handlers write to persistent fields durable, before their messages leave. */
+/** Makes a handler's writes to persistent fields durable before its messages leave. */
 export class Durability {
   private readonly eventList: EventList
   private readonly departures: Departures
@@ -18,10 +18,10 @@ export class Durability {
    * if the write takes time, or `failed` if the disk rejects it and the node must stop.
    */
   persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
-    const written = instance.snapshotPersistent()
+    const snapshot = instance.snapshotPersistent()
     let immediate = true
-    if (written === instance.durable || !needsWrite(written, instance.durable!))
-      instance.durable = written
+    if (snapshot === instance.durable || !needsWrite(snapshot, instance.durable!))
+      instance.durable = snapshot
     else {
       const { faults } = instance.disk
       if (faults.has('fsync-fails') || faults.has('full')) {
@@ -31,14 +31,14 @@ export class Durability {
       }
       const { persist } = instance.environment.storage
       if (faults.has('fsync-lies')) instance.environment.recordDiskFault('fsync-lies')
-      else if (persist === 0) instance.durable = written
+      else if (persist === 0) instance.durable = snapshot
       else {
         instance.occupy(persist)
         this.eventList.schedule(
           instance.busyUntil,
           entryKinds.durable,
           instance.index,
-          written,
+          snapshot,
           instance.incarnation,
         )
         immediate = false
@@ -49,7 +49,7 @@ export class Durability {
   }
 
   /** Called when a pending write completes. */
-  complete(instance: NodeInstance, written: unknown): void {
-    instance.durable = written as Snapshot
+  complete(instance: NodeInstance, snapshot: unknown): void {
+    instance.durable = snapshot as Snapshot
   }
 }

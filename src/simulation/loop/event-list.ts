@@ -11,9 +11,13 @@ export const entryKinds = {
   deliver: 1,
   corrupted: 2,
   timer: 3,
+  // A busy node becomes ready to handle its backlog.
   wake: 4,
+  // A message leaves a sender that was busy.
   depart: 5,
+  // An fsync completes.
   synced: 6,
+  // A write of persistent fields completes.
   durable: 7,
   fault: 8,
   faultEnd: 9,
@@ -22,11 +26,13 @@ export const entryKinds = {
   reseed: 12,
   workDone: 13,
   transferDone: 14,
+  // A connection's transport event.
   segment: 15,
   connectionDelivery: 16,
   addNode: 17,
   removeNode: 18,
   sampleGauges: 19,
+  // A message held by a `delay` fault is due.
   release: 20,
 } as const
 
@@ -52,7 +58,7 @@ const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLay
  * `cause` a journal index.
  */
 export class EventList {
-  /** The true time, µs. */
+  /** The current simulation time in µs. */
   now: Micros = 0
   readonly queue = new EventQueue()
   /** Indexed by entry number, which starts at 1. */

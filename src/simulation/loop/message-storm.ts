@@ -28,8 +28,8 @@ const nextMeasurements = new WeakMap<EventList, number>()
 const sampleSize = 16
 
 /**
- * The most messages, or pending events, that a run may hold at one time. It leaves room for every
- * node to broadcast twice, and a scenario raises it by asking for more `events`.
+ * The maximum number of messages, or pending events, in a run at one time. It leaves room for every
+ * node to broadcast twice. A scenario can raise it through its `events` limit.
  */
 export function getBacklogMax({ events }: Pick<Scenario, 'events'>, nodes: number): number {
   return Math.max(defaultBacklogMax + 2 * nodes * nodes, Number.isFinite(events) ? events : 0)
@@ -44,8 +44,9 @@ export function getEventCapacity(scenario: Pick<Scenario, 'events'>, nodes: numb
 }
 
 /**
- * @throws UsageError when the backlog exceeds `max` entries, or the memory that goes with `max`. It
- * names the most frequent message type.
+ * Checks that the backlog is within its limits.
+ * @throws UsageError naming the most frequent message type, if the backlog exceeds `max` entries or
+ *   the corresponding memory budget.
  */
 export function checkBacklog(
   eventList: EventList,
@@ -64,12 +65,12 @@ export function checkBacklog(
     throw new UsageError(
       `Expected at most ${max} pending timers and other events, got more at ${at}; does each timeout set several new timers? ${remedy}`,
     )
-  const worst = types.reduce((a, b) => (countInFlight(b) > countInFlight(a) ? b : a))
+  const mostFrequent = types.reduce((a, b) => (countInFlight(b) > countInFlight(a) ? b : a))
   const limit = isTooLong
     ? max
     : `${Math.floor((max * bytesPerMessage) / 1_000_000)} MB of messages`
   throw new UsageError(
-    `Message storm: ${countInFlight(worst)} '${worst.name}' messages are in flight at ${at}, and the limit is ${limit}; does a handler send several for each one that it receives? ${remedy}`,
+    `Message storm: ${countInFlight(mostFrequent)} '${mostFrequent.name}' messages are in flight at ${at}, and the limit is ${limit}; does a handler send several for each one that it receives? ${remedy}`,
   )
 }
 
@@ -95,8 +96,8 @@ function isTooLarge(eventList: EventList, bytesMax: number): boolean {
 
 /**
  * Whether values take more than `bytesMax`, by an estimate that is the same on every machine.
- * Shared objects count once. The text of strings does not count, as it cannot be known to be
- * shared.
+ * Shared objects count once. String contents are not counted, because sharing between strings
+ * cannot be detected.
  */
 function exceedsBytes(values: readonly unknown[], bytesMax: number): boolean {
   const objects = new Set(values.filter(isObject))

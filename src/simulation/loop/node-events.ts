@@ -20,7 +20,7 @@ import type { Membership } from './membership.ts'
 import type { SimulatedEnvironment } from './simulated-environment.ts'
 import type { Job, MachineScheduler } from './work-scheduler.ts'
 
-/** The time in µs that `slow` multiplies if the scenario sets no `handling`. */
+/** The processing time in µs that a `slow` fault multiplies if the scenario sets no `handling`. */
 const defaultProcessingTime: Micros = 100
 
 export interface NodeEventsDependencies {

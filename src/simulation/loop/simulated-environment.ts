@@ -1,13 +1,17 @@
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location, Topology } from '../../network/topology.ts'
-import { checkEmptyBroadcast, failUnknownNode } from '../../node/argument-checks.ts'
+import { checkEmptyBroadcast, throwUnknownNode } from '../../node/argument-checks.ts'
 import type { AnyMessage, Connection, NodeId, NodeKind } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
-import { monotonicOrigin } from '../../node/instance/clock.ts'
+import { getMonotonicOrigin } from '../../node/instance/clock.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { resolveLocations } from '../../node/machine.ts'
-import type { MessageHandlers, NodeEnvironment, StorageLatencies } from '../../node/world.ts'
+import type {
+  MessageHandlers,
+  NodeEnvironment,
+  StorageLatencies,
+} from '../../node/node-environment.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { TimerPolicy } from '../scenario/timer-pins.ts'
@@ -117,7 +121,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
 
   steadyNow(instance: NodeInstance): Micros {
     const { now } = this
-    const origin = monotonicOrigin(this.locate(instance, instance.id).machine)
+    const origin = getMonotonicOrigin(this.locate(instance, instance.id).machine)
     return origin + (instance.clock === null ? now : instance.clock.readMonotonic(now))
   }
 
@@ -144,7 +148,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   }
 
   private throwUnknownNode(from: NodeInstance, to: NodeId, call: string): never {
-    return failUnknownNode(from.id, call, to, this.nodes)
+    return throwUnknownNode(from.id, call, to, this.nodes)
   }
 
   addNode(from: NodeInstance, node: NodeId | NodeKind<unknown>, delay: Micros): number {

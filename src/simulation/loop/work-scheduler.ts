@@ -3,8 +3,8 @@ import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { assignMachines, type Machine } from '../../node/machine.ts'
+import type { WorkItem, WorkScheduler } from '../../node/node-environment.ts'
 import type { Load, Pool } from '../../node/work.ts'
-import type { WorkItem, WorkScheduler } from '../../node/world.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
@@ -106,8 +106,8 @@ export class MachineScheduler implements WorkScheduler {
   private readonly nodes: readonly NodeId[]
   private readonly scenario: Scenario
   /** Whether any disk has limited throughput. */
-  private readonly hasDisks: boolean
-  private isMeasured = false
+  private readonly hasDiskLimits: boolean
+  private areMetricsEnabled = false
 
   constructor(
     eventList: EventList,
@@ -120,11 +120,13 @@ export class MachineScheduler implements WorkScheduler {
     this.nodes = nodes
     this.scenario = scenario
     const { hardware, machines } = scenario
-    this.hasDisks = [hardware, ...Object.values(machines)].some(({ disk }) => disk !== undefined)
+    this.hasDiskLimits = [hardware, ...Object.values(machines)].some(
+      ({ disk }) => disk !== undefined,
+    )
   }
 
   enableMetrics(): void {
-    this.isMeasured = true
+    this.areMetricsEnabled = true
   }
 
   /** Returns and resets a node's total waiting time and its busy time per slot, in µs. */
@@ -147,7 +149,7 @@ export class MachineScheduler implements WorkScheduler {
 
   /** Queues the disk write of an fsync. Returns false if disk throughput is not modelled. */
   write(instance: NodeInstance, bytes: Bytes, sync: PendingSync): boolean {
-    if (!this.hasDisks) return false
+    if (!this.hasDiskLimits) return false
     this.add(instance, {
       cost: { disk: bytes },
       message: null,
@@ -280,7 +282,7 @@ export class MachineScheduler implements WorkScheduler {
 
   /** Accumulates waiting and running time. Must be called before any change to the queues. */
   private accountTime(resource: Resource): void {
-    if (!this.isMeasured) return
+    if (!this.areMetricsEnabled) return
     const { now } = this.eventList
     const time = now - resource.accountedUntil
     resource.accountedUntil = now

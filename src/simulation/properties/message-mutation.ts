@@ -1,7 +1,7 @@
 import { equal } from '../../data/equal.ts'
 import { findSourceLocation } from '../../kernel/stack-location.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { type Violation, withLazyMessage } from './lazy-message.ts'
+import { type Violation, withLazyMessage } from './violation.ts'
 
 /**
  * How message objects are passed between nodes.

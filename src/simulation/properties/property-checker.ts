@@ -6,8 +6,8 @@ import type { News } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type Violation, withLazyMessage } from './lazy-message.ts'
 import { isFrozenWriteError } from './message-mutation.ts'
+import { type Violation, withLazyMessage } from './violation.ts'
 
 /**
  * The property that no handler throws. It is always checked, and may be listed under `violates`.
@@ -35,15 +35,18 @@ export interface PropertyReport {
 interface TrackedProperty {
   readonly property: Property
   readonly monitor: Monitor
+  /** Whether a violation is expected, and so does not stop the run. */
   readonly expected: boolean
   /** The dirty bits that it depends on. Evaluation is skipped if none of them is set. */
   readonly readMask: number
-  /** How much a skipped evaluation adds to `skipped`, which counts towards `exercised`. */
+  /** 1 if a skipped evaluation counts as exercising the property, otherwise 0. */
   readonly skipCredit: 0 | 1
+  /** Number of skipped evaluations that count as exercising the property. */
   skipped: number
   violated: boolean
-  /** Whether it still needs state changes. `mayDeactivate` says whether a change can end that. */
+  /** Whether it still needs to be notified of state changes. */
   isActive: boolean
+  /** Whether a state change can make it inactive. */
   mayDeactivate: boolean
 }
 
@@ -70,7 +73,7 @@ export class PropertyChecker {
   readonly violations: Violation[] = []
   /** Whether a required property was violated, which ends the run. */
   stopped = false
-  /** A property could not be decided within its budget. */
+  /** Whether some property could not be decided within its budget. */
   undecided = false
   private readonly properties: TrackedProperty[]
   private readonly groups: readonly SubscriberGroup[]

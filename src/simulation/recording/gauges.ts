@@ -19,7 +19,7 @@ export const builtInMetrics = {
 } as const
 
 /** A node's incoming traffic since the last sample. */
-class Tally {
+class TrafficTally {
   messages = 0
   bytes = 0
 }
@@ -31,7 +31,7 @@ export class Gauges {
   private readonly recorder: RunRecorder
   private readonly instances: readonly NodeInstance[]
   private readonly workScheduler: MachineScheduler
-  private readonly tallies: readonly Tally[]
+  private readonly tallies: readonly TrafficTally[]
 
   constructor(
     every: Micros,
@@ -45,7 +45,7 @@ export class Gauges {
     this.recorder = recorder
     this.instances = instances
     this.workScheduler = workScheduler
-    this.tallies = instances.map(() => new Tally())
+    this.tallies = instances.map(() => new TrafficTally())
     this.scheduleSample()
   }
 

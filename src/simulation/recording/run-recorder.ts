@@ -10,8 +10,8 @@ import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../../trace/journal.ts'
 import { abbreviateValue } from '../abbreviate-value.ts'
 import type { EventList } from '../loop/event-list.ts'
-import type { Violation } from '../properties/lazy-message.ts'
 import type { MessageMode } from '../properties/message-mutation.ts'
+import type { Violation } from '../properties/violation.ts'
 import { type MessageType, MessageTypes } from '../transport/message-types.ts'
 import { type Pin, SentMessageLog } from '../transport/pinned-network.ts'
 import { HistoryRecorder } from './history-recorder.ts'
@@ -33,7 +33,7 @@ const floatBuffer = new DataView(new ArrayBuffer(8))
 /** This many events at one virtual instant are treated as an infinite loop. */
 const eventsPerInstantMax = 1_000_000
 
-/** Counts delivered messages (`arrived`) and records a periodic sample (`read`). */
+/** Counts delivered messages, and periodically samples the built-in metrics. */
 interface GaugeSampler {
   recordArrival(from: number, to: number, message: AnyMessage): void
   sample(): void

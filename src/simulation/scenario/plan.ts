@@ -47,8 +47,8 @@ export interface Plan {
   /** A deterministic network that replaces the scenario's. */
   readonly network?: PinnedNetwork
   /**
-   * Pins for individual messages on the scenario's own network. They do not affect the draws of
-   * other messages.
+   * Fixed outcomes for individual messages on the scenario's own network. They do not affect the
+   * draws of other messages.
    */
   readonly pins?: readonly Pin[]
   /** Overrides for the delays of individual timers. */
@@ -69,11 +69,11 @@ export interface OtherChance {
  * @throws UsageError if the seed is missing or invalid.
  */
 export function planOf(scenario: Scenario, seed: Seed | RandomSource): Plan {
-  const chosen = isSource(seed) ? seed.int(0, 4_294_967_295) : seed
+  const chosen = isRandomSource(seed) ? seed.int(0, 4_294_967_295) : seed
   return runAsActivity(activities.planning, () => createPlanWithout([], scenario, chosen))
 }
 
-function isSource(seed: Seed | RandomSource): seed is RandomSource {
+function isRandomSource(seed: Seed | RandomSource): seed is RandomSource {
   return typeof seed === 'object' && typeof seed?.int === 'function'
 }
 
@@ -83,7 +83,7 @@ export function createPlanWithout(
   declared: Scenario,
   seed: Seed,
 ): Plan {
-  const label = seedLabel(seed)
+  const label = toSeedLabel(seed)
   const parameters = drawParameters(declared, label)
   const drawn = parameters && { parameters }
   const scenario = drawn ? selectVariant(declared, drawn) : declared
@@ -119,7 +119,7 @@ export function drawFaults(
       if (omitted.includes(source)) continue
       const generated = source.generate(new Random(`${seed}/faults/${index}`), context)
       for (const { at, fault } of generated)
-        validateTimed(scenario, ids, at, fault, `faults[${index}], drawn by ${source.name}`)
+        validateTimedFault(scenario, ids, at, fault, `faults[${index}], drawn by ${source.name}`)
       faults.push(...generated)
     } else if ('at' in source) {
       const { at, fault } = source
@@ -163,7 +163,7 @@ const checkPlanFields = is.options<Plan>({
  */
 export function validatePlan(declared: Scenario, plan: Plan): void {
   checkPlanFields(plan, 'plan')
-  seedLabel(plan.seed)
+  toSeedLabel(plan.seed)
   const scenario = selectVariant(declared, plan)
   const ids = Object.keys(scenario.nodes)
   for (const list of ['faults', 'conditions'] as const)
@@ -182,10 +182,10 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
         `Expected the plan to name nodes of its scenario (${ids.join(', ')}), got '${id}'.`,
       )
   for (const [index, { at, fault }] of plan.faults.entries())
-    validateTimed(scenario, nodes, at, fault, `plan.faults[${index}]`)
+    validateTimedFault(scenario, nodes, at, fault, `plan.faults[${index}]`)
   if (plan.timers !== undefined) new PinnedTimers(plan.timers, nodes)
   for (const reseed of plan.chances ?? []) {
-    seedLabel(reseed?.seed)
+    toSeedLabel(reseed?.seed)
     if (!Number.isSafeInteger(reseed.at) || reseed.at < 0)
       throw invalid(
         `Expected plan.chances to be like { at: 1000, seed: '7' } with at in whole µs, got ${JSON.stringify(reseed)}.`,
@@ -200,7 +200,7 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
   }
 }
 
-function validateTimed(
+function validateTimedFault(
   scenario: Scenario,
   nodes: readonly string[],
   time: Micros,
@@ -224,7 +224,7 @@ function validateTimed(
 }
 
 /** @throws UsageError if the seed is missing or invalid. */
-export function seedLabel(seed: Seed): string {
+export function toSeedLabel(seed: Seed): string {
   const valid =
     (typeof seed === 'number' && Number.isSafeInteger(seed)) ||
     (typeof seed === 'string' && seed !== '')

@@ -7,14 +7,15 @@ import type { NodeSpec } from '../../node/definition.ts'
 import type { Hardware } from '../../node/hardware.ts'
 import type { ClockOptions } from '../../node/instance/clock.ts'
 import type { MachineOptions } from '../../node/machine.ts'
-import type { StorageLatencies } from '../../node/world.ts'
+import type { StorageLatencies } from '../../node/node-environment.ts'
 import type { VerifyBounds } from './verify-bounds.ts'
 
 /** Options for metrics. */
 export interface MeasureOptions {
   /**
    * The interval in µs at which each node's queue length, utilisation, throughput and bytes are
-   * sampled. By default they are not.
+   * sampled.
+   * @defaultValue no sampling
    */
   readonly every?: Micros
   /**
@@ -85,7 +86,7 @@ export interface ScenarioParts<N extends Nodes> {
   readonly holds?: readonly Property[]
   /** Properties that some run is expected to violate, to demonstrate a bug. */
   readonly violates?: readonly Property[]
-  /** What some run must reach (`sometimes`). */
+  /** `sometimes` properties that at least one run must satisfy. */
   readonly reaches?: readonly Property[]
   /** Bounds for model checking with `verify`, which replace `faults` and `network` there. */
   readonly verify?: VerifyBounds<keyof N & string, StatesOfNodes<N>>
@@ -105,6 +106,7 @@ export interface Scenario {
   readonly network: NetworkOptions
   readonly storage: StorageLatencies
   readonly clocks: Readonly<Record<string, ClockOptions>>
+  /** Processing time per event, in µs. */
   readonly handling: Micros
   readonly measures: MeasureOptions
   readonly faults: readonly FaultSource[]
@@ -117,7 +119,7 @@ export interface Scenario {
   readonly violates: readonly Property[]
   readonly reaches: readonly Property[]
   readonly verify: VerifyBounds | null
-  /** Its parameters and builder; `null` if it declares no parameters. */
+  /** The scenario's parameters and builder; `null` if it declares no parameters. */
   readonly variable: Variable | null
   readonly swarm?: Swarm
 }
@@ -129,7 +131,7 @@ export type Parameters = Readonly<Record<string, number | string | boolean>>
 export interface Variable {
   readonly parameters: Parameters
   readonly build: (parameters: Parameters) => Scenario
-  /** What `build` returned for `parameters`, before any caller replaced a part of it. */
+  /** The scenario as `build` returned it for `parameters`, without any overrides by callers. */
   readonly original: Scenario
 }
 

@@ -60,21 +60,21 @@ export function selectVariant(
   if (parameters === undefined) return scenario
   checkParameters(scenario, parameters)
   const { variable } = scenario
-  const changes = Object.keys(parameters).some(
+  const hasChanges = Object.keys(parameters).some(
     (name) => parameters[name] !== variable!.parameters[name],
   )
-  if (!changes) return scenario
+  if (!hasChanges) return scenario
 
   const { original } = variable!
   const variant = buildVariant(variable!, parameters)
-  const replaced = Object.entries(scenario).filter(
+  const overrides = Object.entries(scenario).filter(
     ([key, value]) => value !== original[key as keyof Scenario],
   )
   const [originalProperties, variantProperties] = [
     listProperties(original),
     listProperties(variant),
   ]
-  const translate = (properties: readonly Property[]) =>
+  const toVariantProperties = (properties: readonly Property[]) =>
     properties.flatMap((property) =>
       originalProperties.includes(property)
         ? variantProperties.filter(({ name }) => name === property.name)
@@ -82,11 +82,11 @@ export function selectVariant(
     )
   return {
     ...variant,
-    ...Object.fromEntries(replaced),
+    ...Object.fromEntries(overrides),
     variable: variant.variable,
-    holds: translate(scenario.holds),
-    violates: translate(scenario.violates),
-    reaches: translate(scenario.reaches),
+    holds: toVariantProperties(scenario.holds),
+    violates: toVariantProperties(scenario.violates),
+    reaches: toVariantProperties(scenario.reaches),
   }
 }
 

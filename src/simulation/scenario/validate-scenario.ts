@@ -6,8 +6,8 @@ import type { NodeSpec } from '../../node/definition.ts'
 import { checkHardware } from '../../node/hardware.ts'
 import { checkClock } from '../../node/instance/clock.ts'
 import { resolveLocations } from '../../node/machine.ts'
+import type { StorageLatencies } from '../../node/node-environment.ts'
 import { checkNodeSpec } from '../../node/validate-definition.ts'
-import type { StorageLatencies } from '../../node/world.ts'
 import * as is from '../../options/checks.ts'
 import { formatValue, invalid, invalidValue, locate } from '../../options/messages.ts'
 import type { MeasureOptions, ScenarioParts } from './scenario.ts'
@@ -28,9 +28,9 @@ export function validateParameters(parameters: unknown, define: unknown): void {
 }
 
 /**
- * Validates the argument of `scenario`. Report pages are bundled without this function, by its
- * name, because their scenario was validated before.
- * @throws UsageError for an unknown key, a wrong value, or parts that do not fit together.
+ * Validates the argument of `scenario`. The bundler for HTML reports removes this function by name,
+ * because their scenario has already been validated.
+ * @throws UsageError for an unknown key, an invalid value or inconsistent settings.
  */
 export function validateParts(given: unknown): void {
   const title = is.isObject(given) ? given.title : undefined

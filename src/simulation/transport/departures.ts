@@ -5,7 +5,7 @@ import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { MessageType } from './message-types.ts'
 import type { Transmission } from './transmission.ts'
 
-/** A message that waits for its sender's storage. */
+/** A message that is held until its sender's writes are durable. */
 interface Departure {
   readonly to: number
   readonly type: MessageType
@@ -74,7 +74,7 @@ export class Departures {
       )
   }
 
-  /** The type of each message that waits in its sender. */
+  /** Lists the type of each message that has not yet left its sender. */
   listInFlightTypes(): MessageType[] {
     const { eventList } = this
     const types: MessageType[] = []

@@ -1,6 +1,6 @@
 import { hashText } from '../../kernel/text-hash.ts'
 
-/** One type of message: its running counts, and the hash of its name. */
+/** A message type, with its running counts and the hash of its name. */
 export class MessageType {
   sent = 0
   delivered = 0
@@ -21,7 +21,7 @@ export class MessageType {
   }
 }
 
-/** The types of message of a run, in the order in which they first occur. */
+/** The message types of a run, in order of first use. */
 export class MessageTypes {
   readonly all: MessageType[] = []
   private readonly byName = new Map<string, MessageType>()

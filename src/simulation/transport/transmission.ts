@@ -2,7 +2,7 @@ import type { Network } from '../../network/network.ts'
 import type { AnyMessage } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { getMessageSize } from '../../node/sizes.ts'
-import { corruptedCopy } from '../faults/corruption.ts'
+import { createCorruptedCopy } from '../faults/corruption.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -154,7 +154,7 @@ export class Transmission {
     let sent = message
     if (behaviour.corrupts(draw)) {
       recorder.counters.corruptions++
-      if (behaviour.corruptionIsSilent) sent = corruptedCopy(message, draw)
+      if (behaviour.corruptionIsSilent) sent = createCorruptedCopy(message, draw)
       else kind = entryKinds.corrupted
     }
     const link = network.getLink(from, to)
@@ -228,7 +228,8 @@ export class Transmission {
       const damaged = copy === 0 && damage !== undefined
       if (damaged) recorder.counters.corruptions++
       const kind = damaged && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
-      const sent = damaged && damage !== 'detected' ? corruptedCopy(message, damage) : delivered
+      const sent =
+        damaged && damage !== 'detected' ? createCorruptedCopy(message, damage) : delivered
       this.schedule(this.eventList.now + after, kind, type, from, to, sent, call)
     }
   }

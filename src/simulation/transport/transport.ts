@@ -34,11 +34,9 @@ export interface ConnectionDelivery {
 export class Transport {
   /** Both ends of each open connection, the initiator first. */
   readonly endsByConnection = new Map<Connection, readonly [ConnectionEnd, ConnectionEnd]>()
-  /**
-   * The latest segment arrival time in µs, by `from · nodeCount + to`. `latestSequences` holds each
-   * pair's newest accepted connection.
-   */
+  /** The latest segment arrival time in µs, by `from · nodeCount + to`. */
   private readonly latestArrivals = new Map<number, Micros>()
+  /** The `sequence` of each node pair's newest accepted connection, indexed likewise. */
   private readonly latestSequences = new Map<number, number>()
   /** The bandwidth model; `null` if bandwidth is not shared. */
   traffic: Traffic | null = null
@@ -273,9 +271,9 @@ export class Transport {
     if (!end.isAlive) return
     end.isWaiting = false
     const { unackedSince } = end
-    const isLate =
+    const hasTimedOut =
       unackedSince !== null && this.eventList.now - unackedSince >= this.network.timeouts.timeout
-    if (isLate) this.fail(end, 'timed out')
+    if (hasTimedOut) this.fail(end, 'timed out')
     else this.transmit(end)
   }
 
@@ -298,8 +296,9 @@ export class Transport {
       if (!end.isOver) this.terminate(end)
       return
     }
-    for (const each of ends)
-      if (each.isAlive && each.segments.length === 0) this.sendControl(each, 'probe')
+    for (const connectionEnd of ends)
+      if (connectionEnd.isAlive && connectionEnd.segments.length === 0)
+        this.sendControl(connectionEnd, 'probe')
     this.schedule(this.network.timeouts.keepAlive, 'keep-alive', end)
   }
 
@@ -308,16 +307,16 @@ export class Transport {
   }
 
   /** Terminates an end and notifies its node, unless that node closed it. */
-  private disconnect(disconnect: ConnectionEnd, reason: Disconnected['reason']): void {
-    if (!disconnect.isAlive) return
-    const unackedCause = disconnect.segments.find(({ payload }) => payload !== null)?.payload?.cause
-    const cause = reason === 'closed' ? disconnect.peer.closeEntry : (unackedCause ?? -1)
-    this.terminate(disconnect)
-    if (disconnect.isClosed) return
-    const message = withDisconnectReason(disconnect.disconnectNotice, reason)
+  private disconnect(end: ConnectionEnd, reason: Disconnected['reason']): void {
+    if (!end.isAlive) return
+    const unackedCause = end.segments.find(({ payload }) => payload !== null)?.payload?.cause
+    const cause = reason === 'closed' ? end.peer.closeEntry : (unackedCause ?? -1)
+    this.terminate(end)
+    if (end.isClosed) return
+    const message = withDisconnectReason(end.disconnectNotice, reason)
     const type = this.recorder.types.find(message.type) ?? this.recorder.types.add(message.type)
     type.sent++
-    this.deliver(disconnect, { type, message, call: 0, cause })
+    this.deliver(end, { type, message, call: 0, cause })
   }
 
   /** Stops an end from sending, and drops its undelivered segments. */

@@ -1,8 +1,8 @@
 import { type Arrivals, checkArrivals, evenly } from '../../node/arrivals.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { withBug } from '../../problems/planted-bug.ts'
 import { type AuthenticationBug, authenticationBugs } from './bugs.ts'
@@ -40,6 +40,7 @@ export interface CorrespondentOptions extends EndpointOptions {
 /** State of a node that exchanges authenticated messages ("letters") with its peers. */
 export interface Correspondent {
   endpoint: Endpoint
+  /** Number of messages sent so far. */
   letters: number
   /**
    * Messages sent and received since boot, each with its outcome (`fate`). For properties and the

@@ -15,6 +15,7 @@ export interface Sealed<Content extends AnyMessage = AnyMessage> {
   readonly to: NodeId
   /** Index of the secret that the key is derived from. */
   readonly keyId: number
+  /** Sequence number, counted per sender and receiver from 1. */
   readonly number: number
   readonly content: Content
   readonly tag: string
@@ -47,6 +48,7 @@ export interface Inbound extends ReplayWindow {
  */
 export interface Endpoint extends Required<EndpointOptions> {
   readonly self: NodeId
+  /** Index of the secret used for outgoing messages. */
   keyId: number
   /** The last sequence number sent to each receiver. */
   readonly sent: Record<NodeId, number>
@@ -69,7 +71,7 @@ export function newEndpoint(self: NodeId, options: EndpointOptions): Endpoint {
   }
 }
 
-/** Assigns the next sequence number and computes the MAC. */
+/** Authenticates a message: assigns the next sequence number and computes the MAC. */
 export function seal<Content extends AnyMessage>(
   endpoint: Endpoint,
   to: NodeId,
@@ -129,8 +131,8 @@ export function unsealWithRules(
     sealed.tag,
     computeTag(activeRules, endpoint, { ...sealed, to: endpoint.self }),
   )
-  if (isAuthentic) return admit(endpoint, sealed)
-  if (activeRules.movesWindowFirst()) admit(endpoint, sealed)
+  if (isAuthentic) return checkReplayWindow(endpoint, sealed)
+  if (activeRules.movesWindowFirst()) checkReplayWindow(endpoint, sealed)
   return 'forged'
 }
 
@@ -145,7 +147,10 @@ function isWellFormed(
   )
 }
 
-function admit({ inbound, windowSize }: Endpoint, { from, keyId, number }: Sealed): SealVerdict {
+function checkReplayWindow(
+  { inbound, windowSize }: Endpoint,
+  { from, keyId, number }: Sealed,
+): SealVerdict {
   inbound[from] ??= { ...newWindow(), firstUnderKey: {} }
   const window = inbound[from]
   if (

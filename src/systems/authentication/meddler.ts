@@ -1,8 +1,8 @@
 import type { Random } from '../../kernel/random.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import type { Sealed } from './endpoint.ts'
 
@@ -35,7 +35,7 @@ export interface Meddler {
 const maxRecorded = 8
 const forgedContent = { type: 'letter', text: 'pay the meddler' }
 
-const tricks: Readonly<
+const attacks: Readonly<
   Record<Trick, (sealed: Sealed, random: Random, thirdParty: NodeId) => Sealed>
 > = {
   replay: (sealed) => sealed,
@@ -51,14 +51,16 @@ const tricks: Readonly<
   }),
 }
 
-const allTricks = Object.keys(tricks) as Trick[]
+const allAttacks = Object.keys(attacks) as Trick[]
 
 const parseOptions = is.settings({
   tricks: is.satisfying<readonly Trick[]>(
-    `a list of some of ${allTricks.join(', ')}`,
+    `a list of some of ${allAttacks.join(', ')}`,
     (value) =>
-      Array.isArray(value) && value.length > 0 && value.every((trick) => allTricks.includes(trick)),
-    allTricks,
+      Array.isArray(value) &&
+      value.length > 0 &&
+      value.every((trick) => allAttacks.includes(trick)),
+    allAttacks,
   ),
   often: is.perMillion(500_000),
 })
@@ -73,7 +75,9 @@ const node = defineNode<Meddler, Sealed, ReturnType<typeof parseOptions>>('meddl
         message.to !== ctx.self && ctx.nodes.includes(message.to) && ctx.send(message.to, message)
       state.recorded = [...state.recorded, sealed].slice(-maxRecorded)
       if (random.chance(options.often))
-        deliver(tricks[random.pick(options.tricks)](random.pick(state.recorded), random, sealed.to))
+        deliver(
+          attacks[random.pick(options.tricks)](random.pick(state.recorded), random, sealed.to),
+        )
       deliver(sealed)
     },
   },

@@ -6,11 +6,12 @@ import type { Endpoint, Sealed } from './endpoint.ts'
 type Entry = Correspondent['log'][number]
 
 /**
- * A property that checks each entry of the correspondents' logs once. `notes` is its monitor state.
+ * A property that checks each entry of the correspondents' logs once. `check` gets a record that
+ * persists between calls.
  */
 function defineLogProperty(
   name: string,
-  check: (notes: Record<string, number>, entry: Entry, endpoint: Endpoint) => Answer | null,
+  check: (monitorState: Record<string, number>, entry: Entry, endpoint: Endpoint) => Answer | null,
 ): Property {
   return createMemoryProperty(name, [correspondent.kind], {
     memory: () => ({ lengths: {} as Record<string, number>, notes: {} }),
@@ -25,17 +26,17 @@ function defineLogProperty(
   })
 }
 
-const describeLetter = ({ content, from }: Sealed, to: string): string =>
+const describeMessage = ({ content, from }: Sealed, to: string): string =>
   `${fingerprint(content)} from ${from} to ${to}`
 
 /** Every accepted message was sent by the claimed sender to this receiver. */
 export const authenticity: Property = defineLogProperty(
   'authenticity',
   (sent, { fate, sealed }, { self }) => {
-    if (fate === 'sent') sent[describeLetter(sealed, sealed.to)] = 1
+    if (fate === 'sent') sent[describeMessage(sealed, sealed.to)] = 1
     return fate === 'accepted'
-      ? describeLetter(sealed, self) in sent ||
-          `${describeLetter(sealed, self)} is accepted, and was never sent`
+      ? describeMessage(sealed, self) in sent ||
+          `${describeMessage(sealed, self)} is accepted, and was never sent`
       : null
   },
 )
@@ -43,11 +44,11 @@ export const authenticity: Property = defineLogProperty(
 /** No message is accepted twice, even under a different number. */
 export const noReplay: Property = defineLogProperty(
   'no replay',
-  (times, { fate, sealed }, { self }) => {
+  (acceptCounts, { fate, sealed }, { self }) => {
     if (fate !== 'accepted') return null
-    const letter = describeLetter(sealed, self)
-    times[letter] = (times[letter] ?? 0) + 1
-    return times[letter] === 1 || `${letter} is accepted twice`
+    const letter = describeMessage(sealed, self)
+    acceptCounts[letter] = (acceptCounts[letter] ?? 0) + 1
+    return acceptCounts[letter] === 1 || `${letter} is accepted twice`
   },
 )
 
@@ -57,18 +58,18 @@ export const noReplay: Property = defineLogProperty(
  */
 export const honestMessagesGetThrough: Property = defineLogProperty(
   'honest messages get through',
-  (notes, { fate, sealed }, { self, windowSize }) => {
+  (monitorState, { fate, sealed }, { self, windowSize }) => {
     const { from, number, keyId, tag } = sealed
-    const letter = describeLetter(sealed, fate === 'sent' ? sealed.to : self)
+    const letter = describeMessage(sealed, fate === 'sent' ? sealed.to : self)
     const pendingKey = `${letter} ${number} ${keyId} ${tag}`
-    if (fate === 'sent') notes[pendingKey] = 1
-    if (fate === 'sent' || !(pendingKey in notes)) return null
+    if (fate === 'sent') monitorState[pendingKey] = 1
+    if (fate === 'sent' || !(pendingKey in monitorState)) return null
     const channel = `${from} ${self}`
-    const highest = notes[channel] ?? 0
+    const highest = monitorState[channel] ?? 0
     if (fate !== 'accepted')
       return number <= highest - windowSize || `${letter} is refused as ${fate}`
-    delete notes[pendingKey]
-    notes[channel] = Math.max(highest, number)
+    delete monitorState[pendingKey]
+    monitorState[channel] = Math.max(highest, number)
     return true
   },
 )

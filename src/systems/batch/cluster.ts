@@ -66,8 +66,8 @@ export interface BatchClusterOptions extends SchedulerOptions {
 }
 
 /**
- * The nodes and machines of a cluster, for a scenario. The machine `m1` has the worker `w1` and the
- * DataNode `d1`.
+ * The nodes and machines of a cluster, for a scenario. Machine `m1` hosts worker `w1` and DataNode
+ * `d1`, and so on.
  */
 export interface BatchCluster<Masters, WorkerState> {
   readonly nodes: Masters &

@@ -155,6 +155,10 @@ export function arbitrateCommit(
   } else if (committer !== id) ctx.note('a second attempt may not commit')
 }
 
+/**
+ * Deletes a lost committer's files one at a time (`left` lists the remaining ones), then lets
+ * another attempt commit.
+ */
 function fence(
   state: BatchMaster,
   context: Extract<RequestContext, { step: 'fence' }>,

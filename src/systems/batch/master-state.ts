@@ -39,6 +39,7 @@ export interface BatchMaster<Result = unknown> {
   /** In order of completion. */
   readonly outcomes: JobOutcome<Result>[]
   readonly jobCount: number
+  /** Whether the master has booted before; distinguishes a restart from the first start. */
   hasRun: boolean
   /**
    * Pending split look-ups by job: splits by input and file, and the number of outstanding

@@ -23,6 +23,7 @@ export interface BatchTask {
   /** Display name, such as `map 3`. */
   readonly name: string
   readonly job: number
+  /** Number of input chunks that the task needs. */
   readonly slots: number
   /** Inputs not yet available arrive later, in `moreInputs` messages. */
   readonly inputs: readonly Input[]
@@ -32,7 +33,10 @@ export interface BatchTask {
     | { readonly to: 'master' }
 }
 
-/** An attempt's outcome: `failed` if user code threw, `hindered` if the file system failed. */
+/**
+ * An attempt's outcome: `failed` if user code threw, `hindered` if HDFS failed. `facts` holds
+ * framework-specific details, such as counters.
+ */
 export type Report<Facts> =
   | { readonly type: 'succeeded'; readonly facts: Facts; readonly result: Chunk | null }
   | { readonly type: 'failed'; readonly error: string; readonly record?: number }
@@ -44,6 +48,7 @@ export interface Split {
   readonly blocks: readonly number[]
   /** Number of records. */
   readonly length: number
+  /** The DataNodes that store the split, for locality-aware scheduling. */
   readonly near: readonly NodeId[]
 }
 

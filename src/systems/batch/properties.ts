@@ -88,7 +88,7 @@ export function findDoubleCommit(nodes: WatchedNodes, output: string | null): st
     : `both ${paths[duplicateIndex]} and ${paths[duplicateIndex + 1]} are committed`
 }
 
-export function allSucceed(name: string, master: NodeKind<BatchMaster>): Property {
+export function createAllSucceedProperty(name: string, master: NodeKind<BatchMaster>): Property {
   return eventually(
     name,
     master,

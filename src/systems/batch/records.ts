@@ -90,8 +90,8 @@ export function rangePartition(
 ): (key: SortKey, partitions: number) => number {
   const sorted = sample.toSorted(compareKeys)
   return (key, partitions) => {
-    const below = findInsertionIndex(sorted, (other) => compareKeys(other, key) <= 0)
-    return Math.floor((below * partitions) / (sorted.length + 1))
+    const rank = findInsertionIndex(sorted, (other) => compareKeys(other, key) <= 0)
+    return Math.floor((rank * partitions) / (sorted.length + 1))
   }
 }
 

@@ -92,7 +92,7 @@ export function retryFetches(state: BatchWorker, worker: NodeId, ctx: WorkerCont
     if (attempt in state.attempts) fetchInputs(state, attempt, inputs, ctx)
 }
 
-export function loseSource(state: BatchWorker, worker: NodeId, ctx: WorkerContext): void {
+export function abandonSource(state: BatchWorker, worker: NodeId, ctx: WorkerContext): void {
   const { connection, fetches } = state.sources[worker]!
   ctx.close(connection!)
   for (const request of Object.keys(fetches)) endFetch(state, worker, { request, chunks: [] }, ctx)
@@ -108,7 +108,7 @@ export function probeSources(state: BatchWorker, ctx: WorkerContext): void {
   for (const [worker, source] of Object.entries(state.sources)) {
     if (worker === ctx.self || Object.keys(source.fetches).length === 0) continue
     if (source.unansweredPings++ < pingsPerTimeout) ctx.send(worker, { type: 'ping' })
-    else loseSource(state, worker, ctx)
+    else abandonSource(state, worker, ctx)
     scheduleProbe(state, ctx)
   }
 }

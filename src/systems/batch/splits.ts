@@ -2,7 +2,7 @@ import type { LocatedBlock } from '../hdfs/requests.ts'
 import type { Split } from './messages.ts'
 
 /** The last split may be up to this multiple of the block size, as in Hadoop. */
-const slop = 1.1
+const splitSlop = 1.1
 
 /** One split per block, except that a small last block joins the previous split. */
 export function computeSplits(
@@ -17,10 +17,16 @@ export function computeSplits(
   }))
   const [previous, last] = [blocks.at(-2), blocks.at(-1)]
   if (last === undefined) return [{ path, blocks: [], length: 0, near: [] }]
-  if (previous === undefined || previous.bytes + last.bytes > slop * previous.bytes) return splits
-  const both = [blocks.length - 2, blocks.length - 1]
+  if (previous === undefined || previous.bytes + last.bytes > splitSlop * previous.bytes)
+    return splits
+  const lastTwoBlocks = [blocks.length - 2, blocks.length - 1]
   return [
     ...splits.slice(0, -2),
-    { path, blocks: both, length: previous.length + last.length, near: previous.locations },
+    {
+      path,
+      blocks: lastTwoBlocks,
+      length: previous.length + last.length,
+      near: previous.locations,
+    },
   ]
 }

@@ -14,6 +14,7 @@ export interface RunningAttempt {
   phase: 'reading' | 'computing' | 'writing' | 'asking to commit' | 'committing' | 'hindered'
   /** Input chunks by slot while reading; afterwards, output chunks by region. */
   chunks: (Chunk | null)[]
+  /** Number of input slots still empty. */
   missing: number
   report: Report<unknown> | null
 }
@@ -35,6 +36,7 @@ export interface BatchWorker extends TaskRunner {
   readonly mapOutputs: Record<string, readonly Chunk[]>
   cache: Cache
   readonly sources: Record<NodeId, Source>
+  /** Whether the timer that pings fetch sources is running. */
   fetchCount: number
   isProbing: boolean
 }

@@ -16,10 +16,10 @@ import type { BatchSettings } from './cluster.ts'
 import type { BatchMessage, BatchTask, Input, Report } from './messages.ts'
 import { type Chunk, createChunk, sumBytes } from './records.ts'
 import {
+  abandonSource,
   endFetch,
   fetchInputs,
   fillSlot,
-  loseSource,
   probeSources,
   readStored,
   retryFetches,
@@ -226,7 +226,7 @@ export function defineBatchWorker<
       disconnected(state, { reason }, ctx) {
         if (ctx.connection === state.sources[ctx.from]?.connection) {
           if (reason === 'reset') retryFetches(state, ctx.from, ctx)
-          else loseSource(state, ctx.from, ctx)
+          else abandonSource(state, ctx.from, ctx)
         }
         if (ctx.connection !== state.master) return
         state.cache = {}

@@ -1,10 +1,10 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
-import { type Duration, duration } from '../../node/duration.ts'
+import { checkDuration, type Duration } from '../../node/duration.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { type CachingBug, withRules } from './bugs.ts'
 import type { CachingMessage, LoggedWrite } from './messages.ts'
@@ -47,6 +47,7 @@ export interface Database {
   versions: Record<string, number>
   /** How much of the log each replica and cache has confirmed. */
   confirmed: Record<NodeId, number>
+  /** Whether the timer for sending the log is running. */
   isShipping: boolean
 }
 
@@ -55,7 +56,7 @@ const parseOptions = is.settings({
   replicas: is.names([]),
   isReplica: is.boolean(false),
   shipEvery: is.time(ms(50)),
-  work: duration(ms(5)),
+  work: checkDuration(ms(5)),
   slots: is.integer(4),
   bug: is.nullable(is.oneOf(['leaves-invalidation-to-writers'])),
 })

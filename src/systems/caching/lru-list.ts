@@ -7,7 +7,9 @@ export interface Item {
   expiresAt: Micros | null
   /** Deleted, but retained for clients that accept stale values. */
   isDeleted: boolean
+  /** Key of the next less recently used item. */
   older: string | null
+  /** Key of the next more recently used item. */
   newer: string | null
 }
 

@@ -1,8 +1,8 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { type CachingBug, withRules } from './bugs.ts'
 import { type Item, type Items, put, remove } from './lru-list.ts'
@@ -53,6 +53,7 @@ export interface Memcached {
    * (`since`) and the number `granted`.
    */
   leases: Record<string, { token: number; at: Micros; since: Micros; granted: number }>
+  /** Per deleted key: the time until which adds from a warm cluster are rejected. */
   heldOffUntil: Record<string, Micros>
   /**
    * One marker per write in flight, so that an earlier write's invalidation does not remove a later

@@ -114,11 +114,11 @@ export function readersSeeTheLastWrite(within: Micros): Property {
         { key, version, took }: NonNullable<WebServer['lastRead']>,
         now: Micros,
       ) => {
-        const began = now - took
-        if (began - healedAt <= within || !(key in writes.latest)) return null
+        const startedAt = now - took
+        if (startedAt - healedAt <= within || !(key in writes.latest)) return null
         exercised++
         const next = writes.next[`${key}@${version}`]
-        const age = next === undefined ? 0 : began - writtenAt[next - 1]!
+        const age = next === undefined ? 0 : startedAt - writtenAt[next - 1]!
         return age <= within
           ? null
           : `${reader} read version ${version} of ${key}, ${formatTime(age)} after version ${next} was written`

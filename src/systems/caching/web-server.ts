@@ -1,8 +1,8 @@
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
 import type { CachingMessage } from './messages.ts'
 import {
@@ -14,12 +14,14 @@ import {
 /** A read in progress. */
 export interface CachedRead {
   readonly key: string
+  /** Start time on the monotonic clock, in µs. */
   readonly since: Micros
   /** The version of this server's last write that had completed when the read began. */
   readonly ownVersion: number
   step: 'get' | 'wait' | 'warm' | 'database'
   cache: NodeId
   token: number | null
+  /** Number of retries so far while another client held the lease. */
   waits: number
 }
 
@@ -34,10 +36,12 @@ export interface CachedWrite {
 
 /** State of a web server. Reads and writes are keyed by the id of their outstanding request. */
 export interface WebServer {
+  /** Number of times the server has started; keeps request ids unique across restarts. */
   boots: number
   lastId: number
   reads: Record<string, CachedRead>
   writes: Record<string, CachedWrite>
+  /** The version of this server's last completed write to each key. */
   ownVersions: Record<string, number>
   /** The last completed read, excluding those that returned a value marked as stale. */
   lastRead: { id: number; key: string; version: number; ownVersion: number; took: Micros } | null

@@ -44,7 +44,7 @@ import {
 import { createInitialRing, type Ring } from './ring.ts'
 import {
   advanceRingChange,
-  createMovingState,
+  createRingChangeProgress,
   decommission,
   handleRingKnown,
   handleStream,
@@ -54,11 +54,11 @@ import {
 import { type CassandraNode, type Ctx, endRequest, respond, type Timeout } from './state.ts'
 import { dropUnownedKeys, streamKeysTo } from './streaming.ts'
 import {
-  accepted,
-  committed,
   coordinateTransaction,
+  handleAccepted,
+  handleCommitted,
+  handlePromise,
   handleRejected,
-  promised,
   restartTransaction,
   retryTransaction,
 } from './transactions.ts'
@@ -75,7 +75,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     repaired: {},
     repair: null,
     hasLeft: false,
-    moving: createMovingState(),
+    moving: createRingChangeProgress(),
     requests: {},
     requestCount: 0,
     lastTimestamp: 0,
@@ -114,11 +114,11 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     hint: handleHint,
     hinted: handleHintAck,
     paxosPrepare: handlePrepare,
-    paxosPromise: promised,
+    paxosPromise: handlePromise,
     paxosPropose: handlePropose,
-    paxosAccepted: accepted,
+    paxosAccepted: handleAccepted,
     paxosCommit: handleCommit,
-    paxosCommitted: committed,
+    paxosCommitted: handleCommitted,
     paxosRejected: handleRejected,
     repair,
     validation: handleValidation,

@@ -2,10 +2,10 @@ import type { ReadWrite, Transaction } from '../../checkers/isolation/transactio
 import type { CasRegisterInput } from '../../checkers/models/cas-register.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Disconnected } from '../../node/connection.ts'
 import type { Connection, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import {
   type ClientProgress,
@@ -243,8 +243,8 @@ function completeStep(state: CassandraClient, output: unknown, ctx: Ctx): void {
 function fail(state: CassandraClient, reason: string, ctx: Ctx): void {
   const { current } = state
   if (current === null || ctx.connection !== state.connection) return
-  const before = toSteps(current.input).slice(0, current.outputs.length)
-  if (before.every(([f]) => f === 'r')) ctx.fail(current.operation, reason)
+  const completedSteps = toSteps(current.input).slice(0, current.outputs.length)
+  if (completedSteps.every(([f]) => f === 'r')) ctx.fail(current.operation, reason)
   switchCoordinator(state, ctx)
   endOperation(state, ctx)
 }

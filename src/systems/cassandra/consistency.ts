@@ -18,8 +18,8 @@ export const consistencies = [
 ] as const
 
 /**
- * A consistency level: `ANY` is for writes alone, and the `LOCAL` ones count replicas of the
- * coordinator's site only.
+ * A consistency level. `ANY` applies only to writes; the `LOCAL` levels count only replicas in the
+ * coordinator's site.
  */
 export type Consistency = (typeof consistencies)[number]
 
@@ -72,11 +72,11 @@ export function requiredAcks(
 
 /** Whether the responders satisfy every requirement. */
 export function isMet(
-  needs: readonly AckRequirement[],
+  requirements: readonly AckRequirement[],
   responders: readonly NodeId[],
   locate: LocateNode,
 ): boolean {
-  return needs.every(({ site, count }) =>
+  return requirements.every(({ site, count }) =>
     site === null
       ? responders.length >= count
       : responders.filter((node) => locate(node).site === site).length >= count,

@@ -121,8 +121,8 @@ export function handleDigestAck(
   mergeHeartbeats(state, news, ctx)
   const { heartbeats } = state.gossip
   // This node may have restarted since it sent the SYN and lost some of the wanted heartbeats.
-  const known = wanted.filter((node) => heartbeats[node] !== undefined)
-  const requested = Object.fromEntries(known.map((node) => [node, heartbeats[node]!]))
+  const available = wanted.filter((node) => heartbeats[node] !== undefined)
+  const requested = Object.fromEntries(available.map((node) => [node, heartbeats[node]!]))
   ctx.reply({ type: 'gossipDigestAck2', news: requested })
   requestRingIfNewer(state, epoch, ctx)
 }
@@ -148,17 +148,17 @@ function mergeHeartbeats(
     if (ring !== null && !ring.members.includes(node) && ring.moving?.node !== node) continue
     if (node === ctx.self || !isNewer(updates[node]!, gossip.heartbeats[node])) continue
     gossip.heartbeats[node] = updates[node]!
-    const known = gossip.heard[node]
-    if (known === undefined) trackPeer(gossip, node, ctx)
+    const peerState = gossip.heard[node]
+    if (peerState === undefined) trackPeer(gossip, node, ctx)
     // A down node is marked up only after it responds to a direct echo.
     else if (gossip.down[node] !== undefined) ctx.send(node, { type: 'echo' })
     else {
       addInterval(
-        known.intervals,
-        ctx.steadyNow - known.last - ctx.options.gossipEvery,
+        peerState.intervals,
+        ctx.steadyNow - peerState.last - ctx.options.gossipEvery,
         INTERVAL_WINDOW_SIZE,
       )
-      known.last = ctx.steadyNow
+      peerState.last = ctx.steadyNow
     }
   }
 }

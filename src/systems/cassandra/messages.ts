@@ -190,6 +190,7 @@ export type CassandraMessage =
     }
   | {
       readonly type: 'gossipDigestAck'
+      /** Heartbeats that are newer than the receiver's digests. */
       readonly news: Readonly<Record<NodeId, Heartbeat>>
       readonly wanted: readonly NodeId[]
       readonly epoch: number

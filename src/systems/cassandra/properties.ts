@@ -6,7 +6,7 @@ import type { Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { cassandra } from './cassandra.ts'
 
-/** A read or a write of a key that returned, or may have taken effect. */
+/** A read or write of one key that completed or may have taken effect. */
 interface Access {
   readonly process: string
   readonly value: string
@@ -62,7 +62,7 @@ type RegisterOperation = Operation<RegisterInput>
  * must be visible to the read. Assumes unique values and, because the last write wins, synchronized
  * clocks.
  */
-function noStaleReads(
+function createNoStaleReadsProperty(
   name: string,
   findVisibleWrites: (key: KeyHistory) => readonly VisibleWrite[],
 ): Property {
@@ -97,7 +97,7 @@ function noStaleReads(
   })
 }
 
-const acknowledgedWrites = (writes: readonly Access[]): readonly VisibleWrite[] =>
+const toAcknowledgedWrites = (writes: readonly Access[]): readonly VisibleWrite[] =>
   writes.map((write) => ({
     write,
     since: write.returned,
@@ -105,30 +105,33 @@ const acknowledgedWrites = (writes: readonly Access[]): readonly VisibleWrite[] 
   }))
 
 /** With R + W > N, a read reflects every write that was acknowledged before the read began. */
-export const quorumReadsSeeQuorumWrites: Property = noStaleReads(
+export const quorumReadsSeeQuorumWrites: Property = createNoStaleReadsProperty(
   'quorum reads see quorum writes',
-  ({ writes }) => acknowledgedWrites(writes),
+  ({ writes }) => toAcknowledgedWrites(writes),
 )
 
 /** A second quorum read returns nothing older than the first, even where the write has failed. */
-export const monotonicQuorumReads: Property = noStaleReads('monotonic quorum reads', (key) => {
-  const writes = new Map(key.writes.map((write) => [write.value, write]))
-  return key.reads.flatMap(({ process, value, returned }) => {
-    const write = writes.get(value)
-    return write === undefined
-      ? []
-      : [{ write, since: returned, reason: `${process} had read this before` }]
-  })
-})
+export const monotonicQuorumReads: Property = createNoStaleReadsProperty(
+  'monotonic quorum reads',
+  (key) => {
+    const writes = new Map(key.writes.map((write) => [write.value, write]))
+    return key.reads.flatMap(({ process, value, returned }) => {
+      const write = writes.get(value)
+      return write === undefined
+        ? []
+        : [{ write, since: returned, reason: `${process} had read this before` }]
+    })
+  },
+)
 
 /** A read never returns data that an earlier acknowledged delete removed. */
-export const deletedDataStaysDeleted: Property = noStaleReads(
+export const deletedDataStaysDeleted: Property = createNoStaleReadsProperty(
   'deleted data stays deleted',
-  ({ writes }) => acknowledgedWrites(writes.filter(({ value }) => value === 'null')),
+  ({ writes }) => toAcknowledgedWrites(writes.filter(({ value }) => value === 'null')),
 )
 
 /** Strips the `#n` suffix that a client's process name gets after it abandons an operation. */
-const clientName = (process: string) => process.replace(/#\d+$/, '')
+const getClientName = (process: string) => process.replace(/#\d+$/, '')
 
 /**
  * Strict linearizability (Aguilera & Frølund, "Strict linearizability and the power of aborting",
@@ -146,7 +149,7 @@ export const missedWritesNeverAppear: Property = createHistoryProperty(
         if (write.returned !== Infinity) continue
         const abandonedAt = history.find(
           ({ process, invoked }) =>
-            invoked > write.invoked && clientName(process) === clientName(write.process),
+            invoked > write.invoked && getClientName(process) === getClientName(write.process),
         )?.invoked
         const missed = reads.find(
           ({ invoked, value }) => invoked > (abandonedAt ?? Infinity) && value !== write.value,

@@ -6,10 +6,10 @@ import { digestRow, emptyRow, liveColumns, mergeRows, type Row } from './rows.ts
 import {
   type CassandraNode,
   type Ctx,
+  createNodeLocator,
   endRequest,
   getLayout,
   isUp,
-  nodeLocator,
   type ReadRequest,
   registerRequest,
   respond,
@@ -25,7 +25,7 @@ export function coordinateRead(
   { key, consistency }: { readonly key: string; readonly consistency: Consistency },
   ctx: Ctx,
 ): void {
-  const reading: ReadRequest = {
+  const readRequest: ReadRequest = {
     type: 'read',
     key,
     consistency,
@@ -35,34 +35,39 @@ export function coordinateRead(
     responses: {},
     repaired: null,
   }
-  const name = registerRequest(state, reading)
-  ctx.after(ctx.options.timeout, 'timeout', name)
-  sendRead(state, name, reading, ctx)
+  const requestId = registerRequest(state, readRequest)
+  ctx.after(ctx.options.timeout, 'timeout', requestId)
+  sendRead(state, requestId, readRequest, ctx)
 }
 
 /** Sends the read to the nearest replicas under the coordinator's current ring. */
-export function sendRead(state: CassandraNode, name: string, reading: ReadRequest, ctx: Ctx): void {
-  const { key, consistency } = reading
-  const locate = nodeLocator(ctx)
+export function sendRead(
+  state: CassandraNode,
+  requestId: string,
+  readRequest: ReadRequest,
+  ctx: Ctx,
+): void {
+  const { key, consistency } = readRequest
+  const locate = createNodeLocator(ctx)
   const layout = getLayout(state.ring!, ctx)
-  const up = liveReplicas(state, key, ctx)
-  reading.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site)
-  reading.responses = {}
-  reading.repaired = null
-  if (!isMet(reading.needs, up, locate)) {
-    respond(reading.caller, { type: 'unavailable' }, ctx)
-    endRequest(state, name, ctx)
+  const up = findLiveReplicas(state, key, ctx)
+  readRequest.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site)
+  readRequest.responses = {}
+  readRequest.repaired = null
+  if (!isMet(readRequest.needs, up, locate)) {
+    respond(readRequest.caller, { type: 'unavailable' }, ctx)
+    endRequest(state, requestId, ctx)
     return
   }
-  const targets = selectSufficient(sortByProximity(up, ctx.self, locate), reading.needs, locate)
-  reading.sentTo = targets
+  const targets = selectSufficient(sortByProximity(up, ctx.self, locate), readRequest.needs, locate)
+  readRequest.sentTo = targets
   const { epoch } = state.ring!
   for (const [index, node] of targets.entries())
-    ctx.send(node, { type: 'read', request: name, epoch, key, isDigest: index > 0 })
-  ctx.after(ctx.options.speculativeRetry, 'speculate', name)
+    ctx.send(node, { type: 'read', request: requestId, epoch, key, isDigest: index > 0 })
+  ctx.after(ctx.options.speculativeRetry, 'speculate', requestId)
 }
 
-function liveReplicas(state: CassandraNode, key: string, ctx: Ctx): NodeId[] {
+function findLiveReplicas(state: CassandraNode, key: string, ctx: Ctx): NodeId[] {
   return getLayout(state.ring!, ctx)
     .replicasOf(key)
     .natural.filter((node) => isUp(state, node))
@@ -73,10 +78,10 @@ function sortByProximity(
   self: NodeId,
   locate: LocateNode,
 ): readonly NodeId[] {
-  const own = locate(self)
+  const ownLocation = locate(self)
   const distance = (node: NodeId) => {
     const { site, rack } = locate(node)
-    return node === self ? 0 : site !== own.site ? 3 : rack !== own.rack ? 2 : 1
+    return node === self ? 0 : site !== ownLocation.site ? 3 : rack !== ownLocation.rack ? 2 : 1
   }
   return nodes.toSorted((a, b) => distance(a) - distance(b))
 }
@@ -100,29 +105,38 @@ export function handleReadResponse(
   { request, digest, row }: Messages['readResponse'],
   ctx: Ctx,
 ): void {
-  const reading = state.requests[request]
-  if (reading?.type !== 'read' || reading.repaired !== null || !reading.sentTo.includes(ctx.from))
+  const readRequest = state.requests[request]
+  if (
+    readRequest?.type !== 'read' ||
+    readRequest.repaired !== null ||
+    !readRequest.sentTo.includes(ctx.from)
+  )
     return
-  reading.responses[ctx.from] = { digest, row }
-  const responders = Object.keys(reading.responses)
-  if (!isMet(reading.needs, responders, nodeLocator(ctx))) return
-  const responses = Object.values(reading.responses)
+  readRequest.responses[ctx.from] = { digest, row }
+  const responders = Object.keys(readRequest.responses)
+  if (!isMet(readRequest.needs, responders, createNodeLocator(ctx))) return
+  const responses = Object.values(readRequest.responses)
   const first = responses.find((response) => response.row !== null)
   // Only digests so far. The speculative retry will request the row from other replicas.
   if (first === undefined) return
   if (responses.every((response) => response.digest === first.digest))
     endRead(state, request, first.row!, ctx)
-  else reconcileRows(state, request, reading, ctx)
+  else reconcileRows(state, request, readRequest, ctx)
 }
 
 /** Handles a digest mismatch: fetches the full rows, merges them and repairs the stale replicas. */
-function reconcileRows(state: CassandraNode, name: string, reading: ReadRequest, ctx: Ctx): void {
-  const { key, responses, needs } = reading
+function reconcileRows(
+  state: CassandraNode,
+  requestId: string,
+  readRequest: ReadRequest,
+  ctx: Ctx,
+): void {
+  const { key, responses, needs } = readRequest
   const { epoch } = state.ring!
   const digestOnly = Object.keys(responses).filter((node) => responses[node]!.row === null)
   for (const node of digestOnly) {
     delete responses[node]
-    ctx.send(node, { type: 'read', request: name, epoch, key, isDigest: false })
+    ctx.send(node, { type: 'read', request: requestId, epoch, key, isDigest: false })
   }
   if (digestOnly.length > 0) return
   const row = Object.values(responses).reduce(
@@ -132,45 +146,46 @@ function reconcileRows(state: CassandraNode, name: string, reading: ReadRequest,
   const digest = digestRow(row)
   const by = Object.keys(responses).filter((node) => responses[node]!.digest === digest)
   const stale = Object.keys(responses).filter((node) => !by.includes(node))
-  reading.repaired = { row, by }
+  readRequest.repaired = { row, by }
   ctx.note('a read repairs a replica')
-  ctx.broadcast({ type: 'readRepair', request: name, epoch, key, row }, stale)
-  if (isMet(needs, by, nodeLocator(ctx)) || !ctx.options.rules.waitsForRepair())
-    endRead(state, name, row, ctx)
+  ctx.broadcast({ type: 'readRepair', request: requestId, epoch, key, row }, stale)
+  if (isMet(needs, by, createNodeLocator(ctx)) || !ctx.options.rules.waitsForRepair())
+    endRead(state, requestId, row, ctx)
 }
 
 export function handleReadRepairAck(
   state: CassandraNode,
-  name: string,
-  reading: ReadRequest,
+  requestId: string,
+  readRequest: ReadRequest,
   ctx: Ctx,
 ): void {
-  const { repaired, needs } = reading
+  const { repaired, needs } = readRequest
   if (repaired === null || repaired.by.includes(ctx.from)) return
   repaired.by.push(ctx.from)
-  if (isMet(needs, repaired.by, nodeLocator(ctx))) endRead(state, name, repaired.row, ctx)
+  if (isMet(needs, repaired.by, createNodeLocator(ctx)))
+    endRead(state, requestId, repaired.row, ctx)
 }
 
 /**
  * Speculative retry: a replica is slow, so the read or the repair goes to the other replicas too.
  */
-export function retrySpeculatively(state: CassandraNode, ctx: Ctx, name: string): void {
-  const reading = state.requests[name]
-  if (reading?.type !== 'read') return
-  const { key, repaired, responses } = reading
+export function retrySpeculatively(state: CassandraNode, ctx: Ctx, requestId: string): void {
+  const readRequest = state.requests[requestId]
+  if (readRequest?.type !== 'read') return
+  const { key, repaired, responses } = readRequest
   const { epoch } = state.ring!
-  for (const node of liveReplicas(state, key, ctx)) {
-    if (!reading.sentTo.includes(node)) reading.sentTo.push(node)
+  for (const node of findLiveReplicas(state, key, ctx)) {
+    if (!readRequest.sentTo.includes(node)) readRequest.sentTo.push(node)
     if (repaired === null) {
       if ((responses[node]?.row ?? null) === null)
-        ctx.send(node, { type: 'read', request: name, epoch, key, isDigest: false })
+        ctx.send(node, { type: 'read', request: requestId, epoch, key, isDigest: false })
     } else if (!repaired.by.includes(node))
-      ctx.send(node, { type: 'readRepair', request: name, epoch, key, row: repaired.row })
+      ctx.send(node, { type: 'readRepair', request: requestId, epoch, key, row: repaired.row })
   }
 }
 
-function endRead(state: CassandraNode, name: string, row: Row, ctx: Ctx): void {
-  const { caller } = state.requests[name] as ReadRequest
+function endRead(state: CassandraNode, requestId: string, row: Row, ctx: Ctx): void {
+  const { caller } = state.requests[requestId] as ReadRequest
   respond(caller, { type: 'selected', columns: liveColumns(row) }, ctx)
-  endRequest(state, name, ctx)
+  endRequest(state, requestId, ctx)
 }

@@ -22,14 +22,14 @@ function beginRound(
   const { ring } = state
   if (ring === null || ring.moving !== null) return
   const name = `${state.generation}.${++state.requestCount}`
-  const digests = primaryRangeDigests(state, ctx.self, ctx)
+  const digests = digestPrimaryRange(state, ctx.self, ctx)
   const others = ring.members.filter((member) => member !== ctx.self)
   state.repair = { ...params, name, hasLearned: false, digests, waitsFor: others, differing: {} }
   ctx.broadcast({ type: 'validation', repair: name, epoch: ring.epoch }, others)
 }
 
 /** Digests of the local rows whose primary replica is `primary`. */
-function primaryRangeDigests(
+function digestPrimaryRange(
   state: CassandraNode,
   primary: NodeId,
   ctx: Ctx,
@@ -50,7 +50,7 @@ export function handleValidation(
     ctx.reply({
       type: 'validated',
       repair,
-      tree: buildMerkleTree(primaryRangeDigests(state, ctx.from, ctx)),
+      tree: buildMerkleTree(digestPrimaryRange(state, ctx.from, ctx)),
     })
 }
 
@@ -97,9 +97,9 @@ function collectRowsInLeaves(
 
 export function handleSync(state: CassandraNode, message: Messages['sync'], ctx: Ctx): void {
   const { repair, leaves, rows } = message
-  const own = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
+  const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
   for (const [key, row] of Object.entries(rows)) applyWrite(state, key, row, ctx)
-  ctx.reply({ type: 'synced', repair, rows: own })
+  ctx.reply({ type: 'synced', repair, rows: localRows })
 }
 
 export function handleSynced(state: CassandraNode, message: Messages['synced'], ctx: Ctx): void {

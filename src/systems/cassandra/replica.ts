@@ -53,8 +53,8 @@ export function scheduleAllPurges({ rows }: CassandraNode, ctx: Ctx): void {
 }
 
 /**
- * An epoch that matches every ring. Used for the ring key, whose replicas (the keepers) never
- * change.
+ * An epoch that matches every ring. Used for the key that stores the ring itself, whose replicas
+ * (`Ring.keepers`) never change.
  */
 export const ANY_RING = -1
 

@@ -6,7 +6,7 @@ import { applyStream, streamKeysTo } from './streaming.ts'
 
 const RETRY_INTERVAL = ms(200)
 
-export const createMovingState = (): RingChangeProgress => ({
+export const createRingChangeProgress = (): RingChangeProgress => ({
   commands: [],
   proposed: null,
   knownTo: [],
@@ -15,19 +15,19 @@ export const createMovingState = (): RingChangeProgress => ({
 
 /**
  * Drives this node's join or leave, which moves the cluster through three rings: writes go to both
- * old and new replicas, then reads switch to the new replicas, then writes drop the old ones. The
- * keepers agree on each ring with a lightweight transaction, and no step starts until all members
- * know the previous one. Quorums therefore intersect even when their coordinators are one epoch
- * apart.
+ * old and new replicas, then reads switch to the new replicas, then writes drop the old ones. A
+ * fixed set of nodes (`Ring.keepers`) agrees on each ring with a lightweight transaction, and no
+ * step starts until all members know the previous one. Quorums therefore intersect even when their
+ * coordinators are one epoch apart.
  */
 export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
   const { ring, moving } = state
   if (ring === null) {
     if (ctx.peers.length > 0) ctx.send(ctx.randomPeer(), { type: 'ringWanted' })
   } else if (ring.moving?.node === ctx.self) {
-    if (!requestOutstandingAcks(state, ring, ctx)) proposeRing(state, nextRing(ring), ctx)
+    if (!requestOutstandingAcks(state, ring, ctx)) proposeRing(state, computeNextRing(ring), ctx)
   } else {
-    const type = desiredChange(state, ring, ctx)
+    const type = getDesiredChange(state, ring, ctx)
     if (type === null) {
       for (const { caller, command } of moving.commands)
         respond(caller, { type: 'done', command }, ctx)
@@ -44,7 +44,7 @@ export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
   ctx.after(RETRY_INTERVAL, 'move')
 }
 
-function desiredChange(
+function getDesiredChange(
   { moving, hasLeft }: CassandraNode,
   { members }: Ring,
   ctx: Ctx,
@@ -72,7 +72,7 @@ export function decommission(
   advanceRingChange(state, ctx)
 }
 
-function nextRing(ring: Ring): Ring {
+function computeNextRing(ring: Ring): Ring {
   const epoch = ring.epoch + 1
   if (ring.moving!.reads === 'old')
     return { ...ring, epoch, moving: { ...ring.moving!, reads: 'new' } }

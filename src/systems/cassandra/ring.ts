@@ -59,7 +59,7 @@ export interface Replicas {
 
 const noNodes: readonly NodeId[] = []
 
-/** The members after a movement. */
+/** The members once the join or leave in progress has completed. */
 export function membersAfterMove({ members, moving }: Ring): readonly NodeId[] {
   if (moving === null) return members
   const others = members.filter((member) => member !== moving.node)

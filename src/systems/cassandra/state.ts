@@ -78,6 +78,7 @@ export interface Repair {
   readonly caller: Caller
   /** Local row digests at the start of the round, by key. */
   readonly digests: Readonly<Record<string, number>>
+  /** The peers that have not been compared yet. */
   waitsFor: readonly NodeId[]
   /** The Merkle leaves that differ, by peer. */
   readonly differing: Record<NodeId, readonly number[]>
@@ -106,6 +107,7 @@ export interface WriteRequest {
   readonly consistency: Consistency
   /** `null` once the client has its response. */
   caller: Caller | null
+  /** The acknowledgements that the consistency level requires. */
   needs: readonly AckRequirement[]
   sentTo: NodeId[]
   acknowledgedBy: NodeId[]
@@ -118,6 +120,7 @@ export interface ReadRequest {
   readonly key: string
   readonly consistency: Consistency
   readonly caller: Caller
+  /** The responses that the consistency level requires. */
   needs: readonly AckRequirement[]
   sentTo: NodeId[]
   responses: Record<NodeId, { readonly digest: number; readonly row: Row | null }>
@@ -133,6 +136,7 @@ export interface PaxosRequest {
   ballot: Ballot
   /** `back-off` follows a rejection in favour of a higher ballot. */
   phase: 'prepare' | 'propose' | 'commit' | 'back-off'
+  /** The responses required for a quorum. */
   needs: readonly AckRequirement[]
   sentTo: readonly NodeId[]
   promises: Record<NodeId, PaxosPromise>
@@ -180,13 +184,13 @@ const layouts = new WeakMap<Ring, ReplicaLayout>()
 export function getLayout(ring: Ring, ctx: Ctx): ReplicaLayout {
   let layout = layouts.get(ring)
   if (layout === undefined) {
-    layout = new ReplicaLayout(ring, nodeLocator(ctx), ctx.options)
+    layout = new ReplicaLayout(ring, createNodeLocator(ctx), ctx.options)
     layouts.set(ring, layout)
   }
   return layout
 }
 
-export function nodeLocator(ctx: Ctx): LocateNode {
+export function createNodeLocator(ctx: Ctx): LocateNode {
   return (node) => {
     const { site, rack } = ctx.locate(node)
     return { site: site ?? '', rack: rack ?? '' }

@@ -46,12 +46,12 @@ export function applyStream(state: CassandraNode, message: Messages['stream'], c
 }
 
 function mergeRegisters(a: PaxosRegisters, b: PaxosRegisters): PaxosRegisters {
-  const later = (name: 'accepted' | 'committed') =>
+  const pickLater = (name: 'accepted' | 'committed') =>
     compareBallots(a[name]?.ballot ?? null, b[name]?.ballot ?? null) >= 0 ? a[name] : b[name]
   return {
     promised: compareBallots(a.promised, b.promised) >= 0 ? a.promised : b.promised,
-    accepted: later('accepted'),
-    committed: later('committed'),
+    accepted: pickLater('accepted'),
+    committed: pickLater('committed'),
   }
 }
 

@@ -10,10 +10,10 @@ import { type Columns, createUpdate, emptyRow, liveColumns, mergeRows, type Row 
 import {
   type CassandraNode,
   type Ctx,
+  createNodeLocator,
   endRequest,
   getLayout,
   isUp,
-  nodeLocator,
   type PaxosRequest,
   registerRequest,
   respond,
@@ -44,12 +44,12 @@ export function coordinateTransaction(
     proposal: null,
     result: null,
   }
-  const name = registerRequest(state, transaction)
-  ctx.after(ctx.options.timeout, 'timeout', name)
-  prepare(state, name, transaction, ctx)
+  const requestId = registerRequest(state, transaction)
+  ctx.after(ctx.options.timeout, 'timeout', requestId)
+  prepare(state, requestId, transaction, ctx)
 }
 
-function serialConsistency({ statement }: PaxosRequest): SerialConsistency {
+function getSerialConsistency({ statement }: PaxosRequest): SerialConsistency {
   if (statement.type === 'update') return statement.serial ?? 'SERIAL'
   return statement.consistency as SerialConsistency
 }
@@ -58,25 +58,30 @@ function serialConsistency({ statement }: PaxosRequest): SerialConsistency {
  * Starts phase 1 with a ballot above all seen so far. The ballot's round becomes the write's
  * timestamp.
  */
-function prepare(state: CassandraNode, name: string, transaction: PaxosRequest, ctx: Ctx): void {
+function prepare(
+  state: CassandraNode,
+  requestId: string,
+  transaction: PaxosRequest,
+  ctx: Ctx,
+): void {
   const { key } = transaction.statement
-  const locate = nodeLocator(ctx)
+  const locate = createNodeLocator(ctx)
   const { site } = locate(ctx.self)
   const { keepers } = state.ring!
   const layout = getLayout(state.ring!, ctx)
   const { natural, pending } = isSystemKey(key)
     ? { natural: keepers, pending: [] }
     : layout.replicasOf(key)
-  const isLocal = serialConsistency(transaction) === 'LOCAL_SERIAL'
-  const electorate = [...natural, ...pending].filter(
+  const isLocal = getSerialConsistency(transaction) === 'LOCAL_SERIAL'
+  const participants = [...natural, ...pending].filter(
     (node) => !isLocal || locate(node).site === site,
   )
   const level = isLocal ? 'LOCAL_QUORUM' : 'QUORUM'
   const factors = isSystemKey(key) ? new Map([['', keepers.length]]) : layout.factors
   transaction.needs = requiredAcks(level, factors, site, pending, locate)
-  transaction.sentTo = electorate.filter((node) => isUp(state, node))
+  transaction.sentTo = participants.filter((node) => isUp(state, node))
   if (!isMet(transaction.needs, transaction.sentTo, locate)) {
-    finish(state, name, transaction, { type: 'unavailable' }, ctx)
+    finish(state, requestId, transaction, { type: 'unavailable' }, ctx)
     return
   }
   state.lastTimestamp = Math.max(ctx.now, state.lastTimestamp + 1, transaction.ballot.round + 1)
@@ -88,12 +93,12 @@ function prepare(state: CassandraNode, name: string, transaction: PaxosRequest, 
   transaction.result = null
   const { ballot, sentTo } = transaction
   ctx.broadcast(
-    { type: 'paxosPrepare', request: name, epoch: epochFor(state, key), key, ballot },
+    { type: 'paxosPrepare', request: requestId, epoch: getEpochForKey(state, key), key, ballot },
     sentTo,
   )
 }
 
-const epochFor = ({ ring }: CassandraNode, key: string) =>
+const getEpochForKey = ({ ring }: CassandraNode, key: string) =>
   isSystemKey(key) ? ANY_RING : ring!.epoch
 
 /**
@@ -110,16 +115,20 @@ function findTransaction(
   return compareBallots(ballot, expected) === 0 ? transaction : null
 }
 
-export function promised(state: CassandraNode, message: Messages['paxosPromise'], ctx: Ctx): void {
+export function handlePromise(
+  state: CassandraNode,
+  message: Messages['paxosPromise'],
+  ctx: Ctx,
+): void {
   const transaction = findTransaction(state, message, 'prepare')
   if (transaction === null) return
   const { accepted, committed, row } = message
   transaction.promises[ctx.from] = { accepted, committed, row }
-  if (isMet(transaction.needs, Object.keys(transaction.promises), nodeLocator(ctx)))
+  if (isMet(transaction.needs, Object.keys(transaction.promises), createNodeLocator(ctx)))
     handlePromiseQuorum(state, message.request, transaction, ctx)
 }
 
-const highestProposal = (proposals: readonly (Proposal | null)[]): Proposal | null =>
+const findHighestProposal = (proposals: readonly (Proposal | null)[]): Proposal | null =>
   proposals.reduce(
     (a, b) => (compareBallots(b?.ballot ?? null, a?.ballot ?? null) > 0 ? b : a),
     null,
@@ -131,35 +140,37 @@ const highestProposal = (proposals: readonly (Proposal | null)[]): Proposal | nu
  */
 function handlePromiseQuorum(
   state: CassandraNode,
-  name: string,
+  requestId: string,
   transaction: PaxosRequest,
   ctx: Ctx,
 ): void {
   const { promises, ballot, statement } = transaction
   const { rules } = ctx.options
-  const all = Object.values(promises)
-  const accepted = highestProposal(all.map((promise) => promise.accepted))
-  const committed = highestProposal(all.map((promise) => promise.committed))
+  const receivedPromises = Object.values(promises)
+  const accepted = findHighestProposal(receivedPromises.map((promise) => promise.accepted))
+  const committed = findHighestProposal(receivedPromises.map((promise) => promise.committed))
   const isUnfinished = compareBallots(accepted?.ballot ?? null, committed?.ballot ?? null) > 0
   // An accepted no-op needs no finishing: it already prevents older proposals from being chosen.
   if (isUnfinished && accepted!.row !== null && rules.finishes()) {
     ctx.note('a coordinator finishes what another one began')
-    propose(state, name, transaction, accepted!.row, null, ctx)
+    propose(state, requestId, transaction, accepted!.row, null, ctx)
     return
   }
   const upToDate = Object.keys(promises).filter(
     (node) =>
       compareBallots(promises[node]!.committed?.ballot ?? null, committed?.ballot ?? null) === 0,
   )
-  if (committed !== null && upToDate.length < all.length) {
-    sendCommit(state, name, transaction, committed, upToDate, ctx)
+  if (committed !== null && upToDate.length < receivedPromises.length) {
+    sendCommit(state, requestId, transaction, committed, upToDate, ctx)
     return
   }
-  const columns = liveColumns(all.reduce((row, promise) => mergeRows(row, promise.row), emptyRow))
+  const columns = liveColumns(
+    receivedPromises.reduce((row, promise) => mergeRows(row, promise.row), emptyRow),
+  )
   if (statement.type === 'update' && matchesCondition(statement.if!, columns))
     propose(
       state,
-      name,
+      requestId,
       transaction,
       createUpdate(statement.set, ballot.round, ctx.now),
       { type: 'compared', isApplied: true, columns },
@@ -170,8 +181,8 @@ function handlePromiseQuorum(
       statement.type === 'select'
         ? { type: 'selected', columns }
         : { type: 'compared', isApplied: false, columns }
-    if (rules.proposesNothing()) propose(state, name, transaction, null, result, ctx)
-    else finish(state, name, transaction, result, ctx)
+    if (rules.proposesNothing()) propose(state, requestId, transaction, null, result, ctx)
+    else finish(state, requestId, transaction, result, ctx)
   }
 }
 
@@ -181,7 +192,7 @@ function matchesCondition(condition: Columns, columns: Columns): boolean {
 
 function propose(
   state: CassandraNode,
-  name: string,
+  requestId: string,
   transaction: PaxosRequest,
   row: Row | null,
   result: StatementResponse | null,
@@ -190,14 +201,18 @@ function propose(
   const { statement, ballot, sentTo } = transaction
   const proposal = { ballot, row }
   Object.assign(transaction, { phase: 'propose', proposal, result, answeredBy: [], refusedBy: [] })
-  const epoch = epochFor(state, statement.key)
+  const epoch = getEpochForKey(state, statement.key)
   ctx.broadcast(
-    { type: 'paxosPropose', request: name, epoch, key: statement.key, proposal },
+    { type: 'paxosPropose', request: requestId, epoch, key: statement.key, proposal },
     sentTo,
   )
 }
 
-export function accepted(state: CassandraNode, message: Messages['paxosAccepted'], ctx: Ctx): void {
+export function handleAccepted(
+  state: CassandraNode,
+  message: Messages['paxosAccepted'],
+  ctx: Ctx,
+): void {
   const transaction = findTransaction(state, message, 'propose')
   if (transaction === null) return
   if (!recordAckAndCheckQuorum(transaction, ctx)) {
@@ -214,12 +229,12 @@ export function accepted(state: CassandraNode, message: Messages['paxosAccepted'
 function recordAckAndCheckQuorum({ answeredBy, needs }: PaxosRequest, ctx: Ctx): boolean {
   if (answeredBy.includes(ctx.from)) return false
   answeredBy.push(ctx.from)
-  return isMet(needs, answeredBy, nodeLocator(ctx))
+  return isMet(needs, answeredBy, createNodeLocator(ctx))
 }
 
 function sendCommit(
   state: CassandraNode,
-  name: string,
+  requestId: string,
   transaction: PaxosRequest,
   proposal: Proposal,
   upToDate: NodeId[],
@@ -227,15 +242,15 @@ function sendCommit(
 ): void {
   const { statement, sentTo } = transaction
   Object.assign(transaction, { phase: 'commit', proposal, answeredBy: upToDate })
-  const epoch = epochFor(state, statement.key)
-  const lacking = sentTo.filter((node) => !upToDate.includes(node))
+  const epoch = getEpochForKey(state, statement.key)
+  const staleReplicas = sentTo.filter((node) => !upToDate.includes(node))
   ctx.broadcast(
-    { type: 'paxosCommit', request: name, epoch, key: statement.key, proposal },
-    lacking,
+    { type: 'paxosCommit', request: requestId, epoch, key: statement.key, proposal },
+    staleReplicas,
   )
 }
 
-export function committed(
+export function handleCommitted(
   state: CassandraNode,
   message: Messages['paxosCommitted'],
   ctx: Ctx,
@@ -247,8 +262,8 @@ export function committed(
 }
 
 /**
- * A replica has promised a higher ballot: backs off and retries, unless the write may already take
- * effect.
+ * Handles a rejection in favour of a higher ballot: backs off and retries, unless the client's
+ * write could still be chosen.
  */
 export function handleRejected(
   state: CassandraNode,
@@ -285,7 +300,7 @@ const mayTakeEffect = ({ result, proposal }: PaxosRequest) =>
  */
 function timeOutIfIndeterminate(
   state: CassandraNode,
-  name: string,
+  requestId: string,
   transaction: PaxosRequest,
   ctx: Ctx,
 ): void {
@@ -295,33 +310,33 @@ function timeOutIfIndeterminate(
     answeredBy.length > 0 &&
     refusedBy.length + answeredBy.length >= sentTo.length
   )
-    finish(state, name, transaction, { type: 'timedOut' }, ctx)
+    finish(state, requestId, transaction, { type: 'timedOut' }, ctx)
 }
 
-export function retryTransaction(state: CassandraNode, ctx: Ctx, name: string): void {
-  const transaction = state.requests[name]
-  if (transaction?.type === 'propose') prepare(state, name, transaction, ctx)
+export function retryTransaction(state: CassandraNode, ctx: Ctx, requestId: string): void {
+  const transaction = state.requests[requestId]
+  if (transaction?.type === 'propose') prepare(state, requestId, transaction, ctx)
 }
 
 /** Restarts a transaction after a ring change, because its replicas may have changed. */
 export function restartTransaction(
   state: CassandraNode,
-  name: string,
+  requestId: string,
   transaction: PaxosRequest,
   ctx: Ctx,
 ): void {
   // The proposal may have been chosen, in which case the next coordinator commits it.
-  if (mayTakeEffect(transaction)) finish(state, name, transaction, { type: 'timedOut' }, ctx)
-  else prepare(state, name, transaction, ctx)
+  if (mayTakeEffect(transaction)) finish(state, requestId, transaction, { type: 'timedOut' }, ctx)
+  else prepare(state, requestId, transaction, ctx)
 }
 
 function finish(
   state: CassandraNode,
-  name: string,
+  requestId: string,
   { caller }: PaxosRequest,
   message: StatementResponse,
   ctx: Ctx,
 ): void {
   respond(caller, message, ctx)
-  endRequest(state, name, ctx)
+  endRequest(state, requestId, ctx)
 }

@@ -6,10 +6,10 @@ import { createUpdate, type Row } from './rows.ts'
 import {
   type CassandraNode,
   type Ctx,
+  createNodeLocator,
   endRequest,
   getLayout,
   isUp,
-  nodeLocator,
   registerRequest,
   respond,
   type WriteRequest,
@@ -26,7 +26,7 @@ export function coordinateWrite(
     statement.type === 'update'
       ? createUpdate(statement.set, timestamp, ctx.now)
       : { deletion: { timestamp, deletedAt: ctx.now }, cells: {} }
-  const writing: WriteRequest = {
+  const writeRequest: WriteRequest = {
     type: 'write',
     key,
     row,
@@ -37,9 +37,9 @@ export function coordinateWrite(
     acknowledgedBy: [],
     hintedFor: [],
   }
-  const name = registerRequest(state, writing)
-  ctx.after(ctx.options.timeout, 'timeout', name)
-  sendWrite(state, name, writing, ctx)
+  const requestId = registerRequest(state, writeRequest)
+  ctx.after(ctx.options.timeout, 'timeout', requestId)
+  sendWrite(state, requestId, writeRequest, ctx)
 }
 
 function nextTimestamp(state: CassandraNode, ctx: Ctx): number {
@@ -50,78 +50,91 @@ function nextTimestamp(state: CassandraNode, ctx: Ctx): number {
 /** Sends a write to its replicas under the coordinator's current ring. */
 export function sendWrite(
   state: CassandraNode,
-  name: string,
-  writing: WriteRequest,
+  requestId: string,
+  writeRequest: WriteRequest,
   ctx: Ctx,
 ): void {
-  const { key, row, consistency } = writing
-  const locate = nodeLocator(ctx)
+  const { key, row, consistency } = writeRequest
+  const locate = createNodeLocator(ctx)
   const layout = getLayout(state.ring!, ctx)
   const { natural, pending } = layout.replicasOf(key)
   const replicas = [...natural, ...pending]
   const up = replicas.filter((node) => isUp(state, node))
   const down = replicas.filter((node) => !isUp(state, node))
-  writing.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site, pending, locate)
-  writing.acknowledgedBy = []
+  writeRequest.needs = requiredAcks(
+    consistency,
+    layout.factors,
+    locate(ctx.self).site,
+    pending,
+    locate,
+  )
+  writeRequest.acknowledgedBy = []
   if (
-    writing.caller !== null &&
-    !isMet(writing.needs, ctx.options.rules.whoHas(up, down, consistency), locate)
+    writeRequest.caller !== null &&
+    !isMet(writeRequest.needs, ctx.options.rules.whoHas(up, down, consistency), locate)
   ) {
-    respond(writing.caller, { type: 'unavailable' }, ctx)
-    endRequest(state, name, ctx)
+    respond(writeRequest.caller, { type: 'unavailable' }, ctx)
+    endRequest(state, requestId, ctx)
     return
   }
-  for (const node of down) storeHintOnce(state, writing, node, ctx)
-  writing.sentTo = up
-  ctx.broadcast({ type: 'mutation', request: name, epoch: state.ring!.epoch, key, row }, up)
-  checkWriteProgress(state, name, writing, ctx)
+  for (const node of down) storeHintOnce(state, writeRequest, node, ctx)
+  writeRequest.sentTo = up
+  ctx.broadcast({ type: 'mutation', request: requestId, epoch: state.ring!.epoch, key, row }, up)
+  checkWriteProgress(state, requestId, writeRequest, ctx)
 }
 
-function storeHintOnce(state: CassandraNode, writing: WriteRequest, node: NodeId, ctx: Ctx): void {
-  if (writing.hintedFor.includes(node)) return
-  if (storeHint(state, node, writing.key, writing.row, ctx)) writing.hintedFor.push(node)
+function storeHintOnce(
+  state: CassandraNode,
+  writeRequest: WriteRequest,
+  node: NodeId,
+  ctx: Ctx,
+): void {
+  if (writeRequest.hintedFor.includes(node)) return
+  if (storeHint(state, node, writeRequest.key, writeRequest.row, ctx))
+    writeRequest.hintedFor.push(node)
 }
 
 export function handleWriteAck(
   state: CassandraNode,
-  name: string,
-  writing: WriteRequest,
+  requestId: string,
+  writeRequest: WriteRequest,
   ctx: Ctx,
 ): void {
-  if (writing.acknowledgedBy.includes(ctx.from)) return
-  writing.acknowledgedBy.push(ctx.from)
-  checkWriteProgress(state, name, writing, ctx)
+  if (writeRequest.acknowledgedBy.includes(ctx.from)) return
+  writeRequest.acknowledgedBy.push(ctx.from)
+  checkWriteProgress(state, requestId, writeRequest, ctx)
 }
 
 /** Responds when enough replicas have the write, and ends the request when all do. */
 function checkWriteProgress(
   state: CassandraNode,
-  name: string,
-  writing: WriteRequest,
+  requestId: string,
+  writeRequest: WriteRequest,
   ctx: Ctx,
 ): void {
-  const { needs, consistency, acknowledgedBy, hintedFor, sentTo } = writing
+  const { needs, consistency, acknowledgedBy, hintedFor, sentTo } = writeRequest
   const acknowledged = ctx.options.rules.whoHas(acknowledgedBy, hintedFor, consistency)
-  if (isMet(needs, acknowledged, nodeLocator(ctx))) respondOnce(writing, { type: 'written' }, ctx)
-  if (writing.caller === null && acknowledgedBy.length >= sentTo.length)
-    endRequest(state, name, ctx)
+  if (isMet(needs, acknowledged, createNodeLocator(ctx)))
+    respondOnce(writeRequest, { type: 'written' }, ctx)
+  if (writeRequest.caller === null && acknowledgedBy.length >= sentTo.length)
+    endRequest(state, requestId, ctx)
 }
 
-function respondOnce(writing: WriteRequest, message: StatementResponse, ctx: Ctx): void {
-  if (writing.caller !== null) respond(writing.caller, message, ctx)
-  writing.caller = null
+function respondOnce(writeRequest: WriteRequest, message: StatementResponse, ctx: Ctx): void {
+  if (writeRequest.caller !== null) respond(writeRequest.caller, message, ctx)
+  writeRequest.caller = null
 }
 
 /** Times a write out, storing hints for the replicas that have not acknowledged it. */
 export function timeOutWrite(
   state: CassandraNode,
-  name: string,
-  writing: WriteRequest,
+  requestId: string,
+  writeRequest: WriteRequest,
   ctx: Ctx,
 ): void {
-  for (const node of writing.sentTo)
-    if (!writing.acknowledgedBy.includes(node)) storeHintOnce(state, writing, node, ctx)
-  checkWriteProgress(state, name, writing, ctx)
-  respondOnce(writing, { type: 'timedOut' }, ctx)
-  endRequest(state, name, ctx)
+  for (const node of writeRequest.sentTo)
+    if (!writeRequest.acknowledgedBy.includes(node)) storeHintOnce(state, writeRequest, node, ctx)
+  checkWriteProgress(state, requestId, writeRequest, ctx)
+  respondOnce(writeRequest, { type: 'timedOut' }, ctx)
+  endRequest(state, requestId, ctx)
 }

@@ -1,8 +1,8 @@
 import { always } from '../../checkers/always.ts'
 import { each } from '../../checkers/each.ts'
 import type { Property } from '../../checkers/property.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { withBug } from '../../problems/planted-bug.ts'
 import { defineStepModel, type Steps } from '../../problems/step-model.ts'
@@ -31,16 +31,22 @@ export interface CheckpointModel {
     readonly isUp: boolean
     /** The leases in the replica's log, in order. Survives a crash. */
     readonly log: readonly number[]
+    /** The last lease that the replica has executed from its log. */
     readonly executed: number
     /** The lease that the replica considers current. */
     readonly lease: number
     /** The lease under which it has completed a checkpoint. */
     readonly reported: number
+    /**
+     * Checkpoint status: `may` if the replica believes it holds the lease, `takes` while it takes a
+     * checkpoint.
+     */
     readonly turn: 'none' | 'may' | 'takes'
   }[]
   leader: number | null
   /** The holder of each lease, as a replica index. */
   holders: readonly number[]
+  /** The highest lease that has expired. */
   timedOut: number
   /** The last lease that the latest checkpoint covers. */
   checkpointed: number
@@ -95,7 +101,7 @@ function addReplicaSteps(
       replicas: replicas.with(index, { ...self, ...change }),
       ...modelChange,
     }))
-  const logWith = (isAdded: (lease: number) => boolean) =>
+  const extendLog = (isAdded: (lease: number) => boolean) =>
     holders
       .map((_, position) => position + 1)
       .filter((lease) => log.includes(lease) || isAdded(lease))
@@ -103,7 +109,7 @@ function addReplicaSteps(
     step('restarts', {
       isUp: true,
       executed: checkpointed,
-      log: logWith((lease) => lease <= checkpointed),
+      log: extendLog((lease) => lease <= checkpointed),
     })
     return
   }
@@ -114,7 +120,7 @@ function addReplicaSteps(
   )
   for (const [from, other] of replicas.entries())
     if (other.isUp && other.log.some((lease) => !log.includes(lease)))
-      step(`catches up with n${from + 1}`, { log: logWith((lease) => other.log.includes(lease)) })
+      step(`catches up with n${from + 1}`, { log: extendLog((lease) => other.log.includes(lease)) })
   if (turn === 'takes') {
     step(
       'ends its checkpoint',

@@ -1,8 +1,8 @@
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import type {
   ChubbyMessage,
   FileRequest,
@@ -141,10 +141,10 @@ function handleRequest(state: ChubbyClient, request: FileRequest, ctx: Ctx): voi
   const handle = state.handles[path]
   const sequencer = type === 'open' || type === 'close' ? undefined : handle?.sequencer
   // Only the master knows whether a sequencer is still valid.
-  const copy = sequencer === undefined ? state.copies[path] : undefined
-  if (copy?.type === type && state.status === 'safe' && !invalidatesCache(request)) {
+  const cached = sequencer === undefined ? state.copies[path] : undefined
+  if (cached?.type === type && state.status === 'safe' && !invalidatesCache(request)) {
     ctx.note('a read is answered from a copy')
-    ctx.reply(toResponse(request, copy.outcome))
+    ctx.reply(toResponse(request, cached.outcome))
     return
   }
   const refused = validateRequest(request, handle?.request)
@@ -218,10 +218,10 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   const { caller, request, mayKeep } = pending
   const { path, type } = request
   if (invalidatesCache(request)) invalidate(state, path)
-  const isChanging = Object.values(state.calls).some(
+  const hasPendingChange = Object.values(state.calls).some(
     (other) => other.request.path === path && invalidatesCache(other.request),
   )
-  if (isCacheable && mayKeep && !isChanging && state.status === 'safe')
+  if (isCacheable && mayKeep && !hasPendingChange && state.status === 'safe')
     state.copies[path] = { type, outcome }
   // Reopening a file after a failover keeps the existing handle.
   if (request.type === 'open' && 'value' in outcome && caller !== null)
@@ -250,8 +250,8 @@ function retry(state: ChubbyClient, ctx: Ctx): void {
   const { master, isAnswered, calls } = state
   const { cell, retryEvery } = ctx.options
   // A master that responds but leaves calls pending may have been deposed.
-  const isFound = master !== null && isAnswered && Object.keys(calls).length === 0
-  ctx.broadcast({ type: 'masterLocation' }, isFound ? [master] : cell)
+  const isMasterKnown = master !== null && isAnswered && Object.keys(calls).length === 0
+  ctx.broadcast({ type: 'masterLocation' }, isMasterKnown ? [master] : cell)
   state.isAnswered = false
   if (state.session !== null) sendAll(state, ctx)
   ctx.after(retryEvery, 'retry')

@@ -83,8 +83,8 @@ export type Change =
  */
 export const lockedReason = 'locked'
 
-const refused = (reason: string): Outcome => ({ refused: reason })
-const succeeded = (value: unknown): Outcome => ({ value })
+const createRefusal = (reason: string): Outcome => ({ refused: reason })
+const createSuccess = (value: unknown): Outcome => ({ value })
 
 /** The files of a cell as a replicated state machine. */
 export const chubbyDatabase: StateMachine<Database, Change, Outcome> = {
@@ -100,48 +100,48 @@ export const chubbyDatabase: StateMachine<Database, Change, Outcome> = {
       case 'openSession': {
         const session = `session${++database.lastSession}`
         database.sessions[session] = { client: change.client, waiting: 1, answers: {}, locks: {} }
-        return succeeded(session)
+        return createSuccess(session)
       }
       case 'endSession':
         endSession(database, change.session)
-        return succeeded(null)
+        return createSuccess(null)
       case 'endLockDelay': {
         const file = database.files[change.path]
         if (file?.lockGeneration === change.lockGeneration) file.isDelayed = false
-        return succeeded(null)
+        return createSuccess(null)
       }
       case 'discard':
         if (database.files[change.path]?.instance === change.instance) remove(database, change.path)
-        return succeeded(null)
+        return createSuccess(null)
       case 'call':
         return applyCallOnce(database, change)
       default:
         return change satisfies never
     }
   },
-  read: () => refused('a cell is read by its master alone'),
+  read: () => createRefusal('a cell is read by its master alone'),
 }
 
 /** Applies a call at most once. Results are cached for as long as the client may retry. */
 function applyCallOnce(database: Database, change: Extract<Change, { f: 'call' }>): Outcome {
   const { session, number, waiting, instance, request, sequencer } = change
   const record = database.sessions[session]
-  if (record === undefined) return refused('the session has expired')
+  if (record === undefined) return createRefusal('the session has expired')
   record.waiting = Math.max(record.waiting, waiting)
   for (const key of Object.keys(record.answers))
     if (Number(key) < record.waiting) delete record.answers[Number(key)]
-  if (number < record.waiting) return refused('it has been answered')
+  if (number < record.waiting) return createRefusal('it has been answered')
   const cached = record.answers[number]
   if (cached !== undefined) return { ...cached }
   const outcome =
-    rejectStaleSequencer(database, sequencer) ?? perform(database, session, instance, request)
+    rejectStaleSequencer(database, sequencer) ?? applyRequest(database, session, instance, request)
   // A blocked acquire has no final result to cache.
   if (!(request.type === 'acquire' && 'refused' in outcome && outcome.refused === lockedReason))
     record.answers[number] = outcome
   return { ...outcome }
 }
 
-function perform(
+function applyRequest(
   database: Database,
   session: SessionId,
   instance: number,
@@ -149,29 +149,29 @@ function perform(
 ): Outcome {
   if (request.type === 'open') return open(database, session, request)
   const file = database.files[request.path]
-  if (file?.instance !== instance) return refused(`${request.path} is gone`)
+  if (file?.instance !== instance) return createRefusal(`${request.path} is gone`)
   switch (request.type) {
     case 'setContents': {
       const { contents, ifGeneration, sequencer } = request
       if (ifGeneration !== undefined && ifGeneration !== file.contentGeneration)
-        return refused(`${request.path} is of generation ${file.contentGeneration}`)
+        return createRefusal(`${request.path} is of generation ${file.contentGeneration}`)
       const refusal = rejectStaleSequencer(database, sequencer)
       if (refusal !== null) return refusal
       file.contents = contents
       file.contentGeneration++
-      return succeeded(file.contentGeneration)
+      return createSuccess(file.contentGeneration)
     }
     case 'setAcl':
       if (!isPermitted(database, session, file.acl.change))
-        return refused(`no right to change ${request.path}`)
+        return createRefusal(`no right to change ${request.path}`)
       file.acl = request.acl
       file.aclGeneration++
-      return succeeded(file.aclGeneration)
+      return createSuccess(file.aclGeneration)
     case 'delete':
       if (listChildren(database, request.path).length > 0)
-        return refused(`${request.path} has children`)
+        return createRefusal(`${request.path} has children`)
       remove(database, request.path)
-      return succeeded(null)
+      return createSuccess(null)
     case 'acquire':
     case 'tryAcquire':
       database.sessions[session]!.locks[request.path] = true
@@ -180,10 +180,10 @@ function perform(
       const isHeld = file.holders.includes(session)
       releaseLock(file, session)
       delete database.sessions[session]!.locks[request.path]
-      return succeeded(isHeld)
+      return createSuccess(isHeld)
     }
     default:
-      return refused(`${request.type} changes nothing`)
+      return createRefusal(`${request.type} changes nothing`)
   }
 }
 
@@ -192,20 +192,21 @@ function open(database: Database, session: SessionId, request: RequestOf<'open'>
   const file = database.files[path]
   if (file !== undefined) {
     if (!isPermitted(database, session, file.acl[mode]))
-      return refused(`no right to ${mode} ${path}`)
-    return succeeded(file.instance)
+      return createRefusal(`no right to ${mode} ${path}`)
+    return createSuccess(file.instance)
   }
   const parent = findParent(database, path)
-  if (create === undefined) return refused(`there is no ${path}`)
-  if (parent === undefined || parent.ephemeral) return refused(`there is no directory for ${path}`)
+  if (create === undefined) return createRefusal(`there is no ${path}`)
+  if (parent === undefined || parent.ephemeral)
+    return createRefusal(`there is no directory for ${path}`)
   if (!isPermitted(database, session, parent.acl.write))
-    return refused(`no right to write there: ${path}`)
+    return createRefusal(`no right to write there: ${path}`)
   const created = createFile(++database.lastInstance, create)
   // A new file inherits its parent's ACL names (§2.3).
   created.acl = create.acl ?? parent.acl
   database.files[path] = created
   parent.children[path] = true
-  return succeeded(created.instance)
+  return createSuccess(created.instance)
 }
 
 function remove(database: Database, path: Path): void {
@@ -246,12 +247,12 @@ function acquire(
   const isFree = file.mode === null && !file.isDelayed
   const isShared = file.mode === 'shared' && mode === 'shared'
   const isOwn = file.mode === mode && file.holders.includes(session)
-  if (!(isFree || isShared || isOwn)) return refused(lockedReason)
+  if (!(isFree || isShared || isOwn)) return createRefusal(lockedReason)
   if (isFree) file.lockGeneration++
   file.mode = mode
   file.lockDelay = lockDelay
   if (!isOwn) file.holders.push(session)
-  return succeeded({ path, mode, lockGeneration: file.lockGeneration } satisfies Sequencer)
+  return createSuccess({ path, mode, lockGeneration: file.lockGeneration } satisfies Sequencer)
 }
 
 function releaseLock(file: FileNode, session: SessionId): void {
@@ -290,7 +291,7 @@ export function rejectStaleSequencer(
 ): Outcome | null {
   return sequencer === undefined || isSequencerValid(database, sequencer)
     ? null
-    : refused('the lock is held no more')
+    : createRefusal('the lock is held no more')
 }
 
 /** The names of a directory's entries. */

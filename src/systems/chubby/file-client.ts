@@ -1,9 +1,9 @@
 import type { RegisterInput } from '../../checkers/models/register.ts'
 import type { Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
@@ -33,7 +33,7 @@ const session = part('session', chubbyClient, {
     if (current === null || !('request' in response)) return
     const { operation, input } = current
     if (response.type === 'refused' && response.why.endsWith('is not open')) {
-      session.ask(state, ctx, { type: 'open', path: registerPath(input), create: {} })
+      session.ask(state, ctx, { type: 'open', path: getRegisterPath(input), create: {} })
       return
     }
     if (response.request.type === 'open' && response.type === 'done') {
@@ -74,7 +74,7 @@ export const everyFileOperationReturns = (options: { readonly within?: Micros } 
   createOperationsReturnProperty(chubbyFileClient, options)
 
 function sendOperation(state: RegisterClient, input: RegisterInput, ctx: Ctx): void {
-  const path = registerPath(input)
+  const path = getRegisterPath(input)
   session.ask(
     state,
     ctx,
@@ -84,6 +84,6 @@ function sendOperation(state: RegisterClient, input: RegisterInput, ctx: Ctx): v
   )
 }
 
-function registerPath({ key = 'register' }: RegisterInput): string {
+function getRegisterPath({ key = 'register' }: RegisterInput): string {
   return `${root}/${key}`
 }

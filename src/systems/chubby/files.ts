@@ -25,14 +25,15 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
   // Drop the call during failover; the client retries (§2.9, step 4).
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
   lease.used[request.path] = true
-  const read = tryServeLocally(cell, message)
-  if (read !== null) {
+  const localOutcome = tryServeLocally(cell, message)
+  if (localOutcome !== null) {
     master.reads++
     const usage = getFileUsage(cell, request.path)
     const refusal = rejectStaleSequencer(cell.database, sequencer)
-    const isCacheable = refusal === null && isCacheableResult(request.type, read) && mayCache(usage)
+    const isCacheable =
+      refusal === null && isCacheableResult(request.type, localOutcome) && mayCache(usage)
     if (isCacheable && !usage.cachedBy.includes(session)) usage.cachedBy.push(session)
-    ctx.reply({ type: 'returned', session, number, outcome: refusal ?? read, isCacheable })
+    ctx.reply({ type: 'returned', session, number, outcome: refusal ?? localOutcome, isCacheable })
     return
   }
   const call: Call = {

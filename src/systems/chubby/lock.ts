@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
@@ -33,8 +33,8 @@ const session = part('session', chubbyClient, {
     if (!('request' in response)) return
     const { request } = response
     const name = request.path.slice(root.length + 1)
-    const asked = state.asked[name]
-    if (asked === undefined) return
+    const lock = state.asked[name]
+    if (lock === undefined) return
     if (response.type === 'refused') {
       // The session was lost: retry a pending lock in the new session.
       if (request.type !== 'release') openLockFile(state, ctx, name)
@@ -45,9 +45,9 @@ const session = part('session', chubbyClient, {
         lockDelay: ctx.options.lockDelay ?? lockDelayMax,
       })
     else if (request.type === 'acquire') {
-      asked.isHeld = true
+      lock.isHeld = true
       const { lockGeneration } = response.value as Sequencer
-      ctx.replyTo(asked.caller, { type: 'locked', name, token: lockGeneration })
+      ctx.replyTo(lock.caller, { type: 'locked', name, token: lockGeneration })
     }
   },
   changed(state: ChubbyLocks, { status }: ChubbyClient, ctx: Ctx) {

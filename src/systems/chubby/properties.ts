@@ -38,11 +38,11 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
   ({ promised, seen }, { master }, { id }) => {
     if (master === null) return true
     const { epoch, sessions, grants, granted } = master
-    const unseen = grants - (seen[epoch] ?? 0)
-    if (unseen === 0) return true
+    const uncheckedGrants = grants - (seen[epoch] ?? 0)
+    if (uncheckedGrants === 0) return true
     seen[epoch] = grants
-    for (const session of unseen > 0 && unseen < granted.length
-      ? granted.slice(-unseen)
+    for (const session of uncheckedGrants > 0 && uncheckedGrants < granted.length
+      ? granted.slice(-uncheckedGrants)
       : Object.keys(sessions)) {
       if (sessions[session] === undefined) continue
       const { until, longest } = sessions[session]

@@ -69,8 +69,8 @@ export function replyToKeepAliveWhenDue({ master, ctx }: MasterContext, session:
   const lease = master.sessions[session]
   if (!lease?.keepAlive) return
   const { lease: normalLease, longLease, busyFrom } = ctx.options
-  const isIdle = lease.until - ctx.steadyNow > Math.floor(normalLease / 4)
-  if (lease.notices.length === 0 && isIdle) {
+  const isFarFromExpiry = lease.until - ctx.steadyNow > Math.floor(normalLease / 4)
+  if (lease.notices.length === 0 && isFarFromExpiry) {
     ctx.after(lease.until - ctx.steadyNow - Math.floor(normalLease / 4), 'keepAlive', session)
     return
   }

@@ -51,6 +51,7 @@ export interface Master {
 export interface Proposal {
   readonly change: Change
   readonly purpose: Purpose
+  /** When the change was last submitted to the log, on the monotonic clock. */
   proposed: Micros
 }
 
@@ -74,7 +75,7 @@ export interface SessionLease {
   keepAlive: { readonly caller: Caller; readonly sent: Micros; readonly since: Micros } | null
 }
 
-/** The master's record of who uses a file. */
+/** The master's record of the sessions that cache or have opened a file. */
 export interface FileUsage {
   /** Sessions that may cache the file. */
   cachedBy: SessionId[]

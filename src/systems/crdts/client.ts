@@ -1,9 +1,9 @@
 import { eventuallyAlways } from '../../checkers/eventually-always.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
 import type { Workload } from '../../workloads/workload.ts'
@@ -121,12 +121,14 @@ export const everyAdditionCounts: Property = eventuallyAlways(
       (updates as unknown as readonly Addition[]).reduce((total, { value }) => total + value, 0)
     const acknowledgedSum = sum(client.flatMap(({ acknowledged }) => acknowledged))
     const open = client.flatMap(({ open }) => (open === null ? [] : [open as Addition]))
-    const down = sum(open.filter(({ value }) => value < 0))
-    const up = sum(open.filter(({ value }) => value > 0))
+    const pendingDecrements = sum(open.filter(({ value }) => value < 0))
+    const pendingIncrements = sum(open.filter(({ value }) => value > 0))
     const { value } = pnCounter()
     const counted = replica.map(({ data }) => value(data as never))
     const isInRange = counted.every(
-      (total) => total >= acknowledgedSum + down && total <= acknowledgedSum + up,
+      (total) =>
+        total >= acknowledgedSum + pendingDecrements &&
+        total <= acknowledgedSum + pendingIncrements,
     )
     return (
       isInRange ||

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import { createSpecification, type ReplicatedType, type Tally } from './replicated-type.ts'
-import { type Rules, rules as usual } from './rules.ts'
+import { rules as defaultRules, type Rules } from './rules.ts'
 
 /** Each replica's contribution to a counter. */
 export type Counts = Readonly<Record<NodeId, number>>
@@ -15,7 +15,7 @@ export interface Addition {
  * A grow-only counter: each replica increments its own count, and merging takes the maximum per
  * replica.
  */
-export function gCounter(rules: Rules = usual): ReplicatedType<Counts, Addition, number> {
+export function gCounter(rules: Rules = defaultRules): ReplicatedType<Counts, Addition, number> {
   return {
     name: 'g-counter',
     initial: {},
@@ -28,7 +28,7 @@ export function gCounter(rules: Rules = usual): ReplicatedType<Counts, Addition,
 
 /** A counter made of two grow-only counters, for increments and decrements. */
 export function pnCounter(
-  rules: Rules = usual,
+  rules: Rules = defaultRules,
 ): ReplicatedType<{ readonly up: Counts; readonly down: Counts }, Addition, number> {
   return {
     name: 'pn-counter',

@@ -8,7 +8,7 @@ import {
   type ReplicatedType,
   type Tally,
 } from './replicated-type.ts'
-import { type Rules, rules as usual } from './rules.ts'
+import { rules as defaultRules, type Rules } from './rules.ts'
 
 /** A write to a register. */
 export interface Write {
@@ -20,8 +20,10 @@ export interface Write {
 export type Stamped = { readonly value: string; readonly at: Micros; readonly by: NodeId } | null
 
 /** A last-writer-wins register. Ties go to the replica whose id sorts first. */
-export function lwwRegister(rules: Rules = usual): ReplicatedType<Stamped, Write, string | null> {
-  const wins = (other: Stamped, own: Stamped): boolean => {
+export function lwwRegister(
+  rules: Rules = defaultRules,
+): ReplicatedType<Stamped, Write, string | null> {
+  const supersedes = (other: Stamped, own: Stamped): boolean => {
     if (other === null || own === null) return own === null
     return other.at === own.at ? rules.winsTie(other.by, own.by) : other.at > own.at
   }
@@ -34,7 +36,7 @@ export function lwwRegister(rules: Rules = usual): ReplicatedType<Stamped, Write
       at: Math.max(now, (own?.at ?? -1) + 1),
       by: replica,
     }),
-    merge: (own, other) => (wins(other, own) ? other : own),
+    merge: (own, other) => (supersedes(other, own) ? other : own),
     value: (own) => own?.value ?? null,
     ...createSpecification(createLastWriterTally),
   }
@@ -64,7 +66,9 @@ function createLastWriterTally(): Tally<Write, string | null> {
 }
 
 /** A multi-value register: it keeps all concurrent writes, so that readers see the conflict. */
-export function mvRegister(rules: Rules = usual): ReplicatedType<Dotted, Write, readonly string[]> {
+export function mvRegister(
+  rules: Rules = defaultRules,
+): ReplicatedType<Dotted, Write, readonly string[]> {
   return {
     name: 'mv-register',
     initial: createDotted({}),

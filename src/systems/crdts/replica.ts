@@ -6,10 +6,10 @@ import { allEqual } from '../../checkers/replicas/all-equal.ts'
 import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { type CrdtBug, selectRules } from './bugs.ts'
 import type { KnownUpdate, ReplicatedType, Tally } from './replicated-type.ts'
@@ -70,10 +70,13 @@ export type CrdtMessage =
   | {
       readonly type: 'gossip'
       readonly data: unknown
+      /** The updates that `data` contains and the receiver may lack. */
       readonly known: readonly KnownUpdate[]
+      /** The sender's version vector. */
       readonly knows: KnownUpdate['saw']
       /** The delta sequence number that this one follows; `null` for a full state. */
       readonly since: number | null
+      /** The sequence number of the last delta that this message covers. */
       readonly upTo: number
     }
 
@@ -161,7 +164,10 @@ const checkOptions = is.options<CrdtOptions>(
   ['data'],
 )
 
-/** A replica of a conflict-free replicated data type; all of a scenario replicate the same data. */
+/**
+ * A replica of a conflict-free replicated data type. All such nodes in a scenario replicate the
+ * same object.
+ */
 export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = withParsedOptions(
   replica,
   resolveCrdtOptions,
@@ -221,7 +227,7 @@ function mergeUpdates(
  */
 export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
   const type = data()
-  const agreesWith = (getExpected: (state: CrdtReplica, id: NodeId) => unknown) =>
+  const createSpecCheck = (getExpected: (state: CrdtReplica, id: NodeId) => unknown) =>
     each((state: CrdtReplica, { id }) => {
       const value = type.value(state.data)
       const expected = getExpected(state, id)
@@ -231,13 +237,13 @@ export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
       )
     })
   // The model checker visits states in no temporal order; a simulation can check incrementally.
-  const fromScratch = agreesWith(({ known }) => type.meaning(Object.values(known)))
+  const fullCheck = createSpecCheck(({ known }) => type.meaning(Object.values(known)))
   const follow = (nodes: readonly NodeView<CrdtReplica>[]) =>
-    agreesWith(createIncrementalSpec(type)).follow!(nodes)
+    createSpecCheck(createIncrementalSpec(type)).follow!(nodes)
   return always(
     'data means what its updates say',
     replica,
-    Object.assign(fromScratch, type.follow && { follow }),
+    Object.assign(fullCheck, type.follow && { follow }),
   )
 }
 

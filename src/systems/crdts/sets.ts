@@ -6,7 +6,7 @@ import {
   type ReplicatedType,
   type Tally,
 } from './replicated-type.ts'
-import { type Rules, rules as usual } from './rules.ts'
+import { rules as defaultRules, type Rules } from './rules.ts'
 
 /** Adds an element to a set or removes it. */
 export interface SetUpdate {
@@ -34,15 +34,17 @@ export function gSet(): ReplicatedType<
  * An observed-remove set: a removal cancels only the additions that it has seen, so a concurrent
  * addition wins (Bieniusa et al., "An optimized conflict-free replicated set", 2012).
  */
-export function orSet(rules: Rules = usual): ReplicatedType<Dotted, SetUpdate, readonly string[]> {
+export function orSet(
+  rules: Rules = defaultRules,
+): ReplicatedType<Dotted, SetUpdate, readonly string[]> {
   return {
     name: 'or-set',
     initial: createDotted({}),
     delta(own, { f, value }, { replica }) {
-      const old = Object.keys(own.dots).filter((dot) => own.dots[dot] === value)
-      if (f === 'remove') return createDotted({}, old)
+      const observedDots = Object.keys(own.dots).filter((dot) => own.dots[dot] === value)
+      if (f === 'remove') return createDotted({}, observedDots)
       const dot = nextDot(own, replica)
-      return createDotted({ [dot]: value }, [dot, ...old])
+      return createDotted({ [dot]: value }, [dot, ...observedDots])
     },
     merge: (own, other) => mergeDotted(own, other, rules),
     value: getLiveValues,

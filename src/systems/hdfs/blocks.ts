@@ -35,7 +35,7 @@ export interface Backlog {
   bytes: Bytes
 }
 
-export const emptyBacklog = (): Backlog => ({ records: [], sizes: [], next: 0, bytes: 0 })
+export const createBacklog = (): Backlog => ({ records: [], sizes: [], next: 0, bytes: 0 })
 
 /**
  * Appends records, dividing `bytes` evenly among them. Without `bytes`, each record has the size of
@@ -66,7 +66,7 @@ export function cutPacket(backlog: Backlog, offset: number, capacity: Bytes): Pa
     bytes += backlog.sizes[backlog.next++]!
   const records = backlog.records.slice(first, backlog.next)
   backlog.bytes -= bytes
-  if (backlog.next === backlog.records.length) Object.assign(backlog, emptyBacklog())
+  if (backlog.next === backlog.records.length) Object.assign(backlog, createBacklog())
   return { offset, records, bytes, checksum: computeChecksum(records) }
 }
 

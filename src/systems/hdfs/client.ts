@@ -1,7 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { enqueue } from './blocks.ts'
 import { callNameNode, resumePostponedCall, retryCall, takeCompletedCall } from './client/calls.ts'

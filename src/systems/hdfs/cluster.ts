@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { type MachineOptions, racks } from '../../node/machine.ts'
 import { invalid } from '../../options/messages.ts'
-import { type Block, cutPacket, emptyBacklog, enqueue, type Packet, withPacket } from './blocks.ts'
+import { type Block, createBacklog, cutPacket, enqueue, type Packet, withPacket } from './blocks.ts'
 import { createDataNode } from './data-node/data-node.ts'
 import type { DataNode, ExistingBlock } from './data-node/state.ts'
 import { createJournalNode, type JournalNode } from './journal-node.ts'
@@ -11,10 +11,10 @@ import { isFree } from './name-node/directories.ts'
 import { createNameNode } from './name-node/name-node.ts'
 import {
   applyChange,
-  emptyNamespace,
+  createNamespace,
+  createNextBlock,
+  getNextFileId,
   type Namespace,
-  nextBlock,
-  nextFile,
 } from './name-node/namespace.ts'
 import type { NameNode } from './name-node/state.ts'
 import {
@@ -46,7 +46,7 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
 ): HdfsCluster<Id, Standby> {
   const settings = resolveHdfsOptions(options)
   const { nameNodes, journalNodes, dataNodes, packetSize, heartbeat, timeout, softLimit } = settings
-  const image = emptyNamespace()
+  const image = createNamespace()
   const random = new Random(`hdfs/${options.layout ?? 1}`)
   const blocksByNode = new Map(dataNodes.map((node) => [node, [] as ExistingBlock[]]))
   for (const [path, file] of Object.entries(options.files ?? {}))
@@ -93,14 +93,14 @@ function importFile(
     throw invalid(
       `Expected no file in hdfsCluster({ files }) to lie above or below another, got '${path}'.`,
     )
-  const file = nextFile(image)
+  const file = getNextFileId(image)
   applyChange(image, { type: 'create', path, holder: '', replication, blockSize })
-  const backlog = emptyBacklog()
+  const backlog = createBacklog()
   enqueue(backlog, records, bytes)
   const blocks: ExistingBlock[] = []
   while (backlog.records.length > 0) {
     const packet: Packet = cutPacket(backlog, 0, blockSize)
-    const block: Block = withPacket(nextBlock(image), packet)
+    const block: Block = withPacket(createNextBlock(image), packet)
     applyChange(image, { type: 'addBlock', file })
     applyChange(image, { type: 'updateBlock', block, state: 'committed' })
     blocks.push({ block, packet })

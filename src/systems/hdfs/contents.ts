@@ -1,11 +1,11 @@
 import { areIntact, packetsUpTo } from './blocks.ts'
 import type { DataNode } from './data-node/state.ts'
-import { fileAt, filesBelow } from './name-node/directories.ts'
+import { findFile, listFilesBelow } from './name-node/directories.ts'
 import type { NameNode } from './name-node/state.ts'
 
 /** For properties: the paths of all files at or below a path, sorted. */
 export function filesAt({ namespace }: NameNode, path: string): string[] {
-  return filesBelow(namespace.root, path).map(([found]) => found)
+  return listFilesBelow(namespace.root, path).map(([found]) => found)
 }
 
 /**
@@ -17,7 +17,7 @@ export function contentsOf(
   dataNodes: readonly DataNode[],
   path: string,
 ): unknown[] | null {
-  const file = fileAt(namespace.root, path)
+  const file = findFile(namespace.root, path)
   if (file === undefined) return null
   const contents: (readonly unknown[])[] = []
   for (const id of namespace.files[file]!.blocks) {

@@ -29,7 +29,7 @@ export const createJournalNode = defineNode<JournalNode, HdfsMessage, Settings>(
     on: {
       newEpoch: withEpochCheck(() => []),
       prepareRecovery: withEpochCheck((state, { first }) =>
-        segmentsFrom(state, first).filter((segment) => segment.first === first),
+        getSegmentsFrom(state, first).filter((segment) => segment.first === first),
       ),
       acceptRecovery: withEpochCheck(writeSegment),
       startLogSegment: withEpochCheck(writeSegment),
@@ -39,7 +39,7 @@ export const createJournalNode = defineNode<JournalNode, HdfsMessage, Settings>(
         sendReply(
           state,
           request,
-          segmentsFrom(state, request.first).filter(({ isFinalized }) => isFinalized),
+          getSegmentsFrom(state, request.first).filter(({ isFinalized }) => isFinalized),
           ctx,
         )
       },
@@ -85,7 +85,7 @@ function sendReply(
 const findSegmentIndex = ({ segments }: JournalNode, first: number): number =>
   segments.findLastIndex((segment) => segment.first < first) + 1
 
-const segmentsFrom = (state: JournalNode, first: number): Segment[] =>
+const getSegmentsFrom = (state: JournalNode, first: number): Segment[] =>
   state.segments.slice(findSegmentIndex(state, first))
 
 /**

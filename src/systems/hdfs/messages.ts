@@ -18,6 +18,7 @@ export type WriterCall = { readonly file: FileId } & (
       readonly type: 'updateBlockForPipeline'
       readonly pipeline: readonly NodeId[]
       readonly excluded: readonly NodeId[]
+      /** Whether the client wants a replacement DataNode added to the pipeline. */
       readonly wantsAnother: boolean
     }
   | { readonly type: 'updatePipeline'; readonly block: Block; readonly pipeline: readonly NodeId[] }
@@ -72,6 +73,7 @@ export type JournalCall = SegmentWrite | 'newEpoch' | 'prepareRecovery' | 'getJo
 
 export interface JournalRequest<Type extends JournalCall = JournalCall> {
   readonly type: Type
+  /** Identifies the quorum call, so that replies can be matched to it. */
   readonly round: string
   readonly epoch: number
   /**

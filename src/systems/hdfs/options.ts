@@ -269,13 +269,16 @@ function validateCopysets(
 }
 
 function mapNodesToRacks(racks: HdfsOptions['racks'] | undefined): Record<NodeId, string> {
-  const listed = Object.entries(racks ?? {})
-  if (listed.length === 0 || !listed.every(([, nodes]) => Array.isArray(nodes) && nodes.length > 0))
+  const rackEntries = Object.entries(racks ?? {})
+  if (
+    rackEntries.length === 0 ||
+    !rackEntries.every(([, nodes]) => Array.isArray(nodes) && nodes.length > 0)
+  )
     throw invalid(
       `Expected hdfsCluster({ racks }) to name the DataNodes of each rack, such as { r1: ['d1', 'd2'], r2: ['d3'] }, got ${formatValue(racks)}.`,
     )
   const rackOf: Record<NodeId, string> = {}
-  for (const [rack, nodes] of listed)
+  for (const [rack, nodes] of rackEntries)
     for (const node of nodes) {
       if (node in rackOf || /^(nn[12]|jn[123])$/.test(node))
         throw invalid(

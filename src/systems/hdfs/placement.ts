@@ -30,14 +30,14 @@ export function chooseTargets(
   random: Random,
 ): NodeId[] {
   const { count, existing, local } = request
-  const fitting = topology.copysets
+  const matchingCopysets = topology.copysets
     .filter((nodes) => nodes.length === existing.length + count)
     .map((nodes) => nodes.filter((node) => !existing.includes(node)))
     .filter((added) => added.length === count && added.every(request.isEligible))
-  if (fitting.length === 0) return chooseByDefaultPolicy(request, topology, random)
-  const withLocal = fitting.filter((added) => added.includes(local!))
+  if (matchingCopysets.length === 0) return chooseByDefaultPolicy(request, topology, random)
+  const withLocal = matchingCopysets.filter((added) => added.includes(local!))
   return withLocal.length === 0
-    ? random.pick(fitting)
+    ? random.pick(matchingCopysets)
     : [local!, ...random.pick(withLocal).filter((node) => node !== local)]
 }
 
@@ -56,7 +56,7 @@ function chooseByDefaultPolicy(
   const total = existing.length + count
   const replicasOnSameRack = (node: NodeId) =>
     chosen.filter((other) => rackOf[other] === rackOf[node]).length
-  const draw = (candidates: readonly NodeId[], perRack: number) =>
+  const pickCandidate = (candidates: readonly NodeId[], perRack: number) =>
     pickRandomMatching(
       candidates,
       (node) => isEligible(node) && !chosen.includes(node) && replicasOnSameRack(node) < perRack,
@@ -64,14 +64,15 @@ function chooseByDefaultPolicy(
     )
   const pickPreferred = () => {
     if (chosen.length === 0) return local !== undefined && isEligible(local) ? local : undefined
-    if (countRacks(chosen, topology) === 1) return rackCount > 1 ? draw(dataNodes, 1) : undefined
-    return chosen.length === 2 ? draw(racks[rackOf[chosen[1]!]!]!, 2) : undefined
+    if (countRacks(chosen, topology) === 1)
+      return rackCount > 1 ? pickCandidate(dataNodes, 1) : undefined
+    return chosen.length === 2 ? pickCandidate(racks[rackOf[chosen[1]!]!]!, 2) : undefined
   }
   while (chosen.length < total) {
     const next =
       pickPreferred() ??
-      draw(dataNodes, maxReplicasPerRack(total, rackCount)) ??
-      draw(dataNodes, total)
+      pickCandidate(dataNodes, maxReplicasPerRack(total, rackCount)) ??
+      pickCandidate(dataNodes, total)
     if (next === undefined) break
     chosen.push(next)
   }

@@ -3,10 +3,10 @@ import type { Property } from '../../checkers/property.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import { hdfsClient } from './client.ts'
@@ -34,6 +34,7 @@ export interface HdfsUser {
   step: number
   /** The request in flight. */
   asked: HdfsRequest | null
+  /** The response to the last completed request. */
   answer: HdfsAnswer | null
   isDone: boolean
 }
@@ -111,7 +112,7 @@ function generateOperation(
   random: Random,
 ): HdfsStep[] {
   const pause = () => random.int(0, 4 * heartbeat)
-  const data = (batch: string) => {
+  const createRecords = (batch: string) => {
     const records = Array.from(
       { length: random.int(1, 3) },
       (_, index) => `${name}${batch}${index}`,
@@ -126,15 +127,15 @@ function generateOperation(
     return [
       { type: 'create', path },
       { type: 'append', path },
-      { type: 'write', path, ...data('a') },
+      { type: 'write', path, ...createRecords('a') },
       { type: 'hflush', path },
       pause(),
-      { type: 'write', path, ...data('b') },
+      { type: 'write', path, ...createRecords('b') },
       pause(),
       { type: 'close', path },
     ]
   return [
-    { type: 'put', path: temporary, ...data('a') },
+    { type: 'put', path: temporary, ...createRecords('a') },
     { type: 'rename', path: temporary, to: ownPath },
     pause(),
     random.chance(1, 2)

@@ -13,7 +13,7 @@ const emptyAssignment = (members: Members): Record<string, string[]> =>
   Object.fromEntries(Object.keys(members).map((id) => [id, []]))
 
 /** Splits each topic into contiguous ranges, ignoring previous ownership. */
-export function rangeAssignment(members: Members, counts: PartitionCounts): Assignment {
+export function computeRangeAssignment(members: Members, counts: PartitionCounts): Assignment {
   const assignment = emptyAssignment(members)
   for (const [topic, count] of Object.entries(counts)) {
     const remaining = listPartitions(topic, count)
@@ -27,7 +27,7 @@ export function rangeAssignment(members: Members, counts: PartitionCounts): Assi
 }
 
 /** Balances partitions among the members with the same subscriptions, moving as few as possible. */
-export function stickyAssignment(members: Members, counts: PartitionCounts): Assignment {
+export function computeStickyAssignment(members: Members, counts: PartitionCounts): Assignment {
   const pools = new Map<string, string[]>()
   for (const [topic, count] of Object.entries(counts)) {
     const ids = findSubscribers(members, topic).join(' ')
@@ -57,15 +57,15 @@ export function stickyAssignment(members: Members, counts: PartitionCounts): Ass
  * Sticky assignment that omits partitions that change owner. The old owner revokes them and
  * rejoins, and the next round assigns them (KIP-429).
  */
-export function cooperativeAssignment(
+export function computeCooperativeAssignment(
   members: Readonly<Record<string, Subscription>>,
   counts: PartitionCounts,
   rules: Rules,
 ): Assignment {
-  const latest = new Map<string, number>()
+  const latestGenerations = new Map<string, number>()
   for (const { owned, generation } of Object.values(members))
     for (const partition of owned)
-      latest.set(partition, Math.max(generation, latest.get(partition) ?? 0))
+      latestGenerations.set(partition, Math.max(generation, latestGenerations.get(partition) ?? 0))
   const validClaims = Object.entries(members).map(
     ([id, { topics, owned, generation }]) =>
       [
@@ -73,17 +73,20 @@ export function cooperativeAssignment(
         {
           topics,
           owned: owned.filter((partition) =>
-            rules.believesClaim(generation, latest.get(partition)!),
+            rules.believesClaim(generation, latestGenerations.get(partition)!),
           ),
         },
       ] as const,
   )
-  const target = stickyAssignment(Object.fromEntries(validClaims), counts)
+  const target = computeStickyAssignment(Object.fromEntries(validClaims), counts)
   if (!rules.movesInTwoRounds) return target
   return Object.fromEntries(
     validClaims.map(([id, { owned }]) => {
       const own = new Set(owned)
-      return [id, target[id]!.filter((partition) => own.has(partition) || !latest.has(partition))]
+      return [
+        id,
+        target[id]!.filter((partition) => own.has(partition) || !latestGenerations.has(partition)),
+      ]
     }),
   )
 }

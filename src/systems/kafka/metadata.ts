@@ -8,8 +8,8 @@ export interface PartitionState {
   readonly leader: NodeId | null
   readonly isr: readonly NodeId[]
   /**
-   * Eligible leader replicas: those that left an ISR too small to have committed anything since
-   * (KIP-966).
+   * Eligible leader replicas: replicas that left the ISR while it was below `minIsr`. Nothing has
+   * been committed since, so they can still lead (KIP-966).
    */
   readonly elr: readonly NodeId[]
   /** The last leader, while the partition has none. */
@@ -37,7 +37,7 @@ export interface MetadataImage {
   readonly partitions: Record<string, PartitionState>
 }
 
-export const emptyImage = (): MetadataImage => ({ brokers: {}, partitions: {} })
+export const createEmptyImage = (): MetadataImage => ({ brokers: {}, partitions: {} })
 
 /**
  * Applies an entry of the metadata log, which is an atomic delta of the image, and returns the

@@ -5,7 +5,7 @@ import { withoutUndefined } from '../../options/defaults.ts'
 import { invalid } from '../../options/messages.ts'
 import { assignorBugs, type KafkaBug, kafkaBugs, selectKafkaRules } from './bugs.ts'
 import { checkName } from './names.ts'
-import { type PartitionCounts, topicName } from './partitions.ts'
+import { getTopicName, type PartitionCounts } from './partitions.ts'
 import { type ReplicationVariant, type Rules, replicationVariants } from './rules.ts'
 
 /** Options of a topic. */
@@ -267,5 +267,5 @@ function resolveTopicSettings(
 }
 
 export function getTopicSettings({ topics, internalTopic }: Settings, partition: string): Topic {
-  return topics[topicName(partition)] ?? internalTopic
+  return topics[getTopicName(partition)] ?? internalTopic
 }

@@ -6,10 +6,10 @@ export function listPartitions(topic: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${topic}-${index}`)
 }
 
-export const topicName = (partition: string): string =>
+export const getTopicName = (partition: string): string =>
   partition.slice(0, partition.lastIndexOf('-'))
 
-export const partitionIndex = (partition: string): number =>
+export const getPartitionIndex = (partition: string): number =>
   Number(partition.slice(partition.lastIndexOf('-') + 1))
 
 export const isInternal = (partition: string): boolean => partition.startsWith('__')
@@ -23,7 +23,9 @@ function partitionFor(topic: string, key: string): string {
 }
 
 /** The partition whose leader coordinates a group. */
-export const groupPartition = (group: string): string => partitionFor('__consumer_offsets', group)
+export const getGroupPartition = (group: string): string =>
+  partitionFor('__consumer_offsets', group)
 
 /** The partition whose leader coordinates the transactions of an id. */
-export const transactionPartition = (id: string): string => partitionFor('__transaction_state', id)
+export const getTransactionPartition = (id: string): string =>
+  partitionFor('__transaction_state', id)

@@ -68,7 +68,9 @@ export type Request =
   | {
       readonly type: 'fetch'
       readonly position: Position
+      /** Whether the isolation level is `read_committed`. */
       readonly readsCommitted: boolean
+      /** Maximum number of log entries to read. */
       readonly most: number
     }
   | { readonly type: 'listOffsets'; readonly readsCommitted: boolean }
@@ -169,6 +171,7 @@ export type Response =
 export interface Header {
   readonly partition: string
   readonly leaderEpoch: number
+  /** The client-side name of the call; a partition has at most one call per slot. */
   readonly slot: string
   readonly correlation: number
 }

@@ -3,8 +3,8 @@ import type { NodeId } from '../../node/context.ts'
 import { admission, lastStableOffset } from './log/producers.ts'
 
 /**
- * How a follower finds its truncation point: at its own high watermark, by asking once where its
- * last epoch ends, by asking until it finds a common epoch, or from the response to any fetch.
+ * How a follower finds its truncation point: at its own high watermark, by querying once where its
+ * last epoch ends, by querying until it finds a common epoch, or from the response to any fetch.
  */
 type Truncation = 'toWatermark' | 'askOnce' | 'askUntilCommon' | 'onFetch'
 
@@ -41,8 +41,12 @@ export const rules = {
    * unless it has crashed.
    */
   hasEligibleLeaders: true,
-  /** A registration may come from a dead incarnation, so only a heartbeat proves a restart. */
+  /**
+   * A late registration may come from a dead incarnation, so the controller waits for a heartbeat
+   * before it treats the broker as restarted.
+   */
   awaitsDisplaced: true,
+  // Checks a batch's producer epoch and sequence number, to reject duplicates and gaps.
   admission,
   /**
    * A new producer of a transactional id aborts what the old one left open, and gets a later epoch.

@@ -1,8 +1,8 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
@@ -49,6 +49,7 @@ export interface LeaseLock {
   attempts: number
   /** The server currently in use. */
   server: NodeId
+  /** The locks that are requested or held, by name. */
   wanted: Record<string, LockAttempt>
 }
 
@@ -58,6 +59,7 @@ interface LockAttempt {
   /** Conservative end of the lease, on the client's monotonic clock. */
   leaseEnd: Micros
   isHeld: boolean
+  /** Whether the last renewal got a response. */
   isAnswered: boolean
 }
 
@@ -84,21 +86,21 @@ const client = defineNode<
       renew(state, ctx, name)
     },
     unlock(state, { name }, ctx) {
-      const wanted = state.wanted[name]
+      const attempt = state.wanted[name]
       delete state.wanted[name]
       ctx.cancel('renew', name)
       ctx.cancel('over', name)
       // If this message is lost, the lease expires on its own.
-      if (wanted !== undefined)
-        ctx.send(state.server, { type: 'release', name, owner: wanted.owner })
+      if (attempt !== undefined)
+        ctx.send(state.server, { type: 'release', name, owner: attempt.owner })
       ctx.reply({ type: 'unlocked', name })
     },
-    renewed,
+    renewed: handleRenewed,
     notLeading(state, { leader }, ctx) {
       if (ctx.from !== state.server) return
-      state.server = leader ?? nextServer(state, ctx)
-      for (const [name, wanted] of Object.entries(state.wanted)) {
-        wanted.isAnswered = true
+      state.server = leader ?? getNextServer(state, ctx)
+      for (const [name, attempt] of Object.entries(state.wanted)) {
+        attempt.isAnswered = true
         ctx.after(ms(10), 'renew', name)
       }
     },
@@ -148,7 +150,7 @@ export const leaseLock: NodeFactory<LeaseLock, LeaseLockOptions> = withParsedOpt
   },
 )
 
-function nextServer({ server }: LeaseLock, { options: { servers } }: Ctx): NodeId {
+function getNextServer({ server }: LeaseLock, { options: { servers } }: Ctx): NodeId {
   return servers[(servers.indexOf(server) + 1) % servers.length]!
 }
 
@@ -156,27 +158,31 @@ function nextServer({ server }: LeaseLock, { options: { servers } }: Ctx): NodeI
  * Periodically requests or renews the lock, switching servers if the last request got no response.
  */
 function renew(state: LeaseLock, ctx: Ctx, name: string): void {
-  const wanted = state.wanted[name]
-  if (wanted === undefined) return
-  if (!wanted.isAnswered) state.server = nextServer(state, ctx)
-  wanted.isAnswered = false
-  ctx.send(state.server, { type: 'renew', name, owner: wanted.owner, sent: ctx.steadyNow })
+  const attempt = state.wanted[name]
+  if (attempt === undefined) return
+  if (!attempt.isAnswered) state.server = getNextServer(state, ctx)
+  attempt.isAnswered = false
+  ctx.send(state.server, { type: 'renew', name, owner: attempt.owner, sent: ctx.steadyNow })
   ctx.after(ctx.options.renewEvery, 'renew', name)
 }
 
 /** The client counts a lease from its request, which is earlier than the servers' start. */
-function renewed(state: LeaseLock, { owner, sent, token }: Messages['renewed'], ctx: Ctx): void {
-  const found = Object.entries(state.wanted).find(([, wanted]) => wanted.owner === owner)
+function handleRenewed(
+  state: LeaseLock,
+  { owner, sent, token }: Messages['renewed'],
+  ctx: Ctx,
+): void {
+  const found = Object.entries(state.wanted).find(([, candidate]) => candidate.owner === owner)
   if (found === undefined) return
-  const [name, wanted] = found
+  const [name, attempt] = found
   const { lease, rules } = ctx.options
-  wanted.isAnswered = true
+  attempt.isAnswered = true
   // A renewal as a waiter (after requeueing) must not extend a grant that arrives late.
   if (token === null) return
-  wanted.leaseEnd = Math.max(wanted.leaseEnd, sent + lease)
-  if (!rules.mayHold(wanted.leaseEnd, ctx.steadyNow)) return
-  ctx.after(Math.max(wanted.leaseEnd - ctx.steadyNow, 1), 'over', name)
-  if (wanted.isHeld) return
-  wanted.isHeld = true
-  ctx.replyTo(wanted.caller, { type: 'locked', name, token })
+  attempt.leaseEnd = Math.max(attempt.leaseEnd, sent + lease)
+  if (!rules.mayHold(attempt.leaseEnd, ctx.steadyNow)) return
+  ctx.after(Math.max(attempt.leaseEnd - ctx.steadyNow, 1), 'over', name)
+  if (attempt.isHeld) return
+  attempt.isHeld = true
+  ctx.replyTo(attempt.caller, { type: 'locked', name, token })
 }

@@ -1,8 +1,8 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'
@@ -128,7 +128,7 @@ export const leaseServer: NodeFactory<LeaseServer, LeaseServerOptions> = withPar
 )
 
 /** The queues as applied on this server, which may lag behind the log. */
-function appliedQueues(state: LeaseServer): Queues {
+function getAppliedQueues(state: LeaseServer): Queues {
   return log.at(state).replica.machine as Queues
 }
 
@@ -143,7 +143,7 @@ function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'
   if (reign.ending.includes(owner)) return
   const { term } = reign
   const renewal = { caller: ctx.caller, owner, sent }
-  const queues = appliedQueues(state)
+  const queues = getAppliedQueues(state)
   // Read through the log to confirm leadership, because another leader may have reassigned the
   // lock.
   if (findQueueEntry(queues, name, owner) !== null) {
@@ -158,16 +158,21 @@ function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'
 
 function propose(
   state: LeaseServer,
-  reign: LeaderState,
+  leaderState: LeaderState,
   command: QueueCommand,
   ctx: Ctx,
   renewal?: RequestContext['renewal'],
 ): void {
-  const { session, term } = reign
+  const { session, term } = leaderState
   // The request is retried later.
   if (session === null) return
   const context = { term, ...(renewal && { renewal }) }
-  log.ask(state, ctx, { type: 'command', session, sequence: ++reign.sequence, command }, context)
+  log.ask(
+    state,
+    ctx,
+    { type: 'command', session, sequence: ++leaderState.sequence, command },
+    context,
+  )
 }
 
 /**
@@ -180,7 +185,7 @@ function expireLeases(state: LeaseServer, ctx: Ctx): void {
   if (reign === null) return
   const { leases } = reign
   reign.ending = []
-  for (const [name, { owners }] of Object.entries(appliedQueues(state)))
+  for (const [name, { owners }] of Object.entries(getAppliedQueues(state)))
     for (const owner of owners) {
       const until = (leases[owner] ??= ctx.steadyNow + ctx.options.ttl)
       if (until > ctx.steadyNow) continue

@@ -1,9 +1,9 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
-import { type Duration, duration } from '../../node/duration.ts'
+import { checkDuration, type Duration } from '../../node/duration.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
 import type { Refusal, ServingMessage } from './messages.ts'
@@ -70,8 +70,10 @@ export interface Job {
 /** A server with its queue. */
 export interface Backend {
   readonly service: string
+  /** Number of times the server has started; keeps request ids unique across restarts. */
   boots: number
   lastId: number
+  /** When its caches become warm, on the monotonic clock. */
   warmAt: Micros
   /**
    * Queued and running jobs, numbered by arrival. The last `waiting` ones, up to `lastJob`, are
@@ -89,13 +91,13 @@ export interface Backend {
 }
 
 const parseOptions = is.settings({
-  work: duration({ type: 'exponential', min: 0, mean: ms(10) }),
+  work: checkDuration({ type: 'exponential', min: 0, mean: ms(10) }),
   slots: is.integer(1),
   queue: is.integer(Number.MAX_SAFE_INTEGER, 0),
   dropsExpired: is.boolean(true),
   errors: is.perMillion(0),
   coldFor: is.time(0, 0),
-  coldWork: duration(ms(50)),
+  coldWork: checkDuration(ms(50)),
   calls: is.names([]),
   service: is.name('service'),
 })
@@ -143,7 +145,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
         }
       },
       served(state, { job }, ctx) {
-        countUsage(state, ctx)
+        updateUsage(state, ctx)
         state.running--
         continueJob(state, state.jobs[job]!, ctx)
         delete state.jobs[job]
@@ -160,7 +162,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
       healthCheck: ({ running, waiting }, { round }, ctx) =>
         ctx.reply({ type: 'healthy', round, load: running + waiting }),
       getUsage(state, { round }, ctx) {
-        countUsage(state, ctx)
+        updateUsage(state, ctx)
         const { since, until, busy } = state.usage
         if (round <= state.usage.round || until === since) return
         ctx.reply({ type: 'usage', round, utilisation: busy / ctx.options.slots / (until - since) })
@@ -178,7 +180,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
  */
 function serve(state: Backend, ctx: Ctx): void {
   const { slots, dropsExpired, work, coldWork } = ctx.options
-  countUsage(state, ctx)
+  updateUsage(state, ctx)
   while (state.waiting > 0 && state.running < slots) {
     const job = state.lastJob - --state.waiting
     if (dropsExpired && state.jobs[job]!.deadline <= ctx.steadyNow) {
@@ -215,7 +217,7 @@ function refuse({ caller, id }: Job, reason: Refusal, ctx: Ctx): void {
   ctx.replyTo(caller, { type: 'reject', id, reason, isFinal: false })
 }
 
-function countUsage({ usage, running }: Backend, { steadyNow }: Ctx): void {
+function updateUsage({ usage, running }: Backend, { steadyNow }: Ctx): void {
   usage.busy += running * (steadyNow - usage.until)
   usage.until = steadyNow
 }

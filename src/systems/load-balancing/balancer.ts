@@ -1,6 +1,6 @@
-import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
 import { checkHealth, endEjection, onHealthy, sweepOutliers, watchForOutlier } from './health.ts'
 import type { Messages, Refusal, ServingMessage } from './messages.ts'

@@ -22,6 +22,7 @@ export interface Rotation {
   readonly servers: readonly NodeId[]
   /** Total weight. */
   readonly weight: number
+  /** Whether so few servers are usable that all are used, healthy or not. */
   readonly isPanic: boolean
 }
 
@@ -42,9 +43,11 @@ export interface Balancer {
   readonly promised: {
     readonly policy: Policy
     readonly balance: number
+    /** The share of servers that may be ejected, in parts per million. */
     readonly ejectable: number
     readonly budget: { readonly tokens: number; readonly ratio: number } | null
   }
+  /** Number of times the balancer has started; keeps request ids unique across restarts. */
   boots: number
   lastId: number
   servers: readonly NodeId[]
@@ -54,6 +57,7 @@ export interface Balancer {
   upstreams: Record<NodeId, Upstream>
   /** Cached; `null` if it must be recomputed. */
   rotation: Rotation | null
+  /** Round-robin counter. */
   turn: number
   lastChoice: Choice | null
   /** `attempts` is keyed by the attempt in flight, and `backingOff` by the one that failed. */

@@ -1,10 +1,10 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
 import type { Arrivals } from '../../node/arrivals.ts'
 import { checkArrivals } from '../../node/arrivals.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
 import { createKeyChooser, type KeyOptions } from '../../workloads/keys.ts'
@@ -30,6 +30,7 @@ export interface TrafficOptions extends KeyOptions {
 
 /** State of a traffic source. */
 export interface Traffic {
+  /** Number of times the node has started; keeps request ids unique across restarts. */
   boots: number
   lastId: number
   /** Send times of pending requests, by id. No id is below `oldest`. */

@@ -10,6 +10,7 @@ export interface Upstream {
   /** The id of the last rotation that it was in. */
   rotation: number
   isHealthy: boolean
+  /** Whether a health check is awaiting its response. */
   owesCheck: boolean
   /** Consecutive health checks that contradict `isHealthy`. */
   contraryChecks: number

@@ -110,12 +110,12 @@ export function pageRankJobs({
   type Page = KeyValue[0]
   const getOutputPath = (iteration: number) =>
     iteration === iterations ? options.output : `${options.output}-${iteration}`
-  return Array.from({ length: iterations }, (_, done) =>
+  return Array.from({ length: iterations }, (_, completedCount) =>
     mapReduceJob<readonly [Page, Page[] | { rank: number; links: Page[] }], Page, number | Page[]>({
       ...options,
-      name: `${options.name ?? 'page-rank'}-${done + 1}`,
-      input: done === 0 ? options.input : getOutputPath(done),
-      output: getOutputPath(done + 1),
+      name: `${options.name ?? 'page-rank'}-${completedCount + 1}`,
+      input: completedCount === 0 ? options.input : getOutputPath(completedCount),
+      output: getOutputPath(completedCount + 1),
       map([page, value], { emit }) {
         const { rank, links } = Array.isArray(value) ? { rank: 1, links: value } : value
         emit(page, links)
@@ -129,7 +129,8 @@ export function pageRankJobs({
       reduce(page, values, { emit }) {
         const { links, inflow } = collectValues(values)
         const rank = 0.15 + 0.85 * inflow
-        if (links !== undefined) emit(page, done + 1 === iterations ? rank : { rank, links })
+        if (links !== undefined)
+          emit(page, completedCount + 1 === iterations ? rank : { rank, links })
       },
     }),
   )

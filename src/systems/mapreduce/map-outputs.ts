@@ -104,9 +104,9 @@ export function onFetchFailed(
     .map(({ slot }) => slot)
   // A lost worker's maps have already been rescheduled.
   if (maps.length === 0 || !(worker in scheduler.workers)) return
-  const blamed = run.shuffling[reducer.id]!
+  const failedSources = run.shuffling[reducer.id]!
   // A reducer that keeps failing to fetch from several workers is probably partitioned itself.
-  if (blamed.push(worker) > 3 && blamed.some((other) => other !== worker)) {
+  if (failedSources.push(worker) > 3 && failedSources.some((other) => other !== worker)) {
     excludeWorker(scheduler, scheduler.sets[reducer.set]!, reducer.worker, 'it cannot fetch')
     killAttempt(scheduler, reducer, ctx)
     return

@@ -69,15 +69,15 @@ function runPhase<Item>(
   }
   const skippedIndexes = new Set(skipped === 'all bad ones' ? [] : skipped)
   items.forEach((item, index) => {
-    const [emitted, counts] = [pairs.length, increments.length]
+    const [pairCount, incrementCount] = [pairs.length, increments.length]
     try {
       if (skippedIndexes.has(index)) collector.count('skipped records')
       else expectNothingReturned(phase, handle(item, collector))
     } catch (error) {
       const reason = toTaskError(error)
       if (skipped !== 'all bad ones') throw new BadRecord(index, item, reason)
-      pairs.length = emitted
-      increments.length = counts
+      pairs.length = pairCount
+      increments.length = incrementCount
       collector.count('skipped records')
     }
   })

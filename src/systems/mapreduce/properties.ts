@@ -4,7 +4,7 @@ import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import { readRecords } from '../batch/cluster.ts'
 import type { JobOutcome } from '../batch/master-state.ts'
 import {
-  allSucceed,
+  createAllSucceedProperty,
   definePerItemProperty,
   findDoubleCommit,
   readOutputParts,
@@ -116,7 +116,10 @@ export function mapReduceSafety(cluster: MapReduceCluster): Property[] {
 }
 
 /** Every job ends, and none fails. */
-export const everyJobSucceeds: Property = allSucceed('every job succeeds', mapReduceMaster)
+export const everyJobSucceeds: Property = createAllSucceedProperty(
+  'every job succeeds',
+  mapReduceMaster,
+)
 
 /**
  * A custom property of a job's committed output, evaluated once the job has succeeded.

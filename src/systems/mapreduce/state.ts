@@ -37,6 +37,7 @@ export interface RunningJob {
   /** By task name. */
   readonly tasks: Record<string, TaskHistory>
   counters: Counters
+  /** Whether the timer that checks for maps starved by reducers is running. */
   isWatched: boolean
 }
 

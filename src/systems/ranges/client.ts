@@ -1,9 +1,9 @@
 import type { KeyValueInput } from '../../checkers/models/key-value.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId, ProgramContext, Wait } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import {
   type ClientProgress,

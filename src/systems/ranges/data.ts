@@ -33,7 +33,7 @@ export type DataInput =
 
 const emptyEntry: Entry = Object.freeze({ values: Object.freeze([]), lock: null })
 
-export const emptyData = (): Data => ({})
+export const createEmptyData = (): Data => ({})
 
 export function readKey(data: Data, { key }: Pick<DataInput, 'key'>): readonly unknown[] {
   return [...(getField(data, key) ?? emptyEntry).values]
@@ -67,7 +67,7 @@ export function applyToData(data: Data, input: DataInput): readonly unknown[] | 
   }
 }
 
-export function dataBetween(data: Data, start: string, end: string | null): Data {
+export function sliceData(data: Data, start: string, end: string | null): Data {
   return Object.fromEntries(Object.entries(data).filter(([key]) => contains({ start, end }, key)))
 }
 

@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { selectRules } from './bugs.ts'
 import type { DriverOrder, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
@@ -74,8 +74,8 @@ const definition = defineNode<
     const { steps = [], draws = 0 } = ctx.options
     for (const [index, { at }] of steps.entries())
       if (at >= ctx.now) ctx.after(at - ctx.now, 'step', String(index))
-    if (draws > 0) ctx.after(checkInterval(ctx), 'draw', String(draws))
-    ctx.after(checkInterval(ctx), 'look')
+    if (draws > 0) ctx.after(getInterval(ctx), 'draw', String(draws))
+    ctx.after(getInterval(ctx), 'look')
   },
   on: {
     report(state, { route, keys, requests }, ctx) {
@@ -88,12 +88,12 @@ const definition = defineNode<
   },
   timeout: {
     look(state, ctx) {
-      ctx.after(checkInterval(ctx), 'look')
-      for (const order of ordersByLoad(state, ctx.options)) sendOrder(state, order, ctx)
+      ctx.after(getInterval(ctx), 'look')
+      for (const order of generateLoadOrders(state, ctx.options)) sendOrder(state, order, ctx)
     },
     draw(state, ctx, remaining) {
-      if (remaining !== '1') ctx.after(checkInterval(ctx), 'draw', String(Number(remaining) - 1))
-      const order = randomOrder(state, ctx)
+      if (remaining !== '1') ctx.after(getInterval(ctx), 'draw', String(Number(remaining) - 1))
+      const order = createRandomOrder(state, ctx)
       if (order !== null) sendOrder(state, order, ctx)
     },
     step(state, ctx, index) {
@@ -134,7 +134,7 @@ export const placementDriver = withParsedOptions(definition, (options: Placement
   checkOptions(options, 'placementDriver()'),
 )
 
-const checkInterval = ({ options }: Ctx): Micros => options.every ?? ms(200)
+const getInterval = ({ options }: Ctx): Micros => options.every ?? ms(200)
 
 function sendOrder({ routes }: PlacementDriver, order: DriverOrder, ctx: Ctx): void {
   const leader = routes.find(({ id }) => id === order.range)?.leader
@@ -157,7 +157,10 @@ function stepToOrder({ routes }: PlacementDriver, step: Step): DriverOrder | nul
   return target === undefined || target === route ? null : createMergeOrder(route, target)
 }
 
-function randomOrder({ routes }: PlacementDriver, { random, options }: Ctx): DriverOrder | null {
+function createRandomOrder(
+  { routes }: PlacementDriver,
+  { random, options }: Ctx,
+): DriverOrder | null {
   if (routes.length === 0) return null
   const index = random.int(0, routes.length - 1)
   const route = routes[index]!
@@ -175,7 +178,7 @@ function randomOrder({ routes }: PlacementDriver, { random, options }: Ctx): Dri
   return neighbour === undefined ? null : createMergeOrder(route, neighbour)
 }
 
-function* ordersByLoad(
+function* generateLoadOrders(
   driver: PlacementDriver,
   options: PlacementDriverOptions,
 ): Generator<DriverOrder> {
@@ -185,17 +188,18 @@ function* ordersByLoad(
   for (const route of routes)
     if (requestCount(route) >= splitFrom && (reports[route.id]?.keys ?? 0) > 1)
       yield { type: 'split', range: route.id, version: route.version }
-  const quiet = routes.findIndex((route, index) => {
+  const mergeableIndex = routes.findIndex((route, index) => {
     const next = routes[index + 1]
     return next !== undefined && requestCount(route) + requestCount(next) <= mergeUpTo
   })
-  if (quiet >= 0) yield createMergeOrder(routes[quiet + 1]!, routes[quiet]!)
-  const move = balances ? nextBalancingOrder(routes, options.stores) : null
+  if (mergeableIndex >= 0)
+    yield createMergeOrder(routes[mergeableIndex + 1]!, routes[mergeableIndex]!)
+  const move = balances ? findBalancingOrder(routes, options.stores) : null
   if (move !== null) yield move
 }
 
 /** One step towards equal replica counts per store, and after that towards equal leader counts. */
-function nextBalancingOrder(
+function findBalancingOrder(
   routes: readonly Route[],
   stores: readonly NodeId[],
 ): DriverOrder | null {

@@ -34,10 +34,10 @@ export const eachKeyHasOneRange: Property = alwaysWithMemory(
       if (version === 0 || seen[id] === version) continue
       seen[id] = version
       const others = (ranges[version] ??= [])
-      const same = others.find((other) => other.id === id)
-      if (same !== undefined) {
-        if (same.start === start && same.end === end) continue
-        return `at version ${version} ${by} has ${formatRange({ id, start, end })}, and ${same.by} ${formatRange(same)}`
+      const sameRange = others.find((other) => other.id === id)
+      if (sameRange !== undefined) {
+        if (sameRange.start === start && sameRange.end === end) continue
+        return `at version ${version} ${by} has ${formatRange({ id, start, end })}, and ${sameRange.by} ${formatRange(sameRange)}`
       }
       const overlapping = others.find((other) => spansOverlap(other, { start, end }))
       if (overlapping !== undefined)

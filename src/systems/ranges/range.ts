@@ -2,12 +2,12 @@ import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import {
   applyToData,
+  createEmptyData,
   type Data,
   type DataInput,
-  dataBetween,
-  emptyData,
   mergeData,
   readKey,
+  sliceData,
 } from './data.ts'
 import { type KeySpan, type Route, spansOverlap } from './routes.ts'
 import { mayServe, type Rules } from './rules.ts'
@@ -100,7 +100,7 @@ export function createRange(id: string, start: string, end: string | null, versi
     start,
     end,
     version,
-    data: emptyData(),
+    data: createEmptyData(),
     clients: {},
     merging: null,
     isOver: false,
@@ -113,7 +113,7 @@ export function createRange(id: string, start: string, end: string | null, versi
  * The state machine of a range's Raft group. A new replica's range has no keys until it receives a
  * snapshot.
  */
-export function rangeMachine(rules: Rules): StateMachine<Range, RangeCommand, RangeOutput> {
+export function createRangeMachine(rules: Rules): StateMachine<Range, RangeCommand, RangeOutput> {
   return {
     name: 'range',
     initial: () => createRange('', '', '', 0),
@@ -122,7 +122,7 @@ export function rangeMachine(rules: Rules): StateMachine<Range, RangeCommand, Ra
       const { input, version } = command as ClientCommand
       return rules.mayRead(range, input.key, version)
         ? { type: 'done', output: readKey(range.data, input) }
-        : epochNotMatch(range)
+        : createEpochMismatch(range)
     },
   }
 }
@@ -157,7 +157,7 @@ function applyCommand(range: Range, command: RangeCommand): RangeOutput {
         range.merging = null
         range.isOver = command.type === 'end'
         // The next version of these keys is the neighbour's.
-        if (range.isOver) range.data = emptyData()
+        if (range.isOver) range.data = createEmptyData()
         else range.version++
       }
       return { type: 'changed', isChanged }
@@ -170,7 +170,7 @@ function applyCommand(range: Range, command: RangeCommand): RangeOutput {
 const isLiveAtVersion = (range: Range, version: number) =>
   range.version === version && !range.isOver
 
-function epochNotMatch({ id, start, end, version }: Range): RangeOutput {
+function createEpochMismatch({ id, start, end, version }: Range): RangeOutput {
   return { type: 'epochNotMatch', current: { id, start, end, version } }
 }
 
@@ -182,7 +182,7 @@ function applyClientCommand(
   range: Range,
   { client, sequence, version, input }: ClientCommand,
 ): RangeOutput {
-  if (!mayServe(range, input.key, version)) return epochNotMatch(range)
+  if (!mayServe(range, input.key, version)) return createEpochMismatch(range)
   const latest = range.clients[client]
   if (latest !== undefined && latest.sequence >= sequence)
     return { type: 'done', output: latest.output }
@@ -199,11 +199,11 @@ function split(range: Range, version: number, at: string): boolean {
   range.born.push({
     // A range reaches each version once, so this id is unique.
     ...createRange(`${range.id}.${range.version}`, at, end, range.version),
-    data: dataBetween(data, at, end),
+    data: sliceData(data, at, end),
     clients: { ...clients },
   })
   range.end = at
-  range.data = dataBetween(data, start, at)
+  range.data = sliceData(data, start, at)
   return true
 }
 

@@ -16,10 +16,10 @@ import type { DriverOrder, RangeRequest, RangesMessage } from './messages.ts'
 import { type RangeStoreOptions, resolveRangeStoreOptions, type StoreSettings } from './options.ts'
 import {
   createRange,
+  createRangeMachine,
   type Range,
   type RangeCommand,
   type RangeOutput,
-  rangeMachine,
 } from './range.ts'
 import type { Route } from './routes.ts'
 
@@ -42,7 +42,7 @@ type ReplyTarget = { readonly caller: Caller } | null
 const groups = parts('ranges', raft, {
   options: ({ group, rules }: StoreSettings): RaftOptions => ({
     ...group,
-    machine: rangeMachine(rules) as StateMachine,
+    machine: createRangeMachine(rules) as StateMachine,
   }),
   answered: (
     state: RangeStore,
@@ -160,7 +160,7 @@ function getLedGroup(state: RangeStore, id: string): Server | null {
   return group
 }
 
-function reportTimeout(state: RangeStore, ctx: Ctx): void {
+function handleReportTimeout(state: RangeStore, ctx: Ctx): void {
   for (const id of groups.ids(state)) {
     report(state, id, ctx)
     const group = getLedGroup(state, id)
@@ -197,11 +197,12 @@ function requestMerge(source: Range, ctx: Ctx): void {
   const { into, version } = source.merging!
   ctx.broadcast(
     { type: 'takeOver', into, version, source: clone(source) },
-    ctx.nodes.filter(isStore(ctx)),
+    ctx.nodes.filter(createStoreFilter(ctx)),
   )
 }
 
-const isStore = (ctx: Ctx) => (node: NodeId) => node === ctx.self || ctx.peers.includes(node)
+const createStoreFilter = (ctx: Ctx) => (node: NodeId) =>
+  node === ctx.self || ctx.peers.includes(node)
 
 function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ctx: Ctx): void {
   const { into, version, source } = message
@@ -279,7 +280,7 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
       const { splits, replicas, reportEvery } = ctx.options
       if (!state.hasBegun) {
         state.hasBegun = true
-        const stores = ctx.nodes.filter(isStore(ctx))
+        const stores = ctx.nodes.filter(createStoreFilter(ctx))
         for (const [index, start] of ['', ...splits].entries()) {
           const members = stores
             .map((_, offset) => stores[(index + offset) % stores.length]!)
@@ -304,7 +305,7 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
       notLeader: ignore,
     },
     timeout: {
-      report: reportTimeout,
+      report: handleReportTimeout,
       bury: (state, ctx, id) => groups.remove(state, ctx, id),
     },
   },

@@ -1,8 +1,8 @@
 import { getField, setField } from '../../data/kind.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { type RedlockBug, redlockBugs, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
@@ -10,7 +10,7 @@ import type { Rules } from './rules.ts'
 /** Options of `redlockInstance`. */
 export interface InstanceOptions {
   /**
-   * The longest that a key may live, in µs. A client that asks for longer is granted this much.
+   * Maximum lifetime of a key, in µs. Longer requests are capped to it.
    * @defaultValue 10 s
    */
   readonly longestTtl?: Micros

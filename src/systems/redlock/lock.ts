@@ -1,8 +1,8 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
@@ -16,7 +16,10 @@ export interface RedlockOptions {
   readonly ttl?: Micros
   /** How long to wait for replies in µs; far less than `ttl`. @defaultValue 50 ms */
   readonly timeout?: Micros
-  /** The largest drift of any clock, in millionths. @defaultValue 10,000 (1%) */
+  /**
+   * Maximum clock drift in parts per million.
+   * @defaultValue 10,000 (1%)
+   */
   readonly driftBound?: number
 }
 
@@ -28,6 +31,7 @@ export interface Redlock {
     readonly caller: Caller
     /** Unique as long as the client keeps its disk. Real clients use a random value. */
     readonly value: string
+    /** Start of the attempt, on the monotonic clock. */
     readonly began: Micros
     /** Instances that have granted the key. */
     by: NodeId[]

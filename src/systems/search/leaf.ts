@@ -44,7 +44,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
       if (state.cancelled.includes(query.id)) return
       state.waiting[query.id] = query
       state.queue.push(query.id)
-      if (state.running === null) beginNext(state, ctx)
+      if (state.running === null) startNextQuery(state, ctx)
     },
     cancel(state, { id }, ctx) {
       if (state.waiting[id] !== undefined) {
@@ -56,7 +56,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
       else if (ctx.from !== state.running.twin) {
         ctx.note('a running query is cancelled')
         ctx.cancelWork(() => true)
-        beginNext(state, ctx)
+        startNextQuery(state, ctx)
       }
     },
     searched(state, { id }, ctx) {
@@ -74,7 +74,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
         counts: counts.slice(0, categories),
         countError,
       })
-      beginNext(state, ctx)
+      startNextQuery(state, ctx)
     },
     click(state, click, ctx) {
       state.clicks[click.id] = click.document
@@ -87,7 +87,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
 /** The kind of leaves, for properties. */
 export const searchLeaf: NodeKind<SearchLeaf> = leafNode
 
-function beginNext(state: SearchLeaf, ctx: Ctx): void {
+function startNextQuery(state: SearchLeaf, ctx: Ctx): void {
   state.running = null
   while (state.running === null && state.queue.length > 0)
     state.running = state.waiting[state.queue.shift()!] ?? null

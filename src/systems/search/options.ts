@@ -3,7 +3,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
-import { type Duration, duration } from '../../node/duration.ts'
+import { checkDuration, type Duration } from '../../node/duration.ts'
 import * as is from '../../options/checks.ts'
 import { withBug } from '../../problems/planted-bug.ts'
 import { type SearchBug, searchBugs } from './bugs.ts'
@@ -97,7 +97,7 @@ const parseOptions = is.settings({
   ),
   shards: is.integer(4),
   replicas: is.integer(2),
-  work: duration(ms(2)),
+  work: checkDuration(ms(2)),
   deadline: is.time(ms(200)),
   hedge: is.nullable(
     is.settings({

@@ -122,13 +122,13 @@ function sendHedges(state: SearchRoot, ctx: Ctx, id: string): void {
 function gather(state: SearchRoot, partial: PartialResult, ctx: Ctx): void {
   const { id, shard } = partial
   onProbeResponse(state, id, ctx)
-  const gathering = state.gatherings[id]
-  if (gathering === undefined) return
-  const isFirst = gathering.attempts[shard] !== null
-  if (ctx.options.rules.merges(isFirst)) gathering.partials.push(partial)
+  const search = state.gatherings[id]
+  if (search === undefined) return
+  const isFirst = search.attempts[shard] !== null
+  if (ctx.options.rules.merges(isFirst)) search.partials.push(partial)
   if (!isFirst) return
-  finishShard(state, gathering, shard, ctx)
-  if (--gathering.outstanding === 0) respond(state, ctx, id)
+  finishShard(state, search, shard, ctx)
+  if (--search.outstanding === 0) respond(state, ctx, id)
 }
 
 /** Cancels a shard's other requests once it has responded or been given up on. */
@@ -158,13 +158,13 @@ function finishShard(
 }
 
 function respond(state: SearchRoot, ctx: Ctx, id: string): void {
-  const gathering = state.gatherings[id]!
-  const { caller, request, attempts, partials } = gathering
+  const search = state.gatherings[id]!
+  const { caller, request, attempts, partials } = search
   delete state.gatherings[id]
   ctx.cancel('deadline', id)
   ctx.cancel('hedge', id)
   const missing = [...attempts.keys()].filter((shard) => attempts[shard] !== null)
-  for (const shard of missing) finishShard(state, gathering, shard, ctx)
+  for (const shard of missing) finishShard(state, search, shard, ctx)
   if (missing.length > 0) ctx.note('a result is partial')
   ctx.replyTo(caller, {
     type: 'result',

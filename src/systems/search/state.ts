@@ -22,6 +22,7 @@ export interface PendingSearch {
 export interface SearchRoot {
   starts: number
   lastQuery: number
+  /** Searches in progress, by query id. */
   readonly gatherings: Record<string, PendingSearch>
   /** Number of first requests to shards; `hedges` counts the extra ones. */
   requests: number
@@ -36,7 +37,7 @@ export interface SearchRoot {
   readonly strikes: Record<NodeId, number>
   /** The leaves on probation, with the last shadow query sent to each. */
   readonly probation: Record<NodeId, { readonly probe: string; readonly at: Micros }>
-  /** The writes that a planted bug is going to hedge. */
+  /** Writes waiting to be hedged. Empty unless a bug is planted. */
   readonly writes: Record<string, Click>
 }
 

@@ -14,7 +14,7 @@ import {
   type SparkDriver,
 } from './state.ts'
 
-/** The driver's execution of a program, from one action to the next. */
+/** Starts the driver's execution of a program, which then advances from one action to the next. */
 
 export function beginApplication(state: SparkDriver, job: number, ctx: Ctx): void {
   const application: Application = {

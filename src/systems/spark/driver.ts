@@ -32,9 +32,9 @@ function submitJob(state: SparkDriver, { job, splits }: Messages['splitsFound'],
     endAction(state, application, {}, ctx)
     return
   }
-  let files = 0
+  let fileIndex = 0
   for (const newRdd of listNewRdds(application, ctx)) {
-    if (newRdd.type === 'file') application.splits[newRdd.id] = splits[files++]!
+    if (newRdd.type === 'file') application.splits[newRdd.id] = splits[fileIndex++]!
     application.partitions[newRdd.id] = countPartitions(application, newRdd)
   }
   application.results = new Array(application.partitions[rdd.id]).fill(null)

@@ -22,6 +22,7 @@ export type Derivation =
   | {
       readonly type: 'shuffle'
       readonly partitions: number
+      /** Splits one parent partition's records into one region per output partition. */
       readonly deal: (records: Records, randomOffset: number) => Records[]
       readonly isIndeterminate: boolean
     }

@@ -13,7 +13,7 @@ import {
   type SparkDriver,
 } from './state.ts'
 
-/** Only unregisters lost map output. It is recomputed lazily, when a task needs it. */
+/** Unregisters lost map output. It is recomputed lazily, when a task needs it. */
 
 function unregisterOutputs(
   { scheduler }: SparkDriver,
@@ -56,8 +56,8 @@ export function onEvicted(
 }
 
 /**
- * Not counted against the task: a cached partition is recomputed, and lost map output re-runs the
- * parent stage.
+ * Handles a failed fetch, which does not count against the task: a cached partition is recomputed,
+ * and lost map output re-runs the parent stage.
  */
 export function onFetchFailed(
   state: SparkDriver,

@@ -8,7 +8,7 @@ import {
 import { fingerprint } from '../../data/fingerprint.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import {
-  allSucceed,
+  createAllSucceedProperty,
   definePerItemProperty,
   findDoubleCommit,
   readOutputParts,
@@ -171,7 +171,7 @@ export function sparkSafety(cluster: SparkCluster): Property[] {
 }
 
 /** Every program finishes without throwing. */
-export const everyApplicationSucceeds: Property = allSucceed(
+export const everyApplicationSucceeds: Property = createAllSucceedProperty(
   'every application succeeds',
   sparkDriver,
 )

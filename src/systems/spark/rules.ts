@@ -11,6 +11,7 @@ export const rules = {
   strikesOff: (_output: string, _failed: string): boolean => true,
   /** A recomputed partition's accumulator updates replace its earlier ones. */
   replacesUpdates: (): boolean => true,
+  // The driver unregisters the cached partitions of a lost executor.
   forgetsLostCaches: (): boolean => true,
 }
 

@@ -1,8 +1,8 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import {
   type Change,
@@ -194,13 +194,13 @@ function handleConnected(
 }
 
 /** How long a client waits for a response before it tries another server. */
-export function readTimeout(timeout: Micros): Micros {
+export function getReadTimeout(timeout: Micros): Micros {
   return Math.floor((2 * timeout) / 3)
 }
 
 /** Idle time after which a client sends a ping. */
-export function pingInterval(timeout: Micros): Micros {
-  const half = Math.floor(readTimeout(timeout) / 2)
+export function getPingInterval(timeout: Micros): Micros {
+  const half = Math.floor(getReadTimeout(timeout) / 2)
   return Math.min(half > seconds(1) ? Math.max(half - seconds(1), seconds(1)) : half, seconds(10))
 }
 
@@ -210,8 +210,8 @@ export function pingInterval(timeout: Micros): Micros {
  */
 function resetSessionTimers(state: ZookeeperClient, ctx: Ctx): void {
   const { asked, timeout } = state
-  ctx.after(readTimeout(timeout), 'silence')
-  ctx.after(pingInterval(timeout), 'ping')
+  ctx.after(getReadTimeout(timeout), 'silence')
+  ctx.after(getPingInterval(timeout), 'ping')
   ctx.after(Math.max(asked + timeout - ctx.steadyNow, 0), 'expiry')
 }
 

@@ -1,7 +1,7 @@
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
@@ -174,7 +174,7 @@ function handleRefusal(
   else readQueue(state, context, ctx)
 }
 
-const sequenceNumber = (child: string) => Number(child.slice(-10))
+const parseSequenceNumber = (child: string) => Number(child.slice(-10))
 
 function handleQueue(
   state: ZookeeperLocks,
@@ -184,7 +184,7 @@ function handleQueue(
   ctx: Ctx,
 ): void {
   const { name, guid } = context
-  const queue = [...children].sort((a, b) => sequenceNumber(a) - sequenceNumber(b))
+  const queue = [...children].sort((a, b) => parseSequenceNumber(a) - parseSequenceNumber(b))
   const ownIndex = queue.findIndex((child) => ctx.options.rules.isOwn(child, guid, entry.created))
   if (ownIndex < 0) {
     const path = `/${name}/${guid}`
@@ -207,5 +207,9 @@ function handleQueue(
     return
   }
   entry.isHeld = true
-  ctx.replyTo(entry.caller, { type: 'locked', name, token: sequenceNumber(queue[ownIndex]!) + 1 })
+  ctx.replyTo(entry.caller, {
+    type: 'locked',
+    name,
+    token: parseSequenceNumber(queue[ownIndex]!) + 1,
+  })
 }

@@ -2,7 +2,7 @@ import { createMemoryProperty, type Property, type WatchedNodes } from '../../ch
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import type { Stat, Submission, WatchKind } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'
-import { deliveryProperty } from './zab/delivery-observer.ts'
+import { createDeliveryProperty } from './zab/delivery-observer.ts'
 import { isAfter, type Zxid } from './zab/history.ts'
 import { zookeeper } from './zookeeper.ts'
 
@@ -10,7 +10,7 @@ import { zookeeper } from './zookeeper.ts'
  * FIFO client order: a client's writes take effect in the order in which it sent them (Hunt et al.,
  * "ZooKeeper", 2010).
  */
-export const fifoClientOrder: Property = deliveryProperty(
+export const fifoClientOrder: Property = createDeliveryProperty(
   'FIFO client order',
   () => ({ judged: 0, latest: {} as Record<string, number> }),
   (memory, { transaction: { value }, place: position }, _server, { id }) => {
@@ -46,7 +46,7 @@ export const notificationBeforeChange: Property = createMemoryProperty(
     memory: () => ({}),
     observer(nodes: WatchedNodes) {
       const servers = nodes.filter(({ kind }) => kind === zookeeper.kind)
-      const statsOnAllServers = (path: string) =>
+      const getStatsOnAllServers = (path: string) =>
         servers.map(({ state }) => (state as ZookeeperServer).tree.znodes[path]?.stat)
       return (_memory, state, node) => {
         if ((node as (typeof nodes)[number]).kind !== zookeeperClient.kind) return null
@@ -55,7 +55,7 @@ export const notificationBeforeChange: Property = createMemoryProperty(
         for (const kind of ['data', 'exists', 'children'] as const)
           for (const [path, { since }] of Object.entries(watches[kind])) {
             isWatching = true
-            for (const stat of statsOnAllServers(path)) {
+            for (const stat of getStatsOnAllServers(path)) {
               if (stat === undefined) continue
               const changed = lastChangeZxid[kind](stat)
               if (isAfter(changed, since) && !isAfter(changed, lastZxid))

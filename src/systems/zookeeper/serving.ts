@@ -10,7 +10,7 @@ import {
 } from './messages.ts'
 import type { Client, Ctx, ZookeeperServer } from './state.ts'
 import { listChildren } from './tree.ts'
-import { fireWatches, indexWatcher, missedChanges } from './watches.ts'
+import { findMissedChanges, fireWatches, indexWatcher } from './watches.ts'
 
 /** Submits a transaction to the leader for broadcast. */
 export type Submit = (submission: Submission) => void
@@ -58,7 +58,7 @@ export function admitClient(
 ): void {
   client.isConnected = true
   ctx.send(connection, { type: 'connected', session: client.session, timeout })
-  for (const change of missedChanges(server.tree, client))
+  for (const change of findMissedChanges(server.tree, client))
     fireWatches(connection, client, change, ctx)
 }
 

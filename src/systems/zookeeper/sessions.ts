@@ -9,13 +9,13 @@ export function negotiateTimeout(requested: Micros, tick: Micros): Micros {
 }
 
 /** A session's expiry time, rounded up to a tick so that sessions expire in batches. */
-export function expiryTime(lastContact: Micros, timeout: Micros, tick: Micros): Micros {
+export function computeExpiryTime(lastContact: Micros, timeout: Micros, tick: Micros): Micros {
   return (Math.floor((lastContact + timeout) / tick) + 1) * tick
 }
 
 /** Creates the leader's record of a session, with a full timeout ahead. */
 export function createSession(timeout: Micros, owner: NodeId | null, ctx: Ctx): Session {
-  return { timeout, owner, until: expiryTime(ctx.steadyNow, timeout, ctx.options.tick) }
+  return { timeout, owner, until: computeExpiryTime(ctx.steadyNow, timeout, ctx.options.tick) }
 }
 
 export function touchSessions(
@@ -25,7 +25,7 @@ export function touchSessions(
 ): void {
   for (const id of touched) {
     const session = sessions[id]
-    if (session) session.until = expiryTime(ctx.steadyNow, session.timeout, ctx.options.tick)
+    if (session) session.until = computeExpiryTime(ctx.steadyNow, session.timeout, ctx.options.tick)
   }
 }
 

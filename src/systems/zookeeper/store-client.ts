@@ -1,9 +1,9 @@
 import type { RegisterInput } from '../../checkers/models/register.ts'
 import type { Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
@@ -92,7 +92,7 @@ function sendOperation(state: RegisterClient, input: RegisterInput, ctx: Ctx): v
   if (input.f === 'read')
     session.ask(state, ctx, {
       type: 'getData',
-      path: registerPath(input),
+      path: getRegisterPath(input),
       watch: ctx.options.watches === true,
     })
   else write(state, input, 'setData', ctx)
@@ -104,9 +104,9 @@ function write(
   type: 'create' | 'setData',
   ctx: Ctx,
 ): void {
-  session.ask(state, ctx, { type, path: registerPath(input), data: String(input.value) })
+  session.ask(state, ctx, { type, path: getRegisterPath(input), data: String(input.value) })
 }
 
-function registerPath({ key = 'register' }: RegisterInput): string {
+function getRegisterPath({ key = 'register' }: RegisterInput): string {
   return `/${key}`
 }

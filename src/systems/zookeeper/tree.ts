@@ -44,7 +44,7 @@ export function createTree(): Tree {
   }
 }
 
-export function parentPath(path: Path): Path {
+export function getParentPath(path: Path): Path {
   return path.slice(0, path.lastIndexOf('/')) || '/'
 }
 
@@ -133,7 +133,7 @@ class TreeTransaction {
   }: Extract<Operation, { type: 'create' }>): Outcome {
     if (!/^(\/[^/]+)+$/.test(sequential ? `${requestedPath}0` : requestedPath))
       return { refused: 'badArguments' }
-    const parentKey = parentPath(requestedPath)
+    const parentKey = getParentPath(requestedPath)
     const parent = this.tree.znodes[parentKey]
     if (parent === undefined) return { refused: 'noNode' }
     if (parent.owner !== null) return { refused: 'noChildrenForEphemerals' }
@@ -164,7 +164,7 @@ class TreeTransaction {
     return this.withVersionCheck(operation, ({ numChildren }) => {
       if (numChildren > 0) return { refused: 'notEmpty' }
       const { path } = operation
-      const parentKey = parentPath(path)
+      const parentKey = getParentPath(path)
       const parent = this.tree.znodes[parentKey]!
       this.put(path, undefined)
       this.put(parentKey, {
@@ -209,8 +209,8 @@ class TreeTransaction {
     const { owner } = znode ?? znodes[path]!
     if (znode === undefined) delete znodes[path]
     else znodes[path] = znode
-    if (znode === undefined) delete children[parentPath(path)]?.[path]
-    else if (path !== '/') (children[parentPath(path)] ??= {})[path] = true
+    if (znode === undefined) delete children[getParentPath(path)]?.[path]
+    else if (path !== '/') (children[getParentPath(path)] ??= {})[path] = true
     if (znode?.numChildren === 0) delete children[path]
     if (owner === null) return
     const owned = (ephemerals[owner] ??= {})

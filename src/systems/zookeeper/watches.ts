@@ -18,10 +18,10 @@ export function notifyWatchers(
   change: Change,
   ctx: Ctx,
 ): void {
-  const listed = watchers[change.path]
-  if (listed === undefined) return
+  const pathWatchers = watchers[change.path]
+  if (pathWatchers === undefined) return
   delete watchers[change.path]
-  for (const connection of Object.keys(listed)) {
+  for (const connection of Object.keys(pathWatchers)) {
     const client = clients[connection]
     if (client === undefined) continue
     fireWatches(connection, client, change, ctx)
@@ -57,7 +57,7 @@ export function fireWatches(
 }
 
 /** The watched changes that a reconnecting client missed since its last seen zxid. */
-export function missedChanges({ znodes }: Tree, { watches, seen }: Client): Change[] {
+export function findMissedChanges({ znodes }: Tree, { watches, seen }: Client): Change[] {
   const data = watches.data.flatMap((path): Change[] => {
     const znode = znodes[path]
     if (znode === undefined) return [{ type: 'deleted', path }]

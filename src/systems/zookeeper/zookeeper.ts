@@ -42,11 +42,15 @@ const broadcast = part('zab', zab, {
       if (value.type === 'broadcast') applySubmission(server, value.value as Submission, ctx)
     }
     const isServing = role.type !== 'looking' && role.phase === 'broadcast'
-    const reign = isServing ? (role.type === 'leading' ? `${currentEpoch}` : role.connection) : null
-    if (reign === server.reign) return
+    const leadership = isServing
+      ? role.type === 'leading'
+        ? `${currentEpoch}`
+        : role.connection
+      : null
+    if (leadership === server.reign) return
     dropClients(server, ctx)
     if (server.leader !== null) ctx.close(server.leader)
-    server.reign = reign
+    server.reign = leadership
     server.leader = isServing && role.type === 'following' ? ctx.connect(role.vote.leader) : null
     server.sessions = {}
     if (isServing && role.type === 'leading')
@@ -128,7 +132,7 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
         if (ctx.connection !== state.leader) return
         // Submissions in flight to the leader may be lost.
         dropClients(state, ctx)
-        state.leader = ctx.connect(broadcastLeader(state))
+        state.leader = ctx.connect(getZabLeader(state))
       },
     },
     timeout: { tick },
@@ -142,7 +146,7 @@ export const zookeeper: NodeFactory<ZookeeperServer, ZookeeperOptions> = Object.
   { kind: server.kind, definition: server.definition! },
 )
 
-function broadcastLeader(state: ZookeeperServer): NodeId {
+function getZabLeader(state: ZookeeperServer): NodeId {
   return broadcast.at(state).role.vote.leader
 }
 
@@ -171,10 +175,10 @@ function handleConnect(state: ZookeeperServer, message: Messages['connect'], ctx
     )
     return
   }
-  const older = findClient(state, session)
-  if (older !== undefined) {
-    ctx.close(older[0])
-    delete state.clients[older[0]]
+  const previousClient = findClient(state, session)
+  if (previousClient !== undefined) {
+    ctx.close(previousClient[0])
+    delete state.clients[previousClient[0]]
   }
   registerClient(state, message, session, ctx)
   const revalidation = { type: 'revalidate', client: ctx.connection, session } as const

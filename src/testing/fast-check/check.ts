@@ -129,39 +129,42 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   if (save) requireCorpus(context, corpus)
   replayCorpus(context, location)
   // Our shrinker knows the structure of plans, so fast-check stops at the first failure.
-  const found = runPlans(context, { ...(path !== undefined && { path }), endOnFailure: true })
-  if (!found.failed) {
+  const results = runPlans(context, { ...(path !== undefined && { path }), endOnFailure: true })
+  if (!results.failed) {
     const isGuided =
       typeof assert !== 'function' && options.plan === undefined && scenario.violates.length === 0
     const guidedFailure =
-      isGuided && !found.interrupted ? context.guidedRuns.runWithinBudget(found.seed) : null
+      isGuided && !results.interrupted ? context.guidedRuns.runWithinBudget(results.seed) : null
     if (guidedFailure === null) return
-    const summary = `All ${found.numRuns} plans pass, but ${formatRunName(guidedFailure.plan.seed)}, which followed them, fails.`
+    const summary = `All ${results.numRuns} plans pass, but ${formatRunName(guidedFailure.plan.seed)}, which followed them, fails.`
     throw explainViolation(context, guidedFailure.plan, summary) ?? new Error(summary)
   }
-  if (found.counterexample === null) throw new Error(fc.defaultReportMessage(found))
-  if (found.errorInstance instanceof InvalidAssertion) throw found.errorInstance
-  const [plan] = found.counterexample
+  if (results.counterexample === null) throw new Error(fc.defaultReportMessage(results))
+  if (results.errorInstance instanceof InvalidAssertion) throw results.errorInstance
+  const [plan] = results.counterexample
   throw (
     explainViolation(
       context,
       plan,
-      describeFailingPlan(found, context.options),
-      found.errorInstance,
-    ) ?? explainAssertionFailure(context, found)
+      describeFailingPlan(results, context.options),
+      results.errorInstance,
+    ) ?? explainAssertionFailure(context, results)
   )
 }
 
 /** Thrown when an `assert` function returns something other than a boolean or nothing. */
 class InvalidAssertion extends UsageError {}
 
-/** Refuses the results that would otherwise count as a pass although nothing was decided. */
+/**
+ * Wraps an `assert` function. Rejects promises and other values that would otherwise pass without
+ * checking anything.
+ */
 function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolean {
   return (run) => {
     const result = assert(run)
     if (result === undefined || typeof result === 'boolean') return result !== false
     if (typeof (result as Partial<PromiseLike<unknown>> | null)?.then === 'function') {
-      // The error below is the one to report, not an unhandled rejection.
+      // Suppress the unhandled rejection, so that only the error below is reported.
       Promise.resolve(result).catch(() => undefined)
       throw new InvalidAssertion(
         'Expected check({ assert }) to be synchronous, got a promise. Remove async, or use fc.assert(fc.asyncProperty(plans(scenario), …)).',
@@ -295,30 +298,33 @@ function fails({ scenario, passes }: CheckContext, plan: Plan): boolean {
  * Explains the failure of an assertion that no property expresses, using fast-check's own
  * shrinking.
  */
-function explainAssertionFailure(context: CheckContext, found: PlanResults): Error {
+function explainAssertionFailure(context: CheckContext, results: PlanResults): Error {
   const { scenario, options } = context
   const { budget = seconds(5) } = options
-  const { seed, counterexamplePath: path } = found
+  const { seed, counterexamplePath: path } = results
   const shrunk = runPlans(context, {
     seed,
     path: path ?? '',
     interruptAfterTimeLimit: budget / 1000,
   })
-  const best = shrunk.counterexample === null ? found : shrunk
+  const best = shrunk.counterexample === null ? results : shrunk
   const plan = best.counterexample![0]
   const cause = best.errorInstance
   const file = context.name
   const token = encodeToken(createFailureRecord(scenario, plan, file ?? placeholderFileName))
   const text = [
     `✗ The assertion fails: ${cause instanceof Error ? cause.message : String(cause)}`,
-    describeFailingPlan(found, options),
+    describeFailingPlan(results, options),
     ['The script:', ...formatScript(scenario, plan).map((line) => `  ${line}`)].join('\n'),
     formatReplayCommand(file === null ? [token, placeholderFileName] : [token], file),
   ]
   return new Error(text.join('\n\n'), { cause })
 }
 
-/** Records a run that violates no property under `noCrash`, which every scenario checks. */
+/**
+ * Creates the record of a run that violates no property. It names `noCrash`, which every scenario
+ * checks.
+ */
 function createFailureRecord(scenario: Scenario, plan: Plan, name: string): FailureRecord {
   const { hash } = simulate(restrictToProperty(scenario, noCrash.name), { plan })
   return {

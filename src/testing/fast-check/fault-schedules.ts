@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { simplerFaults } from '../../explore/shrink/simplifications.ts'
+import { listFaultVariants } from '../../explore/shrink/simplifications.ts'
 import { type Budget, filterByBudget, minority } from '../../faults/budget.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { type Span, sortByTime } from '../../faults/generator.ts'
@@ -88,7 +88,7 @@ export function faultSchedules<Id extends string>(
     .map((count) => count * tick)
   const allVictims = [...(constraints.victims ?? nodes)]
   const victims = fc.oneof(fc.constant(allVictims), fc.subarray(allVictims, { minLength: 1 }))
-  const ofKind = (kind: FaultKind) =>
+  const createKindArbitrary = (kind: FaultKind) =>
     fc
       .record({
         victims,
@@ -113,9 +113,9 @@ export function faultSchedules<Id extends string>(
     filterByBudget(faults, nodes, budget) as TimedFault<Id>[]
   const schedules = fc
     .subarray(kinds, { minLength: 1 })
-    .chain((subset) => fc.tuple(...subset.map(ofKind)))
+    .chain((subset) => fc.tuple(...subset.map(createKindArbitrary)))
     // Removing a crash can prolong the pause that it ended, so the budget is applied again.
-    .map((byKind) => applyBudget(thinOut(applyBudget(byKind.flat()), maxLength)))
+    .map((byKind) => applyBudget(downsample(applyBudget(byKind.flat()), maxLength)))
 
   const isAllowed = (item: unknown): item is TimedFault => {
     if (!isTimedFault(item, nodes, upgradeTo)) return false
@@ -125,7 +125,7 @@ export function faultSchedules<Id extends string>(
       at < until &&
       kinds.some((kind) => kind === classifyFault(fault)) &&
       (!('node' in fault) || allVictims.some((victim) => victim === fault.node)) &&
-      (instantaneous.includes(fault.type) || (lasts >= shortest && lasts <= longest))
+      (INSTANTANEOUS_FAULTS.includes(fault.type) || (lasts >= shortest && lasts <= longest))
     )
   }
   return shrinkableLists(schedules, {
@@ -139,7 +139,7 @@ export function faultSchedules<Id extends string>(
   })
 }
 
-const instantaneous: readonly Fault['type'][] = ['clockJump', 'replay', 'alter', 'forge']
+const INSTANTANEOUS_FAULTS: readonly Fault['type'][] = ['clockJump', 'replay', 'alter', 'forge']
 
 function readDuration(fault: Fault): Micros {
   return ('lasts' in fault ? fault.lasts : undefined) ?? Number.POSITIVE_INFINITY
@@ -168,14 +168,14 @@ function simplify(timed: TimedFault, shortest: Micros): TimedFault[] {
   const lasts = readDuration(fault)
   const shortened =
     'lasts' in fault && lasts > shortest ? [{ at, fault: { ...fault, lasts: shortest } }] : []
-  const others = simplerFaults(timed).filter(
+  const others = listFaultVariants(timed).filter(
     (other) => other.at <= at && readDuration(other.fault) <= lasts,
   )
   return [...shortened, ...others]
 }
 
 /** At most `count` of the items, evenly spaced, so that late faults are as likely as early ones. */
-function thinOut<Item>(items: readonly Item[], count: number): readonly Item[] {
+function downsample<Item>(items: readonly Item[], count: number): readonly Item[] {
   if (items.length <= count) return items
   return Array.from(
     { length: count },

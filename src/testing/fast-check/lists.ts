@@ -1,10 +1,12 @@
 import * as fc from 'fast-check'
 
-/** What lists of one arbitrary must satisfy, and how their items shrink. */
+/** The constraints on generated lists, and how their items shrink. */
 export interface ListRules<Item> {
-  /** Whether a list is within the arbitrary's constraints. Its items may be anything. */
+  /** Whether a list is within the arbitrary's constraints. Must handle items of any type. */
   readonly accepts: (list: readonly unknown[]) => boolean
-  /** Simpler variants of an item, the simplest first. The order must have no cycles. */
+  /**
+   * Returns simpler variants of an item, simplest first. Repeated simplification must terminate.
+   */
   readonly simplify?: (item: Item) => readonly Item[]
   /** Restores the order of a list after one of its items was simplified. */
   readonly sort?: (list: readonly Item[]) => Item[]

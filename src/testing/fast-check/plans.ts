@@ -54,14 +54,14 @@ export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc
   const choices = Object.entries(swarm).map(
     ([name, values]) => [name, fc.constantFrom(...values)] as const,
   )
-  const unprintable =
+  const rawPlans =
     choices.length === 0
       ? createPlans(scenario, constraints)
       : fc.record(Object.fromEntries(choices), { noNullPrototype: true }).chain((parameters) => {
           const variant = { ...selectVariant(scenario, { parameters }), swarm: {} }
           return createPlans(variant, constraints).map((plan) => ({ ...plan, parameters }))
         })
-  return unprintable.map((plan) =>
+  return rawPlans.map((plan) =>
     Object.defineProperty({ ...plan }, fc.toStringMethod, {
       value: () => formatScript(scenario, plan).join('\n'),
     }),

@@ -124,11 +124,11 @@ function checkRun(
   // Another property's violation may have ended the run early, so repeat it with only this
   // property.
   const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
-  const finding = getPropertyOutcome(checkedRun)
+  const outcome = getPropertyOutcome(checkedRun)
   return {
-    isMet: finding === (state.isNot ? 'violated' : 'upheld'),
+    isMet: outcome === (state.isNot ? 'violated' : 'upheld'),
     text: () => {
-      if (finding === 'undecided') return formatUndecided(property.name, 'The run')
+      if (outcome === 'undecided') return formatUndecided(property.name, 'The run')
       if (state.isNot) return `Expected the run not to uphold '${property.name}', but it does.`
       const violated = checkedRun.violations[0]!.property
       const isDeclared = declaresProperty(scenario, property)
@@ -237,11 +237,11 @@ function checkSeeds(
   for (let seed = first; seed <= last; seed++) {
     const run = simulate(scenario, { seed })
     guidedRuns.recordRun(run)
-    const finding = getPropertyOutcome(run)
-    if (finding === 'undecided') undecided++
+    const outcome = getPropertyOutcome(run)
+    if (outcome === 'undecided') undecided++
     if (run.properties.some(({ name, exercised: times }) => name === property.name && times > 0))
       exercised++
-    if (finding !== 'violated') continue
+    if (outcome !== 'violated') continue
     failed++
     failures = [...failures, run].sort((a, b) => a.events - b.events).slice(0, shrinkCandidatesMax)
   }

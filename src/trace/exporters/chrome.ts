@@ -4,9 +4,10 @@ import { describeEvent } from '../transcript.ts'
 import { environmentLane, getLane } from './lane.ts'
 
 /**
- * A trace in the Trace Event Format of Chrome and Perfetto: a track for each node, a slice for each
- * event, and a flow from where a message was sent to where it was handled. Times are in µs. A flow
- * binds to the innermost slice at its time, so the events of one microsecond divide it among them.
+ * Exports a trace in the Trace Event Format of Chrome and Perfetto: a track per node, a slice per
+ * event, and a flow from each message's send to its delivery. Times are in µs. A flow binds to the
+ * innermost slice at its timestamp, so simultaneous events each get a fraction of their
+ * microsecond.
  */
 export function* chromeTrace(
   events: Iterable<TraceEvent>,
@@ -68,7 +69,8 @@ function* groupByInstant(events: Iterable<TraceEvent>): Generator<TraceEvent[]> 
 }
 
 /**
- * Gives each event of a microsecond the first slot after its cause and after those of its track.
+ * Assigns each simultaneous event the first slot after its cause and after earlier events on its
+ * track.
  */
 function assignSlots(instant: readonly TraceEvent[], lanes: readonly string[]) {
   const nextSlotByTrack = new Map<number, number>()

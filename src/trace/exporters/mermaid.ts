@@ -3,7 +3,7 @@ import type { EventKind, TraceEvent } from '../journal.ts'
 import { formatMessage } from '../message-text.ts'
 import { describeEvent } from '../transcript.ts'
 
-/** Mermaid refuses longer texts, unless it is configured otherwise (`maxTextSize`). */
+/** Mermaid's default `maxTextSize`, in characters. It rejects longer diagrams. */
 const textLengthMax = 50_000
 
 /**

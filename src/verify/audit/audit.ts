@@ -19,7 +19,7 @@ import { equal } from '../../data/equal.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { withDeterminismGuard } from '../../simulation/determinism-guard.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
-import type { Envelope, LocalState } from '../states/local-state.ts'
+import type { Envelope, LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
 import type { StepOutcome, Stimulus } from '../states/nodes/node-runner.ts'
 import type { Call, CallLog } from './calls.ts'
@@ -59,17 +59,22 @@ const sampleInterval = 32
  */
 const combinationsMax = 256
 
-/** By transition, how many variants of its state and of its message have been paired. */
+/**
+ * Per transition, the number of state variants and message variants whose pairs have been checked.
+ */
 type Coverage = [states: number, stimuli: number][]
 
-const keepNames = <Value>(value: Value) => value
+const identityRenaming = <Value>(value: Value) => value
 
 export class Audit {
   private readonly model: CheckedModel
   private readonly local: LocalStates
   /** Whether transitions are taken from all layouts, or from one of each shape. */
   private variants: 'layouts' | 'shapes' = 'shapes'
-  /** The pairs of variants that have been compared with the search, and that have been probed. */
+  /**
+   * The variant pairs whose outcomes were compared with the search's, and those run under the
+   * `OrderProbe`.
+   */
   private compared: Coverage = []
   private readonly probed: Coverage = []
   private readonly exported = {
@@ -188,9 +193,9 @@ export class Audit {
   /** The first handler whose result depends on a layout. */
   private findLayoutDependentHandler(): string | null {
     const { local } = this
-    const count = () => local.locals.layouts.all.length + local.envelopes.layouts.all.length
-    for (let known = -1; known < count(); ) {
-      known = count()
+    const countLayouts = () => local.locals.layouts.all.length + local.envelopes.layouts.all.length
+    for (let known = -1; known < countLayouts(); ) {
+      known = countLayouts()
       for (let transition = 0; transition < local.transitions.size; transition++) {
         if (this.agreesOnLayouts(transition)) continue
         const { node } = local.locals.values[local.sources.items[transition]!]!
@@ -201,10 +206,10 @@ export class Audit {
   }
 
   private agreesOnLayouts(transition: number): boolean {
-    // The search itself has taken the first pair.
+    // The search itself ran the first pair.
     this.compared[transition] ??= [1, 1]
     return this.checkPairs(transition, this.compared, (state, stimulus) =>
-      this.agreesOn(transition, state, stimulus),
+      this.matchesTransition(transition, state, stimulus),
     )
   }
 
@@ -231,22 +236,25 @@ export class Audit {
     return true
   }
 
-  /** False if no value has two orders of keys, or if no code could tell them apart. */
+  /**
+   * Whether key order may matter. False if no value was seen in two key orders, or if no code
+   * enumerates keys.
+   */
   private mayReadOrder(): boolean {
     const envelopeLayouts = this.local.envelopes.layouts
     const localLayouts = this.local.locals.layouts
     if (!localLayouts.hasSeveralOrders() && !envelopeLayouts.hasSeveralOrders()) return false
-    // The probe does not watch the message that a guard gets.
+    // The probe does not instrument the messages passed to a `receives` guard.
     if (this.local.rules.receives !== undefined) return true
     try {
-      return this.handlersListKeys() || this.propertiesListKeys()
+      return this.doHandlersEnumerateKeys() || this.doPropertiesEnumerateKeys()
     } catch {
-      // The proxy may have caused the error. If not, trying every order raises it again.
+      // The proxy may have caused the error. If not, trying every key order raises it again.
       return true
     }
   }
 
-  private handlersListKeys(): boolean {
+  private doHandlersEnumerateKeys(): boolean {
     const { transitions, runner } = this.local
     const probe = new OrderProbe()
     const ignoresOrder = (state: LocalState, stimulus: Stimulus) =>
@@ -256,7 +264,7 @@ export class Audit {
     return false
   }
 
-  private propertiesListKeys(): boolean {
+  private doPropertiesEnumerateKeys(): boolean {
     const { locals } = this.local
     const localLayouts = this.local.locals.layouts
     const probe = new OrderProbe()
@@ -272,13 +280,13 @@ export class Audit {
     }
     const ignoresOrder = (call: Call) => {
       if (call.locals.some((id) => isOrdered[id]))
-        for (const states of combine(call.locals.map(watch))) call.repeat(states, keepNames)
+        for (const states of combine(call.locals.map(watch))) call.repeat(states, identityRenaming)
       return !probe.hasFired
     }
     return this.findInvalidCall(ignoresOrder) !== null
   }
 
-  private agreesOn(transition: number, state: LocalState, stimulus: Stimulus): boolean {
+  private matchesTransition(transition: number, state: LocalState, stimulus: Stimulus): boolean {
     return passes(() => this.isSameOutcome(transition, this.local.runner.run(state, stimulus)))
   }
 
@@ -289,16 +297,18 @@ export class Audit {
   ): boolean {
     const { local } = this
     const expected = local.transitionEffects[transition]!
-    const names = (all: StepOutcome['violations']) => all.map(({ property }) => property)
+    const listPropertyNames = (all: StepOutcome['violations']) =>
+      all.map(({ property }) => property)
     const envelopes = sent.map((envelope) => local.envelopes.intern(envelope))
     return (
       local.locals.intern(next) === local.transitions.next(transition) &&
-      local.historyId(next.node, effects.history) === local.transitions.history(transition) &&
+      local.internHistorySteps(next.node, effects.history) ===
+        local.transitions.history(transition) &&
       equal(
         local.envelopes.sortForDelivery(envelopes),
         local.envelopes.sortForDelivery(expected.sent),
       ) &&
-      equal(names(violations), names(expected.violations))
+      equal(listPropertyNames(violations), listPropertyNames(expected.violations))
     )
   }
 
@@ -319,8 +329,8 @@ export class Audit {
       )
         this.hasSkippedCombinations = true
       const [first, ...others] = combine(layouts)
-      const expected = call.repeat(first!, keepNames)
-      return others.every((states) => equal(call.repeat(states, keepNames), expected))
+      const expected = call.repeat(first!, identityRenaming)
+      return others.every((states) => equal(call.repeat(states, identityRenaming), expected))
     })
   }
 

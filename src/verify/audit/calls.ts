@@ -1,4 +1,4 @@
-import type { LocalState } from '../states/local-state.ts'
+import type { LocalState } from '../states/nodes/local-state.ts'
 
 /** Permutes the node names in a value. */
 export type Rename = <Value>(value: Value) => Value

@@ -8,7 +8,7 @@ import { cloneGraph } from '../../data/clone.ts'
 import { equal, identical } from '../../data/equal.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
-import type { LocalState } from '../states/local-state.ts'
+import type { LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
 import type { StepOutcome, Stimulus } from '../states/nodes/node-runner.ts'
 import type { CallLog } from './calls.ts'
@@ -20,18 +20,18 @@ const sampleInterval = 32
 const callsMax = 256
 
 /**
- * @param isSame Whether an outcome equals that of a transition.
+ * @param isSameOutcome Whether an outcome equals that of a transition.
  * @throws UsageError if a handler or a property behaves differently on merged objects.
  */
 export function checkIdentity(
   { system: { local }, callLogs }: CheckedModel,
-  isSame: (transition: number, outcome: StepOutcome) => boolean,
+  isSameOutcome: (transition: number, outcome: StepOutcome) => boolean,
 ): void {
   if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared))
     return
   const external = [...local.runner.sharing.external]
   const subject =
-    findIdentityDependentHandler(local, external, isSame) ??
+    findIdentityDependentHandler(local, external, isSameOutcome) ??
     callLogs
       .filter((log) => !ignoresIdentity(log, local, external))
       .map(({ name }) => `'${name}'`)[0]
@@ -44,7 +44,7 @@ export function checkIdentity(
 function findIdentityDependentHandler(
   local: LocalStates,
   external: readonly object[],
-  isSame: (transition: number, outcome: StepOutcome) => boolean,
+  isSameOutcome: (transition: number, outcome: StepOutcome) => boolean,
 ): string | undefined {
   const counts = new Map<string, number>()
   for (let transition = 0; transition < local.transitions.size; transition++) {
@@ -54,21 +54,22 @@ function findIdentityDependentHandler(
     )
     const input = local.inputs.items[transition]!
     const stimulus = findMostShared(local.listInputVariants(input, 'layouts'), listReceived)
-    const [held, received] = [listShared(before), listReceived(stimulus)]
+    const [stateObjects, messageObjects] = [listShared(before), listReceived(stimulus)]
     const message = stimulus.type === 'deliver' ? stimulus.envelope.message : undefined
     // Skip a constant message without nested objects: it is common, and handlers dispatch on its
     // type.
-    if (held.length === 0 && received.every((object) => object === message)) continue
-    const handler = `${before.node} ${message?.type ?? input} ${held.length > 0}`
+    if (stateObjects.length === 0 && messageObjects.every((object) => object === message)) continue
+    const handler = `${before.node} ${message?.type ?? input} ${stateObjects.length > 0}`
     const count = counts.get(handler) ?? 0
     counts.set(handler, count + 1)
     if (count >= sampleInterval && count % sampleInterval !== 0) continue
     const merged = new Map([
-      ...matchTwins(held, external),
-      ...matchTwins(received, [...external, ...held]),
+      ...matchEqualObjects(stateObjects, external),
+      ...matchEqualObjects(messageObjects, [...external, ...stateObjects]),
     ])
-    for (const twin of merged.values()) if (!merged.has(twin)) merged.set(twin, twin)
-    if (merged.size === 0 || isSame(transition, local.runner.run(before, stimulus, merged)))
+    for (const equalObject of merged.values())
+      if (!merged.has(equalObject)) merged.set(equalObject, equalObject)
+    if (merged.size === 0 || isSameOutcome(transition, local.runner.run(before, stimulus, merged)))
       continue
     return `what ${local.ids[before.node]} does on ${local.describeInput(input)}`
   }
@@ -76,26 +77,29 @@ function findIdentityDependentHandler(
 }
 
 function ignoresIdentity(log: CallLog, local: LocalStates, external: readonly object[]): boolean {
-  const keepNames = <Value>(value: Value) => value
+  const identityRenaming = <Value>(value: Value) => value
   let count = 0
   for (const { locals, repeat } of log.calls()) {
     if (count++ === callsMax) break
     const states = locals.map((id) => findMostShared(local.locals.layouts.get(id), listShared))
-    const matches = matchTwins(states.flatMap(listShared), external)
+    const matches = matchEqualObjects(states.flatMap(listShared), external)
     if (matches.length === 0) continue
     const merged = cloneGraph(states, new Map(matches)).copy
-    if (!equal(repeat(merged, keepNames), repeat(states, keepNames))) return false
+    if (!equal(repeat(merged, identityRenaming), repeat(states, identityRenaming))) return false
   }
   return true
 }
 
 /** Pairs objects with candidates that differ from them in identity alone. */
-function matchTwins(objects: readonly object[], candidates: readonly object[]): [object, object][] {
+function matchEqualObjects(
+  objects: readonly object[],
+  candidates: readonly object[],
+): [object, object][] {
   return objects.flatMap((object): [object, object][] => {
-    const twin = candidates.includes(object)
+    const equalObject = candidates.includes(object)
       ? object
       : candidates.find((other) => identical(object, other))
-    return twin === undefined ? [] : [[object, twin]]
+    return equalObject === undefined ? [] : [[object, equalObject]]
   })
 }
 

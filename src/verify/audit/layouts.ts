@@ -25,20 +25,20 @@ export function describeLayout(
   { shared = [] }: Sharing = {},
   omitted?: 'order' | 'sharing',
 ): string {
-  const mark = omitted === 'sharing' ? '' : '!'
+  const sharedMarker = omitted === 'sharing' ? '' : '!'
   const lookup = shared.length > 8 ? new Set(shared) : null
-  const numbers = new Map<object, number>()
+  const indexByObject = new Map<object, number>()
   const ancestors: object[] = []
   let text = ''
   const visit = (value: object, isInShared: boolean) => {
     const isShared = isInShared || (lookup?.has(value) ?? shared.includes(value))
-    const number = isShared ? ancestors.indexOf(value) : (numbers.get(value) ?? -1)
-    if (number >= 0) {
-      text += `@${number}`
+    const referenceIndex = isShared ? ancestors.indexOf(value) : (indexByObject.get(value) ?? -1)
+    if (referenceIndex >= 0) {
+      text += `@${referenceIndex}`
       return
     }
-    if (!isShared) numbers.set(value, numbers.size)
-    else if (!isInShared) text += mark
+    if (!isShared) indexByObject.set(value, indexByObject.size)
+    else if (!isInShared) text += sharedMarker
     ancestors.push(value)
     const kind = classify(value)
     text += '('
@@ -95,12 +95,12 @@ export class Layouts<Value extends Sharing> {
     const entry = this.entries[id]!
     if (entry.values.length === 1) return entry.values
     if (entry.shapes === undefined) {
-      const firsts = new Map<string, Value>()
+      const firstByShape = new Map<string, Value>()
       for (const value of entry.values) {
         const shape = describeLayout(this.contents(value), value, 'order')
-        if (!firsts.has(shape)) firsts.set(shape, value)
+        if (!firstByShape.has(shape)) firstByShape.set(shape, value)
       }
-      entry.shapes = [...firsts.values()]
+      entry.shapes = [...firstByShape.values()]
     }
     return entry.shapes
   }
@@ -126,10 +126,10 @@ export class Layouts<Value extends Sharing> {
   private isNew(id: number, value: Value): boolean {
     const entry = this.entries[id]!
     const describe = (layout: Value) => describeLayout(this.contents(layout), layout)
-    entry.texts ??= new Set(entry.values.map(describe))
+    entry.layoutKeys ??= new Set(entry.values.map(describe))
     const text = describe(value)
-    if (entry.texts.has(text)) return false
-    entry.texts.add(text)
+    if (entry.layoutKeys.has(text)) return false
+    entry.layoutKeys.add(text)
     if (entry.values.length >= exhaustiveMax) {
       const list = (layout: Value) => listFeatures(this.contents(layout), layout)
       entry.features ??= new Set(entry.values.flatMap(list))
@@ -151,8 +151,8 @@ export class Layouts<Value extends Sharing> {
 
 interface Entry<Value> {
   readonly values: Value[]
-  // Computed lazily.
-  texts?: Set<string>
+  // The remaining fields are computed lazily.
+  layoutKeys?: Set<string>
   features?: Set<string>
   structures?: readonly Value[] | undefined
   shapes?: readonly Value[] | undefined

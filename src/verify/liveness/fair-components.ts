@@ -12,7 +12,7 @@ export type BlockingBound = keyof typeof blockedBy
  */
 export class FairComponents {
   /** The component of each state; -1 for states that were not considered. */
-  readonly componentOf: Int32Array
+  readonly componentByState: Int32Array
   /** The components in which a fair run can stay forever. */
   readonly fair = new Set<number>()
   /**
@@ -40,7 +40,7 @@ export class FairComponents {
     this.stems = stems
     this.heartbeat = heartbeat
     const { size, actionsById } = graph
-    this.componentOf = new Int32Array(size).fill(-1)
+    this.componentByState = new Int32Array(size).fill(-1)
     this.enabledCounts = new Int32Array(actionsById.length)
     this.isUnblocked = new Uint8Array(actionsById.length)
     this.isTaken = new Uint8Array(actionsById.length)
@@ -52,14 +52,14 @@ export class FairComponents {
   staysInside(step: number, component: number): boolean {
     return (
       this.stems.canBeInCycle(step) &&
-      this.componentOf[this.graph.targets.items[step]!] === component
+      this.componentByState[this.graph.targets.items[step]!] === component
     )
   }
 
   /** Tarjan's algorithm, with an explicit stack. */
   private findComponents(): void {
-    const { graph, stems, componentOf } = this
-    const indexes = new Int32Array(graph.size).fill(-1)
+    const { graph, stems, componentByState } = this
+    const discoveryIndices = new Int32Array(graph.size).fill(-1)
     const lowLinks = new Int32Array(graph.size)
     const nextStep = new Int32Array(graph.size)
     const path: number[] = []
@@ -68,14 +68,14 @@ export class FairComponents {
     let components = 0
     const enter = (state: number) => {
       if ((index & 0xffff) === 0) this.heartbeat()
-      indexes[state] = index
+      discoveryIndices[state] = index
       lowLinks[state] = index++
       nextStep[state] = Math.max(0, graph.getFirstStep(state))
       path.push(state)
       stack.push(state)
     }
     for (const start of stems.states) {
-      if (indexes[start]! >= 0) continue
+      if (discoveryIndices[start]! >= 0) continue
       enter(start)
       while (path.length > 0) {
         const state = path.at(-1)!
@@ -84,20 +84,20 @@ export class FairComponents {
           nextStep[state] = step + 1
           if (!stems.canBeInCycle(step)) continue
           const target = graph.targets.items[step]!
-          if (indexes[target]! < 0) enter(target)
-          else if (componentOf[target]! < 0)
-            lowLinks[state] = Math.min(lowLinks[state]!, indexes[target]!)
+          if (discoveryIndices[target]! < 0) enter(target)
+          else if (componentByState[target]! < 0)
+            lowLinks[state] = Math.min(lowLinks[state]!, discoveryIndices[target]!)
           continue
         }
         path.pop()
         const parent = path.at(-1)
         if (parent !== undefined) lowLinks[parent] = Math.min(lowLinks[parent]!, lowLinks[state]!)
-        if (lowLinks[state] !== indexes[state]) continue
+        if (lowLinks[state] !== discoveryIndices[state]) continue
         const members: number[] = []
         let member: number
         do {
           member = stack.pop()!
-          componentOf[member] = components
+          componentByState[member] = components
           members.push(member)
         } while (member !== state)
         this.checkFairness(components++, members)

@@ -39,7 +39,7 @@ export class FairCycleBuilder {
   /** Follows a shortest path within the component that ends with a step matching `isLast`. */
   private walkUntil(isLast: (step: number) => boolean): void {
     const { graph, components, entry } = this
-    const component = components.componentOf[entry]!
+    const component = components.componentByState[entry]!
     const parents = new Map<number, { readonly state: number; readonly step: number } | null>([
       [this.current, null],
     ])

@@ -25,8 +25,8 @@ export function findShortestLasso(
   components: FairComponents,
   heartbeat: () => void,
 ): Lasso | null {
-  const { fair, componentOf } = components
-  const entry = stems.states.find((state) => fair.has(componentOf[state]!))
+  const { fair, componentByState } = components
+  const entry = stems.states.find((state) => fair.has(componentByState[state]!))
   if (entry === undefined) return null
   const cycles = new ShortestFairCycles(graph, components, heartbeat)
   let best = entry
@@ -34,7 +34,7 @@ export function findShortestLasso(
   for (const state of stems.states) {
     const lengthMax = stems.getDistance(best) + cycle.length - stems.getDistance(state)
     if (lengthMax < 0) break
-    if (!fair.has(componentOf[state]!)) continue
+    if (!fair.has(componentByState[state]!)) continue
     const shorter = cycles.find(state, Math.min(lengthMax, cycle.length - 1))
     if (shorter === null) continue
     best = state

@@ -18,11 +18,14 @@ export function findLivenessViolations(
   seed: string,
   operations: Plan['operations'],
   heartbeat: () => void,
-): { endless: Counterexample[]; unsettled: Record<string, ExhaustedBound | BlockingBound> } {
+): {
+  counterexamples: Counterexample[]
+  unsettled: Record<string, ExhaustedBound | BlockingBound>
+} {
   const { graph, exhausted, model } = search
-  const endless: Counterexample[] = []
+  const counterexamples: Counterexample[] = []
   const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
-  if (graph === null) return { endless, unsettled }
+  if (graph === null) return { counterexamples, unsettled }
   // Liveness is not checked if the search was cut short for another reason, such as a violation.
   const isComplete = exhausted === null && search.queued === 0
   const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
@@ -42,27 +45,34 @@ export function findLivenessViolations(
     )
     const reason = property.check(path.vector, -1) ?? ''
     const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
-    const how =
+    const summary =
       type === 'stay'
         ? 'does not stay true'
         : hasHeld || type === 'progress'
           ? 'never true again'
           : 'never true'
-    endless.push(
-      createLassoCounterexample(scenario, property.name, { how, reason }, path, seed, operations),
+    counterexamples.push(
+      createLassoCounterexample(
+        scenario,
+        property.name,
+        { summary, reason },
+        path,
+        seed,
+        operations,
+      ),
     )
   }
-  const violated = new Set(endless.map(({ property }) => property))
+  const violated = new Set(counterexamples.map(({ property }) => property))
   if (exhausted !== null)
     for (const { property } of graph.goals)
       if (!violated.has(property.name)) unsettled[property.name] ??= exhausted
-  return { endless, unsettled }
+  return { counterexamples, unsettled }
 }
 
 function createLassoCounterexample(
   scenario: Scenario,
   property: string,
-  { how, reason }: { readonly how: string; readonly reason: string },
+  { summary, reason }: { readonly summary: string; readonly reason: string },
   { steps, cycle }: LassoPath,
   seed: string,
   operations: Plan['operations'],
@@ -86,7 +96,7 @@ function createLassoCounterexample(
   const ending = cycle === null ? 'no further step is required' : `${repetition} for ever`
   return {
     property,
-    message: `${how}, as ${ending}${reason && `: ${reason}`}`,
+    message: `${summary}, as ${ending}${reason && `: ${reason}`}`,
     depth,
     steps,
     cycle,

@@ -24,11 +24,11 @@ export interface LivenessResult extends Goal {
  */
 export function checkLiveness(
   graph: StepGraph,
-  heals: boolean,
+  hasHealAt: boolean,
   heartbeat: () => void,
 ): readonly LivenessResult[] {
   const requirements = {
-    reach: heals ? 'recurring' : 'once',
+    reach: hasHealAt ? 'recurring' : 'once',
     stay: 'stable',
     progress: 'progress',
   } as const

@@ -42,7 +42,7 @@ export class ShortestFairCycles {
   find(state: number, lengthMax: number): readonly number[] | null {
     if (lengthMax < 0) return null
     const { graph, components } = this
-    const component = components.componentOf[state]!
+    const component = components.componentByState[state]!
     const root: SearchNode = { state, starved: this.getEnabled(state), step: -1, parent: null }
     if (root.starved === 0n) return []
     const seen = new Map<number, bigint[]>()

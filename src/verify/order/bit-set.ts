@@ -9,18 +9,18 @@ export class BitSet {
   }
 
   /** Adds a number. Returns false if it was already present. */
-  add(number: number): boolean {
-    const wordIndex = number >>> 5
+  add(value: number): boolean {
+    const wordIndex = value >>> 5
     this.words.grow(wordIndex + 1)
     const { items } = this.words
-    const bit = 1 << (number & 31)
+    const bit = 1 << (value & 31)
     if ((items[wordIndex]! & bit) !== 0) return false
     items[wordIndex]! |= bit
     return true
   }
 
-  has(number: number): boolean {
-    return (this.words.items[number >>> 5]! & (1 << (number & 31))) !== 0
+  has(value: number): boolean {
+    return (this.words.items[value >>> 5]! & (1 << (value & 31))) !== 0
   }
 
   clear(): void {

@@ -13,7 +13,7 @@ export class BreadthFirst implements Order {
   private readonly spareChunks: Int32Array[] = []
   private level = new Frontier(this.spareChunks)
   private next = new Frontier(this.spareChunks)
-  private waiting = 0
+  private remainingInLevel = 0
   private readonly limit: number
 
   /** @param limit the depth at which states are no longer expanded */
@@ -23,7 +23,7 @@ export class BreadthFirst implements Order {
   }
 
   get queued(): number {
-    return this.waiting + this.next.size
+    return this.remainingInLevel + this.next.size
   }
 
   get bytes(): number {
@@ -39,8 +39,8 @@ export class BreadthFirst implements Order {
   }
 
   advance(): boolean {
-    if (this.waiting === 0 && !this.startNextLevel()) return false
-    this.waiting--
+    if (this.remainingInLevel === 0 && !this.startNextLevel()) return false
+    this.remainingInLevel--
     return this.current.advance()
   }
 
@@ -52,7 +52,7 @@ export class BreadthFirst implements Order {
     if (this.exhaustedBound !== null) return false
     this.level = this.next
     this.next = new Frontier(this.spareChunks)
-    this.waiting = this.level.size
+    this.remainingInLevel = this.level.size
     this.current = this.level.createReader()
     return true
   }

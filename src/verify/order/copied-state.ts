@@ -2,6 +2,7 @@ import type { QueuedState } from './order.ts'
 
 /** A state that owns a copy of its vector. */
 export class CopiedState implements QueuedState {
+  /** The copied vector. The fields are described in `QueuedState`. */
   chunk: Int32Array = new Int32Array(256)
   readonly start = 0
   length = 0

@@ -18,25 +18,29 @@ const extrapolationMax = 100
  * returns `null` or far too much.
  */
 export function estimateStateCount(levels: readonly number[]): number | null {
-  const last = levels.slice(-windowSize)
+  const recentLevels = levels.slice(-windowSize)
   if (levels.length <= windowSize) return null
-  const factors = last.slice(1).map((size, index) => ln(size / last[index]!))
-  const middle = (factors.length - 1) / 2
-  const mean = factors.reduce((sum, factor) => sum + factor, 0) / factors.length
+  const logGrowthFactors = recentLevels
+    .slice(1)
+    .map((size, index) => ln(size / recentLevels[index]!))
+  const middle = (logGrowthFactors.length - 1) / 2
+  const mean =
+    logGrowthFactors.reduce((sum, logGrowthFactor) => sum + logGrowthFactor, 0) /
+    logGrowthFactors.length
   let products = 0
   let squares = 0
-  for (const [index, factor] of factors.entries()) {
-    products += (index - middle) * (factor - mean)
+  for (const [index, logGrowthFactor] of logGrowthFactors.entries()) {
+    products += (index - middle) * (logGrowthFactor - mean)
     squares += (index - middle) * (index - middle)
   }
   const slope = products / squares
   if (slope >= 0) return null
   const known = levels.reduce((sum, size) => sum + size, 0)
   let total = known
-  let size = last.at(-1)!
-  let factor = mean + slope * (factors.length - middle)
-  for (; size >= 1; factor += slope) {
-    size *= exp(factor)
+  let size = recentLevels.at(-1)!
+  let logGrowthFactor = mean + slope * (logGrowthFactors.length - middle)
+  for (; size >= 1; logGrowthFactor += slope) {
+    size *= exp(logGrowthFactor)
     total += size
     if (total > extrapolationMax * known) return null
   }

@@ -77,11 +77,11 @@ export class FingerprintSet {
     }
   }
 
-  private put(high: number, low: number, number: number): void {
+  private put(high: number, low: number, idPlusOne: number): void {
     const { slots, mask } = this
     let slot = low & mask
     while (slots[slot] !== 0) slot = (slot + 1) & mask
-    slots[slot] = (high & ~mask) | number
+    slots[slot] = (high & ~mask) | idPlusOne
   }
 
   private grow(length: number): void {

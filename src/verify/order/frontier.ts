@@ -18,11 +18,11 @@ const emptyChunk = new Int32Array(0)
  * The length of the header before each vector: vector length, state id, and both fingerprint
  * halves.
  */
-export const frontierHeader = 4
+export const frontierHeaderLength = 4
 /** Offsets of the header fields, counted backwards from the start of the vector. */
-export const idBefore = 3
-export const highBefore = 2
-export const lowBefore = 1
+export const idOffset = 3
+export const highOffset = 2
+export const lowOffset = 1
 
 /**
  * A FIFO queue of the states of one depth, stored as header-plus-vector records in large chunks.
@@ -55,9 +55,9 @@ export class Frontier {
 
   /** Reserves space for a vector and returns its offset in `last`. Call `commit` to keep it. */
   reserve(length: number): number {
-    const needed = length + frontierHeader
+    const needed = length + frontierHeaderLength
     if (this.end + needed > this.last.length) this.addChunk(needed)
-    return this.end + frontierHeader
+    return this.end + frontierHeaderLength
   }
 
   /** Adds the state whose vector was written at the reserved offset. */
@@ -67,7 +67,7 @@ export class Frontier {
     last[end + 1] = index
     last[end + 2] = high
     last[end + 3] = low
-    this.end = end + length + frontierHeader
+    this.end = end + length + frontierHeaderLength
     this.lengths[this.lengths.length - 1] = this.end
     this.size++
   }
@@ -77,7 +77,7 @@ export class Frontier {
    * `vectors`. Updates each successor's vector offset to point into `last`.
    */
   addAll({ items, end }: SuccessorBatch, vectors: Int32Array, length: number): void {
-    const stride = length + frontierHeader
+    const stride = length + frontierHeaderLength
     const count = end / successorStride
     if (this.end + count * stride > this.last.length) this.addChunk(count * stride)
     const { last } = this
@@ -88,7 +88,7 @@ export class Frontier {
       last[to + 1] = items[offset + successorIdAt]!
       last[to + 2] = items[offset + successorHighAt]!
       last[to + 3] = items[offset + successorLowAt]!
-      to += frontierHeader
+      to += frontierHeaderLength
       items[offset + successorVectorAt] = to
       for (let slot = 0; slot < length; slot++) last[to + slot] = vectors[from + slot]!
       to += length
@@ -105,7 +105,7 @@ export class Frontier {
     this.end = records.length
     this.chunks.push(records)
     this.lengths.push(records.length)
-    this.size += records.length / (frontierHeader + records[0]!)
+    this.size += records.length / (frontierHeaderLength + records[0]!)
   }
 
   private addChunk(needed: number): void {
@@ -154,7 +154,7 @@ export class FrontierReader implements QueuedState {
   }
 
   /** A copy of the unread records, concatenated. */
-  get rest(): Int32Array {
+  get unreadRecords(): Int32Array {
     const { chunk, next, end, chunks, lengths } = this
     return concatenate([chunk.subarray(next), ...chunks], [end - next, ...lengths])
   }
@@ -162,25 +162,25 @@ export class FrontierReader implements QueuedState {
   /** Removes and returns the last `count` records, whose vectors have the given length. */
   splitOff(count: number, length: number): Int32Array {
     const { chunks, lengths } = this
-    const records = new Int32Array(count * (frontierHeader + length))
-    let wanted = records.length
-    while (wanted > 0 && chunks.length > 0) {
+    const records = new Int32Array(count * (frontierHeaderLength + length))
+    let remaining = records.length
+    while (remaining > 0 && chunks.length > 0) {
       const end = lengths.pop()!
-      const left = Math.max(0, end - wanted)
-      wanted -= end - left
-      records.set(chunks.at(-1)!.subarray(left, end), wanted)
+      const left = Math.max(0, end - remaining)
+      remaining -= end - left
+      records.set(chunks.at(-1)!.subarray(left, end), remaining)
       if (left > 0) lengths.push(left)
       else chunks.pop()
     }
-    records.set(this.chunk.subarray(this.end - wanted, this.end))
-    this.end -= wanted
+    records.set(this.chunk.subarray(this.end - remaining, this.end))
+    this.end -= remaining
     return records
   }
 
   /** Moves to the next state. Returns false if there is none. */
   advance(): boolean {
     if (this.countContiguous(1) === 0) return false
-    this.seek(this.next + frontierHeader)
+    this.seek(this.next + frontierHeaderLength)
     this.next = this.start + this.length
     return true
   }
@@ -204,27 +204,27 @@ export class FrontierReader implements QueuedState {
       if (chunk === undefined) return 0
       this.end = this.lengths.shift()!
     }
-    const stride = this.chunk[this.next]! + frontierHeader
+    const stride = this.chunk[this.next]! + frontierHeaderLength
     return Math.min(countMax, (this.end - this.next) / stride) | 0
   }
 
   /** The offset of the next state's vector in `chunk`. */
   get nextStart(): number {
-    return this.next + frontierHeader
+    return this.next + frontierHeaderLength
   }
 
   get stride(): number {
-    return this.chunk[this.next]! + frontierHeader
+    return this.chunk[this.next]! + frontierHeaderLength
   }
 
   /** Makes the state whose vector is at `start` the current one. */
   seek(start: number): void {
     const { chunk } = this
     this.start = start
-    this.length = chunk[start - frontierHeader]!
-    this.index = chunk[start - frontierHeader + 1]!
-    this.high = chunk[start - frontierHeader + 2]!
-    this.low = chunk[start - frontierHeader + 3]!
+    this.length = chunk[start - frontierHeaderLength]!
+    this.index = chunk[start - frontierHeaderLength + 1]!
+    this.high = chunk[start - frontierHeaderLength + 2]!
+    this.low = chunk[start - frontierHeaderLength + 3]!
   }
 
   /** Skips states without decoding them. */

@@ -7,6 +7,7 @@ export interface QueuedState {
   readonly length: number
   /** Its id in the visited set. */
   readonly index: number
+  /** The halves of its 64-bit hash. */
   readonly high: number
   readonly low: number
 }

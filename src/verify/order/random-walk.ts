@@ -23,7 +23,7 @@ export class RandomWalk implements Order {
   private readonly stepsMax: number
   private readonly walksMax: number
   /** The number of successors of the current state seen so far. */
-  private choices = 0
+  private successorCount = 0
 
   /**
    * @param stepsMax the maximum length of a walk
@@ -56,8 +56,8 @@ export class RandomWalk implements Order {
 
   advance(): boolean {
     if (this.initialStates.length === 0) return false
-    const canContinue = this.choices > 0 && this.depth + 1 < this.stepsMax
-    this.choices = 0
+    const canContinue = this.successorCount > 0 && this.depth + 1 < this.stepsMax
+    this.successorCount = 0
     if (canContinue) {
       const { next } = this
       this.next = this.current
@@ -70,8 +70,8 @@ export class RandomWalk implements Order {
       }
       this.walks++
       const { initialStates, random } = this
-      const drawn = initialStates.length === 1 ? 0 : random.int(0, initialStates.length - 1)
-      const { chunk, start, length, index, high, low } = initialStates[drawn]!
+      const initialIndex = initialStates.length === 1 ? 0 : random.int(0, initialStates.length - 1)
+      const { chunk, start, length, index, high, low } = initialStates[initialIndex]!
       this.current.copyFrom(chunk, start, length, index, high, low)
       this.depth = 0
     }
@@ -84,7 +84,7 @@ export class RandomWalk implements Order {
     const { current } = this
     const { high, low } = found
     if (high === current.high && low === current.low) return
-    if (this.random.int(0, this.choices++) === 0)
+    if (this.random.int(0, this.successorCount++) === 0)
       this.next.copyFrom(found.vector, 0, found.length, index, high, low)
   }
 }

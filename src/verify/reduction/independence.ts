@@ -5,12 +5,12 @@ import { findTransition } from '../states/node-steps.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
- * A step's effect on property memories. `entangled` means that it depends on more than the step's
- * own node.
+ * A step's effect on property memories (history variables). `memoryDependsOnOthers` means that the
+ * effect depends on more than the step's own node.
  */
 const memoryUnchanged = 0
 const memoryChanged = 1
-const entangled = 2
+const memoryDependsOnOthers = 2
 const effectUnknown = 3
 
 /** Marks a transition that has not been computed yet. */
@@ -33,7 +33,7 @@ export class Independence {
   /** Whether commutativity depends on the steps' effects, and not only on their nodes. */
   readonly needsEffects: boolean
   private readonly system: TransitionSystem
-  private readonly isSet: boolean
+  private readonly isNetworkSet: boolean
   /** Whether steps of different nodes always commute. */
   private readonly commutesAcrossNodes: boolean
   private readonly types = new GrowingInts(64)
@@ -51,9 +51,9 @@ export class Independence {
   constructor(system: TransitionSystem) {
     const { memories, histories, budgets, consumes, local } = system
     this.system = system
-    this.isSet = !consumes
+    this.isNetworkSet = !consumes
     this.needsEffects =
-      memories.length > 0 || histories !== null || (this.isSet && budgets.dropsAt >= 0)
+      memories.length > 0 || histories !== null || (this.isNetworkSet && budgets.dropsAt >= 0)
     this.commutesAcrossNodes = !this.needsEffects && !budgets.areShared
     this.changed = { vector: new Int32Array(local.ids.length) }
   }
@@ -68,7 +68,7 @@ export class Independence {
   /** Adds the step that the system has just taken, which leads to `next`. */
   addTaken({ type, node, detail }: Action, next: NextState): void {
     const { memories, memoriesAt, isEntangled, transition } = this.system
-    let effect = isEntangled ? entangled : memoryUnchanged
+    let effect = isEntangled ? memoryDependsOnOthers : memoryUnchanged
     for (
       let slot = memoriesAt;
       slot < memoriesAt + memories.length && effect === memoryUnchanged;
@@ -79,7 +79,7 @@ export class Independence {
     this.add(type, node, detail, transition, effect)
   }
 
-  /** Adds a sleeping step with the result of `encodeCache`, or 0 if there is none. */
+  /** Adds a step from the sleep set, with its `encodeCache` value (0 if there is none). */
   addSleeping({ type, node, detail }: Action, cache: number): void {
     const transition = cache === 0 ? transitionUnknown : (cache >> 1) - 3
     this.add(
@@ -161,7 +161,7 @@ export class Independence {
     const envelope = this.details.items[loss]!
     const type = this.types.items[other]!
     if (isMessageStep(type) && this.details.items[other] === envelope) return false
-    if (!this.isSet) return true
+    if (!this.isNetworkSet) return true
     const transition = this.getTransition(other)
     if (transition < 0) return true
     const { transitions } = this.system.local
@@ -181,7 +181,7 @@ export class Independence {
     if (this.getTransition(a) < 0 || this.getTransition(b) < 0) return true
     const nodeA = this.actors.items[a]!
     const nodeB = this.actors.items[b]!
-    if (effectA === entangled || effectB === entangled) return false
+    if (effectA === memoryDependsOnOthers || effectB === memoryDependsOnOthers) return false
     const localA = this.getNextLocal(a)
     const localB = this.getNextLocal(b)
     for (let index = 0; index < memories.length; index++) {
@@ -215,17 +215,18 @@ export class Independence {
       if (!memories[index]!.reads(node)) continue
       const memory = this.vector[this.start + memoriesAt + index]!
       const after = this.updateMemory(index, memory, next, node, next, -1, 0)
-      if (after < 0) return entangled
+      if (after < 0) return memoryDependsOnOthers
       if (after !== memory) effect = this.classifyChange(node, next)
     }
     return effect
   }
 
   /**
-   * If a message changes only a memory, then whether it is delivered at all depends on that memory.
+   * Classifies a step that changes a memory. If the node's state is unchanged, whether the message
+   * is delivered at all depends on that memory.
    */
   private classifyChange(node: number, next: number): number {
-    return next === this.getLocal(node) ? entangled : memoryChanged
+    return next === this.getLocal(node) ? memoryDependsOnOthers : memoryChanged
   }
 
   /** Returns a node's local state in the current state. */

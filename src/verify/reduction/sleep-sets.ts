@@ -8,7 +8,7 @@ import { Independence } from './independence.ts'
 import type { Symmetry } from './symmetry.ts'
 
 /** The header length of a serialized sleep set: its number of steps, and the state's id. */
-export const sleepSetHeader = 2
+export const sleepSetHeaderLength = 2
 
 /** The sleep sets of the states of one depth, in id order. */
 class LevelSleepSets {
@@ -102,44 +102,52 @@ export class SleepSets implements SleepSet {
 
   /** Serializes the sleep sets of the current or the next level, from state `first` on. */
   serialize(isNextLevel: boolean, first: number): Int32Array {
-    const layer = isNextLevel ? this.next : this.current
+    const level = isNextLevel ? this.next : this.current
     const records = new GrowingInts()
     // Under symmetry nothing is saved, because the reader would also need each state's renaming.
-    const last = this.symmetry === null ? layer.offsets.length : 0
-    for (let stateIndex = Math.max(0, first - layer.first); stateIndex < last; stateIndex++) {
-      const count = layer.counts.items[stateIndex]!
-      const offset = layer.offsets.items[stateIndex]!
+    const last = this.symmetry === null ? level.offsets.length : 0
+    for (let stateIndex = Math.max(0, first - level.first); stateIndex < last; stateIndex++) {
+      const count = level.counts.items[stateIndex]!
+      const offset = level.offsets.items[stateIndex]!
       records.push(count)
-      records.push(layer.first + stateIndex)
+      records.push(level.first + stateIndex)
       for (let cursor = offset; cursor < offset + count; cursor++)
-        records.push(layer.steps.items[cursor]!)
+        records.push(level.steps.items[cursor]!)
     }
     return records.all
   }
 
   /** Resets the current or the next level to `count` empty sets, for the states from `first` on. */
   resetLevel(isNextLevel: boolean, first: number, count: number): void {
-    const layer = isNextLevel ? this.next : this.current
-    layer.clear()
-    layer.first = first
-    for (const list of [layer.offsets, layer.counts, layer.renamings]) {
+    const level = isNextLevel ? this.next : this.current
+    level.clear()
+    level.first = first
+    for (const list of [level.offsets, level.counts, level.renamings]) {
       list.grow(count)
       list.items.fill(0, 0, count)
       list.length = count
     }
-    layer.renamings.items.fill(-1, 0, count)
+    level.renamings.items.fill(-1, 0, count)
   }
 
   /** Loads sleep sets that another search has serialized. */
   restore(isNextLevel: boolean, records: Int32Array, importer: IdImporter): void {
-    const layer = isNextLevel ? this.next : this.current
-    for (let cursor = 0; cursor < records.length; cursor += sleepSetHeader + records[cursor]!) {
-      const stateIndex = records[cursor + 1]! - layer.first
+    const level = isNextLevel ? this.next : this.current
+    for (
+      let cursor = 0;
+      cursor < records.length;
+      cursor += sleepSetHeaderLength + records[cursor]!
+    ) {
+      const stateIndex = records[cursor + 1]! - level.first
       assert(stateIndex >= 0, 'a saved sleep set belongs to a state of its level')
-      layer.offsets.items[stateIndex] = layer.steps.length
-      layer.counts.items[stateIndex] = records[cursor]!
+      level.offsets.items[stateIndex] = level.steps.length
+      level.counts.items[stateIndex] = records[cursor]!
       for (let index = 0; index < records[cursor]!; index++)
-        this.put(layer, this.importStep(records[cursor + sleepSetHeader + index]!, importer), 0)
+        this.put(
+          level,
+          this.importStep(records[cursor + sleepSetHeaderLength + index]!, importer),
+          0,
+        )
     }
   }
 
@@ -217,9 +225,9 @@ export class SleepSets implements SleepSet {
     counts.items[stateIndex] = to - begin
   }
 
-  private put(layer: LevelSleepSets, step: number, cache: number): void {
-    layer.steps.push(step)
-    if (this.usesCaches) layer.caches.push(cache)
+  private put(level: LevelSleepSets, step: number, cache: number): void {
+    level.steps.push(step)
+    if (this.usesCaches) level.caches.push(cache)
   }
 
   private importStep(step: number, importer: IdImporter): number {

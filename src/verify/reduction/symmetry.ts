@@ -11,9 +11,9 @@ import {
   type Envelope,
   type LocalState,
   timeoutInput,
-} from '../states/local-state.ts'
+} from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
-import { counterHigh, type Hashes, lowerHalf } from '../states/state-hash.ts'
+import { deriveLowHalf, type Hashes, hashCounter } from '../states/state-hash.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 import { listPermutations, Renaming } from './renaming.ts'
 import { type Hash64, hashText64 } from './text-hash.ts'
@@ -189,12 +189,12 @@ class RenamedHashes {
     for (let node = 0; node < nodes; node++) this.add(configurations, vector[node]!)
     for (let slot = nodes; slot < memoriesAt; slot++) {
       const isPerNode = timeoutsAt >= 0 && slot >= timeoutsAt
-      const high = counterHigh(
+      const high = hashCounter(
         isPerNode ? timeoutsAt + to[slot - timeoutsAt]! : slot,
         vector[slot]!,
       )
       this.high = (this.high + high) | 0
-      this.low = (this.low + lowerHalf(high)) | 0
+      this.low = (this.low + deriveLowHalf(high)) | 0
     }
     for (let index = 0; index < memories.length; index++)
       this.add(memories[index]!, vector[memoriesAt + index]!)
@@ -249,10 +249,12 @@ function findAsymmetricBound(
   groups: readonly (readonly string[])[],
   { mayCrash, timeouts, crashes = 0 }: VerifyBounds,
 ): string | null {
-  const differ = (bound: (id: string) => unknown) =>
+  const differsWithinGroup = (bound: (id: string) => unknown) =>
     groups.some((group) => new Set(group.map(bound)).size > 1)
-  if (crashes > 0 && differ((id) => mayCrash?.includes(id))) return "'mayCrash'"
-  return typeof timeouts === 'object' && differ((id) => timeouts[id]) ? "'timeouts'" : null
+  if (crashes > 0 && differsWithinGroup((id) => mayCrash?.includes(id))) return "'mayCrash'"
+  return typeof timeouts === 'object' && differsWithinGroup((id) => timeouts[id])
+    ? "'timeouts'"
+    : null
 }
 
 /** A property that only one of two transitions violates. */
@@ -328,7 +330,7 @@ function requireEquivariance(
     renameLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
     false,
   )
-  const sent = (item: number, rename: (envelope: Envelope) => Envelope) =>
+  const describeSends = (item: number, rename: (envelope: Envelope) => Envelope) =>
     local.transitionEffects[item]!.sent.map((id) => local.envelopes.values[id]!)
       .map(rename)
       .map((envelope) => ({
@@ -341,8 +343,8 @@ function requireEquivariance(
       .join()
   const isSame =
     local.transitions.next(other) === next &&
-    sent(other, (envelope) => envelope) ===
-      sent(transition, (envelope) => renameEnvelope(renaming, envelope))
+    describeSends(other, (envelope) => envelope) ===
+      describeSends(transition, (envelope) => renameEnvelope(renaming, envelope))
   if (isSame) return other
   const [node, target] = [local.ids[source.node]!, local.ids[renaming.to[source.node]!]!]
   throw new UsageError(

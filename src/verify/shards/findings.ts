@@ -47,12 +47,12 @@ export class LevelFindings {
   }
 
   /** Whether a violation at this location could be the reported one. */
-  mayViolate(property: string, location: FindingLocation): boolean {
+  mayReportViolation(property: string, location: FindingLocation): boolean {
     return mayBeReported(this.violatedEarlier, this.violations, property, location)
   }
 
   /** Whether reaching a target at this location could be the reported finding. */
-  mayReach(target: string, location: FindingLocation): boolean {
+  mayReportReached(target: string, location: FindingLocation): boolean {
     return mayBeReported(this.reachedEarlier, this.reached, target, location)
   }
 
@@ -80,7 +80,7 @@ function mayBeReported(
   property: string,
   { keyHigh, keyLow }: FindingLocation,
 ): boolean {
-  // Most of the time, nothing has been found of any property.
+  // Fast path: usually there are no findings at all.
   if (reported.size === 0 && candidates.size === 0) return true
   if (reported.has(property)) return false
   const best = candidates.get(property)

@@ -163,12 +163,17 @@ export class LevelCoordinator {
   }
 
   /** Creates the requests with which `others` more shards join a paused single-shard search. */
-  invite(others: number, memory: SharedMemory): readonly JoinRequest[] {
-    const count = 1 + others
+  createJoinRequests(otherCount: number, memory: SharedMemory): readonly JoinRequest[] {
+    const count = 1 + otherCount
     const table = this.scheduler.share(count, memory)
     const level = { ...this.known, levelStart: this.firstShard.visited.levelStart }
     this.firstShard.shardCount = count
-    return Array.from({ length: others }, (_, other) => ({ index: other + 1, count, table, level }))
+    return Array.from({ length: otherCount }, (_, other) => ({
+      index: other + 1,
+      count,
+      table,
+      level,
+    }))
   }
 
   /** Collects the visited and queued states of all shards, for a checkpoint. */

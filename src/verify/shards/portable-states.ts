@@ -4,10 +4,10 @@
 
 import { findUnsupported, isBuffer } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { type Frontier, frontierHeader } from '../order/frontier.ts'
+import { type Frontier, frontierHeaderLength } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from '../states/configurations.ts'
-import type { Envelope, LocalState } from '../states/local-state.ts'
+import type { Envelope, LocalState } from '../states/nodes/local-state.ts'
 import type { ClientHistories } from '../states/properties/histories.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
@@ -26,7 +26,7 @@ type PortableConfiguration = readonly number[]
 /** One table of interned values. */
 interface IdTable {
   readonly size: number
-  value(number: number): unknown
+  value(id: number): unknown
   /** Interns a value, using `importer` to translate the sender's ids within it. */
   id(value: unknown, importer: IdImporter): number
 }
@@ -38,7 +38,7 @@ function listTables({
   memories,
   histories,
 }: TransitionSystem): readonly IdTable[] {
-  const interned = <Value>(
+  const createIdTable = <Value>(
     values: readonly Value[],
     id: (value: Value) => number,
     describeSource?: (value: Value) => string,
@@ -46,17 +46,17 @@ function listTables({
     get size() {
       return values.length
     },
-    value: (number) =>
-      describeSource ? requirePortable(values[number]!, describeSource) : values[number],
+    value: (index) =>
+      describeSource ? requirePortable(values[index]!, describeSource) : values[index],
     id: (value) => id(value as Value),
   })
   return [
-    interned(
+    createIdTable(
       local.locals.values,
       (value: LocalState) => local.locals.intern(value),
       ({ node }) => `the node ${local.ids[node]}`,
     ),
-    interned(
+    createIdTable(
       local.envelopes.values,
       (value: Envelope) => local.envelopes.intern(value),
       ({ from }) => `a message of ${local.ids[from]}`,
@@ -65,9 +65,9 @@ function listTables({
       get size() {
         return configurations.size
       },
-      value: (number): PortableConfiguration => [
-        configurations.getLocal(number),
-        ...configurations.getMessages(number),
+      value: (id): PortableConfiguration => [
+        configurations.getLocal(id),
+        ...configurations.getMessages(id),
       ],
       id(value, importer) {
         const [state, ...messages] = value as PortableConfiguration
@@ -78,7 +78,7 @@ function listTables({
       },
     },
     ...memories.map((memory) =>
-      interned(
+      createIdTable(
         memory.values.values,
         (value: object) => memory.internByKey(value),
         () => `the memory of '${memory.name}'`,
@@ -86,8 +86,12 @@ function listTables({
     ),
     ...(histories === null
       ? []
-      : [interned(histories.values.values, (value: ClientHistories) => histories.id(value))]),
-    interned(local.timers.values, (value: string) => local.timers.intern(value)),
+      : [
+          createIdTable(histories.values.values, (value: ClientHistories) =>
+            histories.intern(value),
+          ),
+        ]),
+    createIdTable(local.timers.values, (value: string) => local.timers.intern(value)),
   ]
 }
 
@@ -150,19 +154,17 @@ export class IdExporter {
         if (table >= 0)
           collectUnsent(
             records,
-            frontierHeader + slot,
-            frontierHeader + slots.length,
+            frontierHeaderLength + slot,
+            frontierHeaderLength + slots.length,
             sent[table]!,
             newIds[table]!,
           )
     const newConfigurations = newIds[configurationsTable]!
-    const states = new Int32Array(
-      newConfigurations.map((number) => configurations.getLocal(number)),
-    )
+    const states = new Int32Array(newConfigurations.map((id) => configurations.getLocal(id)))
     collectUnsent(states, 0, 1, sent[localsTable]!, newIds[localsTable]!)
-    for (const number of newConfigurations)
+    for (const id of newConfigurations)
       collectUnsent(
-        configurations.getMessages(number),
+        configurations.getMessages(id),
         0,
         1,
         sent[envelopesTable]!,
@@ -172,7 +174,7 @@ export class IdExporter {
     collectUnsent(timers, 0, 1, sent.at(-1)!, newIds.at(-1)!)
     return newIds.map((numbers, table) => ({
       numbers,
-      values: numbers.map((number) => tables[table]!.value(number)),
+      values: numbers.map((id) => tables[table]!.value(id)),
     }))
   }
 }
@@ -186,10 +188,10 @@ function collectUnsent(
   newIds: number[],
 ): void {
   for (let offset = first; offset < numbers.length; offset += stride) {
-    const number = numbers[offset]!
-    if (sent[number] === 1) continue
-    sent[number] = 1
-    newIds.push(number)
+    const id = numbers[offset]!
+    if (sent[id] === 1) continue
+    sent[id] = 1
+    newIds.push(id)
   }
 }
 
@@ -208,36 +210,36 @@ export class IdImporter {
 
   importDefinitions(definitions: Definitions): void {
     for (const [table, { numbers, values }] of definitions.entries())
-      for (const [index, number] of numbers.entries()) {
+      for (const [index, senderId] of numbers.entries()) {
         const localIds = this.localIds[table]!
-        if (number >= localIds.length) {
-          this.localIds[table] = new Int32Array(2 * number)
+        if (senderId >= localIds.length) {
+          this.localIds[table] = new Int32Array(2 * senderId)
           this.localIds[table].set(localIds)
         }
-        this.localIds[table]![number] = this.tables[table]!.id(values[index], this)
+        this.localIds[table]![senderId] = this.tables[table]!.id(values[index], this)
       }
   }
 
   /** Translates a local state id. */
-  local(number: number): number {
-    return this.localIds[localsTable]![number]!
+  local(senderId: number): number {
+    return this.localIds[localsTable]![senderId]!
   }
 
   /** Translates a message id. */
-  envelope(number: number): number {
-    return this.localIds[envelopesTable]![number]!
+  envelope(senderId: number): number {
+    return this.localIds[envelopesTable]![senderId]!
   }
 
   /** Translates a timer id. */
-  timer(number: number): number {
-    return this.localIds.at(-1)![number]!
+  timer(senderId: number): number {
+    return this.localIds.at(-1)![senderId]!
   }
 
   /** Translates frontier records in place, and hands them to a frontier. */
   importRecords(records: Int32Array, into: Frontier): void {
-    const stride = frontierHeader + this.slots.length
+    const stride = frontierHeaderLength + this.slots.length
     for (const [slot, table] of this.slots.entries())
-      if (table >= 0) translate(records, frontierHeader + slot, stride, this.localIds[table]!)
+      if (table >= 0) translate(records, frontierHeaderLength + slot, stride, this.localIds[table]!)
     into.adopt(records)
   }
 }

@@ -67,6 +67,7 @@ export interface ShardCommand {
 
 /** A shard's status after a round. */
 export interface ShardReply {
+  /** The states handed over in response to `give`. */
   readonly batch: WorkBatch | null
   /** Whether it stopped because the table is full. */
   readonly isTableFull: boolean
@@ -81,6 +82,7 @@ export interface ShardReply {
   readonly handlerRuns: number
   readonly violations: readonly CandidateFinding[]
   readonly reached: readonly CandidateFinding[]
+  /** The queued states, if the command's `part` was set. */
   readonly part: QueueSnapshot | null
   /** After an audit: its result, and the layouts not yet sent to the other shards. */
   readonly audit: (AuditResult & { readonly layouts: LayoutBatch }) | null

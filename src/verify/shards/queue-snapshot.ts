@@ -1,5 +1,5 @@
-import { type Frontier, frontierHeader } from '../order/frontier.ts'
-import { type SleepSets, sleepSetHeader } from '../reduction/sleep-sets.ts'
+import { type Frontier, frontierHeaderLength } from '../order/frontier.ts'
+import { type SleepSets, sleepSetHeaderLength } from '../reduction/sleep-sets.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 import { type Definitions, IdExporter, IdImporter } from './portable-states.ts'
 import type { VisitedSet } from './visited.ts'
@@ -24,7 +24,7 @@ export function exportQueue(
   { levelStart }: VisitedSet,
   sleepSets: SleepSets | null,
 ): QueueSnapshot {
-  const oldest = findLeastId(current, frontierHeader, levelStart)
+  const oldest = findLeastId(current, frontierHeaderLength, levelStart)
   return {
     definitions: new IdExporter(system).exportDefinitions([current, next]),
     current,
@@ -43,7 +43,7 @@ export function importQueues(
   sleepSets: SleepSets | null,
 ): void {
   const oldest = snapshots.reduce(
-    (least, { currentAsleep }) => findLeastId(currentAsleep, sleepSetHeader, least),
+    (least, { currentAsleep }) => findLeastId(currentAsleep, sleepSetHeaderLength, least),
     levelStart,
   )
   sleepSets?.resetLevel(false, oldest, levelStart - oldest)

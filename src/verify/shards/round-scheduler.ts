@@ -94,7 +94,7 @@ export class RoundScheduler {
       level === null ? 'waiting' : 'next',
       Math.min(expand, batchSizeMin),
     )
-    const giverReplies =
+    const senderReplies =
       transfers.length === 0
         ? []
         : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
@@ -102,8 +102,8 @@ export class RoundScheduler {
     visited.table.signals![endedAt] = 0
     return yield* this.broadcast((shard) => {
       const take =
-        giverReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
-      return { level: giverReplies.length === 0 ? level : null, take, expand, allowance }
+        senderReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
+      return { level: senderReplies.length === 0 ? level : null, take, expand, allowance }
     })
   }
 
@@ -112,18 +112,18 @@ export class RoundScheduler {
    * emptiest, and so on.
    */
   private planTransfers(
-    depth: 'waiting' | 'next',
+    queueField: 'waiting' | 'next',
     sizeMin: number,
   ): readonly ShardCommand['give'][] {
-    const waiting = (shard: number) => this.replies[shard]?.[depth] ?? 0
+    const countQueued = (shard: number) => this.replies[shard]?.[queueField] ?? 0
     const shards = Array.from({ length: this.shardCount }, (_, shard) => shard).sort(
-      (a, b) => waiting(a) - waiting(b),
+      (a, b) => countQueued(a) - countQueued(b),
     )
     const transfers: ShardCommand['give'][] = []
-    if (waiting(shards[0]!) > 0) return transfers
+    if (countQueued(shards[0]!) > 0) return transfers
     while (shards.length > 1) {
       const [to, from] = [shards.shift()!, shards.pop()!]
-      const count = (waiting(from) - waiting(to)) >> 1
+      const count = (countQueued(from) - countQueued(to)) >> 1
       if (count >= sizeMin) transfers[from] = { to, count }
     }
     return transfers

@@ -1,5 +1,5 @@
-import { frontierHeader } from '../order/frontier.ts'
-import { sleepSetHeader } from '../reduction/sleep-sets.ts'
+import { frontierHeaderLength } from '../order/frontier.ts'
+import { sleepSetHeaderLength } from '../reduction/sleep-sets.ts'
 import type { CandidateFinding } from './protocol.ts'
 import type { QueueSnapshot } from './queue-snapshot.ts'
 import { unused } from './table.ts'
@@ -17,6 +17,7 @@ export interface SearchSnapshot {
   /** The parent's fingerprint for each next-level state. Those states come last. */
   readonly parentHigh: Int32Array
   readonly parentLow: Int32Array
+  /** The queued states of each shard. */
   readonly waiting: readonly QueueSnapshot[]
   readonly violations: readonly CandidateFinding[]
   readonly reached: readonly CandidateFinding[]
@@ -28,7 +29,7 @@ export type WithArrays<Record, Replacement> = {
 }
 
 /** A snapshot with each `Int32Array` replaced by another type. */
-export type PartWithArrays<Replacement> = Omit<
+export type SnapshotWithArrays<Replacement> = Omit<
   WithArrays<SearchSnapshot, Replacement>,
   'waiting'
 > & {
@@ -37,9 +38,9 @@ export type PartWithArrays<Replacement> = Omit<
 
 /** Converts each array of a snapshot, in a fixed order. */
 export function mapArrays<From, To>(
-  part: PartWithArrays<From>,
+  part: SnapshotWithArrays<From>,
   convert: (array: From) => To,
-): PartWithArrays<To> {
+): SnapshotWithArrays<To> {
   return {
     high: convert(part.high),
     low: convert(part.low),
@@ -63,11 +64,11 @@ export function exportVisited(
   visited: VisitedSet,
 ): Omit<SearchSnapshot, 'waiting' | 'violations' | 'reached'> {
   const numbers = new Int32Array(visited.allocated)
-  const parents = numbers.map((_, number) => visited.getParent(number))
+  const parents = numbers.map((_, id) => visited.getParent(id))
   const nextLevelParents = parents.subarray(visited.levelStart)
   return {
-    high: numbers.map((_, number) => visited.getHigh(number)),
-    low: numbers.map((_, number) => visited.getLow(number)),
+    high: numbers.map((_, id) => visited.getHigh(id)),
+    low: numbers.map((_, id) => visited.getLow(id)),
     parents,
     parentHigh: nextLevelParents.map((parent) => (parent < 0 ? 0 : visited.getHigh(parent))),
     parentLow: nextLevelParents.map((parent) => (parent < 0 ? 0 : visited.getLow(parent))),
@@ -99,8 +100,8 @@ export function importSnapshots(
     forEachState(isNextLevel, (part, state) => {
       numbers[part]![state] = count++
     })
-  const renumber = (number: number) =>
-    number < 0 ? -1 : numbers[number % parts.length]![Math.floor(number / parts.length)]!
+  const renumber = (id: number) =>
+    id < 0 ? -1 : numbers[id % parts.length]![Math.floor(id / parts.length)]!
   const add = (part: number, state: number) => {
     const { high, low, parents } = parts[part]!
     visited.add(high[state]!, low[state]!, renumber(parents[state]!))
@@ -117,10 +118,10 @@ export function importSnapshots(
     waiting: parts.flatMap(({ waiting }, part) =>
       waiting.map(({ definitions, current, next, currentAsleep, nextAsleep }) => ({
         definitions,
-        current: renumberRecords(current, frontierHeader, numbers[part]!),
-        next: renumberRecords(next, frontierHeader, numbers[part]!),
-        currentAsleep: renumberRecords(currentAsleep, sleepSetHeader, numbers[part]!),
-        nextAsleep: renumberRecords(nextAsleep, sleepSetHeader, numbers[part]!),
+        current: renumberRecords(current, frontierHeaderLength, numbers[part]!),
+        next: renumberRecords(next, frontierHeaderLength, numbers[part]!),
+        currentAsleep: renumberRecords(currentAsleep, sleepSetHeaderLength, numbers[part]!),
+        nextAsleep: renumberRecords(nextAsleep, sleepSetHeaderLength, numbers[part]!),
       })),
     ),
     violations: parts.flatMap(({ violations }) => violations.map(renumberParent)),

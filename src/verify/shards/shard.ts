@@ -31,9 +31,9 @@ import { VisitedSet } from './visited.ts'
 import { type WorkBatch, WorkSharing } from './work-sharing.ts'
 
 /**
- * One thread's share of a breadth-first search. It expands the states that it inserted into the
- * shared table first. Vectors hold thread-local ids, so they stay on their thread unless another
- * shard runs out of work.
+ * One thread's share of a breadth-first search. It expands the states that it was the first to
+ * insert into the shared table. Vectors hold thread-local ids, so they stay on their thread unless
+ * another shard runs out of work.
  */
 export class Shard implements SuccessorVisitor {
   readonly model: CheckedModel
@@ -55,6 +55,7 @@ export class Shard implements SuccessorVisitor {
   private readonly lookahead: Lookahead
   /** Whether states can be expanded in batches, in any order. */
   private readonly canBatch: boolean
+  /** The `ctx.note` labels in `reaches` that have not been reached yet. */
   private labels: readonly string[]
   private readonly workSharing: WorkSharing
   private readonly findings = new LevelFindings()
@@ -62,11 +63,13 @@ export class Shard implements SuccessorVisitor {
   private readonly checker: StateChecker
   private generated = 0
   private unchanged = 0
+  /** The number of terminal states. */
   private ends = 0
   private readonly spareChunks: Int32Array[] = []
   private current = new Frontier(this.spareChunks)
   private next = new Frontier(this.spareChunks)
   private reader: FrontierReader
+  /** The number of states of the current level that have not been expanded. */
   private waiting = 0
   private successorCount = 0
   private isTableFull = false
@@ -86,12 +89,12 @@ export class Shard implements SuccessorVisitor {
     // Sleep sets need independent steps. Under `within`, the other order of two steps may leave the
     // constraint. In a synchronous system messages block timers, and with a clock timers block
     // time. On a connection, a sender's step may lose in-flight data.
-    const maySleep =
+    const canUseSleepSets =
       this.model.within === null &&
       !bounds.synchronous &&
       (bounds.clock ?? bounds.breaks) === undefined
     this.sleepSets =
-      maySleep && reductions.sleep ? new SleepSets(this.system, this.model.symmetry) : null
+      canUseSleepSets && reductions.sleep ? new SleepSets(this.system, this.model.symmetry) : null
     const { symmetry, within } = this.model
     this.lookahead = new Lookahead(this.system)
     this.keepsOrder = this.sleepSets !== null || bounds.states !== undefined
@@ -144,13 +147,13 @@ export class Shard implements SuccessorVisitor {
   }: ShardCommand): ShardReply {
     if (rehashInto !== null) this.rehash(rehashInto)
     if (level !== null) this.startLevel(level)
-    if (take !== null) this.take(take)
+    if (take !== null) this.unpackBatch(take)
     this.visited.allowance = allowance
     this.isTableFull = false
     if (expand > 0 && this.waiting > 0) this.expand(expand)
     return {
       audit: audit === null ? null : this.runAudit(audit),
-      batch: give === null ? null : this.give(give.count, give.to),
+      batch: give === null ? null : this.packBatch(give.count, give.to),
       isTableFull: this.isTableFull,
       waiting: this.waiting,
       next: this.next.size,
@@ -165,7 +168,7 @@ export class Shard implements SuccessorVisitor {
       part: part
         ? exportQueue(
             this.system,
-            this.reader.rest,
+            this.reader.unreadRecords,
             this.next.records,
             this.visited,
             this.sleepSets,
@@ -198,11 +201,11 @@ export class Shard implements SuccessorVisitor {
     const id = isStateProperty ? visited.find(high, low) : -1
     const states: Fingerprint[] = property === deadlock ? [] : [{ high, low }]
     for (
-      let at = id < visited.levelStart ? parent : visited.getParent(id);
-      at >= 0;
-      at = visited.getParent(at)
+      let ancestor = id < visited.levelStart ? parent : visited.getParent(id);
+      ancestor >= 0;
+      ancestor = visited.getParent(ancestor)
     )
-      states.push({ high: visited.getHigh(at), low: visited.getLow(at) })
+      states.push({ high: visited.getHigh(ancestor), low: visited.getLow(ancestor) })
     return states.reverse()
   }
 
@@ -230,11 +233,11 @@ export class Shard implements SuccessorVisitor {
       for (const { property, message, stack } of system.violations)
         this.findings.recordViolation(property, position, message, stack)
     if (this.labels.length > 0) this.checkLabels(keyHigh, keyLow)
-    const known = visited.find(keyHigh, keyLow)
-    if (known < 0) this.addNewState(next, parent < 0 ? -1 : system.action.node)
-    else if (known >= visited.levelStart) {
-      this.sleepSets?.foundAgain(known, this.renaming)
-      visited.updateParent(known, parent)
+    const knownId = visited.find(keyHigh, keyLow)
+    if (knownId < 0) this.addNewState(next, parent < 0 ? -1 : system.action.node)
+    else if (knownId >= visited.levelStart) {
+      this.sleepSets?.foundAgain(knownId, this.renaming)
+      visited.updateParent(knownId, parent)
     }
   }
 
@@ -242,15 +245,15 @@ export class Shard implements SuccessorVisitor {
   private addNewState(state: NextState, changed: number): void {
     const { next, position } = this
     const { length } = state
-    const at = next.reserve(length)
+    const offset = next.reserve(length)
     const { last } = next
-    state.writeTo(last, at)
-    if (!this.checker.checkState(last, changed, at)) return
+    state.writeTo(last, offset)
+    if (!this.checker.checkState(last, changed, offset)) return
     const id = this.visited.add(position.keyHigh, position.keyLow, position.parent)
     if (id < 0) return
     next.commit(length, id, state.high, state.low)
     this.sleepSets?.found(this.renaming)
-    this.visit?.(last.subarray(at, at + length))
+    this.visit?.(last.subarray(offset, offset + length))
   }
 
   /** The renaming that makes the current successor canonical; see `Symmetry.renaming`. */
@@ -269,12 +272,12 @@ export class Shard implements SuccessorVisitor {
     visited.table = table
   }
 
-  private give(count: number, to: number): WorkBatch {
+  private packBatch(count: number, to: number): WorkBatch {
     this.waiting -= count
     return this.workSharing.pack(this.reader.splitOff(count, this.system.length), this.index, to)
   }
 
-  private take(batch: WorkBatch): void {
+  private unpackBatch(batch: WorkBatch): void {
     const { size } = this.current
     this.workSharing.unpack(batch, this.current)
     this.waiting += this.current.size - size
@@ -305,12 +308,12 @@ export class Shard implements SuccessorVisitor {
     const { progressCounters } = system.local.runner
     const { signals } = visited.table
     const isBatched = this.canBatch && this.labels.length === 0
-    for (let left = Math.min(count, this.waiting); left > 0; ) {
-      const countMax = isBatched ? Math.min(left, statesPerBatch) : 1
+    for (let remaining = Math.min(count, this.waiting); remaining > 0; ) {
+      const countMax = isBatched ? Math.min(remaining, statesPerBatch) : 1
       this.isTableFull = !visited.makeRoom(countMax * system.getStepsMax())
       if (this.isTableFull) break
       const expandedCount = isBatched ? this.expandBatch(countMax) : this.expandNext()
-      left -= expandedCount
+      remaining -= expandedCount
       this.waiting -= expandedCount
       if (progressCounters !== null) {
         progressCounters[0]! += expandedCount
@@ -371,11 +374,18 @@ export class Shard implements SuccessorVisitor {
     const { reader, system } = this
     const { chunk, nextStart: first, stride } = reader
     const { successorCounts, unpredicted } = this.lookahead
-    for (let at = 0; at < unpredicted.length; at += 2) {
-      const state = unpredicted.items[at + 1]!
+    for (let offset = 0; offset < unpredicted.length; offset += 2) {
+      const state = unpredicted.items[offset + 1]!
       reader.seek(first + state * stride)
       this.enter()
-      system.takeFrom(chunk, reader.start, reader.high, reader.low, unpredicted.items[at]!, this)
+      system.takeFrom(
+        chunk,
+        reader.start,
+        reader.high,
+        reader.low,
+        unpredicted.items[offset]!,
+        this,
+      )
       successorCounts[state]! += this.successorCount
     }
     for (let state = 0; state < count; state++) {

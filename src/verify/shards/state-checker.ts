@@ -28,14 +28,17 @@ export class StateChecker {
   checkState(vectors: Int32Array, changed: number, offset: number): boolean {
     const { model, findings, position } = this
     for (const property of model.invariants) {
-      if (!findings.mayViolate(property.name, position)) continue
+      if (!findings.mayReportViolation(property.name, position)) continue
       const message = property.check(vectors, changed, offset)
       if (message !== null) findings.recordViolation(property.name, position, message)
     }
     const { within } = model
     if (within !== null && within.check(vectors, changed, offset) !== null) return false
     for (const target of model.reachTargets)
-      if (findings.mayReach(target.name, position) && target.check(vectors, -1, offset) === null)
+      if (
+        findings.mayReportReached(target.name, position) &&
+        target.check(vectors, -1, offset) === null
+      )
         findings.recordReached(target.name, position)
     return true
   }
@@ -49,7 +52,7 @@ export class StateChecker {
         row = property.findUncached(batch, row, vectors)
         if (row >= end) break
         position.moveToSuccessor(items[row + successorIdAt]!)
-        if (!findings.mayViolate(property.name, position)) continue
+        if (!findings.mayReportViolation(property.name, position)) continue
         const offset = items[row + successorVectorAt]!
         const message = property.check(vectors, items[row + successorNodeAt]!, offset)
         if (message !== null) findings.recordViolation(property.name, position, message)
@@ -58,7 +61,7 @@ export class StateChecker {
     for (const target of model.reachTargets)
       for (let row = 0; row < end; row += successorStride) {
         position.moveToSuccessor(items[row + successorIdAt]!)
-        if (!findings.mayReach(target.name, position)) continue
+        if (!findings.mayReportReached(target.name, position)) continue
         if (target.check(vectors, -1, items[row + successorVectorAt]!) === null)
           findings.recordReached(target.name, position)
       }

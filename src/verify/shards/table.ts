@@ -7,7 +7,7 @@ import { activities, runAsActivity } from '../../kernel/activity.ts'
 export interface VisitedTable {
   /**
    * Each slot has a state's id + 1 in the bits of `mask`, and the fingerprint's high half in the
-   * others. The `n`th probe is at `(low & mask) ^ n`.
+   * other bits. The `n`th probe is at `(low & mask) ^ n`.
    */
   readonly slots: Int32Array
   readonly mask: number
@@ -21,6 +21,7 @@ export interface VisitedTable {
  * previous value.
  */
 export interface SharedMemory {
+  /** Allocates a zeroed array in shared memory. */
   ints(length: number): Int32Array
   add(ints: Int32Array, offset: number, value: number): number
   compareExchange(ints: Int32Array, offset: number, expected: number, value: number): number
@@ -57,18 +58,18 @@ export function getCapacity({ mask }: VisitedTable): number {
 export function createTable(count: number, memory: SharedMemory | null): VisitedTable {
   let length = slotsMin
   while (length <= 2 * count) length *= length < smallTableSlots ? 16 : 2
-  const ints = (size: number) => memory?.ints(size) ?? new Int32Array(size)
+  const allocate = (size: number) => memory?.ints(size) ?? new Int32Array(size)
   return {
-    slots: ints(length),
+    slots: allocate(length),
     mask: length - 1,
-    records: ints(recordLength * (length / 2)),
+    records: allocate(recordLength * (length / 2)),
     signals: memory?.ints(2) ?? null,
   }
 }
 
 /**
- * Performs share `index` of `count` of rehashing the states with ids below `allocated` into an
- * empty table. Shares write to disjoint ranges.
+ * Rehashes the states with ids below `allocated` into an empty table. The work is split into
+ * `count` parts that write to disjoint ranges, and this call does part `index`.
  */
 export function rehashShare(
   from: VisitedTable,
@@ -77,11 +78,11 @@ export function rehashShare(
   index: number,
   count: number,
 ): void {
-  const bound = (all: number, share: number) => Math.floor((all * share) / count)
+  const getBoundary = (total: number, share: number) => Math.floor((total * share) / count)
   const length = recordLength * allocated
   to.records.set(
-    from.records.subarray(bound(length, index), bound(length, index + 1)),
-    bound(length, index),
+    from.records.subarray(getBoundary(length, index), getBoundary(length, index + 1)),
+    getBoundary(length, index),
   )
   const pages = Math.ceil(to.slots.length / pageSlots)
   // Rehashing a large table takes seconds, in the middle of a search.
@@ -90,8 +91,8 @@ export function rehashShare(
       to,
       from.records,
       allocated,
-      pageSlots * bound(pages, index),
-      pageSlots * bound(pages, index + 1),
+      pageSlots * getBoundary(pages, index),
+      pageSlots * getBoundary(pages, index + 1),
     ),
   )
 }
@@ -108,10 +109,10 @@ function fillSlots(
   slots.fill(0, first, end)
   for (let id = 0; id < allocated; id++) {
     const offset = recordLength * id
-    const home = records[offset + lowAt]! & mask
-    if (home < first || home >= end || records[offset + parentAt] === 0) continue
+    const homeSlot = records[offset + lowAt]! & mask
+    if (homeSlot < first || homeSlot >= end || records[offset + parentAt] === 0) continue
     let probe = 0
-    while (slots[home ^ probe] !== 0) probe++
-    slots[home ^ probe] = (records[offset + highAt]! & ~mask) | (id + 1)
+    while (slots[homeSlot ^ probe] !== 0) probe++
+    slots[homeSlot ^ probe] = (records[offset + highAt]! & ~mask) | (id + 1)
   }
 }

@@ -1,4 +1,4 @@
-import { idBefore } from '../order/frontier.ts'
+import { idOffset } from '../order/frontier.ts'
 import {
   type SuccessorBatch,
   successorHighAt,
@@ -127,13 +127,13 @@ export class VisitedSet {
     records[offset + highAt] = high
     records[offset + lowAt] = low
     records[offset + parentAt] = parent - unused
-    const own = (high & ~mask) | (id + 1)
+    const newEntry = (high & ~mask) | (id + 1)
     for (let probe = 0; ; probe++) {
       const slot = (low & mask) ^ probe
       let entry = slots[slot]!
       if (entry === 0) {
-        if (signals === null) slots[slot] = own
-        else entry = this.memory!.compareExchange(slots, slot, 0, own)
+        if (signals === null) slots[slot] = newEntry
+        else entry = this.memory!.compareExchange(slots, slot, 0, newEntry)
         if (entry === 0) break
       }
       if (signals !== null && ((entry ^ high) & ~mask) === 0 && this.discardIfDuplicate(entry, id))
@@ -149,15 +149,15 @@ export class VisitedSet {
   updateParent(id: number, parent: number): void {
     const { records, signals } = this.table
     const offset = recordLength * id + parentAt
-    const own = recordLength * parent
+    const parentOffset = recordLength * parent
     for (let stored = records[offset]!; stored !== parent - unused; ) {
-      const other = recordLength * (stored + unused)
+      const storedOffset = recordLength * (stored + unused)
       if (
         !isFingerprintLess(
-          records[own + highAt]!,
-          records[own + lowAt]!,
-          records[other + highAt]!,
-          records[other + lowAt]!,
+          records[parentOffset + highAt]!,
+          records[parentOffset + lowAt]!,
+          records[storedOffset + highAt]!,
+          records[storedOffset + lowAt]!,
         )
       )
         return
@@ -178,12 +178,12 @@ export class VisitedSet {
     for (let offset = 0; offset < end; offset += successorStride) {
       const high = items[offset + successorHighAt]!
       const low = items[offset + successorLowAt]!
-      const known = this.find(high, low)
-      if (known < levelStart && known >= 0) continue
+      const knownId = this.find(high, low)
+      if (knownId < levelStart && knownId >= 0) continue
       const vectorOffset = items[offset + successorVectorAt]!
-      const parent = vectors[vectorOffset - idBefore]!
-      if (known >= 0) {
-        this.updateParent(known, parent)
+      const parent = vectors[vectorOffset - idOffset]!
+      if (knownId >= 0) {
+        this.updateParent(knownId, parent)
         continue
       }
       const id = this.add(high, low, parent)

@@ -26,7 +26,9 @@ export class CheckedModel {
   readonly goals: readonly Goal[]
   /** The `sometimes` properties that are note labels. */
   readonly labels: readonly string[]
+  /** The state constraint: states that violate it are not explored. */
   readonly within: StateProperty | null
+  /** The condition that terminal states must satisfy; any other is a deadlock. */
   readonly mayEnd: StateProperty | null
   /** The result of the last `fingerprint` call. */
   high = 0
@@ -45,8 +47,8 @@ export class CheckedModel {
     this.system = new TransitionSystem(scenario, bounds, operations, checked, reductions)
     const { symmetry } = bounds
     // Renaming nodes changes the order of keys, so symmetry needs layouts to be merged.
-    const mayRename = reductions.symmetry !== false && reductions.layout !== false
-    const isSymmetric = symmetry !== undefined && symmetry.length > 0 && mayRename
+    const canUseSymmetry = reductions.symmetry !== false && reductions.layout !== false
+    const isSymmetric = symmetry !== undefined && symmetry.length > 0 && canUseSymmetry
     this.symmetry = isSymmetric ? new Symmetry(symmetry, bounds, this.system) : null
     this.reductions = [...(isSymmetric ? ['symmetry' as const] : []), ...this.system.reductions]
     const { configurations } = this.system
@@ -68,7 +70,7 @@ export class CheckedModel {
     this.labels = scenario.reaches.flatMap(({ name, rule }) =>
       rule?.type === 'note' ? [name] : [],
     )
-    const condition = (name: string, holds: VerifyBounds['within']) =>
+    const compileCondition = (name: string, holds: VerifyBounds['within']) =>
       holds === undefined
         ? null
         : new StateProperty(
@@ -79,8 +81,8 @@ export class CheckedModel {
               () =>
                 holds(states as never),
           )
-    this.within = condition('within', bounds.within)
-    this.mayEnd = condition('mayEnd', bounds.mayEnd)
+    this.within = compileCondition('within', bounds.within)
+    this.mayEnd = compileCondition('mayEnd', bounds.mayEnd)
   }
 
   /** The properties and conditions whose results the search reuses. */

@@ -2,7 +2,7 @@ import { GrowingInts } from '../order/growing-ints.ts'
 import type { Hash64 } from '../reduction/text-hash.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 import { PairTable } from './pair-table.ts'
-import { type Hashes, lowerHalf, queuedHigh } from './state-hash.ts'
+import { deriveLowHalf, type Hashes, hashQueuedMessage } from './state-hash.ts'
 
 /** How pending messages are stored. */
 export interface QueueRules {
@@ -24,7 +24,10 @@ const lowAt = 4
 const messagesFrom = 5
 const messagesEnd = 6
 
-/** Two copies are enough for the races between them. */
+/**
+ * The most copies of a message that a node may have queued to itself in a set network. Two suffice
+ * to expose races between copies.
+ */
 const loopbackCopiesMax = 2
 
 /** No message, transition, step or node. */
@@ -45,7 +48,7 @@ export class Configurations {
   private readonly rows = new GrowingInts()
   /** The message lists of all configurations, concatenated. */
   private readonly pool = new GrowingInts()
-  /** Caches `arrive`: (configuration, message) → configuration. */
+  /** Caches `addMessage`: (configuration, message) → configuration. */
   private readonly arrivals = new PairTable()
   /** An open-addressing hash table of id + 1. */
   private slots = new Int32Array(16)
@@ -114,7 +117,7 @@ export class Configurations {
     )
   }
 
-  /** Returns the pending messages, in delivery order or, if that is free, in hash order. */
+  /** Returns the pending messages: in delivery order within FIFO links, otherwise in hash order. */
   getMessages(configuration: number): Int32Array {
     const { items } = this.rows
     return this.pool.items.subarray(
@@ -133,7 +136,7 @@ export class Configurations {
   }
 
   /** Returns the configuration with one more pending message. */
-  arrive(configuration: number, envelope: number): number {
+  addMessage(configuration: number, envelope: number): number {
     const known = this.arrivals.get(configuration, envelope)
     if (known >= 0) return known
     this.loadScratch(configuration, none)
@@ -162,7 +165,7 @@ export class Configurations {
       const to = receivers.items[envelope]!
       if (to === node) continue
       const before = vector[start + to]!
-      const after = this.arrive(before, envelope)
+      const after = this.addMessage(before, envelope)
       vector[start + to] = after
       if (sum === null) continue
       sum.high = (sum.high + this.high(after) - this.high(before)) | 0
@@ -318,18 +321,18 @@ export class Configurations {
     let position = 0
     for (let index = 0; index < count; index++) {
       const envelope = messages[index]!
-      const ownHigh = envelopes.high.items[envelope]!
-      const ownLow = envelopes.low.items[envelope]!
+      const messageHigh = envelopes.high.items[envelope]!
+      const messageLow = envelopes.low.items[envelope]!
       position = index > 0 && this.areSameGroup(messages[index - 1]!, envelope) ? position + 1 : 0
       // A queued message is hashed with its position. The head of a loopback queue is not, because
       // stored checkpoints hold its plain hash.
-      const queued = queuedHigh(ownHigh, position)
+      const queued = hashQueuedMessage(messageHigh, position)
       const isQueued =
         this.rules.isOrdered ||
         this.local.envelopes.isOnConnection(envelope) ||
         (position > 0 && this.isQueued(envelope))
-      high += isQueued ? queued : ownHigh
-      low += isQueued ? lowerHalf(ownLow ^ queued) : ownLow
+      high += isQueued ? queued : messageHigh
+      low += isQueued ? deriveLowHalf(messageLow ^ queued) : messageLow
     }
     return { high: high | 0, low: low | 0 }
   }

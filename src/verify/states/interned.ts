@@ -31,16 +31,16 @@ export class Interned<Value> {
     return this.values.length
   }
 
-  getOrAdd(text: string, value: () => Value): number {
-    const known = this.ids.get(text)
+  getOrAdd(key: string, createValue: () => Value): number {
+    const known = this.ids.get(key)
     if (known !== undefined) return known
     const id = this.values.length
-    this.values.push(value())
-    const { high, low } = hashText64(text)
+    this.values.push(createValue())
+    const { high, low } = hashText64(key)
     this.high.push(high)
     this.low.push(low)
-    this.ids.set(text, id)
-    this.keyLength += text.length
+    this.ids.set(key, id)
+    this.keyLength += key.length
     return id
   }
 }

@@ -1,4 +1,4 @@
-import { highBefore, lowBefore } from '../order/frontier.ts'
+import { highOffset, lowOffset } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import {
   beginAt,
@@ -12,7 +12,7 @@ import {
   spanLength,
   stepLength,
 } from './node-steps.ts'
-import { incrementDelta } from './state-hash.ts'
+import { computeIncrementDelta } from './state-hash.ts'
 import {
   SuccessorBatch,
   successorHighAt,
@@ -81,8 +81,8 @@ export class Lookahead {
     let deferredEnd = 0
     for (let state = 0; state < count; state++) {
       const offset = first + state * stride
-      const high = chunk[offset - highBefore]!
-      const low = chunk[offset - lowBefore]!
+      const high = chunk[offset - highOffset]!
+      const low = chunk[offset - lowOffset]!
       const from = to
       for (let node = 0; node < nodeCount; node++) {
         const span = spanLength * chunk[offset + node]!
@@ -159,8 +159,8 @@ export class Lookahead {
       const { end } = batch
       items[end + successorStepAt] = step
       items[end + successorNodeAt] = node
-      items[end + successorHighAt] = chunk[offset - highBefore]! + this.high
-      items[end + successorLowAt] = chunk[offset - lowBefore]! + this.low
+      items[end + successorHighAt] = chunk[offset - highOffset]! + this.high
+      items[end + successorLowAt] = chunk[offset - lowOffset]! + this.low
       items[end + successorVectorAt] = offset
       batch.end = end + successorStride
       successorCounts[state]!++
@@ -168,7 +168,7 @@ export class Lookahead {
   }
 
   private addCounterDelta(slot: number, chunk: Int32Array, offset: number): void {
-    const { high, low } = incrementDelta(slot, chunk[offset + slot]!)
+    const { high, low } = computeIncrementDelta(slot, chunk[offset + slot]!)
     this.high = (this.high + high) | 0
     this.low = (this.low + low) | 0
   }
@@ -185,7 +185,7 @@ export class Lookahead {
       const to = receivers.items[sends[cursor]!]!
       if (to === node) continue
       const before = chunk[offset + to]!
-      const after = configurations.arrive(before, sends[cursor]!)
+      const after = configurations.addMessage(before, sends[cursor]!)
       if (after === before) continue
       high = (high + configurations.high(after) - configurations.high(before)) | 0
       low = (low + configurations.low(after) - configurations.low(before)) | 0

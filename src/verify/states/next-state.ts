@@ -19,13 +19,13 @@ export class NextState {
   /** The state before the step. */
   private source: Int32Array = new Int32Array(0)
   private start = 0
-  /** The other changed slots, and their new values. */
+  /** The changed slots other than the stepping node's, and their new values. */
   private readonly slots: Int32Array
   private readonly values: Int32Array
-  private changes = 0
+  private changeCount = 0
   private isWritten = false
   private needsSendHashes = false
-  private readonly written: Int32Array
+  private readonly buffer: Int32Array
 
   constructor(length: number, configurations: Configurations, steps: NodeSteps) {
     this.length = length
@@ -33,7 +33,7 @@ export class NextState {
     this.steps = steps
     this.slots = new Int32Array(length)
     this.values = new Int32Array(length)
-    this.written = new Int32Array(length)
+    this.buffer = new Int32Array(length)
   }
 
   /** Sets the parent state, whose vector is in `vector` at `start`. */
@@ -50,7 +50,7 @@ export class NextState {
     this.step = step
     this.high = high
     this.low = low
-    this.changes = 0
+    this.changeCount = 0
     this.isWritten = false
     this.needsSendHashes = !isComplete && !this.configurations.isAdditive
   }
@@ -58,7 +58,7 @@ export class NextState {
   /** The successor's vector. It is reused for the next successor. */
   get vector(): Int32Array {
     this.materialize()
-    return this.written
+    return this.buffer
   }
 
   /** Returns a slot's value in the parent state. */
@@ -78,9 +78,9 @@ export class NextState {
 
   /** Changes a slot without updating the fingerprint. */
   change(slot: number, value: number): void {
-    this.slots[this.changes] = slot
-    this.values[this.changes++] = value
-    if (this.isWritten) this.written[slot] = value
+    this.slots[this.changeCount] = slot
+    this.values[this.changeCount++] = value
+    if (this.isWritten) this.buffer[slot] = value
   }
 
   /** Adds a transition's messages to their receivers' configurations. */
@@ -92,20 +92,20 @@ export class NextState {
   materialize(): void {
     if (this.isWritten) return
     this.isWritten = true
-    this.compose(this.written, 0)
+    this.compose(this.buffer, 0)
   }
 
   /** Writes the vector into `target` at `offset`. */
   writeTo(target: Int32Array, offset: number): void {
     if (!this.isWritten) this.compose(target, offset)
-    else for (let slot = 0; slot < this.length; slot++) target[offset + slot] = this.written[slot]!
+    else for (let slot = 0; slot < this.length; slot++) target[offset + slot] = this.buffer[slot]!
   }
 
   private compose(target: Int32Array, offset: number): void {
-    const { source, start, length, slots, values, changes, step } = this
+    const { source, start, length, slots, values, changeCount, step } = this
     for (let slot = 0; slot < length; slot++) target[offset + slot] = source[start + slot]!
-    for (let change = 0; change < changes; change++)
-      target[offset + slots[change]!] = values[change]!
+    for (let index = 0; index < changeCount; index++)
+      target[offset + slots[index]!] = values[index]!
     if (step < 0) return
     const { steps } = this
     const { items } = steps.rows
@@ -125,6 +125,7 @@ export class NextState {
 
 /** Receives the successors of a state. `next` is reused after each call. */
 export interface SuccessorVisitor {
+  /** Reports a successor. */
   found(next: NextState): void
   /** Reports a number of self-loops. */
   stayed(steps: number): void

@@ -2,7 +2,7 @@ import { GrowingInts } from '../order/growing-ints.ts'
 import { actions, isMessageStep } from './action.ts'
 import type { Budgets } from './budgets.ts'
 import { type Configurations, none } from './configurations.ts'
-import { bootInput, crashInput, deliverInput, timeoutInput } from './local-state.ts'
+import { bootInput, crashInput, deliverInput, timeoutInput } from './nodes/local-state.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 
 /**
@@ -32,9 +32,12 @@ export const detailAt = {
 
 /** The integers per configuration in `spans`. */
 export const spanLength = 4
-/** The start of its message steps, the start of its other steps, and the end of both. */
+/**
+ * Offsets in a span: the start of the message steps, the start of the node's other steps (timeouts
+ * and faults), and the end of both.
+ */
 export const beginAt = 0
-export const ownAt = 1
+export const nodeStepsAt = 1
 export const endAt = 2
 /** The number of deliveries removed as no-ops. */
 export const idleAt = 3
@@ -142,7 +145,7 @@ export class NodeSteps {
   hasDelivery(configuration: number): boolean {
     const { items } = this.spans
     const span = spanLength * configuration
-    for (let step = items[span + beginAt]!; step < items[span + ownAt]!; step += stepLength)
+    for (let step = items[span + beginAt]!; step < items[span + nodeStepsAt]!; step += stepLength)
       if (this.getType(step) === actions.deliver) return true
     return false
   }
@@ -193,17 +196,17 @@ export class NodeSteps {
     const spans = this.spans.items
     const rows = this.rows.items
     const span = spanLength * configuration
-    const own = spans[span + ownAt]!
+    const nodeStepsStart = spans[span + nodeStepsAt]!
     const end = spans[span + endAt]!
     let to = spans[span + beginAt]!
     for (let step = to; step < end; step += stepLength) {
-      if (step === own) spans[span + ownAt] = to
+      if (step === nodeStepsStart) spans[span + nodeStepsAt] = to
       if (rows[step + nextAt] === noStep) continue
       rows.copyWithin(to, step, step + stepLength)
       this.details.items.copyWithin(to, step, step + stepLength)
       to += stepLength
     }
-    if (own === end) spans[span + ownAt] = to
+    if (nodeStepsStart === end) spans[span + nodeStepsAt] = to
     spans[span + endAt] = to
   }
 
@@ -228,7 +231,7 @@ export class NodeSteps {
       if (isReady && up && budgets.duplicatesAt >= 0) this.add(actions.duplicate, node, envelope)
       if (budgets.dropsAt >= 0) this.add(actions.drop, node, envelope)
     }
-    spans.items[offset + ownAt] = rows.length
+    spans.items[offset + nodeStepsAt] = rows.length
     if (up) {
       for (const [index, timer] of local.locals.timersByState[before]!.entries())
         if (

@@ -9,23 +9,23 @@ export interface Hashes {
 }
 
 /** Returns the high half of the hash of a counter in a vector slot. */
-export function counterHigh(slot: number, value: number): number {
+export function hashCounter(slot: number, value: number): number {
   return mix(Math.imul(slot + 1, 0x9e3779b1) + value)
 }
 
 /** Returns the high half of the hash of a message at a position in its queue. */
-export function queuedHigh(high: number, position: number): number {
+export function hashQueuedMessage(high: number, position: number): number {
   return mix(high + Math.imul(position, 0x9e3779b1))
 }
 
 /** Derives the low half of a hash from its high half. */
-export function lowerHalf(high: number): number {
+export function deriveLowHalf(high: number): number {
   return mix(high ^ 0x85ebca77)
 }
 
 /** Returns the change of a state's hash when a counter is incremented. */
-export function incrementDelta(slot: number, value: number): Hash64 {
-  const before = counterHigh(slot, value)
-  const after = counterHigh(slot, value + 1)
-  return { high: after - before, low: lowerHalf(after) - lowerHalf(before) }
+export function computeIncrementDelta(slot: number, value: number): Hash64 {
+  const before = hashCounter(slot, value)
+  const after = hashCounter(slot, value + 1)
+  return { high: after - before, low: deriveLowHalf(after) - deriveLowHalf(before) }
 }

@@ -7,7 +7,6 @@ import { type Action, actions, type SleepSet } from './action.ts'
 import { Budgets } from './budgets.ts'
 import { Configurations, none } from './configurations.ts'
 import type { Interned } from './interned.ts'
-import { bootInput, type Fields, type StepViolation, tickInput } from './local-state.ts'
 import { NextState, type SuccessorVisitor } from './next-state.ts'
 import {
   beginAt,
@@ -18,14 +17,15 @@ import {
   idleAt,
   lowAt,
   NodeSteps,
-  ownAt,
+  nodeStepsAt,
   spanLength,
   stepLength,
 } from './node-steps.ts'
+import { bootInput, type Fields, type StepViolation, tickInput } from './nodes/local-state.ts'
 import { LocalStates } from './nodes/local-states.ts'
 import { Histories } from './properties/histories.ts'
 import { PropertyMemory } from './properties/memories.ts'
-import { counterHigh, incrementDelta, lowerHalf } from './state-hash.ts'
+import { computeIncrementDelta, deriveLowHalf, hashCounter } from './state-hash.ts'
 
 /**
  * State-space reductions, which save states or steps without changing the verdict. All except
@@ -82,6 +82,7 @@ export class TransitionSystem {
   readonly steps: NodeSteps
   /** The length of a state vector. */
   readonly length: number
+  /** The slot of the first property memory. */
   readonly memoriesAt: number
   /** The slot of the client history; -1 if there is no history property. */
   readonly historyAt: number
@@ -100,7 +101,7 @@ export class TransitionSystem {
   /** The overrides of the initial state that was last reported. */
   overrides: InitialOverrides = {}
 
-  /** Called with the states between the boots, which come before the initial state. */
+  /** Called after each node boots, except the last, with the intermediate state. */
   onBoot: ((node: number, vector: Int32Array) => void) | null = null
 
   private readonly initialVariants: readonly InitialOverrides[]
@@ -110,10 +111,13 @@ export class TransitionSystem {
   private readonly isSynchronous: boolean
   private readonly hasClock: boolean
   private readonly next: NextState
-  /** The enabled steps of the state being expanded, and the sort keys of its message steps. */
+  /**
+   * The enabled message steps and other steps of the state being expanded, and the sort keys of the
+   * message steps.
+   */
   private readonly messageSteps = new GrowingInts(64)
-  private readonly ownSteps = new GrowingInts(64)
-  private readonly keys = new GrowingInts(64)
+  private readonly nodeSteps = new GrowingInts(64)
+  private readonly sortKeys = new GrowingInts(64)
   private readonly lastAction: Action = { type: 0, node: 0, detail: 0 }
   /** The fingerprint of the state being expanded. */
   private fromHigh = 0
@@ -239,7 +243,7 @@ export class TransitionSystem {
       )
     }
     for (let slot = this.nodeCount; slot < memoriesAt; slot++)
-      next.set(slot, 0, counterHigh(slot, 0), lowerHalf(counterHigh(slot, 0)))
+      next.set(slot, 0, hashCounter(slot, 0), deriveLowHalf(hashCounter(slot, 0)))
     for (const [index, { initial, values }] of memories.entries())
       next.set(memoriesAt + index, initial, values.high.items[initial]!, values.low.items[initial]!)
     if (histories !== null) {
@@ -273,13 +277,13 @@ export class TransitionSystem {
     sleepSet: SleepSet | null = null,
   ): void {
     this.begin(vector, start, high, low)
-    const idle = this.collectSteps(vector, start)
-    if (idle > 0 && !this.consumes) visitor.stayed(idle)
-    const { messageSteps, ownSteps } = this
+    const idleCount = this.collectSteps(vector, start)
+    if (idleCount > 0 && !this.consumes) visitor.stayed(idleCount)
+    const { messageSteps, nodeSteps } = this
     for (let index = 0; index < messageSteps.length; index++)
       this.take(messageSteps.items[index]!, visitor, sleepSet)
-    for (let index = 0; index < ownSteps.length; index++)
-      this.take(ownSteps.items[index]!, visitor, sleepSet)
+    for (let index = 0; index < nodeSteps.length; index++)
+      this.take(nodeSteps.items[index]!, visitor, sleepSet)
     if (this.hasClock) this.tick(visitor)
   }
 
@@ -295,16 +299,16 @@ export class TransitionSystem {
   ): void {
     const { steps, nodeCount } = this
     this.begin(vector, start, high, low)
-    let idle = 0
+    let idleCount = 0
     for (let node = 0; node < nodeCount; node++) {
       const span = spanLength * vector[start + node]!
       const { items } = steps.spans
       const end = items[span + endAt]!
-      idle += items[span + idleAt]!
+      idleCount += items[span + idleAt]!
       for (let step = items[span + beginAt]!; step < end; step += stepLength)
         if (this.isAllowed(step, vector, start)) this.take(step, visitor, null)
     }
-    if (idle > 0 && !this.consumes) visitor.stayed(idle)
+    if (idleCount > 0 && !this.consumes) visitor.stayed(idleCount)
     if (this.hasClock) this.tick(visitor)
   }
 
@@ -330,47 +334,47 @@ export class TransitionSystem {
   }
 
   /**
-   * Fills `messageSteps` and `ownSteps` with the enabled steps, in order. Returns the number of
+   * Fills `messageSteps` and `nodeSteps` with the enabled steps, in order. Returns the number of
    * known no-op deliveries.
    */
   private collectSteps(vector: Int32Array, start: number): number {
-    const { steps, messageSteps, ownSteps, nodeCount } = this
+    const { steps, messageSteps, nodeSteps, nodeCount } = this
     messageSteps.length = 0
-    this.keys.length = 0
-    ownSteps.length = 0
-    let idle = 0
+    this.sortKeys.length = 0
+    nodeSteps.length = 0
+    let idleCount = 0
     for (let node = 0; node < nodeCount; node++) {
       const span = spanLength * vector[start + node]!
       const { items } = steps.spans
-      const own = items[span + ownAt]!
+      const nodeStepsStart = items[span + nodeStepsAt]!
       const end = items[span + endAt]!
-      idle += items[span + idleAt]!
-      for (let step = items[span + beginAt]!; step < own; step += stepLength)
+      idleCount += items[span + idleAt]!
+      for (let step = items[span + beginAt]!; step < nodeStepsStart; step += stepLength)
         if (this.isAllowed(step, vector, start)) this.insertMessageStep(step)
-      for (let step = own; step < end; step += stepLength)
-        if (this.isAllowed(step, vector, start)) ownSteps.push(step)
+      for (let step = nodeStepsStart; step < end; step += stepLength)
+        if (this.isAllowed(step, vector, start)) nodeSteps.push(step)
     }
-    return idle
+    return idleCount
   }
 
   /** Inserts a step into `messageSteps`, keeping the list stably sorted. */
   private insertMessageStep(step: number): void {
-    const { messageSteps, keys } = this
+    const { messageSteps, sortKeys } = this
     const key = this.configurations.sortKey(this.steps.getDetail(step))
     let position = messageSteps.length
     messageSteps.push(step)
-    keys.push(key)
+    sortKeys.push(key)
     for (; position > 0; position--) {
-      const other = keys.items[position - 1]!
+      const other = sortKeys.items[position - 1]!
       if (
         other < key ||
         (other === key && !this.sortsAfter(messageSteps.items[position - 1]!, step))
       )
         break
-      keys.items[position] = other
+      sortKeys.items[position] = other
       messageSteps.items[position] = messageSteps.items[position - 1]!
     }
-    keys.items[position] = key
+    sortKeys.items[position] = key
     messageSteps.items[position] = step
   }
 
@@ -523,7 +527,7 @@ export class TransitionSystem {
 
   private increment(slot: number): void {
     const value = this.next.before(slot)
-    const { high, low } = incrementDelta(slot, value)
+    const { high, low } = computeIncrementDelta(slot, value)
     this.next.set(slot, value + 1, high, low)
   }
 

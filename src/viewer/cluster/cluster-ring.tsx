@@ -53,7 +53,7 @@ export function ClusterRing() {
           const state = states?.[node]
           const colour = `var(--hue-${getEpochHue(mark?.epoch ?? '')})`
           return (
-            // biome-ignore lint/a11y/noStaticElementInteractions: the nodes' names beside their lanes do the same by keyboard
+            // biome-ignore lint/a11y/noStaticElementInteractions: the lane name buttons offer the same action by keyboard
             <g
               key={id}
               class={`member ${client ? 'client' : ''} ${state?.up === false ? 'down' : ''}`}

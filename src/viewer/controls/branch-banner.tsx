@@ -46,11 +46,11 @@ function Difference({ branch }: { branch: ShownRun }) {
   if (divergence === null) return <b>It is the same run, to the last event.</b>
   const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
-  const at = times[Math.min(divergence, times.length - 1)]!
+  const divergedAt = times[Math.min(divergence, times.length - 1)]!
   const [first, ...more] = describeDifference(
     withMarks(branch),
     withMarks(viewer.runs.baseline.value),
-    at,
+    divergedAt,
   )
   return (
     <>

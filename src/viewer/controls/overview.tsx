@@ -12,6 +12,7 @@ export function Overview() {
   const viewer = useViewer()
   const canvas = useRef<HTMLCanvasElement>(null)
   const width = useSignal(0)
+  // Incremented when the colour scheme changes, to trigger a repaint.
   const schemeVersion = useSignal(0)
   useEffect(() => {
     const element = canvas.current!
@@ -23,14 +24,17 @@ export function Overview() {
     const repaint = () => {
       schemeVersion.value++
     }
-    const themes = new MutationObserver(repaint)
-    themes.observe(document.documentElement, { attributes: true, attributeFilter: ['data-scheme'] })
-    const dark = matchMedia('(prefers-color-scheme: dark)')
-    dark.addEventListener('change', repaint)
+    const themeObserver = new MutationObserver(repaint)
+    themeObserver.observe(document.documentElement, {
+      attributes: true,
+      attributeFilter: ['data-scheme'],
+    })
+    const darkScheme = matchMedia('(prefers-color-scheme: dark)')
+    darkScheme.addEventListener('change', repaint)
     return () => {
       observer.disconnect()
-      themes.disconnect()
-      dark.removeEventListener('change', repaint)
+      themeObserver.disconnect()
+      darkScheme.removeEventListener('change', repaint)
     }
   }, [])
   useSignalEffect(() => {
@@ -68,9 +72,9 @@ export function Overview() {
     for (const entry of viewer.matches.value ?? [])
       context.fillRect((timeline.times[entry]! / end) * width.value - 0.5, 0, 1.5, 5)
     context.fillStyle = colours.bad
-    const violation = timeline.kinds.indexOf('violation')
+    const violationKind = timeline.kinds.indexOf('violation')
     for (let entry = 0; entry < timeline.length; entry++)
-      if (timeline.entryKinds[entry] === violation)
+      if (timeline.entryKinds[entry] === violationKind)
         context.fillRect((timeline.times[entry]! / end) * width.value - 1, 0, 2.5, height)
   })
   const { end } = viewer.run.value.timeline

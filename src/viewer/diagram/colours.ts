@@ -2,6 +2,7 @@ import { hueCount } from '../model/hues.ts'
 
 /** The current theme's colours and font size, for drawing on the canvas. */
 export interface Colours {
+  /** The foreground colour. */
   readonly ink: string
   readonly muted: string
   readonly line: string
@@ -9,6 +10,7 @@ export interface Colours {
   readonly accent: string
   readonly bad: string
   readonly good: string
+  /** The fill of fault bands. */
   readonly band: string
   /** The first is neutral. */
   readonly hues: readonly string[]

@@ -15,20 +15,20 @@ export function Diagram() {
       colours.value = readColours(section.current!)
     }
     read()
-    const dark = matchMedia('(prefers-color-scheme: dark)')
-    dark.addEventListener('change', read)
+    const darkScheme = matchMedia('(prefers-color-scheme: dark)')
+    darkScheme.addEventListener('change', read)
     // On small screens, leave the space to the diagram.
     viewer.display.showsLegend.value = matchMedia(
       '(min-width: 700px) and (min-height: 800px)',
     ).matches
-    const themes = new MutationObserver(read)
-    themes.observe(document.documentElement, {
+    const themeObserver = new MutationObserver(read)
+    themeObserver.observe(document.documentElement, {
       attributes: true,
       attributeFilter: ['data-scheme', 'data-size'],
     })
     return () => {
-      themes.disconnect()
-      dark.removeEventListener('change', read)
+      themeObserver.disconnect()
+      darkScheme.removeEventListener('change', read)
     }
   }, [])
   useSignalEffect(() => {

@@ -16,7 +16,10 @@ export interface FlightPath {
 /** The fraction of the line that is drawn for a message dropped on sending. */
 const lostFraction = 0.45
 
-/** Cache, in µs. A dropped message has no latency, so it is drawn with the median. */
+/**
+ * The median latency of each run, in µs. A dropped message has no latency, so it is drawn with the
+ * median.
+ */
 const medianLatencies = new WeakMap<Timeline, number>()
 
 export function computeFlightPath(scene: Scene, flight: Flight): FlightPath {

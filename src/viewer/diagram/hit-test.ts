@@ -42,16 +42,16 @@ function findNearestEvent(scene: Scene, x: number, y: number): number | null {
     if (dx > hitRadius) break
     const node = timeline.entryNodes[entry]!
     const kind = timeline.kind(entry)
-    const isWide = kind === 'violation'
-    const isAbove = kind === 'fault' && y < lanes.headroom
+    const spansAllLanes = kind === 'violation'
+    const isAboveLanes = kind === 'fault' && y < lanes.headroom
     if (
       getOpacity(scene, entry) === 0 ||
       scene.folding.entries[entry] !== 0 ||
-      (node < 0 && !isWide && !isAbove)
+      (node < 0 && !spansAllLanes && !isAboveLanes)
     )
       continue
     if (kind === 'lost' || kind === 'held' || kind === 'duplicate') continue
-    const dy = isAbove || (isWide && y < lanes.headroom) ? 0 : lanes.y[node]! - y
+    const dy = isAboveLanes || (spansAllLanes && y < lanes.headroom) ? 0 : lanes.y[node]! - y
     const candidateDistance = Math.hypot(dx, dy)
     if (candidateDistance < distance || (candidateDistance === distance && kind === 'deliver')) {
       distance = candidateDistance

@@ -13,12 +13,12 @@ function listVisibleNodes(viewer: Viewer): string[] {
 export function moveLane(viewer: Viewer, id: string, position: number): void {
   const shown = listVisibleNodes(viewer)
   const others = shown.filter((other) => other !== id)
-  const at = Math.max(0, Math.min(others.length, position))
-  if (shown.indexOf(id) === at) return
+  const index = Math.max(0, Math.min(others.length, position))
+  if (shown.indexOf(id) === index) return
   const { hidden } = viewer.display.arrangement.value
   viewer.display.arrangement.value = {
     hidden,
-    first: [...others.slice(0, at), id, ...others.slice(at)],
+    first: [...others.slice(0, index), id, ...others.slice(index)],
   }
 }
 

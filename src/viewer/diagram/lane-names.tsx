@@ -28,8 +28,9 @@ export function LaneNames({
     if (dragState === null || Math.abs(event.clientY - dragState.from) < 6) return
     dragState.hasMoved = true
     list.current!.setPointerCapture(event.pointerId)
-    const at = (event.clientY - list.current!.getBoundingClientRect().top) / zoom.value - headroom
-    moveLane(viewer, dragState.id, Math.floor(at / pitch))
+    const offsetY =
+      (event.clientY - list.current!.getBoundingClientRect().top) / zoom.value - headroom
+    moveLane(viewer, dragState.id, Math.floor(offsetY / pitch))
   }
   const onDrop = () => {
     dragged.current = null

@@ -191,9 +191,9 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
 }
 
 function listFaults({ timeline }: ShownRun): Fault[] {
-  const fault = timeline.kinds.indexOf('fault')
+  const faultKind = timeline.kinds.indexOf('fault')
   return [...timeline.entryKinds.keys()]
-    .filter((entry) => timeline.entryKinds[entry] === fault)
+    .filter((entry) => timeline.entryKinds[entry] === faultKind)
     .map((entry) => timeline.detail(entry) as Fault)
 }
 

@@ -1,7 +1,7 @@
 import { selection } from 'd3-selection'
 
 // A stub for d3-transition and d3-interpolate, which d3-zoom imports to animate zooming. The viewer
-// does not use those animations, and the two would be a tenth of each page.
+// does not use those animations, and the two would make up a tenth of each page's size.
 
 export const interpolateZoom = null
 

@@ -135,14 +135,14 @@ export function Track({
   /** Zooms in at the click until the fold's messages are drawn individually. */
   const expandFold = (fold: Fold, x: number) => {
     const { from, to } = view.value
-    const at = from + (x / size.value.width) * (to - from)
+    const position = from + (x / size.value.width) * (to - from)
     const { flights, gap, types } = fold
     const nearest = flights.findLast(
-      ({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= at,
+      ({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= position,
     )
     viewer.select(nearest?.origin ?? currentRun.value.timeline.lastAt(flights[0]!.sentAt))
     const span = (width.value * gap) / (types.length === 1 ? 90 : 30)
-    animateViewTo(viewer, at - span / 2, at + span / 2)
+    animateViewTo(viewer, position - span / 2, position + span / 2)
   }
   const onClick = (event: MouseEvent) => {
     const hit = hitTestEvent(event)
@@ -163,7 +163,7 @@ export function Track({
     <div ref={track} class={`track ${isMain.value ? 'main' : 'beside'}`} data-run={run.name}>
       <div class="track-scroll">
         <LaneNames run={run} lanes={lanes} zoom={zoom} />
-        {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys and the table of events do all that a pointer does here */}
+        {/* biome-ignore lint/a11y/noStaticElementInteractions: keyboard shortcuts and the event table offer the same actions */}
         <div
           ref={frame}
           class="diagram-frame"

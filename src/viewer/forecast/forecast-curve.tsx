@@ -8,7 +8,8 @@ import {
 import { useViewer } from '../viewer-context.ts'
 
 /**
- * Plots, for each branch point, how many of the sampled futures fail.
+ * Plots, for each branch point, how many of the sampled futures (continuations with other seeds)
+ * fail.
  * @param isByEvent space events evenly up to the failure, instead of showing the whole run to scale
  */
 export function ForecastCurve({ isByEvent = false }: { isByEvent?: boolean }) {
@@ -18,14 +19,14 @@ export function ForecastCurve({ isByEvent = false }: { isByEvent?: boolean }) {
   if (forecast === null || forecast.run !== run) return null
   const { samples, state } = forecast
   const { times, end } = run.timeline
-  const violation = Math.max(1, findViolationEntry(run))
-  const toX = (entry: number) => (isByEvent ? entry / violation : times[entry]! / end) * 100
+  const violationEntry = Math.max(1, findViolationEntry(run))
+  const toX = (entry: number) => (isByEvent ? entry / violationEntry : times[entry]! / end) * 100
   const points = samples.map(
     ({ entry, failed }) => `${toX(entry)} ${100 - (failed / futuresPerSample) * 100}`,
   )
   const first = samples[0]?.entry ?? 0
-  const line = [...points, ...(state === 'running' ? [] : [`${toX(violation)} 0`])].join(' L')
-  const last = toX(state === 'running' ? (samples.at(-1)?.entry ?? 0) : violation)
+  const line = [...points, ...(state === 'running' ? [] : [`${toX(violationEntry)} 0`])].join(' L')
+  const last = toX(state === 'running' ? (samples.at(-1)?.entry ?? 0) : violationEntry)
   const turningPoint = toX(getTransitionEntry(findTurningPoint(samples)))
   return (
     <svg class="outlook" viewBox="0 0 100 100" preserveAspectRatio="none">

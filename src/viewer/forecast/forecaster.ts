@@ -11,12 +11,13 @@ import { FuturesWorker } from './futures-worker.ts'
 export interface Forecast {
   readonly run: ShownRun
   readonly samples: readonly FailureSample[]
+  /** `whole` means that the estimation ran to completion. */
   readonly state: 'running' | 'whole' | 'stopped'
   /** The error that stopped the estimation. */
   readonly error?: string
 }
 
-/** Samples alternative futures of a failing run in a worker. */
+/** Samples futures of a failing run (continuations with other seeds) in a worker. */
 export class Forecaster {
   /** The most recently requested forecast; `null` before the first. */
   readonly forecast = signal<Forecast | null>(null)
@@ -34,9 +35,10 @@ export class Forecaster {
     }
     update({})
     try {
-      const fails: Parameters<typeof sampleFailureProbability>[2] = (plans) =>
+      const checkPlans: Parameters<typeof sampleFailureProbability>[2] = (plans) =>
         worker.checkPlans(plans, property)
-      for await (const samples of sampleFailureProbability(run, live, fails)) update({ samples })
+      for await (const samples of sampleFailureProbability(run, live, checkPlans))
+        update({ samples })
       update({ state: 'whole' })
     } catch (error) {
       update({ state: 'stopped', error: (error as Error).message })

@@ -70,13 +70,13 @@ export function computeBands(timeline: Timeline): Band[] {
       if (fault.type === 'heal') close((band) => band.kind === 'cut' || band.kind === 'link', from)
       if (fault.type === 'resume')
         close((band) => band.kind === 'paused' && band.nodes[0] === nodes.indexOf(fault.node), from)
-      const band = getBandKind(fault)
-      if (band === null) continue
+      const bandKind = getBandKind(fault)
+      if (bandKind === null) continue
       const sides =
-        band === 'cut' && fault.type === 'partition' ? assignSides(fault, nodes) : undefined
+        bandKind === 'cut' && fault.type === 'partition' ? assignSides(fault, nodes) : undefined
       const affected = sides ? [...sides.keys()] : listAffectedNodes(fault, nodes)
       open.push({
-        kind: band,
+        kind: bandKind,
         label: describeFault(fault),
         from,
         nodes: affected,
@@ -130,8 +130,8 @@ function getBandKind({ type }: Fault): Band['kind'] | null {
 function listAffectedNodes(fault: Fault, nodes: readonly string[]): number[] {
   if ('node' in fault) return [nodes.indexOf(fault.node)]
   if (fault.type !== 'clog' && fault.type !== 'degrade' && fault.type !== 'delay') return []
-  const shouldClose = [...(fault.from ?? nodes), ...(fault.to ?? nodes)]
-  return [...new Set(shouldClose.map((id) => nodes.indexOf(id)))]
+  const endpoints = [...(fault.from ?? nodes), ...(fault.to ?? nodes)]
+  return [...new Set(endpoints.map((id) => nodes.indexOf(id)))]
 }
 
 function assignSides(

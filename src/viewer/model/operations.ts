@@ -13,6 +13,7 @@ export interface ShownOperation {
    * it may take effect even later.
    */
   readonly to: Micros
+  /** The journal entry of its invocation. */
   readonly invoked: number
   /** The entry of its return; −1 without one. */
   readonly returned: number

@@ -14,7 +14,9 @@ export class Timeline {
   readonly kinds: readonly EventKind[]
   /** Each entry's node index; −1 for cluster-wide events. */
   readonly entryNodes: Int32Array
+  /** Each entry's peer, such as the sender of a delivered message; −1 if there is none. */
   readonly entryPeers: Int32Array
+  /** The entry that directly caused each entry; −1 if there is none. */
   readonly entryCauses: Int32Array
   /** The simulation step that wrote each entry. */
   readonly entrySteps: Int32Array

@@ -40,7 +40,7 @@ export function WhatIfMenu() {
   const run = viewer.run.value
   const at = getTargetTime(run, target)
   const isLive = viewer.embedded.live !== null
-  const offers = isLive ? listChangeOptions(run, target, viewer.runs.basePlan) : []
+  const optionGroups = isLive ? listChangeOptions(run, target, viewer.runs.basePlan) : []
   const close = () => {
     viewer.menuAnchor.value = null
   }
@@ -78,8 +78,8 @@ export function WhatIfMenu() {
           ✕
         </button>
       </p>
-      {offers.length > 0 && <h3>What if …</h3>}
-      {offers.map(({ subject, options }) => (
+      {optionGroups.length > 0 && <h3>What if …</h3>}
+      {optionGroups.map(({ subject, options }) => (
         <fieldset key={subject}>
           <legend>{subject}</legend>
           {options.map(({ label, change }) => (

@@ -35,7 +35,9 @@ export function WhatIf() {
     viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = duration.value === null ? {} : { lasts: duration.value }
   const removedFaults = new Set(
-    viewer.runs.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])),
+    viewer.runs.changes.value.flatMap((change) =>
+      change.type === 'without' ? [change.fault] : [],
+    ),
   )
   return (
     <div class="what-if">

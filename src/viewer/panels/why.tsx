@@ -85,6 +85,7 @@ function describeCone(cone: Uint8Array): string {
 /** The chain of direct causes of an entry, earliest first. */
 function listCausalChain(entry: number, causes: Int32Array): number[] {
   const chain: number[] = []
-  for (let at = entry; at >= 0 && chain.length < 12; at = causes[at]!) chain.unshift(at)
+  for (let current = entry; current >= 0 && chain.length < 12; current = causes[current]!)
+    chain.unshift(current)
   return chain
 }

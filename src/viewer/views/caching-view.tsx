@@ -43,7 +43,7 @@ function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
           <tr key={key}>
             <th scope="row">{key}</th>
             {nodes.map((node) => (
-              <VersionCell key={node.id} has={getCachedVersion(key, node)} latest={version} />
+              <VersionCell key={node.id} version={getCachedVersion(key, node)} latest={version} />
             ))}
           </tr>
         ))}
@@ -52,9 +52,14 @@ function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function VersionCell({ has, latest }: { has: number | string; latest: number }) {
-  if (typeof has === 'string') return <td class={has === 'lease' ? 'open' : ''}>{has}</td>
-  return has === latest ? <td class="good">{has}</td> : <td class="bad">{has}, stale</td>
+function VersionCell({ version, latest }: { version: number | string; latest: number }) {
+  if (typeof version === 'string')
+    return <td class={version === 'lease' ? 'open' : ''}>{version}</td>
+  return version === latest ? (
+    <td class="good">{version}</td>
+  ) : (
+    <td class="bad">{version}, stale</td>
+  )
 }
 
 function getCachedVersion(key: string, node: ViewedNode): number | string {

@@ -56,7 +56,7 @@ function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
 function createUpdateBoxes(
   first: number,
   { applied, sent }: ChainServer,
-  number: number,
+  configurationNumber: number,
 ): LogBox[] {
   const inFlight = new Map(sent.map((update) => [update.index, update.entry]))
   return Array.from({ length: Math.max(0, applied - first + 1) }, (_, offset) => {
@@ -64,7 +64,7 @@ function createUpdateBoxes(
     const entry = inFlight.get(index)
     return {
       text: entry === undefined ? '✓' : '↓',
-      epoch: String(number),
+      epoch: String(configurationNumber),
       isCommitted: entry === undefined,
       title: `update ${index}${entry === undefined ? ', acknowledged' : `, passed on: ${shortJson(entry, 120)}`}`,
     }

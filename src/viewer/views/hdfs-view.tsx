@@ -1,7 +1,7 @@
 import { countRecords } from '../../systems/hdfs/blocks.ts'
 import type { DataNode } from '../../systems/hdfs/data-node/state.ts'
 import type { JournalNode } from '../../systems/hdfs/journal-node.ts'
-import { filesBelow } from '../../systems/hdfs/name-node/directories.ts'
+import { listFilesBelow } from '../../systems/hdfs/name-node/directories.ts'
 import type { BlockInfo } from '../../systems/hdfs/name-node/namespace.ts'
 import type { NameNode } from '../../systems/hdfs/name-node/state.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
@@ -37,7 +37,7 @@ function Blocks({ nodes }: { nodes: readonly ViewedNode[] }) {
     .sort((a, b) => b.epoch - a.epoch)
   if (latest === undefined) return <p class="empty">No NameNode is up.</p>
   const { root, files, blocks } = latest.namespace
-  const rows = filesBelow(root, '/').flatMap(([path, file]) =>
+  const rows = listFilesBelow(root, '/').flatMap(([path, file]) =>
     files[file]!.blocks.map((id) => [path, blocks[id]!] as const),
   )
   if (rows.length === 0) return <p class="empty">There is no block yet.</p>
@@ -90,7 +90,7 @@ function createReplicaCell(
   { replicas, temporary }: DataNode,
   { id, generationStamp }: BlockInfo,
   isReplicationPending: boolean,
-): [text: string, look: string] {
+): [text: string, tone: string] {
   const replica = replicas[id]
   if (temporary[id]) return ['TEMPORARY', 'open']
   if (replica === undefined) return isReplicationPending ? ['↓', 'open'] : ['', '']

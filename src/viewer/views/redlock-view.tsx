@@ -70,11 +70,11 @@ function findHolder(name: string, nodes: readonly ViewedNode[]): string | null {
 function readKey(
   name: string,
   { state, now, steadyNow }: ViewedNode,
-): [value: string, left: Micros] {
+): [value: string, remaining: Micros] {
   const key = (state as Instance).keys[name]
   if (key === undefined) return ['', 0]
   const [bySteadyClock, byWallClock] = [key.until - steadyNow, key.until - now]
-  // The expiry is on the steady or (with a planted bug) the wall clock. They are minutes apart and
-  // keys live for seconds, so the nearer one is the right one.
+  // The expiry is on the monotonic clock or, with a planted bug, the wall clock. The clocks are
+  // minutes apart and keys live for seconds, so the nearer one is the right one.
   return [key.value, Math.abs(bySteadyClock) < Math.abs(byWallClock) ? bySteadyClock : byWallClock]
 }

@@ -1,7 +1,7 @@
 import {
   isOpen,
   type Site,
-  type TransactionState as SiteStanding,
+  type TransactionState,
 } from '../../protocols/three-phase-commit/site.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { TransactionTable } from './shared/transaction-table.tsx'
@@ -32,7 +32,7 @@ function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function formatStatus(transaction: SiteStanding | undefined): [tone: string, text: string] {
+function formatStatus(transaction: TransactionState | undefined): [tone: string, text: string] {
   if (transaction === undefined) return ['', '']
   if (!isOpen(transaction))
     return transaction.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']

@@ -3,7 +3,7 @@ import { convergent } from '../../../src/checkers/replicas/convergent.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { uniform } from '../../../src/network/latency.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 interface Add {

@@ -3,7 +3,7 @@ import { describeIgnoredMessages } from '../../../src/cli/output/ignored-message
 import { batchFromRun, mergeBatches } from '../../../src/explore/batch.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 type Message = { type: 'ping' } | { type: 'rumour' } | { type: 'news' }

@@ -5,7 +5,7 @@ import { explanationText } from '../../../src/explore/explain/explanation-text.t
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { uniform } from '../../../src/network/latency.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 
 type Message = { type: 'rumour'; known: string[] }

@@ -3,7 +3,7 @@ import { findHandler } from '../../../src/explore/explain/event-handler.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
 import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 
 type Message = { type: 'ask' } | { type: 'unheard' }

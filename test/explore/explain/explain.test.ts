@@ -6,7 +6,7 @@ import { explanationText } from '../../../src/explore/explain/explanation-text.t
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { countedBoots, failingAfter, fewBoots } from '../shrink/counted-boots.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'

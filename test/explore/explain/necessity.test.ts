@@ -5,7 +5,7 @@ import { TrialRunner } from '../../../src/explore/shrink/trial-runner.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 

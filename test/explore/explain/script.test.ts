@@ -3,7 +3,7 @@ import { describePin, formatScript } from '../../../src/explore/explain/script.t
 import { crash, isolate } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 
 const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', {

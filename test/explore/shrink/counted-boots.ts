@@ -2,7 +2,7 @@ import { always } from '../../../src/checkers/always.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms } from '../../../src/kernel/time.ts'
 import { defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { type Plan, planOf } from '../../../src/simulation/scenario/plan.ts'
 
 const counter = defineNode<{ boots: number; most: number }, { type: 'none' }>('counter', {

@@ -5,7 +5,7 @@ import { percent } from '../../../src/kernel/probability.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { uniform } from '../../../src/network/latency.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 
 type Message = { type: 'ask'; term: number } | { type: 'grant'; term: number } | { type: 'ping' }
 

@@ -6,9 +6,9 @@ import { faultLabel } from '../../../src/faults/label.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { minutes, ms, seconds } from '../../../src/kernel/time.ts'
-import { cutPairs } from '../../../src/network/partition.ts'
+import { listCutPairs } from '../../../src/network/partition.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 import { diskFaultKinds } from '../../../src/storage/disk.ts'
 import { cases } from '../../cases.ts'
@@ -42,7 +42,7 @@ function shareWithMajority(schedule: readonly TimedFault[], nodes: readonly stri
       fault.type === 'crash' || fault.type === 'pause' ? fault.node : [],
     )
     const cut = lasting.flatMap(({ fault }) =>
-      fault.type === 'partition' ? cutPairs(fault.cut, nodes) : [],
+      fault.type === 'partition' ? listCutPairs(fault.cut, nodes) : [],
     )
     const apart = new Set(cut.map(([from, to]) => `${from}>${to}`))
     const running = nodes.filter((node) => !down.includes(node))

@@ -8,7 +8,7 @@ import {
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { namedNodes, type PartitionShape } from '../../../src/network/partition.ts'
+import { listNamedNodes, type PartitionShape } from '../../../src/network/partition.ts'
 
 const options: PartitionOptions = { every: ms(200), lastFor: [ms(10), seconds(1)] }
 
@@ -28,7 +28,7 @@ function sizes(cut: PartitionShape): string {
         ? cut.sides
         : cut.shape === 'oneWay'
           ? [cut.from, cut.to]
-          : [namedNodes(cut)]
+          : [listNamedNodes(cut)]
   return parts
     .map((part) => part.length)
     .sort((a, b) => a - b)
@@ -58,7 +58,7 @@ describe('partitions', () => {
 
   it('one way cuts any group from the rest', () => {
     expect(allSizes('oneWay', 4)).toEqual(['1+3', '2+2'])
-    for (const cut of cuts(['oneWay'], 4)) expect(new Set(namedNodes(cut)).size).toBe(4)
+    for (const cut of cuts(['oneWay'], 4)) expect(new Set(listNamedNodes(cut)).size).toBe(4)
   })
 
   it('a bridge has two sides of similar size', () => {
@@ -69,7 +69,7 @@ describe('partitions', () => {
 
   it('a ring includes all nodes, and isolation targets each', () => {
     expect(allSizes('ring', 5)).toEqual(['5'])
-    expect(new Set(cuts(['isolate'], 5).flatMap(namedNodes)).size).toBe(5)
+    expect(new Set(cuts(['isolate'], 5).flatMap(listNamedNodes)).size).toBe(5)
   })
 
   it('use every shape that the cluster size allows', () => {
@@ -83,7 +83,7 @@ describe('partitions', () => {
 
   it('put each node on each side', () => {
     for (const kind of partitionKinds.filter((shape) => shape !== 'ring')) {
-      const first = cuts([kind], 4).map((cut) => namedNodes(cut)[0])
+      const first = cuts([kind], 4).map((cut) => listNamedNodes(cut)[0])
       expect(new Set(first)).toEqual(new Set(['n1', 'n2', 'n3', 'n4']))
     }
   })

@@ -7,7 +7,7 @@ import type { NetworkOptions } from '../../../src/network/network.ts'
 import type { Caller, ProgramContext, Suspension } from '../../../src/node/context.ts'
 import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
 import type { NodeSpec } from '../../../src/node/definition.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 
 type Message =

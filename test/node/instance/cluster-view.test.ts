@@ -3,7 +3,7 @@ import { ms, seconds } from '../../../src/kernel/time.ts'
 import type { NodeId } from '../../../src/node/context.ts'
 import { defineNode } from '../../../src/node/define-node.ts'
 import { createClusterViews } from '../../../src/node/instance/cluster-view.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 

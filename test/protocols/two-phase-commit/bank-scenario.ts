@@ -7,7 +7,7 @@ import type { TwoPhaseCommitBug } from '../../../src/protocols/two-phase-commit/
 import { coordinator } from '../../../src/protocols/two-phase-commit/coordinator.ts'
 import { participant } from '../../../src/protocols/two-phase-commit/participant.ts'
 import { twoPhaseCommitProperties as properties } from '../../../src/protocols/two-phase-commit/properties.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { transactionClient } from '../../../src/workloads/transaction-client.ts'
 import { transfers } from '../../../src/workloads/transactions.ts'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { deepFreeze } from '../../../src/data/freeze.ts'
-import { corruptedCopy } from '../../../src/simulation/faults/corruption.ts'
+import { createCorruptedCopy } from '../../../src/simulation/faults/corruption.ts'
 
 const leaf = fc.oneof(
   fc.boolean(),
@@ -23,7 +23,7 @@ describe('silent corruption', () => {
       fc.property(message, fc.integer({ min: 0, max: 4_294_967_295 }), (sent, bits) => {
         // As it is on the wire: −0 is 0 there.
         const before = JSON.parse(JSON.stringify(sent)) as typeof sent
-        const after = corruptedCopy(sent, bits) as typeof sent
+        const after = createCorruptedCopy(sent, bits) as typeof sent
         expect(sent).toEqual(sent)
         expect(after.type).toBe('put')
         const leaves = (of: typeof sent) => [of.value, ...of.list, of.inner.deep]
@@ -36,7 +36,7 @@ describe('silent corruption', () => {
   it('changes integers to nearby integers, even the largest', () => {
     const value = 2 ** 53 - 65
     for (let bits = 0; bits < 100; bits++) {
-      const { value: damaged } = corruptedCopy(
+      const { value: damaged } = createCorruptedCopy(
         { type: 'put', value } as { type: string },
         bits,
       ) as unknown as { value: number }
@@ -47,12 +47,13 @@ describe('silent corruption', () => {
 
   it('is deterministic in its bits, and leaves a message without fields unchanged', () => {
     const sent = { type: 'put', a: 1, b: 2, c: 'x' }
-    expect(corruptedCopy(sent, 5)).toEqual(corruptedCopy(sent, 5))
+    expect(createCorruptedCopy(sent, 5)).toEqual(createCorruptedCopy(sent, 5))
     expect(
-      new Set(Array.from({ length: 50 }, (_, bits) => JSON.stringify(corruptedCopy(sent, bits))))
-        .size,
+      new Set(
+        Array.from({ length: 50 }, (_, bits) => JSON.stringify(createCorruptedCopy(sent, bits))),
+      ).size,
     ).toBeGreaterThan(3)
-    expect(corruptedCopy({ type: 'ping' }, 5)).toEqual({ type: 'ping' })
+    expect(createCorruptedCopy({ type: 'ping' }, 5)).toEqual({ type: 'ping' })
   })
 })
 

@@ -7,7 +7,7 @@ import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
 import { defineNode } from '../../../src/node/define-node.ts'
 import type { NodeSpec } from '../../../src/node/definition.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 type Offer = { type: 'offer'; list: number[] }

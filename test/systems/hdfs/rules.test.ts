@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { wantsReplacement } from '../../../src/systems/hdfs/client/writing.ts'
 import { chooseRecoveredVersion } from '../../../src/systems/hdfs/data-node/block-recovery.ts'
 import type { ReplicaState } from '../../../src/systems/hdfs/messages.ts'
-import { bestSegment } from '../../../src/systems/hdfs/name-node/failover.ts'
-import { redundancyPriority } from '../../../src/systems/hdfs/name-node/redundancy.ts'
+import { chooseBestSegment } from '../../../src/systems/hdfs/name-node/failover.ts'
+import { getRedundancyPriority } from '../../../src/systems/hdfs/name-node/redundancy.ts'
 import { rules } from '../../../src/systems/hdfs/rules.ts'
 
 it.each([
@@ -35,10 +35,10 @@ it('of three nodes in a pipeline the first to fail is replaced only after an hfl
 
 it('a last replica is the most urgent, a lacking rack the least (LowRedundancyBlocks)', () => {
   expect([
-    redundancyPriority(1, 3),
-    redundancyPriority(2, 7),
-    redundancyPriority(2, 6),
-    redundancyPriority(3, 3),
+    getRedundancyPriority(1, 3),
+    getRedundancyPriority(2, 7),
+    getRedundancyPriority(2, 6),
+    getRedundancyPriority(3, 3),
   ]).toEqual([0, 1, 2, 3])
 })
 
@@ -50,5 +50,6 @@ it('a finalized segment beats a later one, and that a longer one (SegmentRecover
     isFinalized,
   })
   const rising = [segment(1, 2), segment(1, 3), segment(2, 1), segment(1, 1, true)]
-  for (const count of [2, 3, 4]) expect(bestSegment(rising.slice(0, count))).toBe(rising[count - 1])
+  for (const count of [2, 3, 4])
+    expect(chooseBestSegment(rising.slice(0, count))).toBe(rising[count - 1])
 })

@@ -28,7 +28,7 @@ import {
 } from 'lightcone/kafka'
 import { expect, it } from 'vitest'
 import lateRegistration from '../../../scenarios/kafka/bugs/trusts-a-late-registration.ts'
-import { successorBackoff } from '../../../src/systems/kafka/controller/election.ts'
+import { computeSuccessorBackoff } from '../../../src/systems/kafka/controller/election.ts'
 import {
   applyPartitionChange,
   type PartitionChange,
@@ -99,7 +99,7 @@ it('a reassignment grows the replicas, and ends in a new leader epoch when the n
 })
 
 it('three successors wait 0, 250 and 500 ms', () => {
-  expect([0, 1, 2].map((rank) => successorBackoff(rank, 3, 1_000))).toEqual([0, 250, 500])
+  expect([0, 1, 2].map((rank) => computeSuccessorBackoff(rank, 3, 1_000))).toEqual([0, 250, 500])
 })
 
 it('a controller that receives no fetches resigns, and another is elected', () => {

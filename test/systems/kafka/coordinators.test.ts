@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest'
 import {
-  cooperativeAssignment,
-  rangeAssignment,
-  stickyAssignment,
+  computeCooperativeAssignment,
+  computeRangeAssignment,
+  computeStickyAssignment,
 } from '../../../src/systems/kafka/assignors.ts'
 import { reconcileMember } from '../../../src/systems/kafka/coordinators/consumer-groups.ts'
-import { groupPartition } from '../../../src/systems/kafka/partitions.ts'
+import { getGroupPartition } from '../../../src/systems/kafka/partitions.ts'
 import { rules } from '../../../src/systems/kafka/rules.ts'
 
 const owning = (...owned: string[]) => ({ topics: ['t', 'u'], owned, generation: 1 })
 
 it("a group's coordinator partition follows the Java hash code of its name", () => {
-  expect(['test', 'my-group'].map(groupPartition)).toEqual([
+  expect(['test', 'my-group'].map(getGroupPartition)).toEqual([
     '__consumer_offsets-48',
     '__consumer_offsets-12',
   ])
@@ -19,16 +19,21 @@ it("a group's coordinator partition follows the Java hash code of its name", () 
 
 it('a sticky assignment moves one of three partitions to a newcomer (AbstractStickyAssignorTest)', () => {
   const members = { c1: owning('t-0', 't-1', 't-2'), c2: owning() }
-  expect(stickyAssignment(members, { t: 3 })).toEqual({ c1: ['t-0', 't-1'], c2: ['t-2'] })
-  expect(cooperativeAssignment(members, { t: 3 }, rules)).toEqual({ c1: ['t-0', 't-1'], c2: [] })
-  expect(stickyAssignment({ c2: owning('t-2') }, { t: 3 })).toEqual({ c2: ['t-2', 't-0', 't-1'] })
+  expect(computeStickyAssignment(members, { t: 3 })).toEqual({ c1: ['t-0', 't-1'], c2: ['t-2'] })
+  expect(computeCooperativeAssignment(members, { t: 3 }, rules)).toEqual({
+    c1: ['t-0', 't-1'],
+    c2: [],
+  })
+  expect(computeStickyAssignment({ c2: owning('t-2') }, { t: 3 })).toEqual({
+    c2: ['t-2', 't-0', 't-1'],
+  })
 })
 
 // Kafka goes through topics in the order of a hash set of their ids; here it is that of their
 // declaration.
 it('the first assignment of KIP-848 is uniform over two topics (OptimizedUniformAssignmentBuilderTest)', () => {
   const member = { topics: ['t1', 't3'], owned: [] }
-  expect(stickyAssignment({ A: member, B: member }, { t3: 2, t1: 3 })).toEqual({
+  expect(computeStickyAssignment({ A: member, B: member }, { t3: 2, t1: 3 })).toEqual({
     A: ['t3-0', 't3-1', 't1-0'],
     B: ['t1-1', 't1-2'],
   })
@@ -37,12 +42,12 @@ it('the first assignment of KIP-848 is uniform over two topics (OptimizedUniform
 it('range assignment balances each topic, sticky assignment all topics, and both respect subscriptions', () => {
   const members = { a: owning(), b: owning(), c: { topics: ['v'], owned: [] } }
   const counts = { t: 3, u: 1, v: 1, w: 1 }
-  expect(rangeAssignment(members, counts)).toEqual({
+  expect(computeRangeAssignment(members, counts)).toEqual({
     a: ['t-0', 't-1', 'u-0'],
     b: ['t-2'],
     c: ['v-0'],
   })
-  expect(stickyAssignment(members, counts)).toEqual({
+  expect(computeStickyAssignment(members, counts)).toEqual({
     a: ['t-0', 't-1'],
     b: ['t-2', 'u-0'],
     c: ['v-0'],

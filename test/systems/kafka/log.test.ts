@@ -3,7 +3,7 @@ import { compact, deleteBefore } from '../../../src/systems/kafka/log/cleaner.ts
 import {
   createEntries,
   type Entry,
-  endOfEpoch,
+  findEpochEnd,
   type ProducerStamp,
   read,
 } from '../../../src/systems/kafka/log/log.ts'
@@ -75,7 +75,7 @@ it.each([
       epoch: Number(epoch),
       startOffset,
     }))
-    expect(endOfEpoch({ entries: [], epochs, endOffset: 200 }, asked)).toEqual(end)
+    expect(findEpochEnd({ entries: [], epochs, endOffset: 200 }, asked)).toEqual(end)
   },
 )
 

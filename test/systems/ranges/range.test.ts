@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { DataInput } from '../../../src/systems/ranges/data.ts'
-import { createRange, type Range, rangeMachine } from '../../../src/systems/ranges/range.ts'
+import { createRange, createRangeMachine, type Range } from '../../../src/systems/ranges/range.ts'
 import { rules } from '../../../src/systems/ranges/rules.ts'
 
-const machine = rangeMachine(rules)
+const machine = createRangeMachine(rules)
 
 /** Applies a client command whose route has `version`. */
 const applyClientCommand = (range: Range, version: number, sequence: number, input: DataInput) =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ms, seconds } from '../../../src/index.ts'
-import { pingInterval, readTimeout } from '../../../src/systems/zookeeper/client.ts'
-import { expiryTime, negotiateTimeout } from '../../../src/systems/zookeeper/sessions.ts'
+import { getPingInterval, getReadTimeout } from '../../../src/systems/zookeeper/client.ts'
+import { computeExpiryTime, negotiateTimeout } from '../../../src/systems/zookeeper/sessions.ts'
 
 it('a session gets the requested timeout, clamped to between 2 and 20 ticks', () => {
   const asked = [seconds(1), seconds(10), seconds(100)]
@@ -13,10 +13,10 @@ it('a session gets the requested timeout, clamped to between 2 and 20 ticks', ()
 })
 
 it('a session ends up to one tick late', () => {
-  expect(expiryTime(seconds(1), seconds(4), seconds(2))).toBe(seconds(6))
+  expect(computeExpiryTime(seconds(1), seconds(4), seconds(2))).toBe(seconds(6))
 })
 
 it('a client of a session of 10 s pings after 2,333 ms, and leaves a server after 6,666 ms of silence', () => {
-  expect(Math.floor(readTimeout(seconds(10)) / ms(1))).toBe(6_666)
-  expect(Math.floor(pingInterval(seconds(10)) / ms(1))).toBe(2_333)
+  expect(Math.floor(getReadTimeout(seconds(10)) / ms(1))).toBe(6_666)
+  expect(Math.floor(getPingInterval(seconds(10)) / ms(1))).toBe(2_333)
 })

@@ -6,7 +6,7 @@ import { keyValue } from '../../../src/checkers/models/key-value.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster } from '../../../src/node/define-node.ts'
 import { raft } from '../../../src/protocols/raft/raft.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import {

@@ -6,7 +6,7 @@ import { register } from '../../../src/checkers/models/register.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
 import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
-import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { messageOf, withoutTokens } from './message-of.ts'
 

@@ -30,7 +30,7 @@ export class Shards {
     if (saved === undefined) shard.begin()
     else this.levels.restore(saved, parts)
     if (count > 1 && shard.isShareable)
-      for (const request of this.levels.invite(count - 1, sharedMemory))
+      for (const request of this.levels.createJoinRequests(count - 1, sharedMemory))
         this.searches[request.index]!.shard.join(structuredClone(request), sharedMemory)
   }
 

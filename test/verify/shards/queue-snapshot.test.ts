@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { Frontier, frontierHeader } from '../../../src/verify/order/frontier.ts'
+import { Frontier, frontierHeaderLength } from '../../../src/verify/order/frontier.ts'
 import { exportQueue, importQueues } from '../../../src/verify/shards/queue-snapshot.ts'
 import { VisitedSet } from '../../../src/verify/shards/visited.ts'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
@@ -18,8 +18,11 @@ interface DecodedState {
 /** Decodes the states in a frontier. */
 function decodeFrontier(system: TransitionSystem, { records }: Frontier): readonly DecodedState[] {
   const kept: DecodedState[] = []
-  for (let at = 0; at < records.length; at += frontierHeader + records[at]!) {
-    const vector = records.slice(at + frontierHeader, at + frontierHeader + records[at]!)
+  for (let at = 0; at < records.length; at += frontierHeaderLength + records[at]!) {
+    const vector = records.slice(
+      at + frontierHeaderLength,
+      at + frontierHeaderLength + records[at]!,
+    )
     const [number, high, low] = [records[at + 1]!, records[at + 2]!, records[at + 3]!]
     kept.push({ state: decodeState(system, vector), number, high, low })
   }

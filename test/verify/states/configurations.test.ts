@@ -40,11 +40,11 @@ describe('a node configuration', () => {
         ([sent, shuffled], network) => {
           const { configurations, all, envelope, empty } = setUp(network as 'set')
           const one = sent.reduce(
-            (before, each) => configurations.arrive(before, envelope(each)),
+            (before, each) => configurations.addMessage(before, envelope(each)),
             empty,
           )
           const other = shuffled.reduce(
-            (before, each) => configurations.arrive(before, envelope(each)),
+            (before, each) => configurations.addMessage(before, envelope(each)),
             empty,
           )
           expect(other).toBe(one)
@@ -60,7 +60,7 @@ describe('a node configuration', () => {
       fc.property(messages, (sent) => {
         const { configurations, all, envelope, empty } = setUp('ordered')
         const full = sent.reduce(
-          (before, each) => configurations.arrive(before, envelope(each)),
+          (before, each) => configurations.addMessage(before, envelope(each)),
           empty,
         )
         const expected = [1, 2].flatMap((link) => sent.filter(([from]) => from === link))
@@ -77,7 +77,7 @@ describe('a node configuration', () => {
       fc.property(messages, fc.constantFrom('unordered', 'set', 'ordered'), (sent, network) => {
         const { local, configurations, all, envelope, empty } = setUp(network as 'set')
         const one = sent.reduce(
-          (before, each) => configurations.arrive(before, envelope(each)),
+          (before, each) => configurations.addMessage(before, envelope(each)),
           empty,
         )
         expect(configurations.internWith(local.getInitialState(0), all(sent))).toBe(one)

@@ -9,7 +9,10 @@ import {
   toAnomalyName,
 } from './cycle-search.ts'
 import { CONTINUATION, type DependencyGraph, RW, subgraph, WR, WW } from './dependency-graph.ts'
-import { cyclicComponents, stronglyConnectedComponents } from './strongly-connected-components.ts'
+import {
+  findStronglyConnectedComponents,
+  listCyclicComponents,
+} from './strongly-connected-components.ts'
 
 export interface NamedCycle {
   readonly name: CycleAnomaly
@@ -44,7 +47,7 @@ export function findCycles(
   const kinds = orders.reduce((mask: number, order) => mask | order, WW | WR | RW | CONTINUATION)
   const cycles: NamedCycle[] = []
   let complete = true
-  for (const members of cyclicComponents(stronglyConnectedComponents(graph, kinds))) {
+  for (const members of listCyclicComponents(findStronglyConnectedComponents(graph, kinds))) {
     const component = subgraph(graph, members)
     const search = new CycleSearch(component, (order, from, to) =>
       precedes(order, members[from]!, members[to]!),
@@ -70,7 +73,7 @@ export function findCycles(
       return modelsRuledOutBy([name]).every((model) => ruledOut.includes(model))
     }
     for (const order of orders) {
-      let exhausted = false
+      let isBudgetExhausted = false
       for (const base of CYCLE_CLASSES) {
         const name = toAnomalyName(base, order)
         if (implied.has(name)) continue
@@ -79,9 +82,9 @@ export function findCycles(
         const result = search.findSmallest(base, order, share)
         budget.left -= granted - share.left
         if (result.walk !== null) recordCycles(result.walk, name)
-        if (!result.complete) exhausted = true
+        if (!result.complete) isBudgetExhausted = true
       }
-      if (!exhausted) continue
+      if (!isBudgetExhausted) continue
       complete = false
       for (const base of CYCLE_CLASSES) {
         // No linear-time test isolates G-single; the search for G-nonadjacent covers it.

@@ -15,7 +15,10 @@ import {
   WR,
   WW,
 } from './dependency-graph.ts'
-import { cyclicComponents, stronglyConnectedComponents } from './strongly-connected-components.ts'
+import {
+  findStronglyConnectedComponents,
+  listCyclicComponents,
+} from './strongly-connected-components.ts'
 
 /** The order added to the data dependencies: none (0), session order or real-time order. */
 export type Order = 0 | typeof PROCESS | typeof REALTIME
@@ -95,10 +98,10 @@ export class CycleSearch {
     const { start, target, kind } = this.graph
     let candidates: number[] = []
     const startKind = base === 'G0' ? order || WW : base === 'G1c' ? WR : RW
-    const onCycle = this.createEdgeFilter(base, order)
+    const isOnCycle = this.createEdgeFilter(base, order)
     for (let from = 0; from < this.graph.transactions; from++) {
       for (let edge = start[from]!; edge < start[from + 1]!; edge++) {
-        if (kind[edge] === startKind && onCycle(from, target[edge]!)) candidates.push(edge)
+        if (kind[edge] === startKind && isOnCycle(from, target[edge]!)) candidates.push(edge)
       }
     }
     // Iterative deepening: small cycles are found before distant vertices are visited.
@@ -127,11 +130,13 @@ export class CycleSearch {
   findAnyCycle(base: CycleClass, order: Order): readonly Step[] | null {
     const kinds = edgeKindMask(base, order) | (base === 'G-nonadjacent' ? RW : 0)
     const graph = base === 'G-nonadjacent' ? buildAlternatingGraph(this.graph, kinds) : this.graph
-    const width = base === 'G-nonadjacent' ? 2 : 1
-    const component = stronglyConnectedComponents(graph, kinds)
-    const members = cyclicComponents(component)[0]
+    const verticesPerOriginal = base === 'G-nonadjacent' ? 2 : 1
+    const component = findStronglyConnectedComponents(graph, kinds)
+    const members = listCyclicComponents(component)[0]
     if (members === undefined) return null
-    const goal = members.find((vertex) => Math.trunc(vertex / width) < this.graph.transactions)!
+    const goal = members.find(
+      (vertex) => Math.trunc(vertex / verticesPerOriginal) < this.graph.transactions,
+    )!
     const parents = new Map<number, readonly [from: number, kind: number]>()
     const queue = [goal]
     for (const vertex of queue) {
@@ -152,7 +157,11 @@ export class CycleSearch {
     let current = goal
     do {
       const [from, kind] = parents.get(current)!
-      edges.push([Math.trunc(from / width), Math.trunc(current / width), kind])
+      edges.push([
+        Math.trunc(from / verticesPerOriginal),
+        Math.trunc(current / verticesPerOriginal),
+        kind,
+      ])
       current = from
     } while (current !== goal)
     return toSteps(edges.reverse(), this.graph.transactions)
@@ -167,22 +176,22 @@ export class CycleSearch {
     if (base === 'G-single' || base === 'G-nonadjacent') {
       let component = this.alternatingComponents.get(order)
       if (component === undefined) {
-        component = stronglyConnectedComponents(
+        component = findStronglyConnectedComponents(
           buildAlternatingGraph(this.graph, kinds | RW),
           kinds | RW,
         )
         this.alternatingComponents.set(order, component)
       }
-      const known = component
-      return (from, to) => known[from * 2] === known[to * 2 + 1]
+      const componentIds = component
+      return (from, to) => componentIds[from * 2] === componentIds[to * 2 + 1]
     }
     let component = this.components.get(kinds)
     if (component === undefined) {
-      component = stronglyConnectedComponents(this.graph, kinds)
+      component = findStronglyConnectedComponents(this.graph, kinds)
       this.components.set(kinds, component)
     }
-    const known = component
-    return (from, to) => known[from] === known[to]
+    const componentIds = component
+    return (from, to) => componentIds[from] === componentIds[to]
   }
 
   /**
@@ -245,7 +254,7 @@ export class CycleSearch {
           if (flags === IMPOSSIBLE) continue
           const to = target[edge]!
           const isOrderEdge = edgeKind === PROCESS || edgeKind === REALTIME
-          // On the last step only the goal matters, and `#precedes` avoids walking the order's
+          // On the last step only the goal matters, and `precedes` avoids walking the order's
           // waypoints.
           if (to === goal || (isLastStep && isOrderEdge && this.precedes(edgeKind, vertex, goal))) {
             if (canClose(rule, flags)) return this.buildWalk(state, edge, goal)
@@ -309,13 +318,14 @@ function buildAlternatingGraph(graph: DependencyGraph, kinds: number): Dependenc
   const target: number[] = []
   const kind: number[] = []
   for (let vertex = 0; vertex < graph.vertices * 2; vertex++) {
-    const byRw = vertex % 2
-    const original = (vertex - byRw) / 2
+    const reachedByRw = vertex % 2
+    const original = (vertex - reachedByRw) / 2
     for (let edge = graph.start[original]!; edge < graph.start[original + 1]!; edge++) {
       const edgeKind = graph.kind[edge]!
-      if ((edgeKind & kinds) === 0 || (edgeKind === RW && byRw === 1)) continue
+      if ((edgeKind & kinds) === 0 || (edgeKind === RW && reachedByRw === 1)) continue
       target.push(
-        graph.target[edge]! * 2 + (edgeKind === RW ? 1 : edgeKind === CONTINUATION ? byRw : 0),
+        graph.target[edge]! * 2 +
+          (edgeKind === RW ? 1 : edgeKind === CONTINUATION ? reachedByRw : 0),
       )
       kind.push(edgeKind)
     }

@@ -6,7 +6,7 @@ import type { DependencyGraph } from './dependency-graph.ts'
  * stack.
  * @returns each vertex's component number, in reverse topological order.
  */
-export function stronglyConnectedComponents(graph: DependencyGraph, kinds: number): Int32Array {
+export function findStronglyConnectedComponents(graph: DependencyGraph, kinds: number): Int32Array {
   const { vertices, start, target, kind } = graph
   const component = new Int32Array(vertices).fill(-1)
   const index = new Int32Array(vertices).fill(-1)
@@ -17,7 +17,7 @@ export function stronglyConnectedComponents(graph: DependencyGraph, kinds: numbe
   let stackSize = 0
   let depth = 0
   let nextIndex = 0
-  let components = 0
+  let componentCount = 0
 
   for (let root = 0; root < vertices; root++) {
     if (index[root] !== -1) continue
@@ -50,9 +50,9 @@ export function stronglyConnectedComponents(graph: DependencyGraph, kinds: numbe
       let member: number
       do {
         member = stack[--stackSize]!
-        component[member] = components
+        component[member] = componentCount
       } while (member !== vertex)
-      components++
+      componentCount++
     }
   }
   return component
@@ -62,15 +62,15 @@ export function stronglyConnectedComponents(graph: DependencyGraph, kinds: numbe
  * The components with more than one vertex, each in ascending order, ordered by their first
  * vertices.
  */
-export function cyclicComponents(component: Int32Array): readonly (readonly number[])[] {
+export function listCyclicComponents(component: Int32Array): readonly (readonly number[])[] {
   const size = new Int32Array(component.length)
-  for (const number of component) size[number]!++
+  for (const componentId of component) size[componentId]!++
   const members = new Map<number, number[]>()
   for (let vertex = 0; vertex < component.length; vertex++) {
-    const number = component[vertex]!
-    if (size[number]! < 2) continue
-    const list = members.get(number)
-    if (list === undefined) members.set(number, [vertex])
+    const componentId = component[vertex]!
+    if (size[componentId]! < 2) continue
+    const list = members.get(componentId)
+    if (list === undefined) members.set(componentId, [vertex])
     else list.push(vertex)
   }
   return [...members.values()]

@@ -174,41 +174,44 @@ function findInternalAnomalies(transactions: Transactions, findings: Findings): 
     if (outcome !== 'ok' || start[transaction + 1]! - start[transaction]! < 2) continue
     const lastReads = new Map<number, readonly unknown[]>()
     const appended = new Map<number, unknown[]>()
-    const read = new Map<number, Set<unknown>>()
+    const elementsRead = new Map<number, Set<unknown>>()
     let isReported = false
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       const k = key[row]!
       if (f[row] !== READ) {
-        if (read.get(k)?.has(toIdentity(value[row]))) {
+        if (elementsRead.get(k)?.has(toIdentity(value[row]))) {
           findings.add('future-read', () => ({
             transactions: [transaction],
             explanation: `future-read: a transaction read one of its own later writes.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[k])} before it appended it.`,
           }))
         }
-        const own = appended.get(k)
-        if (own === undefined) appended.set(k, [value[row]])
-        else own.push(value[row])
+        const ownAppends = appended.get(k)
+        if (ownAppends === undefined) appended.set(k, [value[row]])
+        else ownAppends.push(value[row])
         continue
       }
       const list = (value[row] as readonly unknown[] | null) ?? []
-      const own = appended.get(k) ?? []
+      const ownAppends = appended.get(k) ?? []
       const before = lastReads.get(k)
-      const expected = before === undefined ? own : [...before, ...own]
-      const tail = before === undefined ? list.slice(Math.max(0, list.length - own.length)) : list
+      const expected = before === undefined ? ownAppends : [...before, ...ownAppends]
+      const tail =
+        before === undefined ? list.slice(Math.max(0, list.length - ownAppends.length)) : list
       if (!isReported && !areListsEqual(expected, tail)) {
         isReported = true
-        const wanted =
-          before === undefined ? `a list that ends with ${formatItem(own)}` : formatItem(expected)
+        const expectedText =
+          before === undefined
+            ? `a list that ends with ${formatItem(ownAppends)}`
+            : formatItem(expected)
         findings.add('internal', () => ({
           transactions: [transaction],
-          explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${wanted}, but it read ${formatItem(list)}.`,
+          explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${expectedText}, but it read ${formatItem(list)}.`,
         }))
       }
       lastReads.set(k, list)
       appended.delete(k)
       // A future read is possible only if the transaction appends to the key later.
       if (appendsLater(transactions, row, start[transaction + 1]!))
-        read.set(k, new Set(list.map(toIdentity)))
+        elementsRead.set(k, new Set(list.map(toIdentity)))
     }
   }
 }

@@ -50,7 +50,7 @@ export function inferListVersions(
   const rows: number[] = []
   const readers: number[] = []
   const longest = new Int32Array(keys.length).fill(-1)
-  const length = (row: number) => (value[row] as readonly unknown[] | null)?.length ?? 0
+  const getListLength = (row: number) => (value[row] as readonly unknown[] | null)?.length ?? 0
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok') continue
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
@@ -58,7 +58,10 @@ export function inferListVersions(
       rows.push(row)
       readers.push(transaction)
       const k = key[row]!
-      if (length(row) > 0 && (longest[k] === -1 || length(row) > length(longest[k]!)))
+      if (
+        getListLength(row) > 0 &&
+        (longest[k] === -1 || getListLength(row) > getListLength(longest[k]!))
+      )
         longest[k] = row
     }
   }

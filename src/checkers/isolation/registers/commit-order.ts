@@ -27,11 +27,11 @@ import {
   WW,
 } from '../graph/dependency-graph.ts'
 import { createPrecedenceTest } from '../graph/session-order.ts'
-import { stronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
+import { findStronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
 import { searchVersions } from '../solver/version-search.ts'
 import type { Transactions } from '../transaction.ts'
 import { NO_TRANSACTION } from '../write-registry.ts'
-import { type ForcedOrder, forceCausal, forceReadAtomic } from './forced-orders.ts'
+import { type ForcedOrder, listCausalOrders, listReadAtomicOrders } from './forced-orders.ts'
 import type { KeyVersions } from './key-versions.ts'
 import type { Observations } from './observations.ts'
 
@@ -68,15 +68,15 @@ export function checkCommitOrder(
   if (
     report(
       'fractured-read',
-      findConflict(input, dependencies, forceReadAtomic(observations), 'fractured-read'),
+      findConflict(input, dependencies, listReadAtomicOrders(observations), 'fractured-read'),
     )
   )
     return true
   if (!isAtLeast(level, 'causal')) return level === 'read-atomic'
 
-  const components = stronglyConnectedComponents(dependencies, WR | PROCESS | CONTINUATION)
+  const components = findStronglyConnectedComponents(dependencies, WR | PROCESS | CONTINUATION)
   const order = [...transactions.operations.keys()].sort((a, b) => components[b]! - components[a]!)
-  const forced = forceCausal(observations, order, { ...budget })
+  const forced = listCausalOrders(observations, order, { ...budget })
   if (
     forced !== null &&
     report('causality-violation', findConflict(input, dependencies, forced, 'causality-violation'))

@@ -18,9 +18,10 @@ export interface ForcedOrder {
 }
 
 /**
- * Read atomic: a transaction sees those that it reads from, and the earlier ones of its session.
+ * Lists the pairs forced by read atomic: a transaction sees the transactions that it reads from and
+ * the earlier transactions of its session.
  */
-export function forceReadAtomic({
+export function listReadAtomicOrders({
   sessions,
   readsByReader,
   writtenKeys,
@@ -50,7 +51,7 @@ export function forceReadAtomic({
  * @param order the transactions in an order that is consistent with their observations
  * @returns `null` if the budget runs out
  */
-export function forceCausal(
+export function listCausalOrders(
   observations: Observations,
   order: readonly number[],
   budget: SearchBudget,

@@ -38,7 +38,7 @@ import {
   type RealTimeVersions,
   type VersionStep,
 } from './register-versions.ts'
-import { evidence, orderVersions, type VersionOrder } from './version-order.ts'
+import { describeEvidence, orderVersions, type VersionOrder } from './version-order.ts'
 
 /**
  * Assumptions about each individual register. A register read does not reveal earlier versions, so
@@ -108,15 +108,16 @@ export function checkReadWriteRegister(
     budget,
     findings,
   )
-  const users = indexVersionUsers(byKey, registry)
-  const graph = buildRegisterGraph(history.length, byKey, initialVersions, order, users)
-  const reason = (known: VersionOrder) => createEdgeExplainer(transactions, registry, byKey, known)
+  const versionAccesses = indexVersionAccesses(byKey, registry)
+  const graph = buildRegisterGraph(history.length, byKey, initialVersions, order, versionAccesses)
+  const createExplainer = (versionOrder: VersionOrder) =>
+    createEdgeExplainer(transactions, registry, byKey, versionOrder)
   const search = (): string | null => {
     const { level } = settings
     const requirement = findSufficientRequirement(level)
     // Any version order that is consistent with the dependencies avoids G0 and G1c.
     if (requirement.base === 'G0' || requirement.base === 'G1c') return null
-    const keys = collectKeyVersions(history, byKey, users.writer)
+    const keys = collectKeyVersions(history, byKey, versionAccesses.writer)
     if (requirement.order !== REALTIME) {
       // Try real-time order first: most databases follow it anyway, and the search is faster.
       const realTimeGraph = graph.copy()
@@ -137,16 +138,24 @@ export function checkReadWriteRegister(
       return `The history satisfies ${findProvenLevel(settings)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
     const { name, cycle, versions } = findUnavoidableCycle(history, keys, graph, requirement, found)
     const steps = toVersionSteps(versions, byKey, history, requirement.order)
-    findings.add(name, () => describeCycle(transactions, name, cycle, reason(order.and(steps))))
+    findings.add(name, () =>
+      describeCycle(transactions, name, cycle, createExplainer(order.withSteps(steps))),
+    )
     return null
   }
   const checkAxioms = (): boolean => {
-    const keys = collectKeyVersions(history, byKey, users.writer)
-    const observations = new Observations(history, byKey, keys, users.writer)
-    const input = { transactions, observations, keys, certain: graph, reason: reason(order) }
+    const keys = collectKeyVersions(history, byKey, versionAccesses.writer)
+    const observations = new Observations(history, byKey, keys, versionAccesses.writer)
+    const input = {
+      transactions,
+      observations,
+      keys,
+      certain: graph,
+      reason: createExplainer(order),
+    }
     return checkCommitOrder(input, settings.level, budget, findings)
   }
-  return checkCycles(transactions, graph, reason(order), settings, search, checkAxioms)
+  return checkCycles(transactions, graph, createExplainer(order), settings, search, checkAxioms)
 }
 
 /** Converts the solver's version orders to steps between consecutive versions. */
@@ -179,15 +188,15 @@ function toVersionSteps(
 }
 
 /** The writer and the external readers of each version. */
-interface VersionUsers {
+interface VersionAccesses {
   readonly writer: Int32Array
   readonly readers: ReadonlyMap<number, readonly number[]>
 }
 
-function indexVersionUsers(
+function indexVersionAccesses(
   byKey: readonly (readonly KeyAccess[])[],
   registry: WriteRegistry,
-): VersionUsers {
+): VersionAccesses {
   const writer = new Int32Array(registry.values.length).fill(NO_TRANSACTION)
   const readers = new Map<number, number[]>()
   for (const accesses of byKey) {
@@ -207,7 +216,7 @@ function buildRegisterGraph(
   byKey: readonly (readonly KeyAccess[])[],
   initialVersions: readonly number[],
   order: VersionOrder,
-  { writer, readers }: VersionUsers,
+  { writer, readers }: VersionAccesses,
 ): DependencyGraphBuilder {
   const graph = new DependencyGraphBuilder(count)
   for (const [key, accesses] of byKey.entries()) {
@@ -296,18 +305,18 @@ function createEdgeExplainer(
       for (const b of listAccesses(to)) {
         if (a.key !== b.key) continue
         const name = formatItem(transactions.keys[a.key])
-        const value = (version: number | null) =>
+        const formatVersion = (version: number | null) =>
           formatItem(version === null ? null : registry.values[version])
         if (kind === WR) {
           if (a.written === null || a.written !== b.read) continue
-          return `${toName} read ${name} = ${value(b.read)}, which ${fromName} wrote`
+          return `${toName} read ${name} = ${formatVersion(b.read)}, which ${fromName} wrote`
         }
         const before = kind === WW ? a.written : a.read
         if (before === null || b.written === null) continue
         const step = order.step(a.key, before, b.written)
         if (step === undefined) continue
         const verb = kind === WW ? 'wrote' : 'read'
-        return `${fromName} ${verb} ${name} = ${value(before)} and ${toName} wrote ${value(b.written)}, which came later: ${evidence(step, transactions.operations, formatName)}`
+        return `${fromName} ${verb} ${name} = ${formatVersion(before)} and ${toName} wrote ${formatVersion(b.written)}, which came later: ${describeEvidence(step, transactions.operations, formatName)}`
       }
     }
     assert(false, `no data dependency leads from operation ${from} to operation ${to}`)

@@ -14,19 +14,19 @@ export function inferInitialVersions(
 ): readonly number[] {
   const { operations, start, f, key, value, keys } = transactions
   const nullVersions = keys.map((_, k) => registry.intern(k, null))
-  const orphans: Set<number>[] = keys.map(() => new Set())
+  const unwrittenVersions: Set<number>[] = keys.map(() => new Set())
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok') continue
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       if (f[row] !== READ) continue
       const version = registry.intern(key[row]!, value[row])
-      const written =
+      const isWritten =
         registry.writer(version) !== NO_TRANSACTION ||
         registry.failedWriter(version) !== NO_TRANSACTION
-      if (!written) orphans[key[row]!]!.add(version)
+      if (!isWritten) unwrittenVersions[key[row]!]!.add(version)
     }
   }
-  return orphans.map((found, k) => (found.size === 1 ? [...found][0]! : nullVersions[k]!))
+  return unwrittenVersions.map((found, k) => (found.size === 1 ? [...found][0]! : nullVersions[k]!))
 }
 
 /** Finds the non-cycle anomalies of a register history. */
@@ -73,11 +73,11 @@ export function findRegisterAnomalies(
       state.set(k, version)
 
       const writer = registry.writer(version)
-      const failed = registry.failedWriter(version)
-      if (writer === NO_TRANSACTION && failed !== NO_TRANSACTION) {
+      const failedWriter = registry.failedWriter(version)
+      if (writer === NO_TRANSACTION && failedWriter !== NO_TRANSACTION) {
         findings.add('G1a', () => ({
-          transactions: [transaction, failed],
-          explanation: `G1a: a transaction read a write of a failed transaction.\nT1 is ${describe(transaction)}.\nT2 is ${describe(failed)}.\nT1 read ${name} = ${valueText}, which T2 wrote, and T2 failed.`,
+          transactions: [transaction, failedWriter],
+          explanation: `G1a: a transaction read a write of a failed transaction.\nT1 is ${describe(transaction)}.\nT2 is ${describe(failedWriter)}.\nT1 read ${name} = ${valueText}, which T2 wrote, and T2 failed.`,
         }))
       } else if (
         writer !== NO_TRANSACTION &&

@@ -57,8 +57,8 @@ export function groupAccessesByKey(
   return byKey
 }
 
-const firstVersion = ({ read, written }: KeyAccess) => (read ?? written)!
-const lastVersion = ({ read, written }: KeyAccess) => (written ?? read)!
+const getFirstVersion = ({ read, written }: KeyAccess) => (read ?? written)!
+const getLastVersion = ({ read, written }: KeyAccess) => (written ?? read)!
 
 /** Assumes that a transaction that reads a key and then writes it installs a later version. */
 export function inferFromWritesFollowReads(
@@ -94,7 +94,7 @@ export function inferFromSequentialKeys(
       const earlier = latest.get(process)
       if (outcome === 'ok') latest.set(process, access)
       if (earlier === undefined) continue
-      const [before, after] = [lastVersion(earlier), firstVersion(access)]
+      const [before, after] = [getLastVersion(earlier), getFirstVersion(access)]
       const shownBy = [earlier.transaction, access.transaction]
       if (before !== after) steps.push({ key, before, after, source: 'sequential-keys', shownBy })
     }
@@ -108,11 +108,14 @@ export function inferFromSequentialKeys(
  * version are needed to decide this.
  */
 export interface RealTimeVersions {
-  /** The versions that some transaction accessed first, by latest invocation, descending. */
+  /**
+   * Each version that is the first one accessed by some transaction, sorted by the latest
+   * invocation of such a transaction, descending.
+   */
   readonly latestFirst: readonly number[]
   /**
    * The length of the prefix of `latestFirst` that this version precedes, possibly including
-   * itself. 0 if no transaction that ended on it returned.
+   * itself. 0 unless a completed transaction accessed this version last.
    */
   countAfter(version: number): number
   /** Returns the evidence that `before` precedes `after`, if any. */
@@ -130,7 +133,7 @@ export function orderVersionsByRealTime(
   for (const access of accesses) {
     const { transaction } = access
     const { invoked, returned, outcome } = history[transaction]!
-    const [first, last] = [firstVersion(access), lastVersion(access)]
+    const [first, last] = [getFirstVersion(access), getLastVersion(access)]
     const latest = latestInvocations.get(first)
     if (latest === undefined || invoked > latest.at)
       latestInvocations.set(first, { at: invoked, by: transaction })

@@ -10,8 +10,8 @@ import {
   WW,
 } from '../graph/dependency-graph.ts'
 import {
-  cyclicComponents,
-  stronglyConnectedComponents,
+  findStronglyConnectedComponents,
+  listCyclicComponents,
 } from '../graph/strongly-connected-components.ts'
 import type { Transactions } from '../transaction.ts'
 import type { WriteRegistry } from '../write-registry.ts'
@@ -30,26 +30,26 @@ export class VersionOrder {
   readonly steps: readonly VersionStep[]
   /** By key; `null` unless the key is assumed to be linearizable. */
   readonly realTime: readonly (RealTimeVersions | null)[]
-  private readonly after = new Map<number, VersionStep[]>()
+  private readonly stepsByPredecessor = new Map<number, VersionStep[]>()
 
   constructor(steps: readonly VersionStep[], realTime: readonly (RealTimeVersions | null)[]) {
     this.steps = steps
     this.realTime = realTime
     for (const step of steps) {
-      const known = this.after.get(step.before)
-      if (known === undefined) this.after.set(step.before, [step])
+      const known = this.stepsByPredecessor.get(step.before)
+      if (known === undefined) this.stepsByPredecessor.set(step.before, [step])
       else known.push(step)
     }
   }
 
   /** Returns a copy with additional steps. */
-  and(steps: readonly VersionStep[]): VersionOrder {
+  withSteps(steps: readonly VersionStep[]): VersionOrder {
     return new VersionOrder([...this.steps, ...steps], this.realTime)
   }
 
   /** Returns the direct evidence that `before` precedes `after`, if any. */
   step(key: number, before: number, after: number): VersionStep | undefined {
-    const known = this.after.get(before)?.find((step) => step.after === after)
+    const known = this.stepsByPredecessor.get(before)?.find((step) => step.after === after)
     return known ?? this.realTime[key]?.step(before, after)
   }
 }
@@ -64,20 +64,20 @@ export function orderVersions(
   transactions: Transactions,
   registry: WriteRegistry,
   byKey: readonly (readonly KeyAccess[])[],
-  original: readonly number[],
+  initialVersions: readonly number[],
   assumptions: readonly Assumption[],
-  effort: SearchBudget,
+  budget: SearchBudget,
   findings: Findings,
 ): VersionOrder {
   const history = transactions.operations
-  const initial: VersionStep[] = []
+  const initialSteps: VersionStep[] = []
   for (const [version, key] of registry.keys.entries()) {
-    const before = original[key]!
+    const before = initialVersions[key]!
     if (before !== version)
-      initial.push({ key, before, after: version, source: 'initial-state', shownBy: [] })
+      initialSteps.push({ key, before, after: version, source: 'initial-state', shownBy: [] })
   }
-  const nothing: (RealTimeVersions | null)[] = byKey.map(() => null)
-  let order = new VersionOrder(initial, nothing)
+  const noRealTimeOrders: (RealTimeVersions | null)[] = byKey.map(() => null)
+  let order = new VersionOrder(initialSteps, noRealTimeOrders)
   for (const assumption of assumptions) {
     const steps =
       assumption === 'writes-follow-reads'
@@ -87,10 +87,10 @@ export function orderVersions(
           : []
     const realTime =
       assumption === 'linearizable-keys'
-        ? byKey.map((interactions, key) => orderVersionsByRealTime(history, key, interactions))
-        : nothing
+        ? byKey.map((accesses, key) => orderVersionsByRealTime(history, key, accesses))
+        : noRealTimeOrders
     const proposed = new VersionOrder([...order.steps, ...steps], realTime)
-    const cyclic = findCyclicKeys(transactions, registry, proposed, effort, findings)
+    const cyclic = findCyclicKeys(transactions, registry, proposed, budget, findings)
     order = new VersionOrder(
       proposed.steps.filter(({ key, source }) => source !== assumption || !cyclic.has(key)),
       proposed.realTime.map((versions, key) => (cyclic.has(key) ? null : versions)),
@@ -103,7 +103,7 @@ function findCyclicKeys(
   transactions: Transactions,
   registry: WriteRegistry,
   order: VersionOrder,
-  effort: SearchBudget,
+  budget: SearchBudget,
   findings: Findings,
 ): ReadonlySet<number> {
   const graph = new DependencyGraphBuilder(registry.values.length)
@@ -111,27 +111,29 @@ function findCyclicKeys(
   for (const versions of order.realTime) {
     if (versions === null) continue
     const targets = new TargetTree(graph, versions.latestFirst)
-    const place = new Map(versions.latestFirst.map((version, i) => [version, i]))
-    for (const [version, own] of place)
-      targets.addToPrefix(versions.countAfter(version), version, WW, [own])
+    const indexByVersion = new Map(versions.latestFirst.map((version, i) => [version, i]))
+    for (const [version, ownIndex] of indexByVersion)
+      targets.addToPrefix(versions.countAfter(version), version, WW, [ownIndex])
   }
-  const built = graph.build()
+  const builtGraph = graph.build()
   const cyclic = new Set<number>()
-  for (const members of cyclicComponents(stronglyConnectedComponents(built, WW | CONTINUATION))) {
+  for (const members of listCyclicComponents(
+    findStronglyConnectedComponents(builtGraph, WW | CONTINUATION),
+  )) {
     const key = registry.keys[members[0]!]!
     if (cyclic.has(key)) continue
     cyclic.add(key)
-    const part = new CycleSearch(subgraph(built, members), () => false)
-    const walk = part.findSmallest('G0', 0, effort).walk ?? part.findAnyCycle('G0', 0)!
+    const search = new CycleSearch(subgraph(builtGraph, members), () => false)
+    const walk = search.findSmallest('G0', 0, budget).walk ?? search.findAnyCycle('G0', 0)!
     findings.add('cyclic-versions', () => {
       const steps = walk.map(({ from, to }) => order.step(key, members[from]!, members[to]!)!)
-      return cyclicVersions(transactions, registry, key, steps)
+      return describeCyclicVersions(transactions, registry, key, steps)
     })
   }
   return cyclic
 }
 
-function cyclicVersions(
+function describeCyclicVersions(
   transactions: Transactions,
   registry: WriteRegistry,
   key: number,
@@ -146,33 +148,33 @@ function cyclicVersions(
     ),
     ...steps.map((step, i) => {
       const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
-      const named = (transaction: number) => names.get(transaction)!
-      return `${i === steps.length - 1 ? 'But ' : ''}${versions}, because ${evidence(step, transactions.operations, named)}.`
+      const formatName = (transaction: number) => names.get(transaction)!
+      return `${i === steps.length - 1 ? 'But ' : ''}${versions}, because ${describeEvidence(step, transactions.operations, formatName)}.`
     }),
   ]
   return { transactions: members, explanation: lines.join('\n') }
 }
 
 /** Describes why one version precedes another. */
-export function evidence(
+export function describeEvidence(
   { source, shownBy }: VersionStep,
   history: History,
-  named: (transaction: number) => string,
+  formatName: (transaction: number) => string,
 ): string {
   const [first, second] = shownBy
   switch (source) {
     case 'initial-state':
       return 'the earlier one is the initial value'
     case 'writes-follow-reads':
-      return `${named(first!)} read the former before it wrote the latter`
+      return `${formatName(first!)} read the former before it wrote the latter`
     case 'sequential-keys':
-      return `process ${history[first!]!.process} accessed the former in ${named(first!)} before the latter in ${named(second!)}`
+      return `process ${history[first!]!.process} accessed the former in ${formatName(first!)} before the latter in ${formatName(second!)}`
     case 'linearizable-keys':
-      return `${named(first!)}, which accessed the former, returned before ${named(second!)}, which accessed the latter, was invoked`
+      return `${formatName(first!)}, which accessed the former, returned before ${formatName(second!)}, which accessed the latter, was invoked`
     case 'session':
-      return `process ${history[first!]!.process} wrote the former in ${named(first!)} before the latter in ${named(second!)}`
+      return `process ${history[first!]!.process} wrote the former in ${formatName(first!)} before the latter in ${formatName(second!)}`
     case 'real-time':
-      return `${named(first!)}, which wrote the former, returned before ${named(second!)}, which wrote the latter, was invoked`
+      return `${formatName(first!)}, which wrote the former, returned before ${formatName(second!)}, which wrote the latter, was invoked`
     case 'search':
       return 'the opposite order gives an anomaly at least as severe'
     default:

@@ -69,10 +69,11 @@ export class ChoiceSolver {
   private readonly queue: number[] = []
   private readonly graphPositions: number[] = []
   private readonly queueIndices: number[] = []
-  /** All choices before this index in `#queue` are assigned. */
+  /** All choices before this index in `queue` are assigned. */
   private cursor = 0
   /** The number of clauses and literals visited. */
   private work = 0
+  /** The number of literals in `trail` whose consequences have been propagated. */
   private propagated = 0
 
   constructor(graph: IncrementalOrder) {
@@ -83,11 +84,11 @@ export class ChoiceSolver {
    * @param checkOrder returns new constraints if the graph's current order is invalid, else `null`.
    */
   solve(checkOrder: () => Refinement | null, budget: SearchBudget): SolverResult {
-    let counted = 0
+    let chargedWork = 0
     const isBudgetSpent = () => {
       const work = this.graph.work + this.work
-      budget.left -= work - counted
-      counted = work
+      budget.left -= work - chargedWork
+      chargedWork = work
       return budget.left <= 0
     }
     for (let forcedCount = 1; forcedCount > 0; ) {
@@ -246,7 +247,7 @@ export class ChoiceSolver {
   private propagateClauses(falsified: Literal): Clause | null {
     const watching = this.watches[falsified]!
     this.work += watching.length + 1
-    let kept = 0
+    let keptCount = 0
     for (let i = 0; i < watching.length; i++) {
       const clause = watching[i]!
       const { literals } = clause
@@ -261,16 +262,16 @@ export class ChoiceSolver {
         this.watches[literals[1]]!.push(clause)
         continue
       }
-      watching[kept++] = clause
+      watching[keptCount++] = clause
       if (this.isTrue(first)) continue
       if (this.isFalse(first)) {
-        while (++i < watching.length) watching[kept++] = watching[i]!
-        watching.length = kept
+        while (++i < watching.length) watching[keptCount++] = watching[i]!
+        watching.length = keptCount
         return clause
       }
       this.assign(first, clause)
     }
-    watching.length = kept
+    watching.length = keptCount
     return null
   }
 

@@ -47,12 +47,12 @@ export class IncrementalOrder {
    */
   constructor(vertices: number, edges: number, priority: Float64Array) {
     this.priority = priority
-    const column = () => new Int32Array(Math.trunc(edges * 1.25) + 1024)
-    this.from = column()
-    this.to = column()
-    this.reason = column()
-    this.nextOutgoing = column()
-    this.nextIncoming = column()
+    const createColumn = () => new Int32Array(Math.trunc(edges * 1.25) + 1024)
+    this.from = createColumn()
+    this.to = createColumn()
+    this.reason = createColumn()
+    this.nextOutgoing = createColumn()
+    this.nextIncoming = createColumn()
     this.position = Int32Array.from({ length: vertices }, (_, vertex) => vertex)
     this.firstOutgoing = new Int32Array(vertices).fill(NONE)
     this.firstIncoming = new Int32Array(vertices).fill(NONE)

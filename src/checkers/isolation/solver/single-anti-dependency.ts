@@ -22,18 +22,18 @@ export function createSingleAntiDependencyCheck(
 ) {
   const readsByReader = new Map<number, { key: number; writer: number }[]>()
   for (const [key, { readers }] of keys.entries())
-    for (const [writer, others] of readers)
-      for (const reader of others)
+    for (const [writer, versionReaders] of readers)
+      for (const reader of versionReaders)
         readsByReader.set(reader, [...(readsByReader.get(reader) ?? []), { key, writer }])
 
   return (orders: VersionOrders, budget: SearchBudget): Refinement | null => {
     const graph = knownGraph.copy()
     addVersionEdges(graph, keys, orders)
     budget.left -= graph.size
-    const considered = ORDERS.filter((candidate) => candidate <= order)
+    const relevantOrders = ORDERS.filter((candidate) => candidate <= order)
     const { cycles, complete } = findCycles(
       graph.build(),
-      considered,
+      relevantOrders,
       createPrecedenceTest(history),
       budget,
     )
@@ -48,13 +48,13 @@ export function createSingleAntiDependencyCheck(
       cycle.flatMap(({ from, to, kind }) => {
         if (kind === WW)
           return positions.some((_, key) => isBefore(key, from, to))
-            ? comparisons.before(from, to)
+            ? comparisons.getPrecedenceLiteral(from, to)
             : []
         const missed =
           kind === RW
             ? readsByReader.get(from)?.find(({ key, writer }) => isBefore(key, writer, to))
             : undefined
-        return missed === undefined ? [] : comparisons.before(missed.writer, to)
+        return missed === undefined ? [] : comparisons.getPrecedenceLiteral(missed.writer, to)
       })
     const forbidden = cycles
       .filter(({ name }) => name.startsWith('G-single'))
@@ -64,6 +64,6 @@ export function createSingleAntiDependencyCheck(
       }))
     if (forbidden.length === 0 && complete) return null
     if (forbidden.length === 0) budget.left = 0
-    return { choices: comparisons.takeFresh(), forbidden }
+    return { choices: comparisons.takeNewChoices(), forbidden }
   }
 }

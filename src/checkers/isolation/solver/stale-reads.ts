@@ -17,7 +17,7 @@ export function createStaleReadCheck(
     let isValid = true
     const compare = (first: number, second: number) => {
       isValid = false
-      comparisons.before(first, second)
+      comparisons.getPrecedenceLiteral(first, second)
     }
     for (const [key, { readers }] of keys.entries()) {
       const order = orders[key]!
@@ -36,6 +36,6 @@ export function createStaleReadCheck(
         }
       }
     }
-    return isValid ? null : { choices: comparisons.takeFresh(), forbidden: [] }
+    return isValid ? null : { choices: comparisons.takeNewChoices(), forbidden: [] }
   }
 }

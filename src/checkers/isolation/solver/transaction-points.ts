@@ -24,7 +24,7 @@ export class TransactionPoints {
   readonly order: IncrementalOrder
   private readonly transactions: number
   /** 1 if begin and commit are separate vertices, else 0. */
-  private readonly apart: 0 | 1
+  private readonly pointShift: 0 | 1
   private readonly allowsConcurrentWriters: boolean
 
   /**
@@ -34,38 +34,38 @@ export class TransactionPoints {
   constructor(
     history: History,
     keys: readonly KeyVersions[],
-    certain: DependencyGraphBuilder,
+    knownGraph: DependencyGraphBuilder,
     { base, order, allowsConcurrentWriters = false }: Requirement,
   ) {
-    const { transactions, vertices, start, target, kind } = certain.build()
+    const { transactions, vertices, start, target, kind } = knownGraph.build()
     this.transactions = transactions
     this.allowsConcurrentWriters = allowsConcurrentWriters
-    this.apart = base === 'G-nonadjacent' ? 1 : 0
-    const ignored =
+    this.pointShift = base === 'G-nonadjacent' ? 1 : 0
+    const ignoredKinds =
       (order === 0 ? PROCESS | REALTIME : order === PROCESS ? REALTIME : 0) |
       (base === 'G-single' ? RW : 0)
-    const urgency = new Float64Array(vertices << this.apart).fill(-1)
-    const due = dueTimes(history, keys)
+    const priority = new Float64Array(vertices << this.pointShift).fill(-1)
+    const commitTimes = estimateCommitTimes(history, keys)
     for (let transaction = 0; transaction < transactions; transaction++) {
-      urgency[this.begin(transaction)] = history[transaction]!.invoked
-      urgency[this.commit(transaction)] = due[transaction]!
+      priority[this.begin(transaction)] = history[transaction]!.invoked
+      priority[this.commit(transaction)] = commitTimes[transaction]!
     }
-    const edges = (certain.size << this.apart) + transactions
-    this.order = new IncrementalOrder(vertices << this.apart, edges, urgency)
+    const edges = (knownGraph.size << this.pointShift) + transactions
+    this.order = new IncrementalOrder(vertices << this.pointShift, edges, priority)
     for (let from = 0; from < vertices; from++) {
-      if (this.apart === 1 && from < transactions)
+      if (this.pointShift === 1 && from < transactions)
         this.order.addPermanent(this.begin(from), this.commit(from))
       for (let edge = start[from]!; edge < start[from + 1]!; edge++)
-        if ((kind[edge]! & ignored) === 0) this.load(from, target[edge]!, kind[edge]!)
+        if ((kind[edge]! & ignoredKinds) === 0) this.addDependency(from, target[edge]!, kind[edge]!)
     }
   }
 
   begin(transaction: number): number {
-    return transaction << this.apart
+    return transaction << this.pointShift
   }
 
   commit(transaction: number): number {
-    return (transaction << this.apart) + this.apart
+    return (transaction << this.pointShift) + this.pointShift
   }
 
   /**
@@ -76,49 +76,50 @@ export class TransactionPoints {
   }
 
   /** Maps points back to their transactions, skipping waypoints. */
-  transactionsOf(points: Iterable<number>): Set<number> {
+  toTransactions(points: Iterable<number>): Set<number> {
     const transactions = new Set<number>()
     for (const point of points)
-      if (point >> this.apart < this.transactions) transactions.add(point >> this.apart)
+      if (point >> this.pointShift < this.transactions) transactions.add(point >> this.pointShift)
     return transactions
   }
 
-  private load(from: number, to: number, kind: number): void {
+  private addDependency(from: number, to: number, kind: number): void {
     if (kind === RW) this.order.addPermanent(this.begin(from), this.commit(to))
     else if (kind === WW) this.order.addPermanent(this.commit(from), this.overwrite(to))
     else if (kind !== CONTINUATION) this.order.addPermanent(this.commit(from), this.begin(to))
     else {
       // A waypoint has both points, because any kind of dependency may pass through it.
       this.order.addPermanent(this.begin(from), this.begin(to))
-      if (this.apart === 1) this.order.addPermanent(this.commit(from), this.commit(to))
+      if (this.pointShift === 1) this.order.addPermanent(this.commit(from), this.commit(to))
     }
   }
 }
 
 /**
  * Estimates each transaction's commit time, as a heuristic for the initial order. It is the
- * earliest start of the zones of its versions (Gibbons & Korach 1997, §4), so that their readers
- * can see them.
+ * earliest start of its versions' zones (the interval between the first return and the last
+ * invocation of a version's writer and readers: Gibbons & Korach 1997, §4).
  */
-function dueTimes(history: History, keys: readonly KeyVersions[]): Float64Array {
-  const due = new Float64Array(history.length)
+function estimateCommitTimes(history: History, keys: readonly KeyVersions[]): Float64Array {
+  const commitTimes = new Float64Array(history.length)
   for (let transaction = 0; transaction < history.length; transaction++)
-    due[transaction] = history[transaction]!.invoked
-  const returnOf = (transaction: number) =>
+    commitTimes[transaction] = history[transaction]!.invoked
+  const getReturnPosition = (transaction: number) =>
     history[transaction]!.returned ?? Number.POSITIVE_INFINITY
-  const met = new Uint8Array(history.length)
+  const hasEstimate = new Uint8Array(history.length)
   for (const { writers, readers } of keys) {
     for (const writer of writers) {
-      let low = returnOf(writer)
+      let low = getReturnPosition(writer)
       let high = history[writer]!.invoked
       for (const reader of readers.get(writer) ?? []) {
-        low = Math.min(low, returnOf(reader))
+        low = Math.min(low, getReturnPosition(reader))
         high = Math.max(high, history[reader]!.invoked)
       }
-      const zone = Math.min(low, high)
-      if (met[writer] === 0 || zone < due[writer]!) due[writer] = zone
-      met[writer] = 1
+      const zoneStart = Math.min(low, high)
+      if (hasEstimate[writer] === 0 || zoneStart < commitTimes[writer]!)
+        commitTimes[writer] = zoneStart
+      hasEstimate[writer] = 1
     }
   }
-  return due
+  return commitTimes
 }

@@ -6,33 +6,36 @@ import type { Choice, Literal } from './choice-solver.ts'
  */
 export class VersionComparisons {
   private readonly transactions: number
-  private readonly edges: (first: number, second: number) => readonly number[]
-  private readonly numbers = new Map<number, number>()
-  private fresh: Choice[] = []
+  private readonly getEdges: (first: number, second: number) => readonly number[]
+  private readonly choiceByPair = new Map<number, number>()
+  private newChoices: Choice[] = []
 
-  /** @param edges returns the edges implied by `first` preceding `second`. */
-  constructor(transactions: number, edges: (first: number, second: number) => readonly number[]) {
+  /** @param getEdges returns the edges implied by `first` preceding `second`. */
+  constructor(
+    transactions: number,
+    getEdges: (first: number, second: number) => readonly number[],
+  ) {
     this.transactions = transactions
-    this.edges = edges
+    this.getEdges = getEdges
   }
 
   /** Returns the literal for "`first` precedes `second`", creating its choice on first use. */
-  before(first: number, second: number): Literal {
+  getPrecedenceLiteral(first: number, second: number): Literal {
     const [low, high] = first < second ? [first, second] : [second, first]
     const pair = low * this.transactions + high
-    let number = this.numbers.get(pair)
-    if (number === undefined) {
-      number = this.numbers.size
-      this.numbers.set(pair, number)
-      this.fresh.push([this.edges(low, high), this.edges(high, low)])
+    let choice = this.choiceByPair.get(pair)
+    if (choice === undefined) {
+      choice = this.choiceByPair.size
+      this.choiceByPair.set(pair, choice)
+      this.newChoices.push([this.getEdges(low, high), this.getEdges(high, low)])
     }
-    return number * 2 + (first < second ? 0 : 1)
+    return choice * 2 + (first < second ? 0 : 1)
   }
 
   /** Returns the choices created since the previous call. */
-  takeFresh(): readonly Choice[] {
-    const fresh = this.fresh
-    this.fresh = []
-    return fresh
+  takeNewChoices(): readonly Choice[] {
+    const newChoices = this.newChoices
+    this.newChoices = []
+    return newChoices
   }
 }

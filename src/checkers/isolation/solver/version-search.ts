@@ -36,18 +36,18 @@ export function searchVersions(
   if (!points.order.sort())
     return {
       status: 'impossible',
-      culprits: points.transactionsOf(points.order.findCycle()),
+      culprits: points.toTransactions(points.order.findCycle()),
       orders,
     }
 
-  const isSingle = requirement.base === 'G-single'
+  const isGSingle = requirement.base === 'G-single'
   const comparisons = new VersionComparisons(
     history.length,
-    isSingle
+    isGSingle
       ? (first, second) => [points.commit(first), points.begin(second)]
       : createEdgeBuilder(history.length, keys, points),
   )
-  const checkOrder = isSingle
+  const checkOrder = isGSingle
     ? createSingleAntiDependencyCheck(history, keys, knownGraph, requirement, comparisons)
     : createStaleReadCheck(keys, points, comparisons)
   const { position } = points.order
@@ -58,7 +58,7 @@ export function searchVersions(
       order.sort((a, b) => position[points.commit(a)]! - position[points.commit(b)]!)
     return checkOrder(orders, budget)
   }, budget)
-  return { status, orders, culprits: addSourceWriters(points.transactionsOf(vertices), keys) }
+  return { status, orders, culprits: addSourceWriters(points.toTransactions(vertices), keys) }
 }
 
 /**
@@ -88,7 +88,7 @@ function addSourceWriters(readers: Set<number>, keys: readonly KeyVersions[]): R
   const all = new Set(readers)
   if (readers.size === 0) return all
   for (const key of keys)
-    for (const [writer, others] of key.readers)
-      if (others.some((reader) => readers.has(reader))) all.add(writer)
+    for (const [writer, versionReaders] of key.readers)
+      if (versionReaders.some((reader) => readers.has(reader))) all.add(writer)
   return all
 }

@@ -31,12 +31,10 @@ import { parseDurationMs } from './run-options.ts'
 
 /** Coverage is recorded for one seed in this many, because it slows a run down. */
 const COVERAGE_SAMPLE_INTERVAL = 10
-/**
- * Metrics are kept for only this many seeds per scenario. A whole night's would not fit in memory.
- */
+/** Metrics are kept for only this many seeds per scenario, so that a long run fits in memory. */
 const MAX_SEEDS_WITH_METRICS = 10_000
-const minute = 60_000
-const day = 24 * 60 * minute
+const MINUTE_MS = 60_000
+const DAY_MS = 24 * 60 * MINUTE_MS
 
 /**
  * `run --for`: runs the scenarios round-robin on seeds not yet in the campaign log, until the time
@@ -58,7 +56,7 @@ export const runContinuously: RunMode = async (
   const startTime = Date.now()
   const timeUp = new AbortController()
   const signal = AbortSignal.any([settings.signal, timeUp.signal])
-  const flushIntervalMs = Math.min(5 * minute, Math.max(1_000, time / 100))
+  const flushIntervalMs = Math.min(5 * MINUTE_MS, Math.max(1_000, time / 100))
   let nextFlushTime = startTime
   const dispatcher = new Dispatcher(workers)
   const campaignOptions: CampaignOptions = {
@@ -115,12 +113,12 @@ export const runContinuously: RunMode = async (
     flush()
   }
   // Poll, because a single timer is limited to 24 days.
-  const clock = setInterval(() => Date.now() - startTime >= time && timeUp.abort(), 100)
+  const deadlinePoller = setInterval(() => Date.now() - startTime >= time && timeUp.abort(), 100)
   const code = await session
     .conclude(outcomes(), { ...settings, seeds: null })
-    .finally(() => clearInterval(clock))
+    .finally(() => clearInterval(deadlinePoller))
 
-  const since = Math.min(startTime, Date.now() - day)
+  const since = Math.min(startTime, Date.now() - DAY_MS)
   const summaries = summarizeLog(entries, since)
   const text = formatLogSummary(summaries, since)
   for (const summary of summaries) session.printJsonLine({ type: 'ledger', ...summary })

@@ -9,17 +9,24 @@ export interface RunCommandOptions extends ReportingOptions {
   /** Each is `name=value`. */
   readonly param?: readonly string[]
   readonly strategy: string
-  /** `true` selects the default probability. */
+  /**
+   * Stop when the chance of new coverage falls below this percentage. `true` selects the default.
+   */
   readonly untilQuiet?: string | true
   readonly jobs?: string
   readonly checkDeterminism?: true
   readonly until?: string
   readonly shard?: string
+  /** With `--shard`: the file that the shard's results are written to. */
   readonly part?: string
   readonly queue?: string
+  /** With `--queue`: how long to wait for a worker. */
   readonly wait: string
+  /** With `--queue`: the time limit for shrinking a failure. */
   readonly budget: string
+  /** Run new seeds for this wall-clock duration. */
   readonly for?: string
+  /** With `--for`: the path of the campaign log. */
   readonly ledger?: string
 }
 

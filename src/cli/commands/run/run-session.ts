@@ -65,6 +65,7 @@ interface RunScope {
 export class RunSession {
   /** Watchdog timeout, in wall-clock ms. */
   readonly stall: number
+  /** The outcomes of the saved failures that `begin` replayed. */
   readonly replayed: SavedOutcome[] = []
   private readonly controller = new AbortController()
   readonly signal: AbortSignal = this.controller.signal
@@ -142,22 +143,24 @@ export class RunSession {
     goal: { readonly runs: number } | { readonly time: number },
   ): (increment: Batch, file: ScenarioFile) => void {
     const startTime = Date.now()
-    let [done, failed, fired] = [0, 0, 0]
+    let [done, failed, faultCount] = [0, 0, 0]
     return (increment, file) => {
       done += increment.seeds
       failed += increment.failed
-      fired += countFaults(increment)
+      faultCount += countFaults(increment)
       this.progressLine.show(() => {
-        const spent = Math.max(1, Date.now() - startTime)
+        const elapsedMs = Math.max(1, Date.now() - startTime)
         const remainingMs =
-          'runs' in goal ? ((goal.runs - done) * spent) / Math.max(1, done) : goal.time - spent
+          'runs' in goal
+            ? ((goal.runs - done) * elapsedMs) / Math.max(1, done)
+            : goal.time - elapsedMs
         const left = formatTime(Math.round(Math.max(0, remainingMs) / 1000) * 1_000_000)
-        return `${done}${'runs' in goal ? `/${goal.runs}` : ''} runs, ${Math.round((done * 1000) / spent)}/s, ${failed} failed, ${fired} faults fired, ${left} left: ${file.name}`
+        return `${done}${'runs' in goal ? `/${goal.runs}` : ''} runs, ${Math.round((done * 1000) / elapsedMs)}/s, ${failed} failed, ${faultCount} faults fired, ${left} left: ${file.name}`
       })
     }
   }
 
-  /** Waits for the outcomes, saves what failed, and reports. */
+  /** Waits for the outcomes, saves new failures, prints the report and returns the exit code. */
   async conclude(
     pending: AsyncIterable<ScenarioOutcome>,
     { seeds, until }: RunScope,
@@ -165,9 +168,11 @@ export class RunSession {
     const { options, stall, replayed, unreadable, exportTo, signal: interrupted } = this
     const scenarios = this.scenarios.length
     const outcomes: ScenarioOutcome[] = []
-    for await (const arrived of pending) {
-      // All its seeds may be done while its guided runs were cut short.
-      const outcome = interrupted.aborted ? { ...arrived, complete: false } : arrived
+    for await (const receivedOutcome of pending) {
+      // After an interruption, a scenario may have finished its seeds but not its guided runs.
+      const outcome = interrupted.aborted
+        ? { ...receivedOutcome, complete: false }
+        : receivedOutcome
       outcomes.push(outcome)
       if (options.json) printJson(outcome, replayed)
     }
@@ -239,7 +244,9 @@ export class RunSession {
   }
 }
 
-/** Returns a scenario's saved failures, except those found with other values than `--param` sets. */
+/**
+ * Returns a scenario's saved failures, except those found with other values than `--param` sets.
+ */
 async function selectSavedFailures(
   corpus: readonly SavedFailure[],
   { name, path, parameters }: ScenarioFile,
@@ -271,8 +278,8 @@ function selectRunToShow(
 }
 
 /**
- * Reruns each scenario's first failure in isolation. Returns a warning per scenario, or `null` if
- * it reproduces.
+ * Reruns each scenario's first failure in isolation. Returns one entry per scenario: a warning if
+ * the failure does not reproduce, otherwise `null`.
  */
 async function checkFailuresReproduce(
   outcomes: readonly ScenarioOutcome[],

@@ -35,7 +35,7 @@ export const runShard: RunMode = async (
     ...(until !== undefined && { until }),
   }
   await session.begin([])
-  const division = { scenarios: scenarios.length, seeds, shards }
+  const shardingPlan = { scenarios: scenarios.length, seeds, shards }
   const totalRuns = scenarios.length * countSeeds(seeds)
   const dispatcher = new Dispatcher(workers)
   const campaignOptions: CampaignOptions = {
@@ -48,7 +48,7 @@ export const runShard: RunMode = async (
   let code: ExitCode = exitCodes.ok
   for (const [scenario, loaded] of scenarios.entries()) {
     const campaign = new Campaign(loaded, dispatcher, campaignOptions)
-    for (const generation of getShardGenerations(division, scenario, index)) {
+    for (const generation of getShardGenerations(shardingPlan, scenario, index)) {
       if (campaign.isFinished || signal.aborted) break
       const result = await campaign.run(generation)
       campaign.add(result)
@@ -89,11 +89,11 @@ export const runShard: RunMode = async (
  * whole generations.
  */
 function* getShardGenerations(
-  division: ShardingPlan,
+  shardingPlan: ShardingPlan,
   scenario: number,
   index: number,
 ): Generator<Generation> {
-  for (const { slices, firstGame } of assignGenerations(division, scenario))
+  for (const { slices, firstGame } of assignGenerations(shardingPlan, scenario))
     for (const { shard, seeds } of slices)
       if (shard === index) yield { seeds, firstGame: slices.length === 1 ? firstGame : null }
 }

@@ -9,8 +9,8 @@ interface Borrower {
 }
 
 /**
- * An example computation that eventually deadlocks: processes borrow each other's books, and lend
- * nothing while they wait.
+ * An example computation that eventually deadlocks: each process asks to borrow a peer's book, and
+ * lends its own only while it is not waiting.
  */
 export function borrowers(): Process<Borrower, 'ask' | 'lend'> {
   return {

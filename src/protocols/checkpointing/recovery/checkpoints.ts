@@ -80,22 +80,22 @@ export function listRollbackPoints(
   const { logging } = ctx.options
   if (logging === 'pessimistic' || logging === 'causal') return null
   const { checkpoints, log, now } = state
-  const toReach = (point: ProcessPoint): Reach => ({
+  const toRollbackPoint = (point: ProcessPoint): Reach => ({
     events: point.events,
     sent: Object.fromEntries(ctx.peers.map((peer) => [peer, countSent(point, peer)])),
     received: { ...point.received },
   })
   if (logging === undefined) {
-    const reaches = checkpoints.map(toReach)
+    const reaches = checkpoints.map(toRollbackPoint)
     return includeCurrent && now.events > checkpoints.at(-1)!.events
-      ? [...reaches, toReach(now)]
+      ? [...reaches, toRollbackPoint(now)]
       : reaches
   }
   const point = clonePoint(checkpoints[0]!)
-  const reaches = [toReach(point)]
+  const reaches = [toRollbackPoint(point)]
   for (const event of log) {
     applyEvent(point, event, getBinding(ctx), () => 0)
-    reaches.push(toReach(point))
+    reaches.push(toRollbackPoint(point))
   }
   return reaches
 }

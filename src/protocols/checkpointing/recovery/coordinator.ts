@@ -1,7 +1,7 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import { type Determinants, mergeDeterminants } from './determinants.ts'
 import type { Messages, RecoveryLine, RecoveryMessage } from './messages.ts'
@@ -21,12 +21,11 @@ export interface RecoveryCoordinator {
   /** The number of recoveries so far. `line` is the result of the latest. */
   epoch: number
   line: RecoveryLine | null
+  /** The number of the current checkpoint round. */
   checkpoint: number
-  /**
-   * The responses to `halt` (`null` outside a recovery) and, below, to the current checkpoint
-   * request.
-   */
+  /** The responses to `halt`; `null` outside a recovery. */
   halted: Record<NodeId, Messages['halted']> | null
+  /** The rollback points that each process reported for the current checkpoint round. */
   checkpointed: Record<NodeId, readonly Reach[] | null>
   /** The processes that have not yet acknowledged the rollback. */
   returning: NodeId[]
@@ -143,10 +142,10 @@ function scheduleCheckpoint(ctx: Ctx): void {
 
 function computeLine(
   processes: readonly NodeId[],
-  getReaches: (id: NodeId) => readonly Reach[] | null,
+  getRollbackPoints: (id: NodeId) => readonly Reach[] | null,
 ): Record<NodeId, number> {
   const entries = processes.flatMap((id) => {
-    const reaches = getReaches(id)
+    const reaches = getRollbackPoints(id)
     return reaches === null ? [] : [[id, reaches] as const]
   })
   return recoveryLine(Object.fromEntries(entries))

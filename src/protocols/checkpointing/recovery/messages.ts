@@ -40,7 +40,7 @@ export type RecoveryMessage =
   | (WithEpoch & { readonly type: 'halt'; readonly line: RecoveryLine | null })
   | (WithEpoch & {
       readonly type: 'halted'
-      /** `null` if the logging mode never needs a rollback. */
+      /** The sender's rollback points; `null` if the logging mode never needs a rollback. */
       readonly reaches: readonly Reach[] | null
       readonly determinants: Determinants
     })

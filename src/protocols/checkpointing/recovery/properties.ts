@@ -55,7 +55,9 @@ export const nobodyIsAnOrphan: Property = createMemoryProperty(
   },
 )
 
-/** A sender forgets only messages that the receiver's oldest checkpoint has received. */
+/**
+ * A sender discards only messages that the receiver had already received at its oldest checkpoint.
+ */
 export const neededMessagesAreKept: Property = always(
   'needed messages are kept',
   recoverable,

@@ -1,6 +1,6 @@
 import { ms } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/define-node.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
 import { recoveryBugs, selectRules } from './bugs.ts'
@@ -105,7 +105,8 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       }),
       halt(state, { epoch, line }, ctx) {
         if (epoch < state.epoch || epoch === state.returned) return
-        // This recovery may count on state that a crash has lost since, so another one is needed.
+        // A crash since `halted` was sent may have lost the reported state, so a new recovery is
+        // needed.
         if (epoch === state.epoch && state.status === 'restarted') return
         flushLog(state)
         if (line !== null && line.epoch > state.returned) rollBack(state, line, ctx)
@@ -244,6 +245,7 @@ function receive(state: Recoverable, message: Messages['message'], ctx: Ctx): vo
   ctx.reply({ type: 'ack', epoch, received, kept })
 }
 
+/** Sends a batch of logged messages to `peer`, starting at sequence number `first`. */
 function sendFrom(first: number, peer: string, state: Recoverable, ctx: Ctx): void {
   const { epoch, determinants, now } = state
   const { forgotten, messages } = getSentLog(now, peer)
@@ -260,6 +262,9 @@ function resend(state: Recoverable, ctx: Ctx): void {
   for (const peer of ctx.peers) sendFrom((state.acknowledged[peer] ?? 0) + 1, peer, state, ctx)
 }
 
+/**
+ * The periodic timer: flushes the log, then resends unacknowledged messages or the restart report.
+ */
 function repeat(state: Recoverable, ctx: Ctx): void {
   const { epoch, status } = state
   flushLog(state)

@@ -16,14 +16,15 @@ export interface Reach {
  * first must depend on no other process.
  */
 export function recoveryLine(
-  reaches: Readonly<Record<NodeId, readonly Reach[]>>,
+  rollbackPoints: Readonly<Record<NodeId, readonly Reach[]>>,
 ): Record<NodeId, number> {
-  const processes = Object.keys(reaches)
-  const indexes = Object.fromEntries(processes.map((id) => [id, reaches[id]!.length - 1]))
+  const processes = Object.keys(rollbackPoints)
+  const indexes = Object.fromEntries(processes.map((id) => [id, rollbackPoints[id]!.length - 1]))
   const isOrphan = (process: NodeId) => {
-    const { received } = reaches[process]![indexes[process]!]!
+    const { received } = rollbackPoints[process]![indexes[process]!]!
     return processes.some(
-      (other) => (received[other] ?? 0) > (reaches[other]![indexes[other]!]!.sent[process] ?? 0),
+      (other) =>
+        (received[other] ?? 0) > (rollbackPoints[other]![indexes[other]!]!.sent[process] ?? 0),
     )
   }
   // Rolling back undoes sends, which may orphan other processes (the domino effect).
@@ -33,5 +34,5 @@ export function recoveryLine(
     orphan = processes.find(isOrphan)
   )
     indexes[orphan]!--
-  return Object.fromEntries(processes.map((id) => [id, reaches[id]![indexes[id]!]!.events]))
+  return Object.fromEntries(processes.map((id) => [id, rollbackPoints[id]![indexes[id]!]!.events]))
 }

@@ -35,8 +35,8 @@ export const snapshotsAreConsistent: Property = alwaysWithMemory(
 )
 
 /**
- * The process states in a snapshot actually occurred at the same moment. The algorithm does not
- * guarantee this: a snapshot is only a state that could have occurred.
+ * The process states in a snapshot actually occurred at the same moment. This property is expected
+ * to fail: the algorithm guarantees only a state that could have occurred.
  */
 export const snapshotsHaveBeen: Property = createMemoryProperty(
   'snapshots have been',

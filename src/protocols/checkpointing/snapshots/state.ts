@@ -34,6 +34,7 @@ export interface Snapshot extends GlobalState {
 
 /** The state of a `chandyLamport` node. */
 export interface SnapshotProcess {
+  /** The application's state. */
   process: unknown
   sent: Record<NodeId, number>
   received: Record<NodeId, number>

@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import type { StreamMessage } from './state.ts'
 
@@ -17,6 +17,7 @@ export interface StreamManagerOptions {
  * checkpoint.
  */
 export interface StreamManager {
+  /** The number of times the job has been deployed. */
   attempt: number
   /** The number of the latest complete checkpoint. */
   complete: number
@@ -24,6 +25,7 @@ export interface StreamManager {
   deployed: NodeId[]
   /** The tasks that have saved their part of the checkpoint in progress. */
   done: NodeId[]
+  /** When the checkpoint in progress began, in µs on the monotonic clock; 0 if there is none. */
   beganAt: Micros
 }
 
@@ -100,6 +102,7 @@ function deploy({ attempt, complete, deployed }: StreamManager, ctx: Ctx): void 
   ctx.broadcast({ type: 'deploy', attempt, checkpoint: complete }, missing)
 }
 
+/** Retransmits `deploy` until every task has acknowledged it. */
 function repeat(state: StreamManager, ctx: Ctx): void {
   deploy(state, ctx)
   ctx.after(ms(50), 'repeat')

@@ -8,6 +8,7 @@ import { streamManager } from './manager.ts'
 import type { StreamTask, Tally } from './state.ts'
 import { streamTask } from './task.ts'
 
+/** Creates the property that every tally counts each record exactly once. */
 function exactlyOnce(
   name: string,
   getTallies: (task: StreamTask) => Readonly<Record<NodeId, Tally>>,
@@ -34,8 +35,9 @@ export const outputIsExactlyOnce: Property = exactlyOnce(
 )
 
 /**
- * Within a checkpoint of one attempt, a task holds exactly the records that each input had emitted:
- * applied, or waiting. This fails when the checkpoint is saved, whether or not it is ever restored.
+ * Every checkpoint is a consistent cut: a task's applied and queued records are exactly those that
+ * each input had emitted. This is checked when the checkpoint is saved, whether or not it is ever
+ * restored.
  */
 export const checkpointsAreConsistent: Property = createMemoryProperty(
   'checkpoints are consistent',

@@ -72,11 +72,13 @@ export interface StreamTask {
   transactions: { readonly checkpoint: number; readonly records: QueuedItem[] }[]
   published: Record<NodeId, Tally>
   isDeployed: boolean
+  /** Whether the timer that processes the next item is set. */
   isRunning: boolean
   connections: Record<NodeId, Connection>
   /** The number of its latest checkpoint. */
   checkpoint: number
   work: OperatorState
+  /** The input queue. */
   waiting: QueuedItem[]
   /** The inputs whose barrier has arrived. `blocked` lists those paused for alignment. */
   arrived: NodeId[]

@@ -1,7 +1,7 @@
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/define-node.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import {
   forwardBarrier,

@@ -148,7 +148,10 @@ export class BoundedLoads implements Placement {
   }
 }
 
-/** @see BoundedLoads */
+/**
+ * Creates a placement by consistent hashing with bounded loads.
+ * @see BoundedLoads
+ */
 export function boundedLoads(
   members: readonly Member[],
   keys: readonly string[],

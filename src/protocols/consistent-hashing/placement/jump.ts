@@ -22,8 +22,8 @@ const checkKey = is.satisfying<bigint>(
 const checkCount = is.integer()
 
 /**
- * The bucket to which a key in `bucket` jumps next as buckets are appended; `state` is the key's
- * generator.
+ * Returns the next bucket that a key in `bucket` jumps to as buckets are appended. `state` is the
+ * key's PRNG state.
  */
 function nextJump(state: Word64, bucket: number): number {
   state.multiply(MULTIPLIER).add(ONE)
@@ -128,7 +128,10 @@ export class JumpPlacement implements Placement {
   }
 }
 
-/** @see JumpPlacement */
+/**
+ * Creates a placement by jump consistent hash.
+ * @see JumpPlacement
+ */
 export function jump(members: readonly Member[]): JumpPlacement {
   return new JumpPlacement(members)
 }

@@ -163,7 +163,10 @@ export class MaglevPlacement implements Placement {
   }
 }
 
-/** @see MaglevPlacement */
+/**
+ * Creates a placement by Maglev hashing.
+ * @see MaglevPlacement
+ */
 export function maglev(members: readonly Member[], options: MaglevOptions = {}): MaglevPlacement {
   return new MaglevPlacement(members, options)
 }

@@ -55,7 +55,10 @@ export class ModuloPlacement implements Placement {
   }
 }
 
-/** @see ModuloPlacement */
+/**
+ * Creates a `hash mod n` placement.
+ * @see ModuloPlacement
+ */
 export function modulo(members: readonly Member[]): ModuloPlacement {
   return new ModuloPlacement(members)
 }

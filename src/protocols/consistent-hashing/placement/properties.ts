@@ -143,7 +143,15 @@ export function disruption(before: Placement, after: Placement, keys: readonly s
 }
 
 interface MovementOptions {
+  /**
+   * The extra fraction of keys (0 to 1) that may move between members that stay.
+   * @defaultValue 0
+   */
   readonly disrupted?: number
+  /**
+   * The significance level: a correct placement fails with probability e^−`surprise`.
+   * @defaultValue 30
+   */
   readonly surprise?: number
 }
 

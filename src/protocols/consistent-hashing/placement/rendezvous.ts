@@ -18,7 +18,7 @@ const mixed = new Word64()
 
 /** Maps a hash to a number strictly between 0 and 1. */
 function toUnitInterval(word: Word64): number {
-  return (word.top52() + 0.5) / 4_503_599_627_370_496
+  return (word.top52() + 0.5) / 4_503_599_627_370_496 // 2^52
 }
 
 /**
@@ -81,7 +81,10 @@ export class RendezvousPlacement implements Placement {
   }
 }
 
-/** @see RendezvousPlacement */
+/**
+ * Creates a placement by rendezvous hashing.
+ * @see RendezvousPlacement
+ */
 export function rendezvous(members: readonly Member[]): RendezvousPlacement {
   return new RendezvousPlacement(members)
 }

@@ -64,7 +64,9 @@ export const replicaMessageHandlers = {
   },
 }
 
-/** A candidate or a leader has promised its own ballot, and none higher. */
+/**
+ * Returns whether `ballot` is the current one. A candidate's or leader's ballot is its own promise.
+ */
 function isCurrent({ promised }: MultiPaxosNode, ballot: Ballot): boolean {
   return compareBallots(ballot, promised) === 0
 }

@@ -32,6 +32,9 @@ export const leaderLearnsOnlyOwnProposals: Property = alwaysWithMemory(
   },
 )
 
+/**
+ * Returns a slot in which the leader has learned a value chosen by another ballot, if there is one.
+ */
 function findForeignSlot(
   state: MultiPaxosNode,
   { nextSlot, barrier, pending }: Leader,
@@ -40,7 +43,7 @@ function findForeignSlot(
   for (const key in pending) {
     const slot = Number(key)
     if (!isKnownChosen(state, slot)) continue
-    // Up to the barrier, the leader also proposes again what it knew to be chosen.
+    // Up to the barrier, the leader also re-proposes values that it already knew to be chosen.
     const chosen = state.chosen[slot]
     if (slot > barrier || (chosen !== undefined && !equal(chosen, pending[slot]!.value)))
       return slot

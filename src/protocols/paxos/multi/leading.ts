@@ -61,7 +61,7 @@ export function becomeFollower(state: MultiPaxosNode, leader: string | null, ctx
   resetLeaderTimer(ctx)
 }
 
-/** A replica has promised the candidate's current ballot. */
+/** Counts a promise for the candidate's current ballot. */
 export function handlePromiseAll(
   state: MultiPaxosNode,
   candidate: Candidate,
@@ -75,10 +75,11 @@ export function handlePromiseAll(
 }
 
 /**
- * Another replica has promised a higher ballot. Normally this one yields. A master must not: while
- * its lease runs nobody else can be elected, and the higher ballot comes from a replica that
- * campaigned while cut off. The master runs phase 1 again above that ballot, which the replicas
- * bound to it allow. ("Paxos Made Live", §5.2, raises the master's ballot periodically instead.)
+ * Handles a rejection by a replica that has promised a higher ballot. Normally this replica steps
+ * down. A master (a leader with a lease) must not: no other replica can be elected while its lease
+ * runs, and the higher ballot comes from a replica that campaigned while partitioned. The master
+ * reruns phase 1 above that ballot, which the replicas that granted the lease allow. ("Paxos Made
+ * Live", §5.2, raises the master's ballot periodically instead.)
  */
 export function handleOutbid(state: MultiPaxosNode, { round }: Ballot, ctx: Ctx): void {
   if (state.role.type !== 'follower') {

@@ -32,8 +32,8 @@ export function isBoundByLease(
 }
 
 /**
- * Until when a quorum's leases may keep every other replica from being elected, or `undefined` if
- * that time has passed. A new leader counts its first lease, which is still being acknowledged.
+ * Returns when the leases that block other replicas' elections may end, or `undefined` if they have
+ * ended. A new leader also counts its first lease, which may not be acknowledged yet.
  */
 export function findLeaseEnd(role: Candidate | Leader, ctx: Ctx): Micros | undefined {
   const { masterLease } = ctx.options

@@ -1,7 +1,7 @@
 import { clone } from '../../../data/clone.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import { validateDriftBound } from '../../../problems/leases.ts'
 import type { Quorums } from '../../../problems/quorums/quorums.ts'

@@ -40,7 +40,7 @@ export function sendHeartbeat(state: MultiPaxosNode, leader: Leader, ctx: Ctx): 
   serveReads(state, leader, ctx)
 }
 
-/** A replica has confirmed a round of the leader's current ballot. */
+/** Records that a replica has acknowledged a heartbeat round of the leader's current ballot. */
 export function handleHeartbeatAck(
   state: MultiPaxosNode,
   role: Leader,

@@ -8,6 +8,7 @@ export interface Rules {
 
 export const rules: Rules = {
   // Followers take `chosenUpTo` to mean that the leader's own proposals were chosen, and waiting
-  // clients get the result of their slot. Both are wrong if it learns what a higher ballot chose.
+  // clients get the result of their slot. Both would be wrong if a leader learned a value chosen by
+  // a higher ballot.
   mayCatchUp: (role) => role.type !== 'leader',
 }

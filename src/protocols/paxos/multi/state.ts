@@ -20,13 +20,15 @@ export interface MultiPaxosOptions {
   /** The number of applied slots at which a snapshot replaces them. @defaultValue 100 */
   readonly snapshotThreshold?: number
   /**
-   * For how long after a heartbeat a replica promises no other leader, µs. `masterUntil` gives the
-   * end of the leader's lease. It must span several heartbeats, or it lapses between them.
+   * How long after a heartbeat a replica refuses promises to other proposers, in µs. `masterUntil`
+   * gives the end of the leader's lease. It must span several heartbeats, or it lapses between
+   * them.
    * @defaultValue no leases
    */
   readonly masterLease?: Micros
   /**
-   * The maximum drift of any clock that leases allow for, in millionths. @defaultValue 10,000 (1%)
+   * The maximum clock drift that leases allow for, in parts per million.
+   * @defaultValue 10,000 (1%)
    */
   readonly driftBound?: number
   /** A planted bug, by its name in `multiPaxosBugs`. */
@@ -59,9 +61,13 @@ export interface Leader {
   readonly pending: Record<number, Pending>
   /** The clients waiting for their slots to be applied. */
   waiting: { readonly slot: number; readonly caller: Caller }[]
+  /** The number of the latest heartbeat round. */
   round: number
   /** The latest heartbeat round that each replica has acknowledged. */
   readonly heard: Record<NodeId, number>
+  /**
+   * Pending reads. Each waits for a quorum to acknowledge `round`, and for `slot` to be applied.
+   */
   reads: {
     readonly caller: Caller
     readonly command: unknown

@@ -1,10 +1,10 @@
 import { eventually } from '../../../checkers/eventually.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { type Micros, ms, seconds } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import type { NodeId, ProgramContext } from '../../../node/context.ts'
 import { defineProgram } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import type { AdministratorRequest, Message } from '../messages.ts'
 
@@ -43,8 +43,10 @@ export interface RaftAdministratorOptions {
 export interface RaftAdministrator {
   /** The server to contact next: the presumed leader. */
   favourite: NodeId
+  /** The number of requests completed so far. */
   fulfilled: number
   refused: number
+  /** The total number of requests to make. */
   planned: number
 }
 

@@ -101,8 +101,8 @@ function moreThanHalfSatisfy(
 }
 
 /** A cheap precheck: whether this many servers could form a majority. */
-export function couldBeMajority({ voters, quorums }: Configuration, servers: number): boolean {
-  return quorums !== undefined || servers * 2 > voters.length
+export function couldBeMajority({ voters, quorums }: Configuration, serverCount: number): boolean {
+  return quorums !== undefined || serverCount * 2 > voters.length
 }
 
 export function isMajority(

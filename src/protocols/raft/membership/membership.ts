@@ -47,8 +47,9 @@ function isDone({ members, id }: PendingChange, committed: Configuration): boole
 }
 
 /**
- * The configuration to append next, or `null`. A numbered change ends with one that records it,
- * even if the members are right already: a deposed leader cannot commit that.
+ * Returns the configuration to append next, or `null`. A numbered change always ends with a
+ * configuration that records it, even if the members already match, because a deposed leader could
+ * not commit that entry.
  */
 function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configuration | null {
   const current = getCurrentConfiguration(server)
@@ -76,9 +77,10 @@ function respondToAdministrator(leader: Leader, ctx: Ctx): void {
 const catchUpRounds = 10
 
 /**
- * Whether a learner may become a voter without holding up commitment. Under steady load, one on a
- * slow link never has every committed entry. It qualifies once it has replicated `catchUpRounds`
- * times its lag since the latest configuration, which shows that it keeps pace.
+ * Returns whether a learner may become a voter without delaying commitment. Under steady load, a
+ * learner on a slow link never has every committed entry. It qualifies once the entries that it has
+ * replicated since the latest configuration number `catchUpRounds` times its lag, which shows that
+ * it keeps up.
  */
 function hasCaughtUp(
   { commitIndex, configurationIndex }: Server,

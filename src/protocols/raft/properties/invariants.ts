@@ -29,8 +29,8 @@ export const confirmedRoundsWereSent: Property = alwaysWithMemory(
 )
 
 /**
- * With lease reads, a server helps no other candidate to win until the lease that it has granted is
- * over by its own clock, unless the leader asked for a transfer (dissertation §6.4.1).
+ * With lease reads, a server votes for no other candidate until its granted lease has expired on
+ * its own clock, unless the leader requested a transfer (dissertation §6.4.1).
  */
 export const noVoteDuringLease: Property = alwaysWithMemory(
   'no vote during a lease',

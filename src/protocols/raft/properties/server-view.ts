@@ -43,12 +43,14 @@ class ServerChangeDetector implements News {
   private role = ''
   private end = -1
   private endTerm = -1
-  // Fast path: if these are identical to the last call, nothing relevant in them has changed.
+  // Fast path: if these are identical to their values at the previous call, the role and the log
+  // are unchanged.
   private roleSeen: RaftState['role'] | null = null
   private snapshotSeen: RaftState['snapshot'] | null = null
   private lastSeen: RaftState['log'][number] | null = null
   private length = -1
 
+  /** Returns the dirty mask of the changes since the previous call. */
   of(state: unknown): number {
     const server = state as RaftState
     const { log } = server

@@ -7,7 +7,7 @@ import { type HdfsRequest, refused } from '../requests.ts'
 import { callNameNode, postpone } from './calls.ts'
 import { type Ctx, ensureWatchTimer, type HdfsClient, type InputStream } from './state.ts'
 
-/** How often a reader refetches block locations after all replicas of a block have failed. */
+/** How many times a reader refetches block locations after all replicas of a block have failed. */
 const failuresMax = 3
 
 export function read(
@@ -61,10 +61,12 @@ function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
     })
     return
   }
-  const here = ctx.locate(ctx.self)
+  const ownLocation = ctx.locate(ctx.self)
   const distance = (node: NodeId) => {
     const { machine, rack } = ctx.locate(node)
-    return state.suspects[node] ? 3 : Number(machine !== here.machine) + Number(rack !== here.rack)
+    return state.suspects[node]
+      ? 3
+      : Number(machine !== ownLocation.machine) + Number(rack !== ownLocation.rack)
   }
   input.untried = ctx.random.shuffle(block.locations).sort((a, b) => distance(a) - distance(b))
   tryNextReplica(state, input, ctx)

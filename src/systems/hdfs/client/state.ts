@@ -66,7 +66,7 @@ export interface InputStream {
   readonly packets: Packet[]
   /** Replicas of the next block that remain to be tried, nearest first. */
   untried: NodeId[]
-  /** How often all holders of a block have failed. */
+  /** How many times all replicas of a block have failed. */
   failures: number
   since: Micros
 }
@@ -79,7 +79,7 @@ export interface PendingCall {
     | { readonly path: string }
     | { readonly input: InputStream }
     | null
-  /** How often the call has been postponed. */
+  /** How many times the call has been postponed. */
   readonly delays: number
 }
 
@@ -103,6 +103,7 @@ export interface HdfsClient {
   readonly inputs: Record<Connection, InputStream>
   /** DataNodes whose last read failed. They are tried last. */
   readonly suspects: Record<NodeId, true>
+  /** Whether the timer that checks timeouts and renews leases is running. */
   isWatching: boolean
 }
 

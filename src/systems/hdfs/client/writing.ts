@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../node/context.ts'
-import { type Block, cutPacket, emptyBacklog, toBlockVersion, withPacket } from '../blocks.ts'
+import { type Block, createBacklog, cutPacket, toBlockVersion, withPacket } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
 import type { CallResult } from '../name-node/namespace.ts'
 import { done, type HdfsRefusal, refused } from '../requests.ts'
@@ -42,7 +42,7 @@ export function openOutputStream(
     path,
     inode: null,
     isCalling: false,
-    backlog: emptyBacklog(),
+    backlog: createBacklog(),
     written: 0,
     sent: 0,
     acknowledged: 0,

@@ -35,11 +35,13 @@ export function initReplicaRecovery(
   ctx: Ctx,
 ): void {
   const { id } = block
-  const local = state.replicas[id]
+  const localReplica = state.replicas[id]
   // A late duplicate must not put a recovered replica under recovery again.
-  if (local?.generationStamp === recoveryId) return
+  if (localReplica?.generationStamp === recoveryId) return
   const participates =
-    isCurrent(local, block) && latestStamp(local) <= recoveryId && verifyReplica(state, id, ctx)
+    isCurrent(localReplica, block) &&
+    latestStamp(localReplica) <= recoveryId &&
+    verifyReplica(state, id, ctx)
   if (participates) {
     stopWriter(state, id, ctx)
     updateReplica(state, id, { recoveryId })
@@ -59,12 +61,12 @@ export function updateReplicaUnderRecovery(
   ctx: Ctx,
 ): void {
   const { id, generationStamp: recoveryId, length } = block
-  const local = state.replicas[id]
-  if (local?.recoveryId === recoveryId && !local.isCorrupt)
+  const localReplica = state.replicas[id]
+  if (localReplica?.recoveryId === recoveryId && !localReplica.isCorrupt)
     storeReplica(
       state,
       id,
-      createReplica(block, 'FINALIZED', packetsUpTo(local.packets, length)),
+      createReplica(block, 'FINALIZED', packetsUpTo(localReplica.packets, length)),
       ctx,
     )
   const replica =

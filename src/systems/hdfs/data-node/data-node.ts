@@ -11,10 +11,10 @@ import {
 } from './block-recovery.ts'
 import {
   checkPipelines,
+  handlePacket,
   handlePacketWritten,
   handlePipelineAck,
   handlePipelineDisconnect,
-  packet,
   stopWriter,
   writeBlock,
 } from './pipeline.ts'
@@ -68,7 +68,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
     on: {
       heartbeatReply: handleHeartbeatReply,
       writeBlock,
-      packet,
+      packet: handlePacket,
       packetWritten: handlePacketWritten,
       pipelineAck: handlePipelineAck,
       readBlock,
@@ -100,7 +100,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       },
       report(state, ctx) {
         ctx.after(ctx.options.reportEvery, 'report')
-        sendToNameNodes(state, { type: 'blockReport', ...fullReport(state) }, ctx)
+        sendToNameNodes(state, { type: 'blockReport', ...createFullReport(state) }, ctx)
       },
       scan(state, ctx) {
         ctx.after(ctx.options.scanEvery, 'scan')
@@ -115,7 +115,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
 /** The kind of DataNodes, for properties. */
 export const dataNode: NodeKind<DataNode> = createDataNode
 
-function fullReport(state: DataNode) {
+function createFullReport(state: DataNode) {
   return {
     epoch: state.epoch,
     replicas: Object.keys(state.replicas).map((id) => createReplicaReport(state, id)),
@@ -126,7 +126,7 @@ function register(state: DataNode, nameNode: NodeId, ctx: Ctx): void {
   const oldConnection = state.nameNodes[nameNode]
   if (oldConnection !== undefined) ctx.close(oldConnection)
   state.nameNodes[nameNode] = ctx.connect(nameNode)
-  ctx.send(state.nameNodes[nameNode], { type: 'registerDatanode', ...fullReport(state) })
+  ctx.send(state.nameNodes[nameNode], { type: 'registerDatanode', ...createFullReport(state) })
 }
 
 function handleHeartbeatReply(
@@ -136,9 +136,10 @@ function handleHeartbeatReply(
 ): void {
   if (state.nameNodes[ctx.from] !== ctx.connection) return
   if (epoch > state.epoch) {
-    // The report also promises that no older Active can have these replicas deleted.
+    // The report also assures the new Active that this node will ignore deletions ordered by an
+    // older one.
     state.epoch = epoch
-    ctx.reply({ type: 'blockReport', ...fullReport(state) })
+    ctx.reply({ type: 'blockReport', ...createFullReport(state) })
   }
   for (const command of commands)
     if (epoch === state.epoch || command.type === 'DNA_REGISTER')
@@ -178,8 +179,8 @@ function handleCopyWritten(
   ctx: Ctx,
 ): void {
   delete state.temporary[block.id]
-  const local = state.replicas[block.id]
-  if (latestStamp(local) > block.generationStamp || isCurrent(local, block)) return
+  const localReplica = state.replicas[block.id]
+  if (latestStamp(localReplica) > block.generationStamp || isCurrent(localReplica, block)) return
   stopWriter(state, block.id, ctx)
   storeReplica(state, block.id, createReplica(block, 'FINALIZED', packets), ctx)
 }

@@ -16,17 +16,17 @@ import type { Ctx, DataNode } from './state.ts'
 export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx: Ctx): void {
   const { block, newStamp, downstream: behind, newcomers, copy } = message
   const { id } = block
-  const local = state.replicas[id]
+  const localReplica = state.replicas[id]
   const isNew = newcomers.includes(ctx.self)
   if (
-    latestStamp(local) > newStamp ||
-    !(isNew || (isCurrent(local, block) && verifyReplica(state, id, ctx)))
+    latestStamp(localReplica) > newStamp ||
+    !(isNew || (isCurrent(localReplica, block) && verifyReplica(state, id, ctx)))
   ) {
     ctx.reply({ type: 'pipelineAck', failed: ctx.self })
     return
   }
   stopWriter(state, id, ctx)
-  const packets = isNew ? copy : local!.packets
+  const packets = isNew ? copy : localReplica!.packets
   storeReplica(
     state,
     id,
@@ -62,7 +62,7 @@ export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx
 /**
  * Forwards a packet while writing it to disk. After a recovery the replica may already contain it.
  */
-export function packet(state: DataNode, message: Messages['packet'], ctx: Ctx): void {
+export function handlePacket(state: DataNode, message: Messages['packet'], ctx: Ctx): void {
   const id = state.connections[ctx.connection]
   if (id === undefined) return
   const receiver = state.receivers[id]!

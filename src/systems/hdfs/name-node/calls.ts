@@ -1,11 +1,17 @@
 import { toBlockVersion, totalBytes } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
 import { done, type LocatedBlock, refused } from '../requests.ts'
-import { entryAt, type FileId, fileAt, filesBelow, isFree } from './directories.ts'
+import { type FileId, findEntry, findFile, isFree, listFilesBelow } from './directories.ts'
 import { logEdit, replyWhenSynced } from './edit-log.ts'
 import { abandonLastBlock, commitBlock, hasExpired, recoverLease, tryToClose } from './leases.ts'
 import { chooseLiveTargets, locateBlock } from './locations.ts'
-import { type CallResult, getBlocks, getLastBlock, nextBlock, nextFile } from './namespace.ts'
+import {
+  type CallResult,
+  createNextBlock,
+  getBlocks,
+  getLastBlock,
+  getNextFileId,
+} from './namespace.ts'
 import { checkRedundancy, discardBlocks } from './redundancy.ts'
 import { leaveSafeMode } from './safe-mode.ts'
 import type { Ctx, NameNode } from './state.ts'
@@ -60,7 +66,7 @@ const handlers: {
 } = {
   locate(state, { path, block: index }) {
     const { root, files, blocks } = state.namespace
-    const file = fileAt(root, path)
+    const file = findFile(root, path)
     if (file === undefined) return refused('notFound')
     const ids =
       index === undefined ? files[file]!.blocks : files[file]!.blocks.slice(index, index + 1)
@@ -73,7 +79,7 @@ const handlers: {
   },
   list: ({ namespace }, call) => ({
     type: 'listed',
-    files: filesBelow(namespace.root, call.path).map(([path, file]) => {
+    files: listFilesBelow(namespace.root, call.path).map(([path, file]) => {
       const blocks = getBlocks(namespace, file)
       const length = blocks.reduce((sum, block) => sum + block.length, 0)
       return { path, bytes: totalBytes(blocks), length, isOpen: file in namespace.holders }
@@ -81,9 +87,9 @@ const handlers: {
   }),
   create(state, { path, overwrite, replication }, ctx, holder) {
     const { namespace } = state
-    if (overwrite && fileAt(namespace.root, path) !== undefined) remove(state, path, ctx)
+    if (overwrite && findFile(namespace.root, path) !== undefined) remove(state, path, ctx)
     if (!isFree(namespace.root, path)) return refused('exists')
-    const file = nextFile(namespace)
+    const file = getNextFileId(namespace)
     const { blockSize, replication: defaultReplication } = ctx.options
     logEdit(state, {
       type: 'create',
@@ -92,11 +98,11 @@ const handlers: {
       replication: replication ?? defaultReplication,
       blockSize,
     })
-    return openedResult(state, file, null)
+    return createOpenedResult(state, file, null)
   },
   append(state, { path }, ctx, holder) {
     const { namespace } = state
-    const file = fileAt(namespace.root, path)
+    const file = findFile(namespace.root, path)
     if (file === undefined) return refused('notFound')
     if (
       file in namespace.holders &&
@@ -118,7 +124,7 @@ const handlers: {
       })
       checkRedundancy(state, last.id, ctx)
     }
-    return openedResult(state, file, last)
+    return createOpenedResult(state, file, last)
   },
   addBlock(state, { file, previous, excluded }, ctx) {
     if (previous !== null) commitBlock(state, previous, ctx)
@@ -130,7 +136,7 @@ const handlers: {
       ctx,
     )
     if (pipeline.length === 0) return refused('pipelineFailed')
-    const block = nextBlock(state.namespace)
+    const block = createNextBlock(state.namespace)
     logEdit(state, { type: 'addBlock', file })
     return { type: 'allocated', block, pipeline }
   },
@@ -168,24 +174,24 @@ const handlers: {
     return done
   },
   recoverLease(state, { path }, ctx) {
-    const file = fileAt(state.namespace.root, path)
+    const file = findFile(state.namespace.root, path)
     if (file === undefined) return refused('notFound')
     return recoverLease(state, file, ctx) ? done : notYet
   },
   rename(state, { path, to }) {
     const { root } = state.namespace
-    if (entryAt(root, path) === undefined) return refused('notFound')
+    if (findEntry(root, path) === undefined) return refused('notFound')
     if (!isFree(root, to)) return refused('exists')
     logEdit(state, { type: 'rename', path, to })
     return done
   },
   delete(state, { path }, ctx) {
-    if (entryAt(state.namespace.root, path) === undefined) return refused('notFound')
+    if (findEntry(state.namespace.root, path) === undefined) return refused('notFound')
     remove(state, path, ctx)
     return done
   },
   setReplication(state, { path, replication }, ctx) {
-    const file = fileAt(state.namespace.root, path)
+    const file = findFile(state.namespace.root, path)
     if (file === undefined) return refused('notFound')
     logEdit(state, { type: 'setReplication', file, replication })
     for (const id of state.namespace.files[file]!.blocks) checkRedundancy(state, id, ctx)
@@ -204,7 +210,7 @@ const handlers: {
   },
 }
 
-function openedResult(
+function createOpenedResult(
   { namespace }: NameNode,
   file: FileId,
   last: LocatedBlock | null,
@@ -215,7 +221,7 @@ function openedResult(
 
 function remove(state: NameNode, path: string, ctx: Ctx): void {
   const { root, files } = state.namespace
-  const blocks = filesBelow(root, path).flatMap(([, file]) => files[file]!.blocks)
+  const blocks = listFilesBelow(root, path).flatMap(([, file]) => files[file]!.blocks)
   logEdit(state, { type: 'delete', path })
   discardBlocks(state, blocks, ctx)
 }

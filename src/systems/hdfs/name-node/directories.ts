@@ -12,14 +12,14 @@ type Entry = Directory | FileId
 
 const splitPath = (path: string): string[] => path.match(/\/[^/]+/g) ?? []
 
-export function entryAt(root: Directory, path: string): Entry | undefined {
+export function findEntry(root: Directory, path: string): Entry | undefined {
   let entry: Entry | undefined = root
   for (const name of splitPath(path)) entry = typeof entry === 'object' ? entry[name] : undefined
   return entry
 }
 
-export function fileAt(root: Directory, path: string): FileId | undefined {
-  const entry = entryAt(root, path)
+export function findFile(root: Directory, path: string): FileId | undefined {
+  const entry = findEntry(root, path)
   return typeof entry === 'string' ? entry : undefined
 }
 
@@ -44,19 +44,19 @@ export function link(root: Directory, path: string, entry: Entry): void {
 /** Removes and returns the entry at a path. */
 export function unlink(root: Directory, path: string): Entry {
   const slash = path.lastIndexOf('/')
-  const directory = entryAt(root, path.slice(0, slash)) as Directory
+  const directory = findEntry(root, path.slice(0, slash)) as Directory
   const entry = directory[path.slice(slash)]!
   delete directory[path.slice(slash)]
   return entry
 }
 
 /** The files at or below a path, sorted. */
-export function filesBelow(root: Directory, path: string): [path: string, file: FileId][] {
+export function listFilesBelow(root: Directory, path: string): [path: string, file: FileId][] {
   const walk = (entry: Entry, prefix: string): [string, FileId][] =>
     typeof entry === 'string'
       ? [[prefix, entry]]
       : Object.keys(entry)
           .sort()
           .flatMap((name) => walk(entry[name]!, prefix + name))
-  return walk(entryAt(root, path) ?? {}, path === '/' ? '' : path)
+  return walk(findEntry(root, path) ?? {}, path === '/' ? '' : path)
 }

@@ -1,7 +1,13 @@
 import { clone } from '../../../data/clone.ts'
 import type { JournalCall, NameNodeReply } from '../messages.ts'
 import { applyEdit, type NamespaceChange } from './namespace.ts'
-import { type Ctx, type HeldReply, type NameNode, type OpenSegment, openSegment } from './state.ts'
+import {
+  type Ctx,
+  createOpenSegment,
+  type HeldReply,
+  type NameNode,
+  type OpenSegment,
+} from './state.ts'
 
 /** Bounds the cost of repeatedly resending a segment to a lagging JournalNode. */
 const segmentLengthMax = 256
@@ -27,7 +33,7 @@ export function replyWhenSynced(state: NameNode, reply: NameNodeReply, ctx: Ctx)
 }
 
 export function startSegment(state: NameNode, ctx: Ctx): void {
-  state.segment = openSegment(state.namespace.lastTxid + 1, [], ctx.steadyNow)
+  state.segment = createOpenSegment(state.namespace.lastTxid + 1, [], ctx.steadyNow)
   logEdit(state, { type: 'startLogSegment' })
 }
 
@@ -90,7 +96,7 @@ export function sendCall({ call, epoch, segment }: NameNode, ctx: Ctx): void {
 /** Starts the next segment after a finalized one, carrying over the unsynced edits. */
 export function rollSegment(state: NameNode, ctx: Ctx): void {
   const { first, edits, synced } = state.segment
-  state.segment = openSegment(first + synced, edits.slice(synced), ctx.steadyNow)
+  state.segment = createOpenSegment(first + synced, edits.slice(synced), ctx.steadyNow)
   logEdit(state, { type: 'startLogSegment' })
 }
 

@@ -5,9 +5,9 @@ import { applyEdit } from './namespace.ts'
 import { startActiveServices } from './safe-mode.ts'
 import {
   type Ctx,
+  createOpenSegment,
   initialVolatileState,
   type NameNode,
-  openSegment,
   type QuorumCall,
 } from './state.ts'
 
@@ -32,7 +32,7 @@ export function startNameNode(state: NameNode, ctx: Ctx): void {
  */
 export function stepDown(state: NameNode, ctx: Ctx): void {
   if (state.role !== 'active') {
-    Object.assign(state, { role: 'standby', call: null, segment: openSegment(0, [], 0) })
+    Object.assign(state, { role: 'standby', call: null, segment: createOpenSegment(0, [], 0) })
     ctx.cancel('resend')
     return
   }
@@ -56,13 +56,13 @@ export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ct
   }
   call.answers[ctx.from] = reply
   segment.written[ctx.from] = call.length
-  const answers = Object.values(call.answers)
-  if (2 * answers.length <= ctx.options.journalNodes.length) return
+  const replies = Object.values(call.answers)
+  if (2 * replies.length <= ctx.options.journalNodes.length) return
   state.call = null
   segment.synced = call.length
   ctx.cancel('resend')
-  if (state.role === 'standby') followOrTakeOver(state, answers, ctx)
-  else if (state.role === 'takingOver') advanceSegmentRecovery(state, call, answers, ctx)
+  if (state.role === 'standby') followOrTakeOver(state, replies, ctx)
+  else if (state.role === 'takingOver') advanceSegmentRecovery(state, call, replies, ctx)
   else {
     sendHeldReplies(state, call.replies, ctx)
     if (call.type === 'finalizeLogSegment') rollSegment(state, ctx)
@@ -74,8 +74,8 @@ export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ct
  * Replays the fetched segments. Any majority of replies covers every segment that a majority has
  * finalized.
  */
-function catchUp({ namespace }: NameNode, answers: readonly JournalReply[]): void {
-  for (const { edits } of answers
+function catchUp({ namespace }: NameNode, replies: readonly JournalReply[]): void {
+  for (const { edits } of replies
     .flatMap(({ segments }) => segments)
     .sort((a, b) => a.first - b.first))
     for (const edit of edits) if (edit.txid === namespace.lastTxid + 1) applyEdit(namespace, edit)
@@ -85,13 +85,13 @@ function catchUp({ namespace }: NameNode, answers: readonly JournalReply[]): voi
  * The Standby applies new edits, and takes over if the writer is silent or was this node. The first
  * NameNode uses the odd epochs.
  */
-function followOrTakeOver(state: NameNode, answers: readonly JournalReply[], ctx: Ctx): void {
-  catchUp(state, answers)
+function followOrTakeOver(state: NameNode, replies: readonly JournalReply[], ctx: Ctx): void {
+  catchUp(state, replies)
   state.isLoaded = true
   const isOwn = (epoch: number) => ctx.options.nameNodes[Math.max(epoch - 1, 0) % 2] === ctx.self
-  if (!answers.every(({ isWriterSilent, promisedEpoch }) => isWriterSilent || isOwn(promisedEpoch)))
+  if (!replies.every(({ isWriterSilent, promisedEpoch }) => isWriterSilent || isOwn(promisedEpoch)))
     return
-  const next = Math.max(state.epoch, ...answers.map(({ promisedEpoch }) => promisedEpoch)) + 1
+  const next = Math.max(state.epoch, ...replies.map(({ promisedEpoch }) => promisedEpoch)) + 1
   state.epoch = isOwn(next) ? next : next + 1
   state.role = 'takingOver'
   callQuorum(state, 'newEpoch', 0, ctx)
@@ -100,7 +100,7 @@ function followOrTakeOver(state: NameNode, answers: readonly JournalReply[], ctx
 /**
  * Finalized before unfinished, then by epoch, then by length (Hadoop's SegmentRecoveryComparator).
  */
-export function bestSegment(segments: readonly Segment[]): Segment | undefined {
+export function chooseBestSegment(segments: readonly Segment[]): Segment | undefined {
   return segments.toSorted(
     (a, b) =>
       Number(b.isFinalized) - Number(a.isFinalized) ||
@@ -113,24 +113,24 @@ export function bestSegment(segments: readonly Segment[]): Segment | undefined {
 function advanceSegmentRecovery(
   state: NameNode,
   { type, first, length }: QuorumCall,
-  answers: readonly JournalReply[],
+  replies: readonly JournalReply[],
   ctx: Ctx,
 ): void {
   if (type === 'newEpoch')
     callQuorum(
       state,
       'prepareRecovery',
-      Math.max(...answers.map(({ lastSegment }) => lastSegment)),
+      Math.max(...replies.map(({ lastSegment }) => lastSegment)),
       ctx,
     )
   else if (type === 'prepareRecovery') {
-    const best = bestSegment(answers.flatMap(({ segments }) => segments))
-    state.segment = openSegment(first, [...(best?.edits ?? [])], ctx.steadyNow)
+    const best = chooseBestSegment(replies.flatMap(({ segments }) => segments))
+    state.segment = createOpenSegment(first, [...(best?.edits ?? [])], ctx.steadyNow)
     if (best === undefined) tailEdits(state, ctx)
     else callQuorum(state, 'acceptRecovery', first, ctx)
   } else if (type === 'acceptRecovery') callQuorum(state, 'finalizeLogSegment', first, ctx)
   else if (type === 'getJournaledEdits') {
-    catchUp(state, answers)
+    catchUp(state, replies)
     becomeActive(state, ctx)
   } else if (ctx.options.rules.catchesUp()) tailEdits(state, ctx)
   else {

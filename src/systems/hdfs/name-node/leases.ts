@@ -3,7 +3,7 @@ import { type Block, toBlockVersion } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
 import type { FileId } from './directories.ts'
 import { logEdit, syncEdits } from './edit-log.ts'
-import { finalizedHolders, isResponsive, locateBlock } from './locations.ts'
+import { findFinalizedHolders, isResponsive, locateBlock } from './locations.ts'
 import { type BlockInfo, getIncompleteBlocks, getLastBlock } from './namespace.ts'
 import { checkRedundancy, discardBlocks } from './redundancy.ts'
 import { type Ctx, isServingWrites, type NameNode } from './state.ts'
@@ -37,7 +37,7 @@ export function tryToClose(state: NameNode, file: FileId, mustSync = true): bool
   const blocks = getIncompleteBlocks(state.namespace, file)
   if (
     !blocks.every(
-      (block) => block.state === 'committed' && finalizedHolders(state, block).length > 0,
+      (block) => block.state === 'committed' && findFinalizedHolders(state, block).length > 0,
     )
   )
     return false
@@ -77,7 +77,7 @@ export function recoverLease(state: NameNode, file: FileId, ctx: Ctx): boolean {
 }
 
 /**
- * Tells the replica holder with the latest heartbeat to bring all replicas to one length. A new
+ * Commands the replica holder with the latest heartbeat to bring all replicas to one length. A new
  * generation stamp identifies the attempt.
  */
 function recoverBlock(state: NameNode, block: BlockInfo, ctx: Ctx): void {

@@ -6,7 +6,7 @@ import type { LocatedBlock } from '../requests.ts'
 import { type BlockInfo, hasFinalLength } from './namespace.ts'
 import type { Ctx, NameNode } from './state.ts'
 
-/** DataNodes that reported a matching replica and have not been told to delete it. */
+/** DataNodes that reported a matching replica and have no pending command to delete it. */
 export function findHolders(
   state: NameNode,
   id: string,
@@ -19,7 +19,7 @@ export function findHolders(
 }
 
 /** DataNodes that reported an intact, finalized replica with the block's stamp and length. */
-export const finalizedHolders = (
+export const findFinalizedHolders = (
   state: NameNode,
   { id, generationStamp, length }: Block,
 ): NodeId[] =>
@@ -37,7 +37,7 @@ export const finalizedHolders = (
  * DataNodes whose replica is neither stale nor corrupt, although its final report may still be in
  * flight.
  */
-export const currentHolders = (state: NameNode, { id, generationStamp }: Block): NodeId[] =>
+export const findCurrentHolders = (state: NameNode, { id, generationStamp }: Block): NodeId[] =>
   findHolders(
     state,
     id,
@@ -45,7 +45,10 @@ export const currentHolders = (state: NameNode, { id, generationStamp }: Block):
   )
 
 export function locateBlock(state: NameNode, block: BlockInfo): LocatedBlock {
-  const locations = new Set([...(state.pipelines[block.id] ?? []), ...currentHolders(state, block)])
+  const locations = new Set([
+    ...(state.pipelines[block.id] ?? []),
+    ...findCurrentHolders(state, block),
+  ])
   return {
     ...toBlockVersion(block),
     locations: [...locations],

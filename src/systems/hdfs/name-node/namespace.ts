@@ -2,7 +2,7 @@ import type { Bytes } from '../../../kernel/bytes.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { Block, BlockId } from '../blocks.ts'
 import type { HdfsAnswer, LocatedBlock } from '../requests.ts'
-import { type Directory, type FileId, filesBelow, link, unlink } from './directories.ts'
+import { type Directory, type FileId, link, listFilesBelow, unlink } from './directories.ts'
 
 /** A file. */
 export interface Inode {
@@ -94,7 +94,7 @@ export interface Edit {
   readonly change: NamespaceChange
 }
 
-export const emptyNamespace = (): Namespace => ({
+export const createNamespace = (): Namespace => ({
   lastTxid: 0,
   lastOfEpoch: {},
   lastFile: 0,
@@ -108,9 +108,9 @@ export const emptyNamespace = (): Namespace => ({
   retryCache: {},
 })
 
-export const nextFile = ({ lastFile }: Namespace): FileId => `inode_${lastFile + 1}`
+export const getNextFileId = ({ lastFile }: Namespace): FileId => `inode_${lastFile + 1}`
 
-export const nextBlock = ({ lastBlock, generationStamp }: Namespace): Block => ({
+export const createNextBlock = ({ lastBlock, generationStamp }: Namespace): Block => ({
   id: `blk_${lastBlock + 1}`,
   generationStamp: generationStamp + 1,
   length: 0,
@@ -142,7 +142,7 @@ export function applyChange(namespace: Namespace, op: NamespaceChange): void {
       namespace.generationStamp++
       return
     case 'create': {
-      const file = nextFile(namespace)
+      const file = getNextFileId(namespace)
       namespace.lastFile++
       files[file] = { replication: op.replication, blockSize: op.blockSize, blocks: [] }
       holders[file] = op.holder
@@ -153,7 +153,7 @@ export function applyChange(namespace: Namespace, op: NamespaceChange): void {
       holders[op.file] = op.holder
       return
     case 'addBlock': {
-      const block = nextBlock(namespace)
+      const block = createNextBlock(namespace)
       namespace.lastBlock++
       namespace.generationStamp++
       blocks[block.id] = { ...block, file: op.file, state: 'allocated' }
@@ -178,7 +178,7 @@ export function applyChange(namespace: Namespace, op: NamespaceChange): void {
       link(root, op.to, unlink(root, op.path))
       return
     case 'delete':
-      for (const [, file] of filesBelow(root, op.path)) {
+      for (const [, file] of listFilesBelow(root, op.path)) {
         for (const id of files[file]!.blocks) delete blocks[id]
         delete files[file]
         delete holders[file]

@@ -3,8 +3,8 @@ import { type BlockId, toBlockVersion } from '../blocks.ts'
 import { countRacks } from '../placement.ts'
 import {
   chooseLiveTargets,
-  currentHolders,
-  finalizedHolders,
+  findCurrentHolders,
+  findFinalizedHolders,
   findHolders,
   isResponsive,
 } from './locations.ts'
@@ -22,16 +22,16 @@ const streamsHardLimit = 4
  * A block's queue in Hadoop's LowRedundancyBlocks: 0 for one replica, 1 for less than a third, 2
  * for too few, 3 for enough but on one rack.
  */
-export function redundancyPriority(replicas: number, replication: number): number {
+export function getRedundancyPriority(replicas: number, replication: number): number {
   if (replicas >= replication) return 3
   if (replicas <= 1) return 0
   return 3 * replicas < replication ? 1 : 2
 }
 
-const targetReplication = ({ namespace }: NameNode, { file }: BlockInfo): number =>
+const getTargetReplication = ({ namespace }: NameNode, { file }: BlockInfo): number =>
   namespace.files[file]!.replication
 
-const inService = ({ namespace }: NameNode, nodes: readonly NodeId[]): NodeId[] =>
+const filterInService = ({ namespace }: NameNode, nodes: readonly NodeId[]): NodeId[] =>
   nodes.filter((node) => !namespace.excluded[node])
 
 function meetsReplication(
@@ -49,15 +49,15 @@ function meetsReplication(
 export const isRedundant = (state: NameNode, block: BlockInfo, ctx: Ctx): boolean =>
   hasFinalLength(block) &&
   meetsReplication(
-    inService(state, finalizedHolders(state, block)),
-    targetReplication(state, block),
+    filterInService(state, findFinalizedHolders(state, block)),
+    getTargetReplication(state, block),
     ctx,
   )
 
 /** DataNodes that have the block or are the target of a pending copy. */
-function expectedHolders(state: NameNode, block: BlockInfo): NodeId[] {
+function findExpectedHolders(state: NameNode, block: BlockInfo): NodeId[] {
   const targets = (state.pending[block.id] ?? []).map(({ target }) => target)
-  return inService(state, [...new Set([...currentHolders(state, block), ...targets])])
+  return filterInService(state, [...new Set([...findCurrentHolders(state, block), ...targets])])
 }
 
 /** Re-evaluates a block after a change: queues it for replication or deletes excess replicas. */
@@ -69,12 +69,15 @@ export function checkRedundancy(state: NameNode, id: BlockId, ctx: Ctx): void {
   if (block === undefined) for (const node of findHolders(state, id)) invalidate(state, id, node)
   else if (isRedundant(state, block, ctx)) deleteExcessReplicas(state, block, ctx)
   else if (hasFinalLength(block)) {
-    const good = finalizedHolders(state, block)
-    const replication = targetReplication(state, block)
+    const goodHolders = findFinalizedHolders(state, block)
+    const replication = getTargetReplication(state, block)
     // A missing block cannot be copied until a replica is reported again.
-    if (good.length === 0 || meetsReplication(expectedHolders(state, block), replication, ctx))
+    if (
+      goodHolders.length === 0 ||
+      meetsReplication(findExpectedHolders(state, block), replication, ctx)
+    )
       return
-    const priority = redundancyPriority(inService(state, good).length, replication)
+    const priority = getRedundancyPriority(filterInService(state, goodHolders).length, replication)
     state.priorities[id] = priority
     if (priority !== oldPriority) state.lowRedundancy[priority]!.push(id)
   }
@@ -84,7 +87,7 @@ export function checkRedundancy(state: NameNode, id: BlockId, ctx: Ctx): void {
 function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void {
   const { id } = block
   const holders = findHolders(state, id)
-  const replication = targetReplication(state, block)
+  const replication = getTargetReplication(state, block)
   if (holders.length === replication) return
   if (
     !ctx.options.rules.mayDelete(
@@ -94,14 +97,14 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
     ctx.note('a deletion waits for fresh reports')
     return
   }
-  const current = currentHolders(state, block)
+  const current = findCurrentHolders(state, block)
   for (const node of holders.filter((holder) => !current.includes(holder))) {
     ctx.note('a stale or corrupt replica is deleted')
     invalidate(state, id, node)
   }
   // Prefer the node with the oldest heartbeat, which is the most likely to have failed.
   const heardAt = (node: NodeId) => state.dataNodes[node]!.heardAt
-  let remaining = inService(state, finalizedHolders(state, block))
+  let remaining = filterInService(state, findFinalizedHolders(state, block))
   for (const node of remaining.toSorted((a, b) => heardAt(a) - heardAt(b))) {
     const others = remaining.filter((other) => other !== node)
     if (!meetsReplication(others, replication, ctx)) continue
@@ -134,10 +137,10 @@ export function scheduleReplication(state: NameNode, ctx: Ctx): void {
   let budget = 2 * Object.keys(state.dataNodes).length
   state.lowRedundancy.forEach((queue, priority) => {
     const taken = new Set<BlockId>()
-    let seen = 0
-    for (; seen < queue.length && taken.size < budget; seen++)
-      if (state.priorities[queue[seen]!] === priority) taken.add(queue[seen]!)
-    queue.splice(0, seen)
+    let scannedCount = 0
+    for (; scannedCount < queue.length && taken.size < budget; scannedCount++)
+      if (state.priorities[queue[scannedCount]!] === priority) taken.add(queue[scannedCount]!)
+    queue.splice(0, scannedCount)
     for (const id of taken) {
       const limit = priority === 0 ? streamsHardLimit : streamsMax
       // A block that cannot be copied uses no budget, so it does not starve lower-priority queues.
@@ -180,12 +183,12 @@ function scheduleCopy(
   ctx: Ctx,
 ): boolean {
   const { id } = block
-  const sources = finalizedHolders(state, block).filter(
+  const sources = findFinalizedHolders(state, block).filter(
     (node) => isResponsive(state, node, ctx) && (streams.get(node) ?? 0) < limit,
   )
   if (sources.length === 0) return false
-  const existing = expectedHolders(state, block)
-  const lacksOnlyARack = existing.length >= targetReplication(state, block)
+  const existing = findExpectedHolders(state, block)
+  const lacksOnlyARack = existing.length >= getTargetReplication(state, block)
   const isEligible = (node: NodeId) =>
     state.dataNodes[node]!.blocks[id] !== 'doomed' &&
     (!lacksOnlyARack || countRacks([...existing, node], ctx.options) > 1)

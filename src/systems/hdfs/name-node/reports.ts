@@ -34,12 +34,12 @@ export function register(
 }
 
 /** The sending DataNode, if it registered over this connection. */
-function registeredSender({ dataNodes }: NameNode, ctx: Ctx): DataNodeDescriptor | undefined {
+function findRegisteredSender({ dataNodes }: NameNode, ctx: Ctx): DataNodeDescriptor | undefined {
   return dataNodes[ctx.from]?.connection === ctx.connection ? dataNodes[ctx.from] : undefined
 }
 
 export function handleHeartbeat(state: NameNode, _message: unknown, ctx: Ctx): void {
-  const descriptor = registeredSender(state, ctx)
+  const descriptor = findRegisteredSender(state, ctx)
   const epoch = state.role === 'active' ? state.epoch : 0
   if (descriptor === undefined) {
     ctx.reply({ type: 'heartbeatReply', epoch, commands: [{ type: 'DNA_REGISTER' }] })
@@ -53,7 +53,7 @@ export function handleHeartbeat(state: NameNode, _message: unknown, ctx: Ctx): v
 }
 
 export function handleBlockReport(state: NameNode, report: FullReport, ctx: Ctx): void {
-  if (registeredSender(state, ctx) !== undefined) applyFullReport(state, ctx.from, report, ctx)
+  if (findRegisteredSender(state, ctx) !== undefined) applyFullReport(state, ctx.from, report, ctx)
 }
 
 export function handleIncrementalReport(
@@ -61,7 +61,8 @@ export function handleIncrementalReport(
   { id, replica }: Messages['blockReceivedAndDeleted' | 'reportBadBlocks'],
   ctx: Ctx,
 ): void {
-  if (registeredSender(state, ctx) !== undefined) recordReplica(state, ctx.from, id, replica, ctx)
+  if (findRegisteredSender(state, ctx) !== undefined)
+    recordReplica(state, ctx.from, id, replica, ctx)
 }
 
 function applyFullReport(

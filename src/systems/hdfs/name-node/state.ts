@@ -12,11 +12,12 @@ import type {
 import type { Settings } from '../options.ts'
 import type { LocatedBlock } from '../requests.ts'
 import type { FileId } from './directories.ts'
-import { type Edit, emptyNamespace, type Namespace } from './namespace.ts'
+import { createNamespace, type Edit, type Namespace } from './namespace.ts'
 
 /** The NameNode's record of a live DataNode. */
 export interface DataNodeDescriptor {
   connection: Connection | null
+  /** Time of the last heartbeat. */
   heardAt: Micros
   /** The Active epoch that the DataNode followed when it sent its last full report. */
   reportedIn: number
@@ -89,8 +90,10 @@ export interface NameNode {
   isLoaded: boolean
   checkpointedAt: Micros
   segment: OpenSegment
+  /** Number of quorum calls since the start, for unique call ids. */
   rounds: number
   call: QuorumCall | null
+  /** Replies waiting for the next journal round. */
   held: HeldReply[]
   /** `null` outside safe mode. `endsAt` is set once enough blocks are reported. */
   safeMode: { endsAt: Micros | null } | null
@@ -127,7 +130,7 @@ export interface NameNodeSettings extends Settings {
 export type Timeout = 'monitor' | 'resend'
 export type Ctx = Context<HdfsMessage, NameNodeSettings, Timeout>
 
-export const openSegment = (first: number, edits: Edit[], since: Micros): OpenSegment => ({
+export const createOpenSegment = (first: number, edits: Edit[], since: Micros): OpenSegment => ({
   first,
   edits,
   since,
@@ -142,10 +145,10 @@ export const initialVolatileState = (): Omit<
   'starts' | 'epoch' | 'image' | 'edits' | 'audit'
 > => ({
   role: 'standby',
-  namespace: emptyNamespace(),
+  namespace: createNamespace(),
   isLoaded: false,
   checkpointedAt: 0,
-  segment: openSegment(0, [], 0),
+  segment: createOpenSegment(0, [], 0),
   rounds: 0,
   call: null,
   held: [],

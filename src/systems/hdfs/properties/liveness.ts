@@ -6,7 +6,7 @@ import {
 } from '../../../checkers/property.ts'
 import { areIntact, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
-import { filesBelow } from '../name-node/directories.ts'
+import { listFilesBelow } from '../name-node/directories.ts'
 import { nameNode } from '../name-node/name-node.ts'
 import { hasFinalLength } from '../name-node/namespace.ts'
 import type { NameNode } from '../name-node/state.ts'
@@ -27,7 +27,10 @@ interface FinalState {
  * Builds a property that is checked when the run ends. A plain `eventually` would be satisfied by
  * the healthy initial cluster.
  */
-function atEndOfRun(name: string, predicate: (finalState: FinalState) => Answer): Property {
+function createEndOfRunProperty(
+  name: string,
+  predicate: (finalState: FinalState) => Answer,
+): Property {
   return {
     name,
     type: 'eventually',
@@ -68,46 +71,49 @@ function atEndOfRun(name: string, predicate: (finalState: FinalState) => Answer)
 }
 
 /** At the end of the run there is an Active, and it has left safe mode. */
-export const safeModeEnds: Property = atEndOfRun(
+export const safeModeEnds: Property = createEndOfRunProperty(
   'safe mode ends',
   ({ active }) => active.safeMode === null || 'the Active is still in safe mode',
 )
 
 /** At the end of the run every file is closed, by its writer or by lease recovery. */
-export const everyFileGetsClosed: Property = atEndOfRun('every file gets closed', ({ active }) => {
-  const { root, holders } = active.namespace
-  const open = filesBelow(root, '/').find(([, file]) => file in holders)
-  return open === undefined || `${open[0]} is still open, held by ${holders[open[1]]}`
-})
+export const everyFileGetsClosed: Property = createEndOfRunProperty(
+  'every file gets closed',
+  ({ active }) => {
+    const { root, holders } = active.namespace
+    const open = listFilesBelow(root, '/').find(([, file]) => file in holders)
+    return open === undefined || `${open[0]} is still open, held by ${holders[open[1]]}`
+  },
+)
 
 /**
  * At the end of the run each block has exactly its replication factor of good replicas, or one on
  * every remaining DataNode.
  */
-export const everyBlockRegainsItsFactor: Property = atEndOfRun(
+export const everyBlockRegainsItsFactor: Property = createEndOfRunProperty(
   'every block regains its factor',
   ({ blocks, racks }) => {
-    const wrong = blocks.find(
+    const violating = blocks.find(
       (block) => block.racks.length !== Math.min(block.replication, racks.length),
     )
     return (
-      wrong === undefined ||
-      `${wrong.id} has ${wrong.racks.length} good replicas, not ${wrong.replication}`
+      violating === undefined ||
+      `${violating.id} has ${violating.racks.length} good replicas, not ${violating.replication}`
     )
   },
 )
 
 /** At the end of the run each replicated block spans two racks, if two remain. */
-export const survivesTheLossOfARack: Property = atEndOfRun(
+export const survivesTheLossOfARack: Property = createEndOfRunProperty(
   'survives the loss of any one rack',
   ({ blocks, racks }) => {
     const needed = Math.min(2, new Set(racks).size)
-    const wrong = blocks.find(
+    const violating = blocks.find(
       (block) => new Set(block.racks).size < Math.min(block.replication, needed),
     )
     return (
-      wrong === undefined ||
-      `${wrong.id} lies ${wrong.racks.length > 0 ? `on ${wrong.racks[0]} alone` : 'nowhere'}`
+      violating === undefined ||
+      `${violating.id} lies ${violating.racks.length > 0 ? `on ${violating.racks[0]} alone` : 'nowhere'}`
     )
   },
 )

@@ -21,7 +21,7 @@ const fingerprintAll = (records: readonly unknown[]): string[] =>
  * The records returned by a whole-file read (empty if the file did not exist), or `null` for any
  * other operation.
  */
-function recordsRead({ input, output }: HdfsOperation): readonly unknown[] | null {
+function getRecordsRead({ input, output }: HdfsOperation): readonly unknown[] | null {
   if (input.type !== 'read' || input.block !== undefined) return null
   if (output?.type === 'refused' && output.why === 'notFound') return []
   return output?.type === 'records' ? output.records : null
@@ -50,10 +50,13 @@ function groupByFile(
   return [...files].filter(([path]) => isStable(path))
 }
 
-function perFileProperty(name: string, check: (file: FileHistory) => string | null): Property {
+function createPerFileProperty(
+  name: string,
+  check: (file: FileHistory) => string | null,
+): Property {
   return createHistoryProperty(name, (all) => {
     const files = groupByFile(all as History<HdfsRequest, HdfsAnswer>).filter(([, operations]) =>
-      operations.some(recordsRead),
+      operations.some(getRecordsRead),
     )
     const violations = files.flatMap(([path, operations]) => {
       const events = operations.flatMap((operation) => [
@@ -63,7 +66,7 @@ function perFileProperty(name: string, check: (file: FileHistory) => string | nu
           : [{ operation, isReturn: true, at: operation.returned }]),
       ])
       const longest = operations
-        .map((operation) => recordsRead(operation) ?? [])
+        .map((operation) => getRecordsRead(operation) ?? [])
         .reduce((a, b) => (b.length > a.length ? b : a))
       const violation = check({
         events: events.sort((a, b) => a.at - b.at),
@@ -86,14 +89,14 @@ const isDone = ({ input, output }: HdfsOperation, ...types: HdfsRequest['type'][
  * persist once the file is closed. While it is open, an upstream DataNode may show fewer records
  * than a downstream one has shown.
  */
-export const readConsistency: Property = perFileProperty(
+export const readConsistency: Property = createPerFileProperty(
   'read consistency',
   ({ events, longest }) => {
     let seen = 0
     let mustSurvive = 0
     const seenBefore = new Map<HdfsOperation, number>()
     for (const { operation, isReturn } of events) {
-      const records = recordsRead(operation)
+      const records = getRecordsRead(operation)
       if (isReturn) {
         seen = Math.max(seen, records?.length ?? 0)
         if (isDone(operation, 'close', 'append', 'recoverLease'))
@@ -112,7 +115,7 @@ export const readConsistency: Property = perFileProperty(
 )
 
 /** A read has every record whose `hflush`, `close` or `put` had returned before it began. */
-export const flushedRecordsAreDurable: Property = perFileProperty(
+export const flushedRecordsAreDurable: Property = createPerFileProperty(
   'durability of hflushed bytes',
   ({ events, longest }) => {
     const positions = new Map(longest.map((text, position) => [text, position] as const).reverse())
@@ -121,7 +124,7 @@ export const flushedRecordsAreDurable: Property = perFileProperty(
     for (const { operation, isReturn } of events) {
       const { process: user, input } = operation
       if (!isReturn) {
-        const records = recordsRead(operation)
+        const records = getRecordsRead(operation)
         if (records !== null && records.length <= last.position)
           return `${user} does not find ${last.text}, which was flushed`
         continue
@@ -142,7 +145,7 @@ export const flushedRecordsAreDurable: Property = perFileProperty(
 /**
  * Records written under one lease appear contiguously, in order and once. Requires unique records.
  */
-export const oneLeaseHolder: Property = perFileProperty(
+export const oneLeaseHolder: Property = createPerFileProperty(
   'one lease holder',
   ({ events, longest }) => {
     const latest = new Map<string, string>()

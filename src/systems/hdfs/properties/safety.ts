@@ -17,7 +17,7 @@ import type { NameNode } from '../name-node/state.ts'
 type AuditedNode = NameNode | DataNode
 
 /** Builds a property that checks each audit log entry once, instead of scanning all blocks. */
-function auditLogProperty<Memory>(
+function createAuditLogProperty<Memory>(
   name: string,
   kinds: readonly { readonly kind: string }[],
   memory: () => Memory,
@@ -65,7 +65,7 @@ export const singleWriter: Property = alwaysStep(
 )
 
 /** An Active that replies has every edit that an earlier Active revealed to a client. */
-export const noNamespaceChangeLost: Property = auditLogProperty(
+export const noNamespaceChangeLost: Property = createAuditLogProperty(
   'no acknowledged namespace change lost',
   [nameNode],
   (): Record<number, number> => ({}),
@@ -87,7 +87,7 @@ const joinChecksums = ({ packets }: Replica): string =>
   packets.map(({ checksum }) => checksum).join()
 
 /** When a replica is finalized, all others with its generation stamp have the same records. */
-export const replicasAgree: Property = auditLogProperty(
+export const replicasAgree: Property = createAuditLogProperty(
   'replicas of a complete block agree',
   [dataNode],
   () => null,
@@ -111,7 +111,7 @@ const replicaKey = (node: string, { id, generationStamp, length }: Block): strin
  * When a file is closed, every DataNode that the NameNode lists for a block has finalized that
  * version of it.
  */
-export const closedFileReadsBack: Property = auditLogProperty(
+export const closedFileReadsBack: Property = createAuditLogProperty(
   'a closed file reads back',
   [nameNode, dataNode],
   (): Record<string, true> => ({}),
@@ -128,7 +128,7 @@ export const closedFileReadsBack: Property = auditLogProperty(
 )
 
 /** A replica of a live block is deleted only while another disk has a good one. */
-export const noBlockLosesItsLastReplica: Property = auditLogProperty(
+export const noBlockLosesItsLastReplica: Property = createAuditLogProperty(
   'no block loses its last replica',
   [nameNode, dataNode],
   (): Record<BlockId, true> => ({}),
@@ -151,7 +151,7 @@ export const noBlockLosesItsLastReplica: Property = auditLogProperty(
  * After a restart, a NameNode schedules no copies until 99.9 % of the blocks are reported or safe
  * mode is left by command.
  */
-export const noReplicationBeforeTheThreshold: Property = auditLogProperty(
+export const noReplicationBeforeTheThreshold: Property = createAuditLogProperty(
   'no replication before the threshold',
   [nameNode],
   (): Record<string, string | null> => ({}),

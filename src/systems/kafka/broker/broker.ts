@@ -2,7 +2,7 @@ import { defineNode } from '../../../node/define-node.ts'
 import { ignore } from '../../../node/ignore.ts'
 import {
   endInitialDelay,
-  groupHeartbeat,
+  handleGroupHeartbeat,
   joinGroup,
   syncGroup,
 } from '../coordinators/classic-groups.ts'
@@ -12,14 +12,14 @@ import {
   addPartitionsToTxn,
   endTxn,
   handleTransactionTimeout,
+  handleTxnMarkerWritten,
   initTransactions,
-  txnMarkerWritten,
   writeTxnMarker,
 } from '../coordinators/transactions.ts'
 import { compact, deleteBefore } from '../log/cleaner.ts'
 import { flush, recover } from '../log/partition-log.ts'
 import type { Message, Messages } from '../messages.ts'
-import { emptyImage } from '../metadata.ts'
+import { createEmptyImage } from '../metadata.ts'
 import { getTopicSettings, type Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
 import type { Header } from '../requests.ts'
@@ -89,7 +89,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       incarnation: 0,
       brokerEpoch: null,
       controller: controllers[0]!,
-      image: emptyImage(),
+      image: createEmptyImage(),
       metadataOffset: 0,
       serial: 0,
       visits: 0,
@@ -146,10 +146,10 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       addPartitionsToTxn: asLeader(addPartitionsToTxn),
       endTxn: asLeader(endTxn),
       writeTxnMarker,
-      txnMarkerWritten,
+      txnMarkerWritten: handleTxnMarkerWritten,
       joinGroup: asLeader(joinGroup),
       syncGroup: asLeader(syncGroup),
-      heartbeat: asLeader(groupHeartbeat),
+      heartbeat: asLeader(handleGroupHeartbeat),
       consumerGroupHeartbeat: asLeader(consumerGroupHeartbeat),
       leaveGroup: asLeader(leaveGroup),
       offsetCommit: asLeader(commitOffsets),

@@ -40,13 +40,13 @@ export function handleConsumerFetch(
     })
   else {
     local.replica.readers[ctx.from] = { to: ctx.caller, request }
-    if (position.offset < readableEnd(local, request, ctx))
+    if (position.offset < getReadableEnd(local, request, ctx))
       completeConsumerFetch(local, ctx.from, ctx)
     else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${ctx.from}`)
   }
 }
 
-function readableEnd(
+function getReadableEnd(
   { log }: LocalPartition,
   { readsCommitted }: Messages['fetch' | 'listOffsets'],
   ctx: Ctx,
@@ -60,7 +60,7 @@ function readableEnd(
 export function wakeReaders(local: LocalPartition, ctx: Ctx): void {
   for (const consumer in local.replica.readers) {
     const request = local.replica.readers[consumer]?.request
-    if (request !== undefined && request.position.offset < readableEnd(local, request, ctx))
+    if (request !== undefined && request.position.offset < getReadableEnd(local, request, ctx))
       completeConsumerFetch(local, consumer, ctx)
   }
 }
@@ -74,7 +74,7 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
   const entries =
     position.offset < log.start.offset
       ? []
-      : read(log, position.offset, readableEnd(local, reader.request, ctx), most)
+      : read(log, position.offset, getReadableEnd(local, reader.request, ctx), most)
   const last = entries.at(-1)
   const records = entries
     .filter(
@@ -104,7 +104,7 @@ export function listOffsets(
     ctx.reply({
       type: 'offsetRange',
       earliest: log.start.offset,
-      latest: readableEnd(local, request, ctx),
+      latest: getReadableEnd(local, request, ctx),
       header,
     })
 }

@@ -1,4 +1,4 @@
-import { commonPrefixEnd, endPosition, lastEpoch } from '../log/log.ts'
+import { findCommonPrefixEnd, getEndPosition, getLastEpoch } from '../log/log.ts'
 import {
   appendAll,
   createPartitionLog,
@@ -40,8 +40,8 @@ export function sendToLeader(
   ctx.send(
     leader,
     role.isTruncating
-      ? { type: 'offsetForLeaderEpoch', id, epoch: lastEpoch(log) }
-      : { type: 'replicaFetch', id, end: endPosition(log) },
+      ? { type: 'offsetForLeaderEpoch', id, epoch: getLastEpoch(log) }
+      : { type: 'replicaFetch', id, end: getEndPosition(log) },
   )
   ctx.after(ctx.options.fetchWait + ctx.options.heartbeatInterval, 'fetch', partition)
 }
@@ -92,7 +92,7 @@ export const leaderResponseHandlers = {
   divergingEpoch: onLeaderResponse<Messages['divergingEpoch']>(
     (local, { end, highWatermark }, ctx) => {
       if (!ctx.options.rules.truncatesBeforeWatermark) adoptHighWatermark(local, highWatermark, ctx)
-      truncateFrom(local, commonPrefixEnd(local.log, end), ctx)
+      truncateFrom(local, findCommonPrefixEnd(local.log, end), ctx)
     },
   ),
   epochEnd: onLeaderResponse<Messages['epochEnd']>((local, { end }, ctx) => {
@@ -100,10 +100,10 @@ export const leaderResponseHandlers = {
     const seeksCommonEpoch = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
     truncateFrom(
       local,
-      seeksCommonEpoch ? commonPrefixEnd(log, end) : (end?.offset ?? log.highWatermark),
+      seeksCommonEpoch ? findCommonPrefixEnd(log, end) : (end?.offset ?? log.highWatermark),
       ctx,
     )
-    role.isTruncating = seeksCommonEpoch && log.endOffset > 0 && lastEpoch(log) !== end.epoch
+    role.isTruncating = seeksCommonEpoch && log.endOffset > 0 && getLastEpoch(log) !== end.epoch
   }),
   logStart: onLeaderResponse<Messages['logStart']>(({ log }, { start, epochs }, ctx) => {
     ctx.note('a follower is behind all that is retained')

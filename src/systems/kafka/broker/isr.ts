@@ -37,8 +37,8 @@ export function advanceWatermark(local: LeaderPartition, ctx: Ctx): void {
 }
 
 /**
- * The watermark also waits for a caught-up follower outside the ISR, which under steady writes
- * could otherwise never reach it.
+ * Whether a follower outside the ISR has recently caught up. The watermark waits for it too;
+ * otherwise, under steady writes, it could never reach the watermark and join.
  */
 function isAboutToJoin({ broker, role }: LeaderPartition, follower: NodeId, ctx: Ctx): boolean {
   const progress = role.followers[follower]

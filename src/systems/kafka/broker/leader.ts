@@ -2,9 +2,9 @@ import type { Caller, NodeId } from '../../../node/context.ts'
 import {
   createEntries,
   type Entry,
-  endOfEpoch,
-  endPosition,
   findDivergence,
+  findEpochEnd,
+  getEndPosition,
   type KafkaRecord,
   type ProducerStamp,
   read,
@@ -97,7 +97,7 @@ export function handleOffsetForLeaderEpoch(
   ctx: Ctx,
 ): void {
   const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesFollowers, ctx)
-  if (local !== null) ctx.reply({ type: 'epochEnd', id, end: endOfEpoch(local.log, epoch) })
+  if (local !== null) ctx.reply({ type: 'epochEnd', id, end: findEpochEnd(local.log, epoch) })
 }
 
 export function handleReplicaFetch(
@@ -116,7 +116,7 @@ export function handleReplicaFetch(
     rules.truncation === 'onFetch'
       ? findDivergence(log, end)
       : end.offset > log.endOffset
-        ? endPosition(log)
+        ? getEndPosition(log)
         : null
   if (diverging !== null) {
     if (rules.countsDivergingFetch) recordFollowerProgress(local, id, end.offset, ctx)

@@ -37,6 +37,7 @@ export interface Call {
   correlation: number
   /** `null` between two attempts. */
   sentTo: NodeId | null
+  /** Number of backoffs so far, which determines the next delay. */
   backoffs: number
   /** An attempt may have taken effect. */
   isInDoubt: boolean
@@ -60,7 +61,7 @@ export type Ctx<Options = unknown> = Context<Message, Options & KafkaClientOptio
 
 export type ResponseHandler<State, Options> = (
   state: State,
-  sendRequest: Call,
+  call: Call,
   response: Response,
   ctx: Ctx<Options>,
 ) => void
@@ -133,7 +134,7 @@ function transmit(client: Client, pending: Call, ctx: Ctx): void {
     correlation: pending.correlation,
   }
   if (!metadata?.leader || metadata.leaderEpoch < (client.leastEpochs[partition] ?? 0)) {
-    if (partition === anyBroker) ctx.send(nextBroker(client, partition), { ...request, header })
+    if (partition === anyBroker) ctx.send(pickNextBroker(client, partition), { ...request, header })
     else findLeader(client, partition, ctx)
     backOff(pending, ctx)
     return
@@ -169,11 +170,11 @@ export function findClusterNodes(namePattern: RegExp, ctx: Pick<Ctx, 'nodes' | '
   return found
 }
 
-const nextBroker = ({ brokers, routes }: Client, partition: string) =>
+const pickNextBroker = ({ brokers, routes }: Client, partition: string) =>
   brokers[routes[partition]!.turn++ % brokers.length]!
 
 function findLeader(client: Client, partition: string, ctx: Ctx): void {
-  ctx.send(nextBroker(client, partition), { type: 'findLeader', partition })
+  ctx.send(pickNextBroker(client, partition), { type: 'findLeader', partition })
 }
 
 /** The retriable errors, each mapped to whether the failed attempt may have taken effect. */

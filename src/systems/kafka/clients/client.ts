@@ -27,6 +27,7 @@ interface ClientDefinition<State, Options, Settings>
   readonly settings: (options: Options) => Settings
   /** Runs once the client has the topic metadata. */
   readonly ready: (state: State, ctx: Ctx<Settings>) => void
+  /** Handles the final response to a call. */
   readonly answered: ResponseHandler<State, Settings>
 }
 
@@ -48,7 +49,7 @@ export function defineClient<
       } else answered(state, pending, reply, ctx)
     },
   )
-  const responses = [
+  const responseTypes = [
     'done',
     'refused',
     'topics',
@@ -72,7 +73,7 @@ export function defineClient<
       ctx.after(Math.max(0, (ctx.options.startAt ?? 0) - ctx.now), 'start')
     },
     on: {
-      ...Object.fromEntries(responses.map((type) => [type, response])),
+      ...Object.fromEntries(responseTypes.map((type) => [type, response])),
       leaderFound,
       disconnected,
       ...parts.on,
@@ -90,7 +91,7 @@ export function defineClient<
 }
 
 /** @throws UsageError if the cluster has no such topic. */
-export function partitionCount({ cluster }: Client, topic: string, ctx: Ctx): number {
+export function getPartitionCount({ cluster }: Client, topic: string, ctx: Ctx): number {
   const count = cluster!.partitionCounts[topic]
   if (count === undefined)
     throw invalid(
@@ -100,5 +101,5 @@ export function partitionCount({ cluster }: Client, topic: string, ctx: Ctx): nu
 }
 
 export function listTopicPartitions(client: Client, topics: readonly string[], ctx: Ctx): string[] {
-  return topics.flatMap((topic) => listPartitions(topic, partitionCount(client, topic, ctx)))
+  return topics.flatMap((topic) => listPartitions(topic, getPartitionCount(client, topic, ctx)))
 }

@@ -22,9 +22,9 @@ import {
 } from './member.ts'
 import {
   assignPartitions,
+  getOffsetToCommit,
   handleReadResponse,
   type KafkaReadingOptions,
-  offsetToCommit,
   poll,
   toHistoryPoll,
 } from './reader.ts'
@@ -146,7 +146,7 @@ function consume(
   const { processing = 0, forwardTo, measure } = ctx.options
   ctx.complete(ctx.invoke({ f: 'poll', value: [['poll']] }), [toHistoryPoll(partition, records)])
   state.consumed += records.length
-  if (state.membership !== null) state.uncommitted[partition] = offsetToCommit(state, partition)
+  if (state.membership !== null) state.uncommitted[partition] = getOffsetToCommit(state, partition)
   for (const { key, value, timestamp } of records) {
     if (measure !== undefined) ctx.measure(`${measure} end to end`, ctx.now - timestamp, 'µs')
     if (key === null || state.table === null) continue

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../kernel/errors.ts'
 import * as is from '../../../options/checks.ts'
-import { cooperativeAssignment, rangeAssignment } from '../assignors.ts'
-import { groupPartition } from '../partitions.ts'
+import { computeCooperativeAssignment, computeRangeAssignment } from '../assignors.ts'
+import { getGroupPartition } from '../partitions.ts'
 import type {
   CommittedOffset,
   GroupProtocol,
@@ -53,7 +53,7 @@ export const createMemberState = (): Member => ({
 type MemberCtx = Ctx<MemberSettings>
 
 function sendToCoordinator(state: Member, request: Request, ctx: MemberCtx, slot = 'group'): void {
-  sendRequest(state, groupPartition(ctx.options.group!), slot, request, ctx)
+  sendRequest(state, getGroupPartition(ctx.options.group!), slot, request, ctx)
 }
 
 export function joinAsNewMember(state: Member, ctx: MemberCtx): void {
@@ -137,7 +137,8 @@ export function handleGroupResponse(
     handleAssignment(state, response.generation, response.partitions, ctx)
   else if (response.type === 'joined') {
     const { generation, members } = response
-    const assignor = ctx.options.protocol === 'eager' ? rangeAssignment : cooperativeAssignment
+    const assignor =
+      ctx.options.protocol === 'eager' ? computeRangeAssignment : computeCooperativeAssignment
     sendToCoordinator(
       state,
       {

@@ -19,8 +19,8 @@ import {
 } from './member.ts'
 import {
   assignPartitions,
+  getOffsetToCommit,
   handleReadResponse,
-  offsetToCommit,
   poll,
   toHistoryPoll,
 } from './reader.ts'
@@ -137,7 +137,7 @@ export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> 
         state.polled.push({
           partition: pending.partition,
           records,
-          reached: offsetToCommit(state, pending.partition),
+          reached: getOffsetToCommit(state, pending.partition),
           member: state.membership!,
         })
     } else handleGroupResponse(state, pending, response, ctx)

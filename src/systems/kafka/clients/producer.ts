@@ -5,7 +5,7 @@ import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
 import { invalid } from '../../../options/messages.ts'
 import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../../workloads/pace.ts'
-import { batchesRemembered } from '../log/producers.ts'
+import { maxCachedBatches } from '../log/producers.ts'
 import { checkName } from '../names.ts'
 import type { Acks, Response } from '../requests.ts'
 import {
@@ -147,10 +147,10 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
           ['at', 'value'],
         )(record, `a record of ${where}`),
       )
-  const supportsIdempotence = acks === 'all' && maxInFlight <= batchesRemembered
+  const supportsIdempotence = acks === 'all' && maxInFlight <= maxCachedBatches
   if (settings.idempotence && !supportsIdempotence)
     throw invalid(
-      `Expected ${where} with idempotence to have acks: 'all' and a maxInFlight of at most ${batchesRemembered}, got ${acks} and ${maxInFlight}.`,
+      `Expected ${where} with idempotence to have acks: 'all' and a maxInFlight of at most ${maxCachedBatches}, got ${acks} and ${maxInFlight}.`,
     )
   return { idempotence: supportsIdempotence, ...settings }
 }
@@ -273,14 +273,14 @@ function send(
 function reportResults(
   state: KafkaProducer,
   partition: string,
-  parcels: readonly QueuedRecord<SendContext>[],
+  records: readonly QueuedRecord<SendContext>[],
   response: Response,
   isInDoubt: boolean,
   ctx: Ctx<Settings>,
 ): void {
   const { measure } = ctx.options
-  state.unsettled -= parcels.length
-  for (const [index, { record, tag }] of parcels.entries()) {
+  state.unsettled -= records.length
+  for (const [index, { record, tag }] of records.entries()) {
     if (response.type === 'refused') {
       if (!isInDoubt) ctx.fail(tag.operation, response.error)
       if (tag.caller !== null)

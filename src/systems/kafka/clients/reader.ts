@@ -1,7 +1,7 @@
 import type { SendOrPoll } from '../../../checkers/logs/operations.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { Position } from '../log/log.ts'
-import { groupPartition } from '../partitions.ts'
+import { getGroupPartition } from '../partitions.ts'
 import type { CommittedOffset, ConsumedRecord, Response } from '../requests.ts'
 import { type Call, type Client, type Ctx, cancelCall, findCall, sendRequest } from './calls.ts'
 
@@ -58,7 +58,7 @@ export function assignPartitions(
   )
   sendRequest(
     reader,
-    groupPartition(group),
+    getGroupPartition(group),
     'read',
     { type: 'offsetFetch', group, partitions: withoutPosition },
     ctx,
@@ -103,7 +103,10 @@ function resumeFromCommitted(
 }
 
 /** The offset to commit for a partition that was just read. */
-export function offsetToCommit({ positions, routes }: Reader, partition: string): CommittedOffset {
+export function getOffsetToCommit(
+  { positions, routes }: Reader,
+  partition: string,
+): CommittedOffset {
   return {
     offset: positions[partition]!.offset,
     leaderEpoch: routes[partition]!.metadata!.leaderEpoch,

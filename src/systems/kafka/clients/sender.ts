@@ -1,9 +1,9 @@
 import { kafkaPartition } from '../../../protocols/consistent-hashing/placement/kafka-partitioner.ts'
 import type { KafkaRecord } from '../log/log.ts'
-import { batchesRemembered, sequenceAfter } from '../log/producers.ts'
+import { maxCachedBatches, sequenceAfter } from '../log/producers.ts'
 import type { Acks, ProducerIdentity, Response } from '../requests.ts'
 import { type Call, type Client, type Ctx, cancelCall, sendRequest } from './calls.ts'
-import { partitionCount } from './client.ts'
+import { getPartitionCount } from './client.ts'
 
 export interface SenderSettings {
   readonly acks: Acks
@@ -16,7 +16,7 @@ export interface SenderSettings {
 export const defaultSenderSettings: SenderSettings = {
   acks: 'all',
   retries: null,
-  maxInFlight: batchesRemembered,
+  maxInFlight: maxCachedBatches,
   batchSize: 100,
 }
 
@@ -28,6 +28,7 @@ export interface QueuedRecord<Tag> {
 
 export interface Batch<Tag> {
   readonly slot: string
+  /** The records of the batch. */
   readonly parcels: readonly QueuedRecord<Tag>[]
   sequence: number
   /**
@@ -52,6 +53,7 @@ export interface Sender<Tag> extends Client {
   /** `null` without idempotence. */
   producer: ProducerIdentity | null
   queues: Record<string, Queue<Tag>>
+  /** Counter for round-robin partitioning. */
   turn: number
 }
 
@@ -62,7 +64,7 @@ export function choosePartition(
   key: string | null,
   ctx: Ctx,
 ): string {
-  const count = partitionCount(sender, topic, ctx)
+  const count = getPartitionCount(sender, topic, ctx)
   return `${topic}-${key === null ? sender.turn++ % count : kafkaPartition(key, count)}`
 }
 

@@ -1,7 +1,7 @@
 import type { SendOrPoll } from '../../../checkers/logs/operations.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { KafkaRecord } from '../log/log.ts'
-import { groupPartition, transactionPartition } from '../partitions.ts'
+import { getGroupPartition, getTransactionPartition } from '../partitions.ts'
 import type { Membership, Offsets, Request, Response } from '../requests.ts'
 import { type Call, type Ctx, cancelCall, createClientState, sendRequest } from './calls.ts'
 import {
@@ -60,7 +60,13 @@ function sendToCoordinator(
   request: Request,
   ctx: TransactionCtx,
 ): void {
-  sendRequest(state, transactionPartition(ctx.options.transactionalId), 'transaction', request, ctx)
+  sendRequest(
+    state,
+    getTransactionPartition(ctx.options.transactionalId),
+    'transaction',
+    request,
+    ctx,
+  )
 }
 
 export function initTransactions(state: TransactionalSender, ctx: TransactionCtx): void {
@@ -88,7 +94,7 @@ export function beginTransaction(
     ],
   })
   const partitions = new Set(sends.map(({ partition }) => partition))
-  if (consumed !== null) partitions.add(groupPartition(consumed.member.group))
+  if (consumed !== null) partitions.add(getGroupPartition(consumed.member.group))
   state.transaction = {
     ...plan,
     operation,
@@ -111,7 +117,7 @@ function writeAll(state: TransactionalSender, ctx: TransactionCtx): void {
   const { member, offsets } = consumed
   sendRequest(
     state,
-    groupPartition(member.group),
+    getGroupPartition(member.group),
     'transaction',
     { type: 'txnOffsetCommit', producer: state.producer!, member, offsets },
     ctx,
@@ -132,7 +138,7 @@ export function endTransaction(state: TransactionalSender, ctx: TransactionCtx):
   const { consumed, commits, outstanding } = state.transaction!
   resetQueues(state, ctx)
   if (consumed !== null)
-    cancelCall(state, groupPartition(consumed.member.group), 'transaction', ctx)
+    cancelCall(state, getGroupPartition(consumed.member.group), 'transaction', ctx)
   sendToCoordinator(
     state,
     { type: 'endTxn', producer: state.producer!, commits: commits && outstanding === 0 },

@@ -43,6 +43,7 @@ export interface KafkaTransactionalProducerOptions extends KafkaClientOptions, P
 
 /** State of a transactional producer. */
 export interface KafkaTransactionalProducer extends TransactionalSender {
+  /** Number of transactions started so far. */
   begun: number
   /** The producer has ended all its transactions or was fenced. */
   isThrough: boolean

@@ -11,7 +11,7 @@ import {
   type Registration,
 } from '../metadata.ts'
 import { getTopicSettings } from '../options.ts'
-import { listPartitions, partitionIndex, topicName } from '../partitions.ts'
+import { getPartitionIndex, getTopicName, listPartitions } from '../partitions.ts'
 import { findDisplaced } from './displaced.ts'
 import {
   applyPartitionChange,
@@ -76,7 +76,7 @@ function changePartition(
 }
 
 /**
- * Changes a broker's registration and, in the same entry, each partition for which `changeFor`
+ * Changes a broker's registration and, in the same entry, each partition for which `getChange`
  * returns a change.
  */
 function changeBroker(
@@ -85,13 +85,13 @@ function changeBroker(
   broker: NodeId,
   registration: Registration,
   ctx: Ctx,
-  changeFor: (before: PartitionState, partition: string) => PartitionChange | null,
+  getChange: (before: PartitionState, partition: string) => PartitionChange | null,
 ): void {
   const { image } = active
   const delta: MetadataImage = { brokers: { [broker]: registration }, partitions: {} }
   image.brokers[broker] = registration
   for (const [partition, before] of Object.entries(image.partitions)) {
-    const requested = changeFor(before, partition)
+    const requested = getChange(before, partition)
     if (requested !== null)
       delta.partitions[partition] = decidePartitionState(
         state,
@@ -132,7 +132,7 @@ export function registerBroker(
   )
 }
 
-export function brokerHeartbeat(
+export function handleBrokerHeartbeat(
   state: KafkaController,
   active: ActiveController,
   { brokerEpoch }: Messages['brokerHeartbeat'],
@@ -215,7 +215,7 @@ export function createPartitions(
       } = getTopicSettings(ctx.options, partition)
       const replicas = Array.from(
         { length: replicationFactor },
-        (_, index) => brokers[(partitionIndex(partition) + index) % brokers.length]!,
+        (_, index) => brokers[(getPartitionIndex(partition) + index) % brokers.length]!,
       )
       const initialState = {
         replicas,
@@ -262,7 +262,7 @@ export function alterPartition(
 }
 
 /** Runs an operator's command. If the new leader is not in sync yet, the operator must retry. */
-export function administer(
+export function handleAdminCommand(
   state: KafkaController,
   active: ActiveController,
   message: Messages['administer'],
@@ -312,8 +312,8 @@ function validateCommand(
   { options, from }: Ctx,
 ): void {
   const where = `a command of ${from}`
-  const topic = options.topics[topicName(partition)]
-  if (topic === undefined || !(partitionIndex(partition) < topic.partitions)) {
+  const topic = options.topics[getTopicName(partition)]
+  if (topic === undefined || !(getPartitionIndex(partition) < topic.partitions)) {
     const validNames = Object.entries(options.partitionCounts).map(
       ([name, count]) => `${name}-0${count > 1 ? ` to ${name}-${count - 1}` : ''}`,
     )

@@ -1,14 +1,14 @@
 import { defineNode } from '../../../node/define-node.ts'
-import { emptyLog } from '../log/log.ts'
+import { createEmptyLog } from '../log/log.ts'
 import type { Message } from '../messages.ts'
 import type { Settings } from '../options.ts'
 import {
-  administer,
   alterPartition,
-  brokerHeartbeat,
   createPartitions,
   createTopics,
   fenceBroker,
+  handleAdminCommand,
+  handleBrokerHeartbeat,
   registerBroker,
 } from './cluster-control.ts'
 import {
@@ -29,7 +29,10 @@ import {
 } from './replication.ts'
 import type { ActiveController, Ctx, KafkaController, Timer } from './state.ts'
 
-/** Wraps a message or timer handler so that it runs only on the active controller. */
+/**
+ * Wraps a message or timer handler so that it runs only on the active controller. The two remaining
+ * arguments are passed through: the message and context, or the context and timer key.
+ */
 function ifActive<Second, Third>(
   handle: (state: KafkaController, active: ActiveController, second: Second, third: Third) => void,
 ) {
@@ -49,7 +52,7 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
     initial: () => ({
       epoch: 0,
       votedFor: null,
-      log: emptyLog(),
+      log: createEmptyLog(),
       highWatermark: 0,
       role: { type: 'unattached' },
     }),
@@ -76,12 +79,12 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
         else redirect(state, ctx)
       },
       registerBroker: ifActive(registerBroker),
-      brokerHeartbeat: ifActive(brokerHeartbeat),
+      brokerHeartbeat: ifActive(handleBrokerHeartbeat),
       createPartition: ifActive((state, active, { partition }, ctx) =>
         createPartitions(state, active, [partition], ctx),
       ),
       alterPartition: ifActive(alterPartition),
-      administer: ifActive(administer),
+      administer: ifActive(handleAdminCommand),
     },
     timeout: {
       election: campaign,

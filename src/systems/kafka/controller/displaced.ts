@@ -31,7 +31,8 @@ export function findDisplaced(log: Log, partition: string): Map<NodeId, number |
       )
       const isClean =
         after.leader === null || [...before.isr, ...before.elr, ...restored].includes(after.leader)
-      // As the ELR does, the list ends when the ISR can commit again, and at an unclean election.
+      // Like the ELR, the list is cleared when the ISR can commit again, and on an unclean
+      // election.
       for (const broker of displaced.keys())
         if (!isClean || after.isr.length >= after.minIsr || !after.replicas.includes(broker))
           displaced.delete(broker)

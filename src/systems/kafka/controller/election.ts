@@ -5,10 +5,10 @@ import {
   isMajority,
 } from '../../../protocols/raft/membership/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
-import { endPosition, type Position } from '../log/log.ts'
+import { getEndPosition, type Position } from '../log/log.ts'
 import type { Messages } from '../messages.ts'
-import { applyEntry, emptyImage, isUnfenced } from '../metadata.ts'
-import { appendMetadata, fetchTimeout, sendFetch } from './replication.ts'
+import { applyEntry, createEmptyImage, isUnfenced } from '../metadata.ts'
+import { appendMetadata, getFetchTimeout, sendFetch } from './replication.ts'
 import type { ActiveController, Ctx, KafkaController } from './state.ts'
 
 export function resetElectionTimer(ctx: Ctx, backoff: Micros = 0): void {
@@ -24,8 +24,8 @@ export function observeEpoch(
   ctx: Ctx,
 ): void {
   if (epoch > state.epoch) {
-    // Only a leader starts its timer here. Resetting the others' would let a candidate that cannot
-    // win block elections forever.
+    // Only a deposed leader, which has no election timer running, starts one here. Resetting other
+    // nodes' timers would let a candidate that cannot win block elections forever.
     if (state.role.type === 'leader') resetElectionTimer(ctx)
     state.epoch = epoch
     state.votedFor = null
@@ -40,7 +40,7 @@ export function observeEpoch(
     return
   // Start at a random serial, so that a response from before a crash cannot match a new fetch.
   state.role = { type: 'follower', leader, serial: ctx.random.int(0, 1_000_000_000) }
-  ctx.after(fetchTimeout(ctx), 'election')
+  ctx.after(getFetchTimeout(ctx), 'election')
   sendFetch(state, ctx)
 }
 
@@ -50,7 +50,7 @@ export function campaign(state: KafkaController, ctx: Ctx): void {
   state.epoch++
   state.votedFor = ctx.self
   state.role = { type: 'candidate', votes: [], retries }
-  ctx.broadcast({ type: 'vote', epoch: state.epoch, end: endPosition(state.log) })
+  ctx.broadcast({ type: 'vote', epoch: state.epoch, end: getEndPosition(state.log) })
   const slots = ctx.random.int(0, (1 << Math.min(retries, 20)) - 1)
   resetElectionTimer(ctx, Math.min(Math.ceil(electionTimeout / 10) * slots, electionTimeout))
   recordVote(state, ctx.self, ctx)
@@ -72,7 +72,7 @@ export function handleVoteRequest(
     state.role.type === 'unattached' &&
     (state.votedFor ?? ctx.from) === ctx.from
   const isGranted =
-    canVote && raft.isUpToDate(toRaftPosition(end), toRaftPosition(endPosition(state.log)))
+    canVote && raft.isUpToDate(toRaftPosition(end), toRaftPosition(getEndPosition(state.log)))
   if (isGranted) {
     state.votedFor = ctx.from
     resetElectionTimer(ctx)
@@ -98,7 +98,7 @@ function recordVote(state: KafkaController, voter: NodeId, ctx: Ctx): void {
 
 function becomeLeader(state: KafkaController, ctx: Ctx): void {
   const { brokers, sessionTimeout, electionTimeout } = ctx.options
-  const image = emptyImage()
+  const image = createEmptyImage()
   for (const entry of state.log.entries) applyEntry(image, entry)
   const voters = Object.fromEntries(
     ctx.peers.map((voter) => [voter, { endOffset: 0, fetchedAt: ctx.steadyNow, waiting: null }]),
@@ -115,7 +115,7 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
   if (state.log.endOffset > 0) ctx.note('another controller takes over')
   ctx.cancel('election')
   ctx.broadcast({ type: 'beginQuorumEpoch', epoch: state.epoch })
-  appendMetadata(state, state.role, emptyImage(), ctx)
+  appendMetadata(state, state.role, createEmptyImage(), ctx)
   if (ctx.peers.length > 0) ctx.after(electionTimeout, 'checkQuorum')
   ctx.after(sessionTimeout, 'createTopics')
   for (const broker of brokers)
@@ -128,12 +128,15 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
  */
 export function checkQuorum(state: KafkaController, { voters }: ActiveController, ctx: Ctx): void {
   const { controllers, electionTimeout } = ctx.options
-  const silence = (voter: NodeId) => ctx.steadyNow - (voters[voter]?.fetchedAt ?? ctx.steadyNow)
-  const responsive = controllers.filter((voter) => silence(voter) < 1.5 * fetchTimeout(ctx))
+  const timeSinceFetch = (voter: NodeId) =>
+    ctx.steadyNow - (voters[voter]?.fetchedAt ?? ctx.steadyNow)
+  const responsive = controllers.filter(
+    (voter) => timeSinceFetch(voter) < 1.5 * getFetchTimeout(ctx),
+  )
   if (isMajority(createConfiguration(controllers), responsive)) {
     ctx.broadcast(
       { type: 'beginQuorumEpoch', epoch: state.epoch },
-      controllers.filter((voter) => silence(voter) >= electionTimeout),
+      controllers.filter((voter) => timeSinceFetch(voter) >= electionTimeout),
     )
     ctx.after(electionTimeout, 'checkQuorum')
     return
@@ -149,7 +152,11 @@ export function checkQuorum(state: KafkaController, { voters }: ActiveController
  * The successor with the longest log campaigns at once. Each later one waits twice as long as its
  * predecessor.
  */
-export function successorBackoff(rank: number, successors: number, backoffMax: Micros): Micros {
+export function computeSuccessorBackoff(
+  rank: number,
+  successors: number,
+  backoffMax: Micros,
+): Micros {
   return rank === 0 ? 0 : Math.floor(backoffMax / (1 << Math.min(successors - rank, 20)))
 }
 
@@ -162,7 +169,11 @@ export function endQuorumEpoch(
   if (epoch < state.epoch) return
   state.role = { type: 'unattached' }
   ctx.after(
-    successorBackoff(successors.indexOf(ctx.self), successors.length, ctx.options.electionTimeout),
+    computeSuccessorBackoff(
+      successors.indexOf(ctx.self),
+      successors.length,
+      ctx.options.electionTimeout,
+    ),
     'election',
   )
 }

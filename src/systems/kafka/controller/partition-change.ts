@@ -6,7 +6,10 @@ export interface ElectionContext {
   isUnfenced(broker: NodeId): boolean
   readonly hasEligibleLeaders: boolean
   readonly uncleanLeaderElection: boolean
-  /** Whether a displaced broker may yet turn out to have every committed record. */
+  /**
+   * Whether a broker that a registration removed from the ELR may still have every committed record
+   * (see `findDisplaced`).
+   */
   hasDisplaced(): boolean
 }
 
@@ -26,8 +29,8 @@ export function applyPartitionChange(
 ): PartitionState {
   const requested = { ...before, ...change }
   const live = requested.isr.filter(context.isUnfenced)
-  const isMoved = isReassigned(requested, live)
-  const replicas = isMoved ? requested.reassignment!.target : requested.replicas
+  const isReassignmentComplete = isReassigned(requested, live)
+  const replicas = isReassignmentComplete ? requested.reassignment!.target : requested.replicas
   let isr = replicas.filter((broker) => live.includes(broker))
   let candidates = context.hasEligibleLeaders ? [...before.isr, ...requested.elr] : []
   let leader =
@@ -53,10 +56,10 @@ export function applyPartitionChange(
         ? []
         : replicas.filter((broker) => candidates.includes(broker) && !isr.includes(broker)),
     lastKnownLeader: leader === null ? (before.leader ?? before.lastKnownLeader) : null,
-    leaderEpoch: before.leaderEpoch + (leader !== before.leader || isMoved ? 1 : 0),
+    leaderEpoch: before.leaderEpoch + (leader !== before.leader || isReassignmentComplete ? 1 : 0),
     partitionEpoch: before.partitionEpoch + 1,
     minIsr: before.minIsr,
-    reassignment: isMoved ? null : requested.reassignment,
+    reassignment: isReassignmentComplete ? null : requested.reassignment,
   }
 }
 

@@ -5,10 +5,10 @@ import {
 } from '../../../protocols/raft/membership/configuration.ts'
 import {
   append,
-  commonPrefixEnd,
   createEntries,
-  endPosition,
+  findCommonPrefixEnd,
   findDivergence,
+  getEndPosition,
   type Position,
   read,
   truncate,
@@ -125,7 +125,7 @@ export function sendFetch({ role, epoch, log }: KafkaController, ctx: Ctx): void
     type: 'quorumFetch',
     epoch,
     serial: ++role.serial,
-    end: endPosition(log),
+    end: getEndPosition(log),
   })
   ctx.after(ctx.options.fetchWait + Math.ceil(ctx.options.electionTimeout / 2), 'fetch')
 }
@@ -138,11 +138,11 @@ export function handleFetchResponse(
   const { role, log } = state
   if (role.type !== 'follower' || epoch !== state.epoch || serial !== role.serial) return
   for (const entry of entries) append(log, entry)
-  if (diverging !== null) truncate(log, commonPrefixEnd(log, diverging))
+  if (diverging !== null) truncate(log, findCommonPrefixEnd(log, diverging))
   else state.highWatermark = Math.max(state.highWatermark, Math.min(highWatermark, log.endOffset))
-  ctx.after(fetchTimeout(ctx), 'election')
+  ctx.after(getFetchTimeout(ctx), 'election')
   sendFetch(state, ctx)
 }
 
 /** A follower starts an election after this long without a fetch response. */
-export const fetchTimeout = ({ options }: Ctx): number => 2 * options.electionTimeout
+export const getFetchTimeout = ({ options }: Ctx): number => 2 * options.electionTimeout

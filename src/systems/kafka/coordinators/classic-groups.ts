@@ -5,8 +5,8 @@ import type { Assignment, Subscription } from '../requests.ts'
 import { appendAndApply, getCoordinator, refuse } from './coordinator-log.ts'
 import { admitMember } from './sessions.ts'
 import {
-  currentMembers,
   type Group,
+  getCurrentMembers,
   getOrCreateGroup,
   type ParkedRequest,
   type Rebalance,
@@ -21,7 +21,7 @@ function startRebalance(group: Group, ctx: Ctx): Rebalance {
   if (rebalance !== null && rebalance.phase !== 'syncing') return rebalance
   for (const { to, header } of Object.values(rebalance?.parked ?? {}))
     ctx.replyTo(to, { type: 'refused', error: 'rebalanceInProgress', header })
-  const members = Object.keys(currentMembers(group))
+  const members = Object.keys(getCurrentMembers(group))
   group.rebalance = {
     phase: members.length === 0 ? 'delayed' : 'joining',
     subscriptions: Object.fromEntries(members.map((id) => [id, null])),
@@ -114,7 +114,7 @@ function sendAssignment(
   )
 }
 
-export function groupHeartbeat(
+export function handleGroupHeartbeat(
   local: LeaderPartition,
   request: Messages['heartbeat'],
   ctx: Ctx,

@@ -1,4 +1,4 @@
-import { stickyAssignment } from '../assignors.ts'
+import { computeStickyAssignment } from '../assignors.ts'
 import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
@@ -47,7 +47,7 @@ export function reconcileMember(
   owned: readonly string[],
   epoch: number,
   target: readonly string[],
-  heldByOthers: () => readonly string[],
+  getHeldByOthers: () => readonly string[],
 ): Member {
   if (member.epoch === epoch && member.assigned.length === target.length) return member
   const stillOwned = new Set(owned)
@@ -60,7 +60,7 @@ export function reconcileMember(
       assigned: member.assigned.filter((partition) => wanted.has(partition)),
       revoking,
     }
-  const held = new Set(member.assigned.length === target.length ? [] : heldByOthers())
+  const held = new Set(member.assigned.length === target.length ? [] : getHeldByOthers())
   const assigned = target.filter((partition) => !held.has(partition))
   return member.epoch === epoch && assigned.length === member.assigned.length
     ? member
@@ -84,7 +84,10 @@ export function setMember(
       ? []
       : [[id, { topics: entry.topics, owned: group.assignment[id] ?? [] }] as const],
   )
-  const assignment = stickyAssignment(Object.fromEntries(claims), ctx.options.partitionCounts)
+  const assignment = computeStickyAssignment(
+    Object.fromEntries(claims),
+    ctx.options.partitionCounts,
+  )
   appendAndApply(
     local,
     [

@@ -11,7 +11,7 @@ import {
   refuse,
 } from './coordinator-log.ts'
 import { admitMember, renewSession } from './sessions.ts'
-import { type CoordinatorRecord, currentMembers, type Group, getOrCreateGroup } from './state.ts'
+import { type CoordinatorRecord, type Group, getCurrentMembers, getOrCreateGroup } from './state.ts'
 
 export function resumeGroups(local: LeaderPartition, ctx: Ctx): void {
   for (const [name, { assignment }] of Object.entries(getCoordinator(local).groups))
@@ -38,7 +38,7 @@ export function expireMember(
   const group = getOrCreateGroup(getCoordinator(local), name)
   // A member whose request is parked sends no heartbeats.
   if (group.rebalance?.parked[memberId] !== undefined) renewSession(local, name, memberId, ctx)
-  else if (memberId in currentMembers(group)) {
+  else if (memberId in getCurrentMembers(group)) {
     ctx.note('a member is expelled')
     removeMember(local, name, group, memberId, ctx)
   }

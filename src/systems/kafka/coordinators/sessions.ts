@@ -1,7 +1,7 @@
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { GroupProtocol, Header, Membership } from '../requests.ts'
 import { getCoordinator, refuse } from './coordinator-log.ts'
-import { currentMembers, type Group, getOrCreateGroup } from './state.ts'
+import { type Group, getCurrentMembers, getOrCreateGroup } from './state.ts'
 
 export function renewSession(
   local: LeaderPartition,
@@ -23,10 +23,13 @@ export function admitMember(
   protocol?: GroupProtocol,
 ): Group | null {
   const group = getOrCreateGroup(getCoordinator(local), member.group)
-  if (!(member.memberId in currentMembers(group))) {
+  if (!(member.memberId in getCurrentMembers(group))) {
     // An expelled member must revoke its partitions and rejoin as a new one.
     const isNew = protocol !== undefined && member.generation === 0
-    if (!isNew || (protocol !== group.protocol && Object.keys(currentMembers(group)).length > 0)) {
+    if (
+      !isNew ||
+      (protocol !== group.protocol && Object.keys(getCurrentMembers(group)).length > 0)
+    ) {
       refuse(local, header, isNew ? 'inconsistentGroupProtocol' : 'unknownMemberId', ctx)
       return null
     }

@@ -127,5 +127,5 @@ export function applyCoordinatorEntry(
 }
 
 /** An object whose keys are the group's member ids. */
-export const currentMembers = ({ rebalance, assignment }: Group): object =>
+export const getCurrentMembers = ({ rebalance, assignment }: Group): object =>
   rebalance?.subscriptions ?? assignment

@@ -8,7 +8,7 @@ import {
   type LeaderPartition,
 } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
-import { transactionPartition } from '../partitions.ts'
+import { getTransactionPartition } from '../partitions.ts'
 import {
   appendAndApply,
   createCoordinatorStamp,
@@ -170,13 +170,13 @@ export function writeTxnMarker(
   replyWhenCommitted(local, { type: 'txnMarkerWritten', partition, producer }, ctx)
 }
 
-export function txnMarkerWritten(
+export function handleTxnMarkerWritten(
   broker: KafkaBroker,
   { partition, producer }: Messages['txnMarkerWritten'],
   ctx: Ctx,
 ): void {
   const { producerId } = producer
-  const local = getLocalPartition(broker, transactionPartition(producerId))
+  const local = getLocalPartition(broker, getTransactionPartition(producerId))
   if (!isLeader(local)) return
   const { status, producerEpoch } = getTransaction(local, producerId)
   if (status !== 'prepared' || producerEpoch !== producer.producerEpoch) return

@@ -98,7 +98,7 @@ export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
   { kind: model.kind },
 )
 
-function isrCompleteness(
+function createIsrCompletenessProperty(
   name: string,
   getIsr: (state: IsrModel, leader: string) => readonly string[],
 ): Property {
@@ -122,10 +122,10 @@ function isrCompleteness(
 /**
  * Every replica in a leader's own view of the ISR has all records below that leader's watermark.
  */
-export const weakIsr: Property = isrCompleteness(
+export const weakIsr: Property = createIsrCompletenessProperty(
   'WeakIsr',
   ({ replicas }, leader) => replicas[leader]!.isr,
 )
 
 /** Every replica in the controller's ISR has all records below any leader's watermark. */
-export const strongIsr: Property = isrCompleteness('StrongIsr', ({ isr }) => isr)
+export const strongIsr: Property = createIsrCompletenessProperty('StrongIsr', ({ isr }) => isr)

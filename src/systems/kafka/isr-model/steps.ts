@@ -22,6 +22,7 @@ export interface IsrModel {
   replicas: Readonly<Record<string, Replica>>
   decisions: readonly Leadership[]
   isr: readonly string[]
+  /** Number of records written so far. */
   written: number
 }
 
@@ -36,8 +37,8 @@ export interface ModelSettings {
 type Steps = StepsOf<IsrModel>
 
 /**
- * The steps that are enabled. They copy lists and records instead of sharing them between fields:
- * `verify` would otherwise have to audit every way in which equal states share them.
+ * Returns the enabled steps. Steps copy lists and records instead of sharing them between fields,
+ * because `verify` would otherwise have to check every aliasing pattern among equal states.
  */
 export function enabledSteps(model: IsrModel, settings: ModelSettings): Steps {
   const steps: Steps = new Map()
@@ -79,13 +80,13 @@ const withReplicaChange = ({ replicas }: IsrModel, id: string, change: Partial<R
 function addControllerSteps({ decisions, isr }: IsrModel, id: string, steps: Steps): void {
   if (!isr.includes(id)) return
   const leader = decisions.at(-1)?.leader ?? null
-  const decision = (next: Leadership) => ({
+  const createDecision = (next: Leadership) => ({
     decisions: [...decisions, { ...next, isr: [...next.isr] }],
     isr: [...next.isr],
   })
-  if (leader !== id) steps.set(`${id} is elected`, () => decision({ leader: id, isr }))
+  if (leader !== id) steps.set(`${id} is elected`, () => createDecision({ leader: id, isr }))
   steps.set(`${id} is fenced`, () =>
-    decision({
+    createDecision({
       leader: leader === id ? null : leader,
       isr: leader === id && isr.length === 1 ? isr : isr.filter((other) => other !== id),
     }),
@@ -107,7 +108,7 @@ function addEpochChangeSteps(model: IsrModel, id: string, rules: Rules, steps: S
       (rules.fencesFollowers && model.replicas[leader]!.epoch !== epoch)
     )
       continue
-    const truncateAt = truncationOffset(replica, model.replicas[leader]!, rules)
+    const truncateAt = getTruncationOffset(replica, model.replicas[leader]!, rules)
     if (truncateAt <= replica.log.length)
       steps.set(`${id} follows epoch ${epoch} from offset ${truncateAt}`, () =>
         withReplicaChange(model, id, {
@@ -121,7 +122,7 @@ function addEpochChangeSteps(model: IsrModel, id: string, rules: Rules, steps: S
   }
 }
 
-function truncationOffset(
+function getTruncationOffset(
   { log, highWatermark }: Replica,
   leader: Replica,
   { truncation }: Rules,

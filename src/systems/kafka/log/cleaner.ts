@@ -2,9 +2,9 @@ import type { Micros } from '../../../kernel/time.ts'
 import { type Entry, indexForOffset } from './log.ts'
 import { flush, type PartitionLog } from './partition-log.ts'
 import {
-  batchesRemembered,
   isAborted,
   lastStableOffset,
+  maxCachedBatches,
   replayProducers,
   snapshotProducers,
 } from './producers.ts'
@@ -76,7 +76,7 @@ function createMustRetainCheck(entries: readonly Entry[], end: number): (index: 
     if (stamp !== null && next?.baseOffset !== baseOffset) {
       const later = batches.get(stamp.producerId) ?? 0
       batches.set(stamp.producerId, later + 1)
-      if (later < batchesRemembered) return true
+      if (later < maxCachedBatches) return true
     }
     return next?.epoch !== epoch
   }

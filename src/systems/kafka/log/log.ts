@@ -53,7 +53,7 @@ export interface Log {
   endOffset: number
 }
 
-export const emptyLog = (): Log => ({ entries: [], epochs: [], endOffset: 0 })
+export const createEmptyLog = (): Log => ({ entries: [], epochs: [], endOffset: 0 })
 
 /** The index in `entries` of the first entry at or after `offset`. */
 export function indexForOffset({ entries, endOffset }: Log, offset: number): number {
@@ -107,16 +107,16 @@ export function append(log: Log, entry: Entry): void {
 }
 
 export function beginEpoch(log: Log, epoch: number): void {
-  if (epoch > lastEpoch(log)) log.epochs.push({ epoch, startOffset: log.endOffset })
+  if (epoch > getLastEpoch(log)) log.epochs.push({ epoch, startOffset: log.endOffset })
 }
 
 /** The log's latest leader epoch, or −1 if it has none. */
-export function lastEpoch({ epochs }: Log): number {
+export function getLastEpoch({ epochs }: Log): number {
   return epochs.length === 0 ? -1 : epochs[epochs.length - 1]!.epoch
 }
 
-export const endPosition = (log: Log): Position => ({
-  epoch: lastEpoch(log),
+export const getEndPosition = (log: Log): Position => ({
+  epoch: getLastEpoch(log),
   offset: log.endOffset,
 })
 
@@ -131,8 +131,8 @@ export function truncate(log: Log, offset: number): void {
  * The latest epoch not after `epoch`, with its end offset. `null` if `epoch` is later than all in
  * the log (Kafka's `LeaderEpochFileCache`).
  */
-export function endOfEpoch(log: Log, epoch: number): Position | null {
-  if (epoch > lastEpoch(log)) return null
+export function findEpochEnd(log: Log, epoch: number): Position | null {
+  if (epoch > getLastEpoch(log)) return null
   let offset = log.endOffset
   for (let index = log.epochs.length - 1; index >= 0; index--) {
     const cached = log.epochs[index]!
@@ -146,7 +146,7 @@ export function endOfEpoch(log: Log, epoch: number): Position | null {
  * The diverging epoch for a fetch position, or `null` if the position is consistent with this log.
  */
 export function findDivergence(log: Log, { epoch, offset }: Position): Position | null {
-  const end = epoch < 0 ? null : endOfEpoch(log, epoch)
+  const end = epoch < 0 ? null : findEpochEnd(log, epoch)
   return end !== null && (end.epoch < epoch || end.offset < offset) ? end : null
 }
 
@@ -154,6 +154,6 @@ export function findDivergence(log: Log, { epoch, offset }: Position): Position 
  * The offset up to which this log may match the leader's, given where an epoch ends in the leader's
  * log (KIP-279).
  */
-export function commonPrefixEnd(log: Log, { epoch, offset }: Position): number {
-  return Math.min(offset, endOfEpoch(log, epoch)?.offset ?? log.endOffset)
+export function findCommonPrefixEnd(log: Log, { epoch, offset }: Position): number {
+  return Math.min(offset, findEpochEnd(log, epoch)?.offset ?? log.endOffset)
 }

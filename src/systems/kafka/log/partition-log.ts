@@ -1,8 +1,8 @@
 import type { Micros } from '../../../kernel/time.ts'
 import { append, type Entry, type Log, truncate } from './log.ts'
 import {
+  createProducerState,
   dropStableTransactions,
-  noProducers,
   type Producers,
   replayProducers,
   snapshotProducers,
@@ -32,7 +32,7 @@ export interface PartitionLog extends Log {
 }
 
 export function createPartitionLog(
-  start: LogStart = { offset: 0, producers: noProducers() },
+  start: LogStart = { offset: 0, producers: createProducerState() },
   epochs: Readonly<Log['epochs']> = [],
 ): PartitionLog {
   const { offset } = start

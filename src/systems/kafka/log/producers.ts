@@ -4,7 +4,7 @@ import type { Entry, ProducerStamp } from './log.ts'
  * Batches per producer that a partition remembers for deduplication, and hence the limit on batches
  * in flight.
  */
-export const batchesRemembered = 5
+export const maxCachedBatches = 5
 
 interface ProducerState {
   readonly epoch: number
@@ -29,7 +29,7 @@ export interface Producers {
   readonly aborted: Record<string, true>
 }
 
-export const noProducers = (): Producers => ({ byId: {}, unstable: [], aborted: {} })
+export const createProducerState = (): Producers => ({ byId: {}, unstable: [], aborted: {} })
 
 /** Copies the state that is needed to process later entries. */
 export function snapshotProducers({ byId, unstable }: Producers): Producers {
@@ -65,7 +65,7 @@ export function trackProducer(
   if (producer?.batches.at(-1)?.baseOffset === baseOffset) return
   if (isTransactional && !producer?.isInTransaction)
     unstable.push({ producerId, firstOffset: offset, markerOffset: null })
-  const batches = producer?.epoch === epoch ? producer.batches.slice(1 - batchesRemembered) : []
+  const batches = producer?.epoch === epoch ? producer.batches.slice(1 - maxCachedBatches) : []
   batches.push({ sequence, count, baseOffset })
   byId[producerId] = { epoch, batches, isInTransaction: isTransactional }
 }
@@ -81,11 +81,11 @@ export const sequenceAfter = (sequence: number, count: number): number =>
 export function admission(
   { byId }: Producers,
   { producerId, producerEpoch, sequence, count }: ProducerStamp,
-  remembered = batchesRemembered,
+  cachedBatchCount = maxCachedBatches,
 ): number | 'next' | 'invalidProducerEpoch' | 'outOfOrderSequence' {
   const producer = byId[producerId]
   if (producer !== undefined && producerEpoch < producer.epoch) return 'invalidProducerEpoch'
-  const batches = producer?.epoch === producerEpoch ? producer.batches.slice(-remembered) : []
+  const batches = producer?.epoch === producerEpoch ? producer.batches.slice(-cachedBatchCount) : []
   const duplicate = batches.find((batch) => batch.sequence === sequence && batch.count === count)
   if (duplicate !== undefined) return duplicate.baseOffset
   const last = batches.at(-1)

@@ -13,7 +13,7 @@ import type { KafkaController } from '../controller/state.ts'
 import type { GroupRecord } from '../coordinators/state.ts'
 import { kafkaBroker, kafkaController } from '../kafka.ts'
 import { type Entry, read } from '../log/log.ts'
-import { applyEntry, emptyImage } from '../metadata.ts'
+import { applyEntry, createEmptyImage } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
 
 const emptyList: readonly never[] = []
@@ -24,7 +24,7 @@ const emptyList: readonly never[] = []
  */
 export class CommitTracker {
   readonly brokers: ReadonlyMap<string, NodeView<KafkaBroker>>
-  readonly image = emptyImage()
+  readonly image = createEmptyImage()
   readonly metadata: Entry[] = []
   readonly groups = new Map<string, GroupRecord>()
   /** By partition and offset: the first entry seen below a leader's watermark. */
@@ -101,7 +101,7 @@ interface PropertyChecks {
 }
 
 /** Builds a safety property that compares nodes with the committed history. */
-export function commitProperty(
+export function createCommitProperty(
   name: string,
   extraKinds: readonly NodeKind<unknown>[],
   createChecks: (tracker: CommitTracker, nodes: WatchedNodes) => PropertyChecks,

@@ -5,21 +5,21 @@ import { kafkaConsumer } from '../clients/consumer.ts'
 import type { Member } from '../clients/member.ts'
 import { kafkaProcessor } from '../clients/processor.ts'
 import type { Entry } from '../log/log.ts'
-import { isAborted, noProducers, replayProducers } from '../log/producers.ts'
-import { commitProperty, formatEntry } from './commit-tracker.ts'
+import { createProducerState, isAborted, replayProducers } from '../log/producers.ts'
+import { createCommitProperty, formatEntry } from './commit-tracker.ts'
 
 const consumerKinds = [kafkaConsumer, kafkaProcessor]
 
 /** Consumers read only committed records. */
-export const readConsistency: Property = commitProperty(
+export const readConsistency: Property = createCommitProperty(
   'read consistency',
   consumerKinds,
-  (commits) => ({
+  (tracker) => ({
     node({ id, state }) {
       const { positions, lastRead } = state as Member
       const position = positions[lastRead]
       if (!position || position.epoch < 0) return null
-      const committed = commits.committed(lastRead)[position.offset - 1]
+      const committed = tracker.committed(lastRead)[position.offset - 1]
       return (
         committed?.epoch === position.epoch ||
         `${id} has read offset ${position.offset - 1} of ${lastRead} from epoch ${position.epoch}, where ${committed ? formatEntry(committed) : 'nothing'} is committed`
@@ -32,15 +32,15 @@ export const readConsistency: Property = commitProperty(
  * No two members of a group own the same partition. An expelled consumer may not know yet, and does
  * not count as a member.
  */
-export const oneOwnerForEachPartition: Property = commitProperty(
+export const oneOwnerForEachPartition: Property = createCommitProperty(
   'one owner for each partition',
   consumerKinds,
-  (commits) => {
+  (tracker) => {
     const owners = new Map<string, NodeView>()
     const claims: unknown[] = []
     const isMember = ({ membership }: Member) =>
       membership !== null &&
-      membership.memberId in (commits.groups.get(membership.group)?.assignment ?? {})
+      membership.memberId in (tracker.groups.get(membership.group)?.assignment ?? {})
     return {
       node(node) {
         const member = node.state as Member
@@ -61,10 +61,13 @@ export const oneOwnerForEachPartition: Property = commitProperty(
   },
 )
 
-function latestValues(committed: readonly Entry[], readsCommitted: boolean): Map<string, unknown> {
+function getLatestValues(
+  committed: readonly Entry[],
+  readsCommitted: boolean,
+): Map<string, unknown> {
   // Skip the holes left where an uncleanly elected leader had compacted its log.
   const entries = committed.flat()
-  const producers = replayProducers(noProducers(), entries)
+  const producers = replayProducers(createProducerState(), entries)
   const read = entries.filter(
     (entry) => entry.key !== null && !(readsCommitted && isAborted(producers, entry)),
   )
@@ -75,18 +78,18 @@ function latestValues(committed: readonly Entry[], readsCommitted: boolean): Map
  * A consumer that has read a whole partition has the latest value of each key, regardless of
  * compaction.
  */
-export const readersEndWithLatestValues: Property = commitProperty(
+export const readersEndWithLatestValues: Property = createCommitProperty(
   'readers end with the latest values',
   [],
-  (commits, nodes) => ({
+  (tracker, nodes) => ({
     end() {
       let result: true | null = null
       for (const { id, state } of filterByKind(nodes, kafkaConsumer))
         for (const [partition, position] of Object.entries(state.positions)) {
-          const committed = commits.committed(partition)
+          const committed = tracker.committed(partition)
           if (state.table === null || position?.offset !== committed.length) continue
           const table = new Map(Object.entries(state.table[partition] ?? {}))
-          for (const [key, value] of latestValues(committed, state.readsCommitted)) {
+          for (const [key, value] of getLatestValues(committed, state.readsCommitted)) {
             const actual = table.get(key) ?? null
             if (!equal(actual, value))
               return `${id} has read all of ${partition} and has ${formatValue(actual)} for ${key}, whose latest value is ${formatValue(value)}`

@@ -11,9 +11,9 @@ import {
 import type { Property } from '../../../checkers/property.ts'
 import * as is from '../../../options/checks.ts'
 import type { KafkaPipeline } from '../clients/processor.ts'
-import { topicName } from '../partitions.ts'
+import { getTopicName } from '../partitions.ts'
 
-const invalid = (message: string): HistoryCheckResult => ({
+const createInvalidResult = (message: string): HistoryCheckResult => ({
   verdict: 'invalid',
   messages: [message],
 })
@@ -37,7 +37,7 @@ export const producerOrder: Property = createHistoryProperty('order of a produce
       const [producer] = history[index]!.process.split('#')
       const previous = latest.get(`${producer} ${sent.log}`)
       if (previous !== undefined && previous.offset! >= sent.offset)
-        return invalid(
+        return createInvalidResult(
           `${producer} sent ${describeRecord(sent)} after ${previous.value}, and they stand at ${sent.offset} and ${previous.offset}.`,
         )
       latest.set(`${producer} ${sent.log}`, sent)
@@ -79,7 +79,7 @@ export const atomicTransactions: Property = createHistoryProperty(
           (readUpTo.get(sent.log) ?? -1) > firstRead.get(describeRecord(received))!,
       )
       if (missed !== undefined)
-        return invalid(
+        return createInvalidResult(
           `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} passed over.`,
         )
     }
@@ -105,11 +105,11 @@ export function exactlyOnce(pipeline: KafkaPipeline): Property {
       results.set(value, { min: 0, most: 0, locations: new Set() }).get(value)!
     for (const [index, { sends, polls }] of parseLogOperations(history).entries()) {
       for (const { log, value, offset } of polls.flat())
-        if (topicName(log) === to) getTally(value).locations.add(`${offset} of ${log}`)
+        if (getTopicName(log) === to) getTally(value).locations.add(`${offset} of ${log}`)
       const { input, outcome } = history[index]!
       if (sends.length === 0 || outcome === 'failed') continue
       for (const [f, log, value] of (input as { readonly value: readonly SendOrPoll[] }).value) {
-        if (f !== 'send' || topicName(String(log)) !== from) continue
+        if (f !== 'send' || getTopicName(String(log)) !== from) continue
         const result = getTally(toIdentity(transform(value)))
         result.most++
         if (outcome === 'ok') result.min++
@@ -117,7 +117,7 @@ export function exactlyOnce(pipeline: KafkaPipeline): Property {
     }
     for (const [value, { min, most: max, locations }] of results)
       if ((locations.size < min && !isCutShort) || locations.size > max)
-        return invalid(
+        return createInvalidResult(
           `${max} of the records of ${from} came to ${value}, which was read ${locations.size === 0 ? `nowhere in ${to}` : `at ${[...locations].join(' and ')}`}.`,
         )
     return validIf(results.size > 0)

@@ -39,7 +39,10 @@ export const everyTransactionEnds: Property = eventually(
  * Builds a property that is checked when the run ends. A plain `eventually` would be satisfied by a
  * cluster that has not yet detected a fault.
  */
-function atEndOfRun(name: string, predicate: (nodes: WatchedNodes) => Answer): Property {
+function createEndOfRunProperty(
+  name: string,
+  predicate: (nodes: WatchedNodes) => Answer,
+): Property {
   return {
     name,
     type: 'eventually',
@@ -52,7 +55,7 @@ function atEndOfRun(name: string, predicate: (nodes: WatchedNodes) => Answer): P
  * At the end of the run each partition has a leader, all replicas in sync, and no open reassignment
  * or transaction.
  */
-export const partitionsRecover: Property = atEndOfRun('partitions recover', (nodes) => {
+export const partitionsRecover: Property = createEndOfRunProperty('partitions recover', (nodes) => {
   const brokers = new Map(filterByKind(nodes, kafkaBroker).map(({ id, state }) => [id, state]))
   const [latest] = [...brokers.values()].sort((a, b) => b.metadataOffset - a.metadataOffset)
   const partitions = Object.entries(latest?.image.partitions ?? {})
@@ -76,7 +79,7 @@ export const partitionsRecover: Property = atEndOfRun('partitions recover', (nod
  * At the end of the run each group's members share a generation, and each subscribed partition has
  * one owner.
  */
-export const groupsConverge: Property = atEndOfRun('groups converge', (nodes) => {
+export const groupsConverge: Property = createEndOfRunProperty('groups converge', (nodes) => {
   const groups = new Map<string, { generation: number; owners: Map<string, number> }>()
   for (const { id, state } of [
     ...filterByKind(nodes, kafkaConsumer),

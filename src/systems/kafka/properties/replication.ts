@@ -2,13 +2,13 @@ import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Answer, Property } from '../../../checkers/property.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
-import { type Entry, endOfEpoch, type Log, read } from '../log/log.ts'
-import { type CommitTracker, commitProperty, formatEntry } from './commit-tracker.ts'
+import { type Entry, findEpochEnd, type Log, read } from '../log/log.ts'
+import { type CommitTracker, createCommitProperty, formatEntry } from './commit-tracker.ts'
 
 /** Whether a log contains an entry, or did before cleaning. Offset and epoch identify an entry. */
 function containsEntry(log: Log | undefined, { offset, epoch }: Entry): boolean {
   if (log === undefined) return false
-  const end = endOfEpoch(log, epoch)
+  const end = findEpochEnd(log, epoch)
   return end?.epoch === epoch && offset < end.offset
 }
 
@@ -24,13 +24,13 @@ function findElectedLeader({ image, brokers }: CommitTracker, partition: string)
 }
 
 /** The leader of a partition has every committed record. */
-export const leaderCompleteness: Property = commitProperty(
+export const leaderCompleteness: Property = createCommitProperty(
   'leader completeness',
   [],
-  (commits) => ({
+  (tracker) => ({
     partition(partition) {
-      const last = commits.committed(partition).at(-1)
-      const leader = findElectedLeader(commits, partition)
+      const last = tracker.committed(partition).at(-1)
+      const leader = findElectedLeader(tracker, partition)
       if (last === undefined || leader === null) return null
       return (
         containsEntry(leader.log, last) ||
@@ -44,19 +44,19 @@ export const leaderCompleteness: Property = commitProperty(
  * Every electable replica (ISR or ELR) has every committed record, unless it has crashed since it
  * registered.
  */
-export const leaderCandidateCompleteness: Property = commitProperty(
+export const leaderCandidateCompleteness: Property = createCommitProperty(
   'leader candidate completeness',
   [],
-  (commits) => ({
+  (tracker) => ({
     partition(partition) {
-      const last = commits.committed(partition).at(-1)
+      const last = tracker.committed(partition).at(-1)
       if (last === undefined) return null
-      const { isr, elr } = commits.image.partitions[partition]!
+      const { isr, elr } = tracker.image.partitions[partition]!
       for (const candidate of elr.length === 0 ? isr : [...isr, ...elr]) {
-        const { brokerEpoch, logs } = commits.brokers.get(candidate)!.state
+        const { brokerEpoch, logs } = tracker.brokers.get(candidate)!.state
         if (
           !containsEntry(logs[partition], last) &&
-          brokerEpoch === commits.image.brokers[candidate]?.brokerEpoch
+          brokerEpoch === tracker.image.brokers[candidate]?.brokerEpoch
         )
           return `${candidate} is in the ${isr.includes(candidate) ? 'ISR' : 'ELR'} of ${partition} without the committed ${formatEntry(last)}`
       }
@@ -66,12 +66,12 @@ export const leaderCandidateCompleteness: Property = commitProperty(
 )
 
 /** The leader's watermark waits for every replica in the controller's ISR. */
-export const replicationQuorumSuperset: Property = commitProperty(
+export const replicationQuorumSuperset: Property = createCommitProperty(
   'replication quorum superset',
   [],
-  (commits) => ({
+  (tracker) => ({
     partition(partition) {
-      const leader = findElectedLeader(commits, partition)
+      const leader = findElectedLeader(tracker, partition)
       if (leader === null) return null
       const { decided, role } = leader
       const omitted = decided.isr.find((broker) => !role.maximalIsr.includes(broker))
@@ -86,15 +86,15 @@ export const replicationQuorumSuperset: Property = commitProperty(
 /**
  * Some replica has every committed record. For a broker that is down, only flushed records count.
  */
-export const noLossOfCommittedRecords: Property = commitProperty(
+export const noLossOfCommittedRecords: Property = createCommitProperty(
   'no loss of committed records',
   [],
-  (commits) => ({
+  (tracker) => ({
     partition(partition) {
-      const last = commits.committed(partition).at(-1)
+      const last = tracker.committed(partition).at(-1)
       if (last === undefined) return null
-      for (const broker of commits.image.partitions[partition]!.replicas) {
-        const { up, state } = commits.brokers.get(broker)!
+      for (const broker of tracker.image.partitions[partition]!.replicas) {
+        const { up, state } = tracker.brokers.get(broker)!
         const log = state.logs[partition]
         if (containsEntry(log, last) && (up || last.offset < log!.flushedOffset)) return true
       }
@@ -129,28 +129,28 @@ function createLogMatcher(): (
 }
 
 /** Below their watermarks, all replicas have the same records at all times. */
-export const logMatching: Property = commitProperty('log matching', [], (commits) => {
+export const logMatching: Property = createCommitProperty('log matching', [], (tracker) => {
   const matches = createLogMatcher()
   return {
     partition(partition, { id }) {
-      const log = commits.brokers.get(id)?.state.logs[partition]
+      const log = tracker.brokers.get(id)?.state.logs[partition]
       return log === undefined
         ? null
-        : matches(log, log.highWatermark, commits.committed(partition), id, partition)
+        : matches(log, log.highWatermark, tracker.committed(partition), id, partition)
     },
   }
 })
 
 /** Below their watermarks, all controllers have the same metadata at all times. */
-export const metadataLogMatching: Property = commitProperty(
+export const metadataLogMatching: Property = createCommitProperty(
   'metadata log matching',
   [kafkaController],
-  (commits) => {
+  (tracker) => {
     const matches = createLogMatcher()
     return {
       node({ id, state }) {
         const { log, highWatermark } = state as KafkaController
-        return matches(log, highWatermark, commits.metadata, id, 'the metadata')
+        return matches(log, highWatermark, tracker.metadata, id, 'the metadata')
       },
     }
   },
@@ -185,7 +185,7 @@ export const kafkaSafety: readonly Property[] = [
  * A leader counts only records that the follower has, unless the follower has restarted or moved on
  * to a later leader epoch since.
  */
-export const fetchOffsetsAreTrue: Property = commitProperty(
+export const fetchOffsetsAreTrue: Property = createCommitProperty(
   'fetch offsets are true',
   [],
   ({ brokers }) => ({
@@ -207,5 +207,8 @@ export const fetchOffsetsAreTrue: Property = commitProperty(
   }),
 )
 
-/** The invariants of replication: `kafkaSafety`, and one that fails before a wrong commit. */
+/**
+ * `kafkaSafety` plus `fetchOffsetsAreTrue`, which detects a replication bug before it causes an
+ * incorrect commit.
+ */
 export const kafkaInvariants: readonly Property[] = [...kafkaSafety, fetchOffsetsAreTrue]

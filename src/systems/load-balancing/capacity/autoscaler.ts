@@ -1,9 +1,9 @@
 import { UsageError } from '../../../kernel/errors.ts'
 import { type Micros, minutes, seconds } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import { withBug } from '../../../problems/planted-bug.ts'
 import { startRequestIdRange } from '../../../problems/request-ids.ts'
@@ -175,7 +175,7 @@ function decide(state: Autoscaler, ctx: Ctx): void {
   const reported = serving.flatMap((server) => state.utilisations[server] ?? [])
   const unknown = { silent: serving.length - reported.length, starting: starting.length }
   const recommended = Math.max(options.min, recommendSize(reported, unknown, options))
-  const keptCount = options.rules.sizeToKeep(
+  const retainedCount = options.rules.sizeToKeep(
     recordRecommendation(state, recommended, ctx),
     recommended,
   )
@@ -192,7 +192,7 @@ function decide(state: Autoscaler, ctx: Ctx): void {
   }
   // Drain unresponsive servers first.
   const isSilent = (server: NodeId) => Number(!(server in state.utilisations))
-  for (const server of serving.sort((a, b) => isSilent(a) - isSilent(b)).slice(keptCount)) {
+  for (const server of serving.sort((a, b) => isSilent(a) - isSilent(b)).slice(retainedCount)) {
     setPhase(state, server, 'draining')
     state.size--
   }

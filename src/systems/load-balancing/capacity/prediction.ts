@@ -1,8 +1,8 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { withParsedOptions } from '../../../node/configured.ts'
 import type { AnyMessage } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
+import { withParsedOptions } from '../../../node/parsed-options.ts'
 import * as is from '../../../options/checks.ts'
 import type { Equilibrium } from './queueing.ts'
 

@@ -84,15 +84,15 @@ export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium 
  * exponential time with rate `spare`.
  */
 function getTailProbability(time: number, waits: number, spare: number): number {
-  const working = decay(time)
-  const both =
+  const serviceTail = expNegative(time)
+  const waitAndServiceTail =
     Math.abs(spare - 1) < 1e-7
-      ? (1 + time) * working
-      : (spare * working - decay(spare * time)) / (spare - 1)
-  return (1 - waits) * working + waits * both
+      ? (1 + time) * serviceTail
+      : (spare * serviceTail - expNegative(spare * time)) / (spare - 1)
+  return (1 - waits) * serviceTail + waits * waitAndServiceTail
 }
 
-const decay = (exponent: number) => (exponent > 700 ? 0 : exp(-exponent))
+const expNegative = (exponent: number) => (exponent > 700 ? 0 : exp(-exponent))
 
 /** The smallest integer above `floor` that satisfies a monotonic predicate. */
 function findSmallestAbove(floor: number, isEnough: (value: number) => boolean): number {

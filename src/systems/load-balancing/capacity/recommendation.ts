@@ -22,9 +22,9 @@ export function recommendSize(
   const toServerCount = (busy: number) => Math.round(busy * 1_000_000) / target
   const slack = tolerance / 1_000_000
   if (toServerCount(mean) > 1) {
-    const more = toServerCount(measured + (silent + starting) * rules.assumedUtilisation(mean))
-    return more > size * (1 + slack) ? Math.ceil(more) : size
+    const grownSize = toServerCount(measured + (silent + starting) * rules.assumedUtilisation(mean))
+    return grownSize > size * (1 + slack) ? Math.ceil(grownSize) : size
   }
-  const fewer = toServerCount(measured + silent)
-  return fewer < (size - starting) * (1 - slack) ? Math.ceil(fewer) : size
+  const shrunkSize = toServerCount(measured + silent)
+  return shrunkSize < (size - starting) * (1 - slack) ? Math.ceil(shrunkSize) : size
 }

@@ -1,8 +1,8 @@
 /** The rules of autoscaling that planted bugs break. */
 export const rules = {
   /**
-   * When growing, servers without a measurement count as idle: starting ones are capacity already
-   * on order.
+   * When growing, servers without a measurement count as idle, because starting servers are
+   * capacity that has already been requested.
    */
   assumedUtilisation: (_meanUtilisation: number): number => 0,
   /** Never shrink below the highest recommendation in the stabilisation window. */

@@ -19,7 +19,7 @@ interface Delivery {
  * delivers everything again. A snapshot counts as delivering the transactions first delivered at
  * its positions; `prefixConsistency` checks that its last zxid matches.
  */
-export function deliveryProperty<Memory extends object>(
+export function createDeliveryProperty<Memory extends object>(
   name: string,
   memory: () => Memory,
   onDelivery: (

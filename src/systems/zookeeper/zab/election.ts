@@ -6,7 +6,7 @@ import {
   checkVoteQuorum,
   countVotesFor,
   createNotification,
-  ownVote,
+  createOwnVote,
 } from './looking.ts'
 import type { Messages, Notification, Vote } from './messages.ts'
 import type { Looking, ZabServer } from './state.ts'
@@ -33,7 +33,7 @@ export function handleNotification(
   if (electionEpoch > server.electionEpoch) {
     server.electionEpoch = electionEpoch
     role.votes = {}
-    const selfVote = ownVote(server, ctx)
+    const selfVote = createOwnVote(server, ctx)
     role.vote = isBetter(vote, selfVote, ctx) ? vote : selfVote
     broadcastVote(server, role, ctx)
   } else if (isBetter(vote, role.vote, ctx)) {

@@ -5,7 +5,7 @@ import { logLength } from './history.ts'
 import { zabSafety } from './properties.ts'
 import { zab } from './zab.ts'
 
-/** A server never takes back the promise of an epoch, and joins no epoch without promising it. */
+/** A server's promised epoch never decreases, and its current epoch never exceeds it. */
 export const epochPromisesAreKept: Property = alwaysStep(
   'epoch promises are kept',
   zab,
@@ -37,7 +37,7 @@ export const acknowledgedIsLogged: Property = always(
   },
 )
 
-/** The invariants of Zab: `zabSafety`, and two that fail before anything wrong is delivered. */
+/** `zabSafety` plus two invariants that detect a bug before it causes an incorrect delivery. */
 export const zabInvariants: readonly Property[] = [
   ...zabSafety,
   epochPromisesAreKept,

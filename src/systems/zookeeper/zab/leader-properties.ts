@@ -1,7 +1,7 @@
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
+import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Zxid, zxidAt } from './history.ts'
 import type { ZabServer } from './state.ts'
 import { zab } from './zab.ts'
@@ -41,26 +41,26 @@ interface DeliveryRecord {
  * Builds a property: a leader that reaches `phase` has every transaction delivered in an earlier
  * epoch.
  */
-function leadersHaveDelivered(
+function createLeaderCompletenessProperty(
   name: string,
   phase: 'synchronization' | 'broadcast',
-  /** To which epoch a delivery belongs. */
-  deliveryEpoch: (delivered: DeliveryRecord['delivered'][number]) => number,
-  /** How much of the leader's history counts. */
-  relevantLength: (server: ZabServer) => number,
+  /** Returns the epoch that a delivery belongs to. */
+  getDeliveryEpoch: (delivered: DeliveryRecord['delivered'][number]) => number,
+  /** Returns the length of the leader's history that is checked. */
+  getRelevantLength: (server: ZabServer) => number,
 ): Property {
   const checkContains = (leader: LeaderHistory, epoch: number, position: number, zxid: Zxid) =>
     hasZxidAt(leader, position, zxid)
       ? null
       : `${leader.id} leads epoch ${epoch} without ${formatZxid(zxid)}, which was delivered`
-  return deliveryProperty<DeliveryRecord>(
+  return createDeliveryProperty<DeliveryRecord>(
     name,
     () => ({ delivered: [], leaders: [] }),
     ({ delivered, leaders }, { transaction: { zxid }, place: position }, { currentEpoch }) => {
       if (delivered[position] !== undefined) return true
       const delivery = { zxid, epoch: currentEpoch }
       delivered[position] = delivery
-      for (let epoch = leaders.length - 1; epoch > deliveryEpoch(delivery); epoch--) {
+      for (let epoch = leaders.length - 1; epoch > getDeliveryEpoch(delivery); epoch--) {
         const leader = leaders[epoch]
         const violation = leader ? checkContains(leader, epoch, position, zxid) : null
         if (violation !== null) return violation
@@ -71,12 +71,12 @@ function leadersHaveDelivered(
       const { currentEpoch } = server
       if (!isEstablished(server, phase) || leaders[currentEpoch]) return true
       const leader = createLeaderHistory(id, server)
-      extendHistory(leader, server, relevantLength(server))
+      extendHistory(leader, server, getRelevantLength(server))
       while (leaders.length < currentEpoch) leaders.push(null)
       leaders[currentEpoch] = leader
       for (const [position, delivery] of delivered.entries()) {
         const violation =
-          deliveryEpoch(delivery) < currentEpoch
+          getDeliveryEpoch(delivery) < currentEpoch
             ? checkContains(leader, currentEpoch, position, delivery.zxid)
             : null
         if (violation !== null) return violation
@@ -90,7 +90,7 @@ function leadersHaveDelivered(
  * Primary integrity: before a primary broadcasts, it has delivered every transaction of earlier
  * epochs that any server ever delivers.
  */
-export const primaryIntegrity: Property = leadersHaveDelivered(
+export const primaryIntegrity: Property = createLeaderCompletenessProperty(
   'primary integrity',
   'broadcast',
   ({ zxid }) => zxid[0],
@@ -101,7 +101,7 @@ export const primaryIntegrity: Property = leadersHaveDelivered(
  * Leader log completeness: a transaction delivered in one epoch is in the history of every later
  * leader.
  */
-export const leaderLogCompleteness: Property = leadersHaveDelivered(
+export const leaderLogCompleteness: Property = createLeaderCompletenessProperty(
   'leader log completeness',
   'synchronization',
   ({ epoch }) => epoch,
@@ -109,7 +109,7 @@ export const leaderLogCompleteness: Property = leadersHaveDelivered(
 )
 
 /**
- * Process consistency: the history of a follower that has had NEWLEADER is a prefix of its
+ * Process consistency: the history of a follower that has received NEWLEADER is a prefix of its
  * leader's.
  */
 export const processConsistency: Property = alwaysWithMemory(
@@ -157,12 +157,12 @@ export const monotonicRead: Property = alwaysWithMemory(
     if (isNew)
       Object.assign(memory, { epoch: currentEpoch, shown: createLeaderHistory(id, server) })
     extendHistory(memory.shown, server, lastCommitted)
-    const gone = isNew
+    const missingZxid = isNew
       ? zxids.find((zxid, index) => !hasZxidAt(memory.shown, from + index, zxid))
       : undefined
     return (
-      gone === undefined ||
-      `${id} does not show ${formatZxid(gone)}, which ${previousLeader} has shown`
+      missingZxid === undefined ||
+      `${id} does not show ${formatZxid(missingZxid)}, which ${previousLeader} has shown`
     )
   },
 )

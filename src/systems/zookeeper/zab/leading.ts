@@ -33,7 +33,7 @@ export function lead(
   }
   server.role = role
   ctx.after(tick * initLimit, 'limit')
-  for (const hello of early) addLearner(server, role, hello, ctx)
+  for (const followerInfo of early) addLearner(server, role, followerInfo, ctx)
   chooseEpoch(server, role, ctx)
 }
 
@@ -63,9 +63,9 @@ export function handleCEpoch(
   ctx: Ctx,
 ): void {
   const { role } = server
-  const hello = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
+  const followerInfo = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
   if (role.type === 'following') ctx.close(ctx.connection)
-  else if (role.type === 'looking') role.early.push(hello)
+  else if (role.type === 'looking') role.early.push(followerInfo)
   else if (role.phase === 'broadcast' && acceptedEpoch > server.acceptedEpoch) {
     // The sender has promised a later epoch, so it can never follow this one. Adopting its promise
     // makes the next epoch that this server helps to choose later than both.
@@ -74,16 +74,16 @@ export function handleCEpoch(
     ctx.close(ctx.connection)
     stepDown(server, role, ctx)
   } else {
-    addLearner(server, role, hello, ctx)
+    addLearner(server, role, followerInfo, ctx)
     chooseEpoch(server, role, ctx)
   }
 }
 
-function addLearner(server: ZabServer, role: Leading, hello: FollowerInfo, ctx: Ctx): void {
-  role.learners = role.learners.filter(({ node }) => node !== hello.node)
-  role.learners.push({ ...hello, lastZxid: null, sent: null, acknowledged: null })
+function addLearner(server: ZabServer, role: Leading, followerInfo: FollowerInfo, ctx: Ctx): void {
+  role.learners = role.learners.filter(({ node }) => node !== followerInfo.node)
+  role.learners.push({ ...followerInfo, lastZxid: null, sent: null, acknowledged: null })
   if (hasEpoch(role, ctx))
-    ctx.send(hello.connection, { type: 'newEpoch', epoch: server.acceptedEpoch })
+    ctx.send(followerInfo.connection, { type: 'newEpoch', epoch: server.acceptedEpoch })
 }
 
 /** Whether the epoch is chosen. The leader adds its own promise first. */
@@ -176,13 +176,13 @@ export function handleAckLd(
 }
 
 /** The learners that have acknowledged NEWLEADER. */
-function syncedFollowers({ learners }: Leading): Learner[] {
+function getSyncedFollowers({ learners }: Leading): Learner[] {
   return learners.filter(({ acknowledged }) => acknowledged !== null)
 }
 
 /** Phase 3 starts once a majority is synchronized, which commits the leader's initial history. */
 function beginBroadcast(server: ZabServer, role: Leading, ctx: Ctx): void {
-  const followers = syncedFollowers(role)
+  const followers = getSyncedFollowers(role)
   if (!isQuorum(followers.length + 1, ctx)) return
   ctx.note('a leader is established')
   role.phase = 'broadcast'
@@ -234,7 +234,7 @@ export function handleAck(
 
 /** Commits the transactions that a majority has logged. */
 function commitAcknowledged(server: ZabServer, role: Leading, ctx: Ctx): void {
-  const followers = syncedFollowers(role)
+  const followers = getSyncedFollowers(role)
   let length = server.lastCommitted
   const isAcknowledged = (count: number) =>
     isQuorum(followers.filter(({ acknowledged }) => acknowledged! >= count).length + 1, ctx)
@@ -252,7 +252,7 @@ export function sendPings({ role }: ZabServer, ctx: Ctx): void {
   if (role.type !== 'leading') return
   ctx.broadcast(
     { type: 'ping' },
-    syncedFollowers(role).map(({ connection }) => connection),
+    getSyncedFollowers(role).map(({ connection }) => connection),
   )
   ctx.after(ctx.options.tick, 'ping')
 }
@@ -266,6 +266,6 @@ export function handleLearnerDisconnect(
   ctx: Ctx,
 ): void {
   role.learners = role.learners.filter((other) => other !== learner)
-  if (role.phase === 'broadcast' && !isQuorum(syncedFollowers(role).length + 1, ctx))
+  if (role.phase === 'broadcast' && !isQuorum(getSyncedFollowers(role).length + 1, ctx))
     stepDown(server, role, ctx)
 }

@@ -17,7 +17,7 @@ export function startElection(server: ZabServer, ctx: Ctx): void {
   server.electionEpoch++
   const role: Looking = {
     type: 'looking',
-    vote: ownVote(server, ctx),
+    vote: createOwnVote(server, ctx),
     votes: {},
     settled: {},
     isDeciding: false,
@@ -28,7 +28,7 @@ export function startElection(server: ZabServer, ctx: Ctx): void {
   broadcastVote(server, role, ctx)
 }
 
-export function ownVote(server: ZabServer, ctx: Ctx): Vote {
+export function createOwnVote(server: ZabServer, ctx: Ctx): Vote {
   return {
     leader: ctx.self,
     currentEpoch: server.currentEpoch,

@@ -4,7 +4,7 @@ import type { Property } from '../../../checkers/property.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { isSameEntry } from '../../../problems/replicated-log.ts'
-import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
+import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
 import {
   leaderLogCompleteness,
@@ -27,7 +27,7 @@ export const leadership: Property = alwaysWithMemory(
 )
 
 /** Prefix consistency: of any two servers' delivered sequences, one is a prefix of the other. */
-export const prefixConsistency: Property = deliveryProperty(
+export const prefixConsistency: Property = createDeliveryProperty(
   'prefix consistency',
   () => ({ first: [] as { transaction: Transaction; by: NodeId }[] }),
   ({ first }, { transaction, place: position }, _server, { id }) => {
@@ -48,7 +48,7 @@ export const prefixConsistency: Property = deliveryProperty(
 )
 
 /** Integrity: every delivered transaction was broadcast by some primary. */
-export const integrity: Property = deliveryProperty(
+export const integrity: Property = createDeliveryProperty(
   'integrity',
   () => ({
     broadcast: {} as Record<string, Transaction>,
@@ -78,7 +78,7 @@ export const integrity: Property = deliveryProperty(
 )
 
 /** Agreement: of any two servers, one delivers every transaction that the other delivers. */
-export const agreement: Property = deliveryProperty(
+export const agreement: Property = createDeliveryProperty(
   'agreement',
   () => ({
     /**
@@ -92,8 +92,8 @@ export const agreement: Property = deliveryProperty(
   ({ by, counts, common }, { transaction }, _server, { id, index }) => {
     const others = (by[formatZxid(transaction.zxid)] ??= [])
     if (others.includes(index)) return true
-    const pair = (other: number) => `${Math.min(index, other)} ${Math.max(index, other)}`
-    for (const other of others) common[pair(other)] = (common[pair(other)] ?? 0) + 1
+    const getPairKey = (other: number) => `${Math.min(index, other)} ${Math.max(index, other)}`
+    for (const other of others) common[getPairKey(other)] = (common[getPairKey(other)] ?? 0) + 1
     // Keep the arrays sorted and dense, so that the model checker recognizes equal states.
     others.push(index)
     others.sort((a, b) => a - b)
@@ -102,7 +102,7 @@ export const agreement: Property = deliveryProperty(
     counts[index] = count
     const divergent = counts.findIndex(
       (otherCount, other) =>
-        other !== index && (common[pair(other)] ?? 0) < Math.min(otherCount, count),
+        other !== index && (common[getPairKey(other)] ?? 0) < Math.min(otherCount, count),
     )
     return (
       divergent < 0 ||
@@ -115,7 +115,7 @@ export const agreement: Property = deliveryProperty(
  * Total order: if any server delivers a before b, every server that delivers b delivers a first. By
  * induction, it suffices that b has the same predecessor everywhere.
  */
-export const totalOrder: Property = deliveryProperty(
+export const totalOrder: Property = createDeliveryProperty(
   'total order',
   () => ({ before: {} as Record<string, { name: string; by: NodeId }> }),
   ({ before }, { transaction, previous }, _server, { id }) => {
@@ -131,7 +131,7 @@ export const totalOrder: Property = deliveryProperty(
 /**
  * Local primary order: one primary's transactions are delivered in broadcast order, without gaps.
  */
-export const localPrimaryOrder: Property = deliveryProperty(
+export const localPrimaryOrder: Property = createDeliveryProperty(
   'local primary order',
   () => ({}),
   (_memory, { transaction: { zxid }, previous }, _server, { id }) => {
@@ -147,7 +147,7 @@ export const localPrimaryOrder: Property = deliveryProperty(
 /**
  * Global primary order: transactions of an earlier epoch are delivered before those of a later one.
  */
-export const globalPrimaryOrder: Property = deliveryProperty(
+export const globalPrimaryOrder: Property = createDeliveryProperty(
   'global primary order',
   () => ({}),
   (_memory, { transaction, previous }, _server, { id }) =>
@@ -160,7 +160,7 @@ export const globalPrimaryOrder: Property = deliveryProperty(
  * Committed log durability: no server drops a transaction from its history once any server has
  * delivered it.
  */
-export const committedLogDurability: Property = deliveryProperty(
+export const committedLogDurability: Property = createDeliveryProperty(
   'committed log durability',
   () => ({ committed: [] as Zxid[], kept: {} as Record<number, number> }),
   ({ committed }, { transaction, place: position }) => {

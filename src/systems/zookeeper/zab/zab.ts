@@ -79,7 +79,7 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     ack: asLeader(handleAck),
     commit: asFollower(handleCommit),
     ping: asFollower((_server, _role, _message, ctx) => resetSyncTimeout(ctx)),
-    disconnected,
+    disconnected: handleDisconnected,
     register: handleRequest,
     command: handleRequest,
     query: handleRequest,
@@ -108,7 +108,7 @@ export const zab: NodeFactory<ZabServer, ZabOptions> = Object.assign(
   { kind: server.kind, definition: server.definition! },
 )
 
-function disconnected(state: ZabServer, message: Messages['disconnected'], ctx: Ctx): void {
+function handleDisconnected(state: ZabServer, message: Messages['disconnected'], ctx: Ctx): void {
   const { role } = state
   if (role.type === 'looking')
     role.early = role.early.filter(({ connection }) => connection !== ctx.connection)

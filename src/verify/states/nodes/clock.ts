@@ -1,7 +1,7 @@
 import { UsageError } from '../../../kernel/errors.ts'
 import { formatTime } from '../../../kernel/time.ts'
 import type { VerifyClock } from '../../../simulation/scenario/verify-bounds.ts'
-import type { LocalState } from '../local-state.ts'
+import type { LocalState } from './local-state.ts'
 import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
 
 /**
@@ -14,8 +14,8 @@ export function roundToTicks(
   name: string,
   kind: string,
 ): DurationRange {
-  const wait = [Math.ceil(min / tick) * tick, Math.floor(max / tick) * tick] as const
-  if (wait[0] <= wait[1]) return wait
+  const range = [Math.ceil(min / tick) * tick, Math.floor(max / tick) * tick] as const
+  if (range[0] <= range[1]) return range
   throw new UsageError(
     `Expected the timers of '${kind}' to run for whole ticks of ${formatTime(tick)} when they are verified with a clock, but that of '${name}' is set for ${formatTime(min)}${min === max ? '' : ` to ${formatTime(max)}`}; choose a tick that divides it.`,
   )

@@ -86,9 +86,9 @@ export function writeBack(file: ModelFile): void {
 
 /** Returns the files as a crash leaves them. */
 export function dropUnsynced(files: Files): Files {
-  const left = Object.entries(files).filter(([, { kept }]) => kept !== '')
+  const survivingFiles = Object.entries(files).filter(([, { kept }]) => kept !== '')
   return Object.fromEntries(
-    left.map(([name, { kept }]) => [name, { kept, unsynced: [], syncs: [] }]),
+    survivingFiles.map(([name, { kept }]) => [name, { kept, unsynced: [], syncs: [] }]),
   )
 }
 

@@ -6,8 +6,9 @@ import type { NodeId } from '../../../node/context.ts'
 import type { NodeSpec } from '../../../node/definition.ts'
 import { ignore } from '../../../node/ignore.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
-import { EnvelopeTable } from '../envelope-table.ts'
 import { Interned } from '../interned.ts'
+import { PairTable } from '../pair-table.ts'
+import { EnvelopeTable } from './envelope-table.ts'
 import {
   bootInput,
   crashInput,
@@ -16,9 +17,8 @@ import {
   type LocalRules,
   type StepViolation,
   tickInput,
-} from '../local-state.ts'
-import { LocalStateTable, TimerTable } from '../local-state-table.ts'
-import { PairTable } from '../pair-table.ts'
+} from './local-state.ts'
+import { LocalStateTable, TimerTable } from './local-state-table.ts'
 import { NodeRunner, type Stimulus } from './node-runner.ts'
 import { ReceiveGuards } from './receive-guards.ts'
 import type { HistoryStep } from './recording-context.ts'
@@ -32,6 +32,7 @@ interface TransitionEffects {
   /** The timers that were set, in order. */
   readonly settings: readonly string[]
   readonly violations: readonly StepViolation[]
+  /** No node code ran, so properties do not observe the step. */
   readonly isUnobserved: boolean
 }
 
@@ -65,7 +66,7 @@ export class LocalStates {
   /** By transition. */
   readonly transitionEffects: TransitionEffects[] = []
 
-  /** By transition, the local state and the input that it was taken from. */
+  /** Per transition, its source local state and its input. */
   readonly sources = new GrowingInts()
   readonly inputs = new GrowingInts()
   readonly runner: NodeRunner
@@ -74,7 +75,7 @@ export class LocalStates {
 
   private readonly specs: readonly NodeSpec[]
   private readonly transitionIds = new PairTable()
-  /** By node, its initial state without replaced fields. */
+  /** Per node, the id of its initial state without overrides. */
   private readonly initial: number[] = []
 
   constructor(
@@ -140,8 +141,8 @@ export class LocalStates {
   removeLost(local: number, messages: Int32Array): number[] {
     const { node, ends } = this.locals.values[local]!
     const all = [...messages]
-    const waiting = all.map((envelope) => this.envelopes.values[envelope]!)
-    return all.filter((_, index) => !isLost(waiting, index, this.ids[node]!, ends))
+    const packets = all.map((envelope) => this.envelopes.values[envelope]!)
+    return all.filter((_, index) => !isLost(packets, index, this.ids[node]!, ends))
   }
 
   /** Whether a transition changes nothing, sends nothing and violates nothing. */
@@ -182,11 +183,15 @@ export class LocalStates {
     const next = this.locals.intern(outcome.next)
     const sent = mapPacked(outcome.sent, (envelope) => this.envelopes.intern(envelope))
     const sends = sent.filter(
-      (envelope, index) => this.isHandled(envelope) && this.isCounted(sent, index),
+      (envelope, index) => this.isHandled(envelope) && this.isDistinctSend(sent, index),
     )
     const id = this.transitions.size
     this.transitionIds.add(local, input, id)
-    this.transitions.add({ next, sends, history: this.historyId(before.node, effects.history) })
+    this.transitions.add({
+      next,
+      sends,
+      history: this.internHistorySteps(before.node, effects.history),
+    })
     this.sources.push(local)
     this.inputs.push(input)
     const { notes, settings } = effects
@@ -210,7 +215,7 @@ export class LocalStates {
   }
 
   /** False for a repeated message in a set network. */
-  private isCounted(sent: readonly number[], index: number): boolean {
+  private isDistinctSend(sent: readonly number[], index: number): boolean {
     return (
       !this.rules.isSet ||
       sent.indexOf(sent[index]!) === index ||
@@ -230,7 +235,7 @@ export class LocalStates {
   }
 
   /** Interns the invocations and returns of one step. */
-  historyId(node: number, steps: readonly HistoryStep[]): number {
+  internHistorySteps(node: number, steps: readonly HistoryStep[]): number {
     if (steps.length === 0) return 0
     const text = stateFingerprint(steps, () => `an operation of ${this.ids[node]}`)
     return this.histories.getOrAdd(`${node} ${text}`, () => steps)

@@ -39,12 +39,20 @@ export class ModelConnections {
     this.sent = sent
   }
 
-  connect(to: NodeId, ending: AnyMessage, farEnding: AnyMessage): Connection {
+  connect(
+    to: NodeId,
+    disconnectMessage: AnyMessage,
+    peerDisconnectMessage: AnyMessage,
+  ): Connection {
     const { open, made, accepted } = this.ends
     made[to] = (made[to] ?? 0) + 1
     const connection = connectionName(this.self, to, made[to])
-    open[connection] = ending
-    const connect: Connect = { type: 'connect', ending: farEnding, accepted: accepted[to] ?? 0 }
+    open[connection] = disconnectMessage
+    const connect: Connect = {
+      type: 'connect',
+      ending: peerDisconnectMessage,
+      accepted: accepted[to] ?? 0,
+    }
     this.sendSegment(connection, 'connect', connect)
     return connection
   }
@@ -80,9 +88,9 @@ export class ModelConnections {
   /** Fails all connections, including closed ones, whose remaining data may never arrive. */
   crash(): void {
     const { self, ends } = this
-    const failAll = (maker: NodeId, other: NodeId, count: number) => {
+    const failAll = (initiator: NodeId, acceptor: NodeId, count: number) => {
       for (let number = 1; number <= count; number++)
-        this.fail(connectionName(maker, other, number), 'crash')
+        this.fail(connectionName(initiator, acceptor, number), 'crash')
     }
     for (const [peer, count] of Object.entries(ends.made)) failAll(self, peer, count)
     for (const [peer, count] of Object.entries(ends.accepted)) failAll(peer, self, count)

@@ -18,7 +18,6 @@ import {
 } from '../../../node/step.ts'
 import { withDeterminismGuard } from '../../../simulation/determinism-guard.ts'
 import { noCrash } from '../../../simulation/properties/property-checker.ts'
-import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from '../local-state.ts'
 import { advanceOneTick, roundToTicks } from './clock.ts'
 import {
   completeFsync,
@@ -30,6 +29,7 @@ import {
   writeBack,
   writeBackTimer,
 } from './files.ts'
+import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from './local-state.ts'
 import { breakTimer, ModelConnections, type Outgoing } from './model-connections.ts'
 import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
 import { type Sharing, SharingAnalysis } from './sharing.ts'
@@ -95,7 +95,7 @@ export class NodeRunner {
     })
   }
 
-  /** A node that has never run, with some fields of its initial state replaced. */
+  /** Creates the local state of a node before its first boot, with some fields overridden. */
   createInitial(node: number, fields: Fields): LocalState {
     const spec = this.specs[node]!
     const state = withDeterminismGuard(() => createState(spec, this.ids[node]!))
@@ -111,13 +111,14 @@ export class NodeRunner {
   }
 
   /**
-   * @param merged Objects that the handler gets in place of some shared ones, uncopied.
-   * @throws UsageError if the handler does what a search cannot follow.
+   * Runs one step.
+   * @param merged Replacements for some shared objects, which the handler receives uncopied.
+   * @throws UsageError if the handler uses a feature that the model checker does not support.
    */
   run(before: LocalState, stimulus: Stimulus, merged?: ReadonlyMap<object, object>): StepOutcome {
     const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const envelope = stimulus.type === 'deliver' ? stimulus.envelope : undefined
-    if (!this.runsCode(before, stimulus)) return this.runUnobserved(before, stimulus, effects)
+    if (!this.runsUserCode(before, stimulus)) return this.runUnobserved(before, stimulus, effects)
     // Copy them separately: an object that the state and the message both contain is two objects in
     // this step.
     const shared: object[] = []
@@ -131,14 +132,14 @@ export class NodeRunner {
   /**
    * Runs the handler and the step properties on instrumented copies, and discards the results.
    * @returns False if the handler threw.
-   * @throws UsageError if the handler does what a search cannot follow.
+   * @throws UsageError if the handler uses a feature that the model checker does not support.
    */
   runInstrumented(
     before: LocalState,
     stimulus: Stimulus,
     copy: <Value>(value: Value) => Value,
   ): boolean {
-    if (!this.runsCode(before, stimulus)) return true
+    if (!this.runsUserCode(before, stimulus)) return true
     const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const state = copy(before.state) as Copies['state']
     const message = stimulus.type === 'deliver' ? copy(stimulus.envelope.message) : undefined
@@ -149,9 +150,10 @@ export class NodeRunner {
   }
 
   /**
-   * Neither handlers nor properties see time pass, a connection arrive, or an unhandled message.
+   * False for steps that neither handlers nor properties observe: a tick, an incoming connection,
+   * or a message without a handler.
    */
-  private runsCode({ node }: LocalState, stimulus: Stimulus): boolean {
+  private runsUserCode({ node }: LocalState, stimulus: Stimulus): boolean {
     if (stimulus.type !== 'deliver') return stimulus.type !== 'tick'
     const { brings, over, message } = stimulus.envelope
     return (
@@ -219,8 +221,8 @@ export class NodeRunner {
     } catch (error) {
       violations.push({ property: noCrash.name, ...describeCrash(ctx.self, kind, error) })
     }
-    // The handler may have caught it.
-    if (ctx.refusal !== null) throw ctx.refusal
+    // Rethrow an unsupported-feature error, which the handler may have caught.
+    if (ctx.unsupportedError !== null) throw ctx.unsupportedError
     const ends = ctx.connections && { ends: ctx.connections.ends }
     const after = {
       ...before,
@@ -230,11 +232,11 @@ export class NodeRunner {
       ...withFiles(files),
       ...ends,
     }
-    // Effects from before the exception stand; then the node crashes.
+    // Effects from before the exception are kept; then the node crashes.
     if (violations.length > 0) return { next: this.crash(after, effects), violations }
     const timers = listDiskTimers(files)
-    for (const [label, wait] of effects.timers)
-      if (!isDiskTimer(label)) timers.push(this.encodeTimerFor(kind, label, wait))
+    for (const [label, duration] of effects.timers)
+      if (!isDiskTimer(label)) timers.push(this.encodeTimerFor(kind, label, duration))
     return { next: { ...after, timers }, violations }
   }
 
@@ -367,12 +369,12 @@ export class NodeRunner {
     return this.rules.hasConnections ? new ModelConnections(this.ids[node]!, ends, sent) : null
   }
 
-  private encodeTimerFor(kind: string, label: string, wait: DurationRange): string {
+  private encodeTimerFor(kind: string, label: string, duration: DurationRange): string {
     const { keepsDurations, clock } = this.rules
     if (clock === undefined && !keepsDurations) return encodeTimer(label, null)
     const [name] = label.split('\n')
-    if (clock !== undefined) return encodeTimer(label, roundToTicks(wait, clock, name!, kind))
-    if (wait[0] === wait[1]) return encodeTimer(label, wait)
+    if (clock !== undefined) return encodeTimer(label, roundToTicks(duration, clock, name!, kind))
+    if (duration[0] === duration[1]) return encodeTimer(label, duration)
     throw new UsageError(
       `Expected the timers of '${kind}' to be set for a fixed time when they are verified as synchronous, as the shorter fires before the longer, but that of '${name}' is drawn; give it one time.`,
     )

@@ -1,12 +1,12 @@
 import type { AnyMessage, NodeId } from '../../../node/context.ts'
 import type { Call, CallLog } from '../../audit/calls.ts'
-import type { EnvelopeTable } from '../envelope-table.ts'
-import type { LocalRules, LocalState } from '../local-state.ts'
-import type { LocalStateTable } from '../local-state-table.ts'
 import { PairTable } from '../pair-table.ts'
 import { callPredicate } from '../user-callback.ts'
+import type { EnvelopeTable } from './envelope-table.ts'
+import type { LocalRules, LocalState } from './local-state.ts'
+import type { LocalStateTable } from './local-state-table.ts'
 
-/** The guards of `verify.receives`, each evaluated once for a local state and a message. */
+/** Evaluates the guards of `verify.receives`, once per pair of local state and message. */
 export class ReceiveGuards implements CallLog {
   readonly name = 'receives'
   private readonly ids: readonly NodeId[]
@@ -51,11 +51,13 @@ export class ReceiveGuards implements CallLog {
   agreesOnLayouts(): boolean {
     return this.log.every(([local, envelope]) => {
       const envelopes = this.envelopes.layouts.getStructures(envelope)
-      const agreesIn = (state: LocalState) =>
+      const isConsistentIn = (state: LocalState) =>
         envelopes.every(
           ({ message }) => this.evaluate(state, message) === this.admits(local, envelope),
         )
-      return envelopes.length === 1 || this.locals.layouts.getStructures(local).every(agreesIn)
+      return (
+        envelopes.length === 1 || this.locals.layouts.getStructures(local).every(isConsistentIn)
+      )
     })
   }
 

@@ -9,7 +9,7 @@ import {
   checkEmptyBroadcast,
   checkMeasurement,
   checkMessage,
-  failUnknownNode,
+  throwUnknownNode,
 } from '../../../node/argument-checks.ts'
 import type { Arrivals } from '../../../node/arrivals.ts'
 import { disconnected, isConnection } from '../../../node/connection.ts'
@@ -65,7 +65,7 @@ export class RecordingContext implements Context, SameKindCheck {
   connection: Connection = ''
   effects: Effects
   /** The error for an unsupported feature, kept here because the handler may swallow it. */
-  refusal: UsageError | null = null
+  unsupportedError: UsageError | null = null
   /** The node's clock in µs; `null` if time is not modelled. */
   time: Micros | null = null
   /** The node's disk; `null` if disks are not modelled. */
@@ -101,7 +101,7 @@ export class RecordingContext implements Context, SameKindCheck {
     this.connections = connections
     this.from = this.self
     this.connection = ''
-    this.refusal = null
+    this.unsupportedError = null
   }
 
   isSameKind(node: NodeId): boolean {
@@ -118,14 +118,14 @@ export class RecordingContext implements Context, SameKindCheck {
 
   private requireTime(feature: string): Micros {
     if (this.time !== null) return this.time
-    throw this.refuse(
+    throw this.reportUnsupported(
       feature,
       'no time passes: any timer may fire at any moment. Decide by timers alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }',
     )
   }
 
   get random(): Random {
-    throw this.refuse(
+    throw this.reportUnsupported(
       'ctx.random',
       'the model checker does not explore random choices. For a random delay write ctx.after([min, max], …); let other choices be drawn by operations, or be different nodes',
     )
@@ -137,30 +137,30 @@ export class RecordingContext implements Context, SameKindCheck {
 
   get disk(): Disk {
     if (this.files !== null) return this.files
-    throw this.refuse(
+    throw this.reportUnsupported(
       'ctx.disk',
       'files are searched only where any timer may fire at any moment, and nodes are not exchanged. Leave out clock, synchronous and symmetry, or keep what must survive in fields named by persistent',
     )
   }
 
   get load(): Load {
-    throw this.refuseWork('ctx.load')
+    throw this.reportUnsupportedWork('ctx.load')
   }
 
   work(): boolean {
-    throw this.refuseWork('ctx.work')
+    throw this.reportUnsupportedWork('ctx.work')
   }
 
   addNode(): null {
-    throw this.refuseChange('ctx.addNode')
+    throw this.reportUnsupportedMembership('ctx.addNode')
   }
 
   removeNode(): void {
-    throw this.refuseChange('ctx.removeNode')
+    throw this.reportUnsupportedMembership('ctx.removeNode')
   }
 
   cancelWork(): number {
-    throw this.refuseWork('ctx.cancelWork')
+    throw this.reportUnsupportedWork('ctx.cancelWork')
   }
 
   get caller(): Caller {
@@ -196,7 +196,7 @@ export class RecordingContext implements Context, SameKindCheck {
 
   connect(to: NodeId, ending = disconnected, farEnding = disconnected): Connection {
     if (this.connections === null)
-      throw this.refuse(
+      throw this.reportUnsupported(
         'ctx.connect',
         'the bounds do not say how many connections may break. Write verify: { breaks: 1 }, or breaks: 0',
       )
@@ -211,14 +211,15 @@ export class RecordingContext implements Context, SameKindCheck {
 
   after(delay: Delay | Arrivals, timeout: string, key = ''): void {
     if (typeof delay === 'object' && 'type' in delay)
-      throw this.refuse(
+      throw this.reportUnsupported(
         `arrivals at a rate (${delay.type})`,
         'the model checker explores possibilities, not rates. Write ctx.after([min, max], …)',
       )
-    const wait: DurationRange = typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
-    for (const bound of wait) checkDelay(bound, timeout)
+    const duration: DurationRange =
+      typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
+    for (const bound of duration) checkDelay(bound, timeout)
     const label = key === '' ? timeout : `${timeout}\n${key}`
-    this.effects.timers.set(label, wait)
+    this.effects.timers.set(label, duration)
     this.effects.settings.push(label)
   }
 
@@ -251,7 +252,7 @@ export class RecordingContext implements Context, SameKindCheck {
 
   private indexOf(node: NodeId, call: string): number {
     const index = this.nodes.indexOf(node)
-    return index >= 0 ? index : failUnknownNode(this.self, call, node, this.nodes)
+    return index >= 0 ? index : throwUnknownNode(this.self, call, node, this.nodes)
   }
 
   private recordReturn(operation: number, outcome: 'ok' | 'failed', output: unknown): void {
@@ -263,25 +264,25 @@ export class RecordingContext implements Context, SameKindCheck {
     })
   }
 
-  private refuseWork(feature: string): UsageError {
-    return this.refuse(
+  private reportUnsupportedWork(feature: string): UsageError {
+    return this.reportUnsupported(
       feature,
       'the model checker does not model CPU time. Add a node option that does the work immediately',
     )
   }
 
-  private refuseChange(feature: string): UsageError {
-    return this.refuse(
+  private reportUnsupportedMembership(feature: string): UsageError {
+    return this.reportUnsupported(
       feature,
       'the model checker cannot add or remove nodes. Add a node option that skips the call',
     )
   }
 
-  private refuse(feature: string, reason: string): UsageError {
-    this.refusal ??= new UsageError(
+  private reportUnsupported(feature: string, reason: string): UsageError {
+    this.unsupportedError ??= new UsageError(
       `Expected the handlers of '${this.spec.kind}' not to use ${feature} when they are verified, as ${reason}.`,
     )
-    return this.refusal
+    return this.unsupportedError
   }
 }
 

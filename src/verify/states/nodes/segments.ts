@@ -67,7 +67,7 @@ export function isLost(
   return (isPending('close') || isPending('crash')) && isSuperseded(over, self, ends)
 }
 
-/** Whether the peer has connected again since. */
+/** Whether a newer connection from the peer has replaced this one. */
 function isSuperseded(
   connection: Connection,
   self: NodeId,

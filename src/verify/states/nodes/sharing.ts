@@ -15,7 +15,7 @@ export interface Sharing {
 }
 
 /** The most objects of earlier results that are remembered in order to detect module constants. */
-const earlierMax = 50_000
+const earlierObjectsMax = 50_000
 
 /** The owner of an object that is reachable from several results. */
 const multipleOwners = -1
@@ -27,8 +27,11 @@ export class SharingAnalysis {
    * Objects that outlive handlers: options, operations, and those that were seen in two results.
    */
   readonly external = new Set<object>()
-  /** Handlers work on copies, so one of these can be in a later result only if it is external. */
-  private readonly earlier = new Set<object>()
+  /**
+   * The objects of earlier results. Handlers work on copies, so one of these can appear in a later
+   * result only if it is external.
+   */
+  private readonly earlierObjects = new Set<object>()
 
   addExternal(value: unknown): void {
     collect(value, this.external)
@@ -36,13 +39,13 @@ export class SharingAnalysis {
 
   /** Remembers the objects of a state or a message that the search keeps. */
   addResult(value: unknown): void {
-    if (this.earlier.size > earlierMax) this.earlier.clear()
-    collect(value, this.earlier)
+    if (this.earlierObjects.size > earlierObjectsMax) this.earlierObjects.clear()
+    collect(value, this.earlierObjects)
   }
 
   /**
-   * The shared objects in each of the results of one step: the state, and each message once for
-   * every recipient.
+   * Returns the shared objects in each result of one step: the state, and each message once per
+   * recipient.
    *
    * @param inherited The objects that were shared before the step.
    */
@@ -60,7 +63,7 @@ export class SharingAnalysis {
       for (const part of listChildren(value)) visit(part, after)
     }
     for (const [index, result] of results.entries()) visit(result, index)
-    const list = (result: unknown): Sharing => {
+    const findShared = (result: unknown): Sharing => {
       const shared: object[] = []
       for (const object of collect(result, new Set()))
         if (owners.get(object) === multipleOwners) shared.push(object)
@@ -69,13 +72,13 @@ export class SharingAnalysis {
     let sharing = nothingShared
     return results.map((result, index) => {
       // A broadcast repeats its message.
-      if (isAnyShared && result !== results[index - 1]) sharing = list(result)
+      if (isAnyShared && result !== results[index - 1]) sharing = findShared(result)
       return sharing
     })
   }
 
   private isExternal(object: object): boolean {
-    if (this.earlier.has(object)) this.external.add(object)
+    if (this.earlierObjects.has(object)) this.external.add(object)
     // Copies are mutable, so mutating one of a frozen object would not throw as it does in a run.
     return this.external.has(object) || Object.isFrozen(object)
   }

@@ -4,7 +4,7 @@ import type { Micros } from '../../../kernel/time.ts'
 const separator = '\n\n'
 
 /** A timer's minimum and maximum duration in µs. They differ only for a random delay. */
-export type DurationRange = readonly [least: Micros, most: Micros]
+export type DurationRange = readonly [min: Micros, max: Micros]
 
 const zeroDuration: DurationRange = [0, 0]
 
@@ -21,7 +21,7 @@ export function encodeTimer(label: string, duration: DurationRange | null): stri
  * Decodes a timer into its label (name, then a newline and key if any) and its duration, which
  * defaults to 0.
  */
-export function decodeTimer(timer: string): readonly [label: string, wait: DurationRange] {
+export function decodeTimer(timer: string): readonly [label: string, duration: DurationRange] {
   if (!timer.includes(separator)) return [timer, zeroDuration]
   const [label, duration] = timer.split(separator) as [string, string]
   const [min, max = min] = duration.split(' ').map(Number) as [Micros, Micros?]

@@ -3,7 +3,7 @@ import { type Property, undecided } from '../../../checkers/property.ts'
 import { stateFingerprint } from '../../../data/fingerprint.ts'
 import { UsageError } from '../../../kernel/errors.ts'
 import { Interned } from '../interned.ts'
-import type { StepViolation } from '../local-state.ts'
+import type { StepViolation } from '../nodes/local-state.ts'
 import type { LocalStates } from '../nodes/local-states.ts'
 import { PairTable } from '../pair-table.ts'
 
@@ -34,7 +34,7 @@ export class Histories {
   constructor(local: LocalStates, properties: readonly Property[]) {
     this.local = local
     this.properties = properties
-    this.initial = this.id(local.ids.map(() => []))
+    this.initial = this.intern(local.ids.map(() => []))
   }
 
   /** Memory use in bytes, partly estimated. */
@@ -57,31 +57,35 @@ export class Histories {
 
   private extend(history: number, node: number, steps: number): number {
     const clients = this.values.values[history]!.map((entries) => [...entries])
-    const own = clients[node]!
+    const clientOperations = clients[node]!
     for (const step of this.local.histories.values[steps]!)
       if (step.type === 'invoke') {
         const after = clients.map(
           (entries) => entries.findLastIndex(({ outcome }) => outcome !== 'indeterminate') + 1,
         )
-        own.push({ input: step.input, after, outcome: 'indeterminate' })
+        clientOperations.push({ input: step.input, after, outcome: 'indeterminate' })
       } else {
-        const entry = own[step.operation]
+        const entry = clientOperations[step.operation]
         if (entry === undefined || entry.outcome !== 'indeterminate')
           throw new UsageError(
             `Expected ctx.complete or ctx.fail once for each number that ctx.invoke(…) gave, got ${step.operation} at ${this.local.ids[node]}${entry === undefined ? '' : ' twice'}.`,
           )
-        if (step.operation !== own.length - 1)
+        if (step.operation !== clientOperations.length - 1)
           throw new UsageError(
             `Expected each client to have at most one operation in flight when it is verified, but operation ${step.operation} of ${this.local.ids[node]} returned after another was invoked.`,
           )
         const { outcome, output } = step
-        own[step.operation] = { ...entry, outcome, ...(output !== undefined && { output }) }
+        clientOperations[step.operation] = {
+          ...entry,
+          outcome,
+          ...(output !== undefined && { output }),
+        }
       }
-    return this.id(clients)
+    return this.intern(clients)
   }
 
   /** Interns a history, and checks it if it is new. */
-  id(clients: ClientHistories): number {
+  intern(clients: ClientHistories): number {
     const id = this.values.getOrAdd(
       `history ${stateFingerprint(clients, () => 'an operation')}`,
       () => clients,
@@ -129,13 +133,15 @@ function toHistory(clients: ClientHistories, ids: readonly string[]): Operation[
     )
   }
   for (;;) {
-    const invoking = clients.findIndex((_, client) => mayInvoke(client))
-    if (invoking >= 0) {
-      const own = operations[invoking]!
-      const { input, outcome, output } = clients[invoking]![own.length]!
-      const incarnation = own.filter((operation) => operation.outcome === 'indeterminate').length
-      own.push({
-        process: incarnation === 0 ? ids[invoking]! : `${ids[invoking]}#${incarnation}`,
+    const invokingClient = clients.findIndex((_, client) => mayInvoke(client))
+    if (invokingClient >= 0) {
+      const clientOperations = operations[invokingClient]!
+      const { input, outcome, output } = clients[invokingClient]![clientOperations.length]!
+      const incarnation = clientOperations.filter(
+        (operation) => operation.outcome === 'indeterminate',
+      ).length
+      clientOperations.push({
+        process: incarnation === 0 ? ids[invokingClient]! : `${ids[invokingClient]}#${incarnation}`,
         input,
         outcome,
         ...(output !== undefined && { output }),
@@ -144,10 +150,13 @@ function toHistory(clients: ClientHistories, ids: readonly string[]): Operation[
       })
       continue
     }
-    const returning = clients.findIndex((_, client) => mayReturn(client))
-    if (returning < 0) return operations.flat().sort((a, b) => a.invoked - b.invoked)
-    const own = operations[returning]!
-    own[own.length - 1] = { ...own.at(-1)!, returned: position++ }
-    returned[returning] = own.length
+    const returningClient = clients.findIndex((_, client) => mayReturn(client))
+    if (returningClient < 0) return operations.flat().sort((a, b) => a.invoked - b.invoked)
+    const clientOperations = operations[returningClient]!
+    clientOperations[clientOperations.length - 1] = {
+      ...clientOperations.at(-1)!,
+      returned: position++,
+    }
+    returned[returningClient] = clientOperations.length
   }
 }

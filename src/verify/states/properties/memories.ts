@@ -14,7 +14,7 @@ import { FingerprintSet } from '../../order/fingerprints.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
 import type { Configurations } from '../configurations.ts'
 import { Interned } from '../interned.ts'
-import type { LocalState } from '../local-state.ts'
+import type { LocalState } from '../nodes/local-state.ts'
 import type { LocalStates } from '../nodes/local-states.ts'
 import type { Sharing } from '../nodes/sharing.ts'
 import { PairTable } from '../pair-table.ts'
@@ -24,7 +24,7 @@ import { StateViews } from './state-views.ts'
 /** Cache entry for an observation whose result depends on other nodes. */
 const dependsOnOthers = -2
 
-const scratchMax = 256
+const scratchCopiesMax = 256
 
 /**
  * Interns the values of one property's memory (its history variable), and memoizes their updates.
@@ -54,7 +54,10 @@ export class PropertyMemory implements CallLog {
   private readonly configurations: Configurations
   private readonly allNodes: Int32Array
   private readonly sum = { high: 0, low: 0 }
-  /** A result of 0 or more is the next memory; a result r below -2 is entry -3 - r of this list. */
+  /**
+   * The violations found. A result of 0 or more is the id of the next memory; a result r below -2
+   * refers to entry -3 - r of this list.
+   */
   private readonly violations: { readonly next: number; readonly message: string }[] = []
   private readonly local: LocalStates
   /** Mutable copies of recently used memories: most observations change nothing. */
@@ -131,13 +134,16 @@ export class PropertyMemory implements CallLog {
     for (let known = -1; known < layouts.all.length; ) {
       known = layouts.all.length
       for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!)
-        if (!this.agreesAt(offset)) return false
+        if (!this.isLayoutIndependentAt(offset)) return false
     }
     return true
   }
 
-  /** Repeats the observation at an index of the log, and records the layouts that it leaves. */
-  private agreesAt(offset: number): boolean {
+  /**
+   * Repeats the observation at an offset of the log in every layout, and returns whether the
+   * results agree. Records the layouts that it produces.
+   */
+  private isLayoutIndependentAt(offset: number): boolean {
     const { log, views, local } = this
     const memories = this.layouts.get(log.items[offset]!)
     // The memory may take on the layout of the state that it observes.
@@ -211,7 +217,7 @@ export class PropertyMemory implements CallLog {
   }
 
   private keepScratch(memory: number, copy: object): void {
-    if (this.scratch.size >= scratchMax) this.scratch.clear()
+    if (this.scratch.size >= scratchCopiesMax) this.scratch.clear()
     this.scratch.set(memory, copy)
   }
 

@@ -21,12 +21,12 @@ export class StateProperty implements CallLog {
   private readonly evaluate: () => Answer
   private readonly configurations: Configurations
   private readonly views: StateViews
-  private readonly reads: readonly boolean[]
+  private readonly readsNode: readonly boolean[]
   private readonly nodes: Int32Array
   private readonly sum = { high: 0, low: 0 }
-  private readonly holds = new FingerprintSet()
-  private readonly fails = new FingerprintSet()
-  /** The local states of `nodes` in each combination that it was evaluated on. */
+  private readonly satisfyingSet = new FingerprintSet()
+  private readonly violatingSet = new FingerprintSet()
+  /** The local states of `nodes`, for each combination on which the predicate was evaluated. */
   private readonly log = new GrowingInts()
 
   /** @param kinds the node kinds that it reads; `null` for all */
@@ -41,8 +41,10 @@ export class StateProperty implements CallLog {
     this.views = new StateViews(configurations)
     this.evaluate = createEvaluator(this.views)
     const { local } = configurations
-    this.reads = local.ids.map((_, node) => kinds?.includes(local.getSpec(node).kind) ?? true)
-    this.nodes = Int32Array.from(local.ids.flatMap((_, node) => (this.reads[node] ? [node] : [])))
+    this.readsNode = local.ids.map((_, node) => kinds?.includes(local.getSpec(node).kind) ?? true)
+    this.nodes = Int32Array.from(
+      local.ids.flatMap((_, node) => (this.readsNode[node] ? [node] : [])),
+    )
   }
 
   /**
@@ -50,18 +52,18 @@ export class StateProperty implements CallLog {
    * the predicate, or the end of the batch.
    */
   findUncached({ items, end }: SuccessorBatch, from: number, vectors: Int32Array): number {
-    const { configurations, reads, nodes, sum, holds } = this
+    const { configurations, readsNode, nodes, sum, satisfyingSet } = this
     for (let offset = from; offset < end; offset += successorStride) {
-      if (!reads[items[offset + successorNodeAt]!]) continue
+      if (!readsNode[items[offset + successorNodeAt]!]) continue
       configurations.sumLocals(vectors, items[offset + successorVectorAt]!, nodes, sum)
-      if (holds.find(sum.high, sum.low) < 0) return offset
+      if (satisfyingSet.find(sum.high, sum.low) < 0) return offset
     }
     return end
   }
 
   /** Memory use of the caches, in bytes. */
   get bytes(): number {
-    return this.holds.bytes + this.fails.bytes + this.log.bytes
+    return this.satisfyingSet.bytes + this.violatingSet.bytes + this.log.bytes
   }
 
   /**
@@ -69,14 +71,14 @@ export class StateProperty implements CallLog {
    * holds. `changed` is the only node that changed since it last held, or -1 if that is unknown.
    */
   check(vector: Int32Array, changed: number, start = 0): string | null {
-    if (changed >= 0 && !this.reads[changed]) return null
+    if (changed >= 0 && !this.readsNode[changed]) return null
     const { configurations, nodes, sum } = this
     configurations.sumLocals(vector, start, nodes, sum)
     const { high, low } = sum
-    if (this.holds.find(high, low) >= 0) return null
+    if (this.satisfyingSet.find(high, low) >= 0) return null
     this.views.load(start === 0 ? vector : vector.subarray(start))
     const message = toViolationMessage(callPredicate(this.name, this.evaluate))
-    if ((message === null ? this.holds : this.fails).add(high, low))
+    if ((message === null ? this.satisfyingSet : this.violatingSet).add(high, low))
       for (const node of nodes) this.log.push(configurations.getLocal(vector[start + node]!))
     return message
   }
@@ -114,8 +116,10 @@ export function compileGoals(
   return properties.flatMap(({ name, type, kinds, rule }): Goal[] => {
     if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
     // A node may be waiting for nodes of any kind.
-    const read = rule.type === 'progress' ? null : kinds
-    const property = new StateProperty(name, read, configurations, ({ nodes }) => rule.begin(nodes))
+    const readKinds = rule.type === 'progress' ? null : kinds
+    const property = new StateProperty(name, readKinds, configurations, ({ nodes }) =>
+      rule.begin(nodes),
+    )
     return [
       { property, type: rule.type === 'progress' ? 'progress' : rule.mustStay ? 'stay' : 'reach' },
     ]

@@ -1,6 +1,6 @@
 import type { WatchedNodes } from '../../../checkers/property.ts'
 import type { Configurations } from '../configurations.ts'
-import type { LocalState } from '../local-state.ts'
+import type { LocalState } from '../nodes/local-state.ts'
 
 /** Reusable node views that present one global state at a time to properties. */
 export class StateViews {

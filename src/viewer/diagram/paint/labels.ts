@@ -69,8 +69,8 @@ export class Labels {
       const start = length * fraction - width / 2
       if (start < 14 || start + width > length - 14) continue
       const boxes: Box[] = []
-      for (let at = -width / 2; at <= width / 2; at += half) {
-        const [centreX, centreY] = [x + dx * at, y + dy * at]
+      for (let offset = -width / 2; offset <= width / 2; offset += half) {
+        const [centreX, centreY] = [x + dx * offset, y + dy * offset]
         boxes.push({
           left: centreX - half,
           right: centreX + half,

@@ -129,8 +129,8 @@ function traceZigzag(context: CanvasRenderingContext2D, { x0, y0, x1, y1 }: Flig
   const length = Math.hypot(x1 - x0, y1 - y0)
   const [dx, dy] = [(x1 - x0) / (length || 1), (y1 - y0) / (length || 1)]
   context.moveTo(x0, y0)
-  for (let at = 6, side = 1; at < length - 6; at += 6, side = -side)
-    context.lineTo(x0 + dx * at - dy * 3 * side, y0 + dy * at + dx * 3 * side)
+  for (let distance = 6, side = 1; distance < length - 6; distance += 6, side = -side)
+    context.lineTo(x0 + dx * distance - dy * 3 * side, y0 + dy * distance + dx * 3 * side)
   context.lineTo(x1, y1)
 }
 
@@ -158,15 +158,15 @@ function paintCrosses(
 function paintArrowhead(
   context: CanvasRenderingContext2D,
   { x0, y0, x1, y1, x2 }: FlightPath,
-  fate: DeliveryStatus,
+  status: DeliveryStatus,
   duplicated: boolean,
   surface: string,
 ): void {
   const length = Math.hypot(x1 - x0, y1 - y0)
-  if (fate !== 'flying' && length < 14) return
+  if (status !== 'flying' && length < 14) return
   context.lineWidth = 1.4
   context.beginPath()
-  if (fate === 'flying') {
+  if (status === 'flying') {
     context.arc(x1, y1, 3, 0, 2 * Math.PI)
     context.stroke()
     return

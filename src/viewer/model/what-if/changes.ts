@@ -60,9 +60,9 @@ export function selectBasePlan(
 }
 
 /** Later pins of a message replace earlier ones. */
-function mergePins(pins: readonly Pin[], more: readonly Pin[]): Pin[] {
+function mergePins(pins: readonly Pin[], newPins: readonly Pin[]): Pin[] {
   const byMessage = new Map<string, Pin>()
-  for (const pin of [...pins, ...more])
+  for (const pin of [...pins, ...newPins])
     byMessage.set(`${pin.from}>${pin.to}#${pin.nth} ${pin.over} ${pin.fails}`, pin)
   return [...byMessage.values()]
 }

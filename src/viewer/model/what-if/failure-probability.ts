@@ -159,14 +159,14 @@ export function getTransitionEntry({ before }: Transition): number {
 /** Describes when the failure became inevitable and which event contributed most. */
 export function describeTurningPoint(run: ShownRun, samples: readonly FailureSample[]): string {
   const { times } = run.timeline
-  const [turn, steepest] = [findTurningPoint(samples), findSteepestRise(samples)]
-  if (turn.before === null)
-    return `It was inevitable from the beginning: ${turn.failed} of ${futuresPerSample} futures fail, whatever the seed.`
-  const from = times[getTransitionEntry(turn)]!
+  const [turningPoint, steepest] = [findTurningPoint(samples), findSteepestRise(samples)]
+  if (turningPoint.before === null)
+    return `It was inevitable from the beginning: ${turningPoint.failed} of ${futuresPerSample} futures fail, whatever the seed.`
+  const from = times[getTransitionEntry(turningPoint)]!
   const isLast = from >= times[findViolationEntry(run)]!
   const when = isLast
     ? 'It was avoidable until the last event.'
-    : `From ${formatTime(from)} on, ${turn.failed} of ${futuresPerSample} futures fail.`
+    : `From ${formatTime(from)} on, ${turningPoint.failed} of ${futuresPerSample} futures fail.`
   return `${when} Most decisive event: ${describeDecisiveEvent(run, getTransitionEntry(steepest))} (${steepest.before!.failed} of ${futuresPerSample} fail before it, ${steepest.failed} after it).`
 }
 

@@ -62,7 +62,7 @@ function Chart({ title, note, values, bad, now, goTo }: ChartProps) {
       <figcaption>
         <b>{title}</b> {note}
       </figcaption>
-      {/* biome-ignore lint/a11y/useKeyWithClickEvents: the bar of time goes to every moment by keyboard */}
+      {/* biome-ignore lint/a11y/useKeyWithClickEvents: the scrubber offers the same navigation by keyboard */}
       <svg
         viewBox={`0 0 ${barCount} ${height}`}
         preserveAspectRatio="none"

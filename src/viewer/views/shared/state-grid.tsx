@@ -1,4 +1,4 @@
-/** A cell's text, optionally with a status colour. */
+/** A cell's text, optionally with a status colour. `open` means pending. */
 export type GridCell =
   | string
   | number

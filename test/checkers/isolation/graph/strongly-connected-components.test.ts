@@ -6,8 +6,8 @@ import {
   WW,
 } from '../../../../src/checkers/isolation/graph/dependency-graph.ts'
 import {
-  cyclicComponents,
-  stronglyConnectedComponents,
+  findStronglyConnectedComponents,
+  listCyclicComponents,
 } from '../../../../src/checkers/isolation/graph/strongly-connected-components.ts'
 
 const VERTICES = 7
@@ -22,7 +22,7 @@ describe('strongly connected components', () => {
       fc.property(edges, (list) => {
         const graph = new DependencyGraphBuilder(VERTICES)
         for (const [from, to, kind] of list) graph.add(from, to, kind)
-        const component = stronglyConnectedComponents(graph.build(), WW)
+        const component = findStronglyConnectedComponents(graph.build(), WW)
 
         const reaches = Array.from({ length: VERTICES }, (_, i) =>
           Array.from({ length: VERTICES }, (_, j) => i === j),
@@ -34,7 +34,8 @@ describe('strongly connected components', () => {
         for (let i = 0; i < VERTICES; i++)
           for (let j = 0; j < VERTICES; j++)
             expect(component[i] === component[j]).toBe(reaches[i]![j]! && reaches[j]![i]!)
-        for (const members of cyclicComponents(component)) expect(members.length).toBeGreaterThan(1)
+        for (const members of listCyclicComponents(component))
+          expect(members.length).toBeGreaterThan(1)
       }),
     )
   })
@@ -43,7 +44,9 @@ describe('strongly connected components', () => {
     const count = 1_000_000
     const graph = new DependencyGraphBuilder(count)
     for (let i = 0; i < count; i++) graph.add(i, (i + 1) % count, WW)
-    const [members, ...others] = cyclicComponents(stronglyConnectedComponents(graph.build(), WW))
+    const [members, ...others] = listCyclicComponents(
+      findStronglyConnectedComponents(graph.build(), WW),
+    )
     expect(members).toHaveLength(count)
     expect(others).toEqual([])
   })

@@ -12,8 +12,8 @@ const block = new Word64()
 const byteWord = new Word64()
 
 /**
- * How the bytes after the last block of 16 are widened: as C++ does, or as Java does if `& 0xff` is
- * forgotten.
+ * How the bytes after the last 16-byte block are widened: zero-extended, as in the reference
+ * implementation, or sign-extended, as in Cassandra.
  */
 export type TailBytes = 'unsigned' | 'signed'
 
@@ -27,8 +27,8 @@ function readBlock(bytes: Uint8Array, from: number, to: number, tail: TailBytes)
 }
 
 /**
- * The finalizer of MurmurHash3 x64: a bijection in which every input bit moves every output bit
- * with p ≈ ½.
+ * The finalizer of MurmurHash3 x64: a bijection in which every input bit flips every output bit
+ * with probability about ½.
  */
 export function mix64(word: Word64): Word64 {
   return word.xorShiftRight(33).multiply(MIX_1).xorShiftRight(33).multiply(MIX_2).xorShiftRight(33)

@@ -1,6 +1,6 @@
 /**
- * A 64-bit word in two halves, changed in place: the arithmetic of the 64-bit hashes without the
- * allocations of `BigInt`. Everything is modulo 2^64.
+ * A mutable 64-bit word stored as two 32-bit halves, so that hashes avoid the allocations of
+ * `BigInt`. All arithmetic is modulo 2^64.
  */
 export class Word64 {
   /** The upper 32 bits, as a signed integer. */

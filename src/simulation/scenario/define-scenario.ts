@@ -1,8 +1,8 @@
-import { liftToParts } from '../checkers/parts/part-properties.ts'
-import type { States } from '../faults/fault.ts'
-import type { ClockOptions } from '../node/instance/clock.ts'
-import * as is from '../options/checks.ts'
-import { withoutUndefined } from '../options/defaults.ts'
+import { liftToParts } from '../../checkers/parts/part-properties.ts'
+import type { States } from '../../faults/fault.ts'
+import type { ClockOptions } from '../../node/instance/clock.ts'
+import * as is from '../../options/checks.ts'
+import { withoutUndefined } from '../../options/defaults.ts'
 import type {
   FaultSource,
   Nodes,
@@ -10,10 +10,10 @@ import type {
   Scenario,
   ScenarioParts,
   Variable,
-} from './scenario/scenario.ts'
-import { checkSwarm } from './scenario/swarm.ts'
-import { validateParameters, validateParts } from './scenario/validate-scenario.ts'
-import type { VerifyBounds } from './scenario/verify-bounds.ts'
+} from './scenario.ts'
+import { checkSwarm } from './swarm.ts'
+import { validateParameters, validateParts } from './validate-scenario.ts'
+import type { VerifyBounds } from './verify-bounds.ts'
 
 /**
  * Defines a scenario: nodes, network, faults and properties. A scenario and a seed determine a run.
@@ -62,7 +62,8 @@ export function scenario<const N extends Nodes>(
 }
 
 /**
- * Lets a scenario be spread into another. A `Scenario` has `variable`, and `null` for unset parts.
+ * Drops `variable` and the `null` fields of a built `Scenario`, so that it can be spread into the
+ * definition of another.
  */
 function omitUnset<Parts extends object>(given: Parts): Parts {
   if (!is.isObject(given)) return given

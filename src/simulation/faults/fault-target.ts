@@ -1,13 +1,13 @@
-import type { Fault, Intrusion } from '../faults/fault.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { Network } from '../network/network.ts'
-import type { Location } from '../network/topology.ts'
-import type { NodeSpec } from '../node/definition.ts'
-import type { NodeInstance } from '../node/instance/node-instance.ts'
-import type { MessageDelays } from './faults/message-delays.ts'
-import type { Colocation } from './loop/colocation.ts'
-import type { Scenario } from './scenario/scenario.ts'
-import type { Transmission } from './transport/transmission.ts'
+import type { Fault, Intrusion } from '../../faults/fault.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Network } from '../../network/network.ts'
+import type { Location } from '../../network/topology.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { Colocation } from '../loop/colocation.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { Transmission } from '../transport/transmission.ts'
+import type { MessageDelays } from './message-delays.ts'
 
 /** The operations on a simulation that the fault injector needs. */
 export interface FaultTarget {

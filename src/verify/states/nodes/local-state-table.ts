@@ -1,20 +1,20 @@
-import type { NodeView } from '../../checkers/property.ts'
-import { stateFingerprint } from '../../data/fingerprint.ts'
-import { mapPacked } from '../../kernel/map-packed.ts'
-import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
-import { describeLayout, Layouts } from '../audit/layouts.ts'
-import { GrowingInts } from '../order/growing-ints.ts'
-import { actions } from './action.ts'
-import { Interned } from './interned.ts'
+import type { NodeView } from '../../../checkers/property.ts'
+import { stateFingerprint } from '../../../data/fingerprint.ts'
+import { mapPacked } from '../../../kernel/map-packed.ts'
+import type { Micros } from '../../../kernel/time.ts'
+import type { NodeId } from '../../../node/context.ts'
+import { describeLayout, Layouts } from '../../audit/layouts.ts'
+import { GrowingInts } from '../../order/growing-ints.ts'
+import { actions } from '../action.ts'
+import { Interned } from '../interned.ts'
+import { canTick } from './clock.ts'
+import { isDiskTimer } from './files.ts'
 import type { LocalRules, LocalState } from './local-state.ts'
-import { canTick } from './nodes/clock.ts'
-import { isDiskTimer } from './nodes/files.ts'
-import { breakTimer } from './nodes/model-connections.ts'
-import type { SharingAnalysis } from './nodes/sharing.ts'
-import { decodeTimer } from './nodes/timer-encoding.ts'
+import { breakTimer } from './model-connections.ts'
+import type { SharingAnalysis } from './sharing.ts'
+import { decodeTimer } from './timer-encoding.ts'
 
-/** Numbers the labels of timers. */
+/** Interns timer labels. */
 export class TimerTable extends Interned<string> {
   /** Per timer, its type in `actions`: a timeout or a disk step. */
   readonly types: number[] = []
@@ -28,7 +28,8 @@ export class TimerTable extends Interned<string> {
 }
 
 /**
- * Numbers the distinct states of single nodes, and stores what the search reads of each in columns.
+ * Interns the states of single nodes, and stores the fields that the search reads in columns
+ * indexed by id.
  */
 export class LocalStateTable extends Interned<LocalState> {
   /** By local state, 1 if the node is up, else 0. */
@@ -60,14 +61,15 @@ export class LocalStateTable extends Interned<LocalState> {
 
   /**
    * Interns a local state.
-   * @param isReal False for a renamed state, whose layout need not occur in any execution.
+   * @param isReachable False for a state renamed by symmetry, whose layout need not occur in any
+   *   execution.
    */
-  intern(local: LocalState, isReal = true): number {
+  intern(local: LocalState, isReachable = true): number {
     const id = this.getOrAdd(this.toText(local), () => ({
       ...local,
       timers: [...local.timers].sort(),
     }))
-    if ((isReal || id === this.timersByState.length) && this.layouts.add(id, local))
+    if ((isReachable || id === this.timersByState.length) && this.layouts.add(id, local))
       this.sharing.addResult(local.state)
     if (id === this.timersByState.length) {
       const { clock } = this.rules

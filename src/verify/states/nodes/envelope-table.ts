@@ -1,22 +1,20 @@
-import { stateFingerprint } from '../../data/fingerprint.ts'
-import type { NodeId } from '../../node/context.ts'
-import { describeLayout, Layouts } from '../audit/layouts.ts'
-import { GrowingInts } from '../order/growing-ints.ts'
-import { Interned } from './interned.ts'
+import { stateFingerprint } from '../../../data/fingerprint.ts'
+import type { NodeId } from '../../../node/context.ts'
+import { describeLayout, Layouts } from '../../audit/layouts.ts'
+import { GrowingInts } from '../../order/growing-ints.ts'
+import { Interned } from '../interned.ts'
 import type { Envelope, LocalRules } from './local-state.ts'
-import { getQueueId } from './nodes/segments.ts'
-import type { SharingAnalysis } from './nodes/sharing.ts'
+import { getQueueId } from './segments.ts'
+import type { SharingAnalysis } from './sharing.ts'
 
-/**
- * Numbers the distinct messages, and stores the routing of each in columns indexed by that number.
- */
+/** Interns messages, and stores the routing of each in columns indexed by its id. */
 export class EnvelopeTable extends Interned<Envelope> {
   /** Per message: its receiver, and the id of its link. */
   readonly receivers = new GrowingInts()
   readonly links = new GrowingInts()
   private readonly loopbacks = new GrowingInts()
   readonly layouts = new Layouts<Envelope>(({ message }) => message)
-  /** A broadcast needs the text of its message once for each recipient. */
+  /** Caches the last message's fingerprint, which a broadcast needs once per recipient. */
   private lastMessage: { readonly message: object; readonly text: string } | null = null
   private readonly nodeIds: readonly NodeId[]
   private readonly rules: LocalRules
@@ -29,10 +27,13 @@ export class EnvelopeTable extends Interned<Envelope> {
     this.sharing = sharing
   }
 
-  /** Interns a message. @param isReal See `LocalStateTable.intern`. */
-  intern(envelope: Envelope, isReal = true): number {
+  /**
+   * Interns a message.
+   * @param isReachable See `LocalStateTable.intern`.
+   */
+  intern(envelope: Envelope, isReachable = true): number {
     const id = this.getOrAdd(this.toText(envelope), () => envelope)
-    if ((isReal || id === this.receivers.length) && this.layouts.add(id, envelope))
+    if ((isReachable || id === this.receivers.length) && this.layouts.add(id, envelope))
       this.sharing.addResult(envelope.message)
     if (id === this.receivers.length) {
       this.receivers.push(envelope.to)

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest'
-import { BuiltCommand } from '../built-command.ts'
-import { commands, files, listKeyPaths } from './commands.ts'
-import released from './released.json' with { type: 'json' }
+import { BuiltCommand } from './cli/built-command.ts'
+import { commands, files, listKeyPaths } from './json-keys/commands.ts'
+import released from './json-keys/released.json' with { type: 'json' }
 
 // released.json holds the keys that the released build printed. Keys may be added, but a missing
 // one breaks the programs that read the output, and the type checker cannot see that.

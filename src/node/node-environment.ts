@@ -34,6 +34,7 @@ export interface RunningNode {
     readonly waits: UnstartedWaits
     markDiskUsed(): void
   } | null
+  /** Keeps the node busy for `time` µs more. */
   occupy(time: Micros): void
 }
 
@@ -51,6 +52,7 @@ export interface NodeEnvironment extends DiskEnvironment {
   readonly timerOverrides: {
     next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay, now: Micros): Micros
   } | null
+  /** Reads the node's monotonic clock in µs. */
   steadyNow(instance: RunningNode): Micros
   /**
    * Returns the recipient's node index or, for a connection, a higher single-use address.
@@ -73,8 +75,9 @@ export interface NodeEnvironment extends DiskEnvironment {
   /** @throws UsageError for an unknown node. */
   removeNode(from: RunningNode, node: NodeId, keepsDisk: boolean): void
   /**
-   * The caller reads `type` from the message, because V8's inline caches see fewer message shapes
-   * there.
+   * Sends a message to an address from `resolveAddress`. The caller reads `type` from the message,
+   * because V8's inline caches see fewer message shapes there.
+   * @param call A request's id, its negation for the reply, or 0.
    */
   send(from: RunningNode, to: number, type: string, message: AnyMessage, call: number): void
   setTimer(instance: RunningNode, at: Micros, timer: number): void
@@ -84,6 +87,7 @@ export interface NodeEnvironment extends DiskEnvironment {
    * @throws UsageError if it can never have a recipient.
    */
   checkEmptyBroadcast(from: RunningNode, message: AnyMessage): void
+  /** Allocates an id that matches a reply to its request. */
   newCall(): number
   /** Returns the handler table shared by all nodes of a kind. */
   getHandlers(spec: NodeSpec): MessageHandlers

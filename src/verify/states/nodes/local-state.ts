@@ -1,9 +1,9 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Location } from '../../network/topology.ts'
-import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
-import type { Files } from './nodes/files.ts'
-import type { Endpoints, Packet } from './nodes/segments.ts'
-import type { Sharing } from './nodes/sharing.ts'
+import type { Micros } from '../../../kernel/time.ts'
+import type { Location } from '../../../network/topology.ts'
+import type { VerifyBounds } from '../../../simulation/scenario/verify-bounds.ts'
+import type { Files } from './files.ts'
+import type { Endpoints, Packet } from './segments.ts'
+import type { Sharing } from './sharing.ts'
 
 /** The state of one node. */
 export interface LocalState extends Sharing {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Violation, withLazyMessage } from '../../../src/simulation/properties/lazy-message.ts'
+import { type Violation, withLazyMessage } from '../../../src/simulation/properties/violation.ts'
 
 it("a violation's message is computed once, on first access", () => {
   let times = 0
