@@ -12,9 +12,9 @@ beforeAll(async () => {
 test('random streams, samplers and the trace hash are the same in Chromium and in Node, to the last bit', async () => {
   const page = await openPage(
     browser,
-    `export { kernelSamples } from './test/browser/kernel-samples.ts'`,
+    `export { computeKernelSamples } from './test/browser/kernel-samples.ts'`,
   )
-  const inChromium = await page.evaluate('bundled.kernelSamples()')
+  const inChromium = await page.evaluate('bundled.computeKernelSamples()')
   expect(inChromium).toEqual(computeKernelSamples())
 })
 

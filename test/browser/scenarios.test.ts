@@ -22,9 +22,9 @@ beforeAll(async () => {
     [
       ...imports,
       `import { rumourWorld } from './test/browser/rumour-world.ts'`,
-      `import { outcomes } from './test/browser/outcome.ts'`,
+      `import { computeOutcomes } from './test/browser/outcome.ts'`,
       `const scenarios = { rumourWorld, ${entries.join(', ')} }`,
-      `export const run = (name, seeds) => outcomes(scenarios[name], seeds)`,
+      `export const run = (name, seeds) => computeOutcomes(scenarios[name], seeds)`,
     ].join('\n'),
   )
   return () => browser.close()
