@@ -125,7 +125,11 @@ function formatUndecided({ exhausted, unsettled }: Verification): string {
     return `undecided: the search needed states that within excludes${suffix}`
   if (exhausted === 'synchronous')
     return `undecided: the search needed timers that synchronous mode delays behind shorter ones${suffix}`
-  return `undecided: the bound on ${exhausted} ran out${suffix}`
+  const advice =
+    exhausted === 'timeouts'
+      ? "; raise it, or if the timers only retry, remove it and use network: 'set'"
+      : ''
+  return `undecided: the bound on ${exhausted} ran out${suffix}${advice}`
 }
 
 function formatBounds({ verify }: Scenario): string {
