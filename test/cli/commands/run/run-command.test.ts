@@ -100,6 +100,13 @@ describe('--param', () => {
     expect((await run('good/a.ts --corpus saved')).code).toBe(1)
     expect((await run('good/a.ts --corpus saved --param step=2')).code).toBe(0)
   })
+
+  it('does not drop the overrides of a copied scenario', async () => {
+    const base = counter('holds', 5).replace('export default', 'const base =')
+    command.write('copy.ts', `${base}\nexport default { ...base, until: ms(20) }`)
+    const { code, err } = await run('copy.ts --param step=2')
+    expect([code, err]).toEqual([64, expect.stringContaining('overrides until')])
+  })
 })
 
 it.each([
