@@ -73,8 +73,8 @@ export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
     return Date.parse(at) - Date.parse(from)
   }
   return [
-    chart('Failures', 'failing runs for 1,000 seeds', toSeries(failureRate)),
-    chart('Coverage', 'situations reached so far', toSeries(createCoverageCounter())),
+    chart('Failures', 'failing runs per 1,000 seeds', toSeries(failureRate)),
+    chart('Coverage', 'abstract states reached so far', toSeries(createCoverageCounter())),
     chart(
       'Speed',
       'seeds a second',

@@ -5,6 +5,7 @@ import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
+import { formatMessageSuffix } from '../../trace/violation-text.ts'
 import type { Grading, ShownRun } from './exercise.ts'
 import {
   formatTrace,
@@ -77,7 +78,5 @@ function formatTruncated(events: readonly AnnotatedEvent[], scenario: Scenario):
 export function describeViolation({ property, message }: Violation): string {
   // The built-in property that a throwing handler violates.
   if (property === 'no-crash') return message.replace(/^a /, 'A ').replace(/\.?$/, '.')
-  return message === `${property} does not hold`
-    ? `'${property}' does not hold.`
-    : `'${property}' does not hold: ${message.replace(/\.$/, '')}.`
+  return `'${property}' does not hold${formatMessageSuffix({ property, message }).replace(/\.$/, '')}.`
 }

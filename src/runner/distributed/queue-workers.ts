@@ -203,7 +203,7 @@ export class QueueWorkers implements Workers {
       const { job } = openJob
       const description =
         'run' in job
-          ? `${job.run.areGames ? 'games' : 'seeds'} ${job.run.seeds.first}..${job.run.seeds.last}`
+          ? `${job.run.areGames ? 'adversarial runs' : 'seeds'} ${job.run.seeds.first}..${job.run.seeds.last}`
           : 'a failure'
       session.giveUp(
         `Giving up: ${MAX_TAKEOVERS} workers ended while they had ${description} of ${files[job.scenario]!.name}; do they run out of memory?`,
