@@ -3,6 +3,7 @@ import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replay, restrictToFailure } from '../explore/replay/replay.ts'
+import { findUnknownNode } from '../explore/shrink/trial-runner.ts'
 import { faultLabel } from '../faults/label.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
@@ -90,9 +91,26 @@ function replayOwn(
   scenario: Scenario,
   { failure, exported }: SelectedFailure,
 ): ReplayedPlan | null {
-  if (isUnderTest(scenario, failure.property)) return replaySavedFailure(scenario, failure)
+  if (isUnderTest(scenario, failure.property)) {
+    const replayed = replaySavedFailure(scenario, failure)
+    return exported !== undefined && lacksAddedNode(scenario, exported, replayed) ? null : replayed
+  }
   if (exported !== undefined) restrictToFailure(exported, failure)
   return null
+}
+
+/**
+ * Whether a replay failed only because a handler named a node that `scenario` has in addition to
+ * `exported`, as after `withParameters`. A shrunk plan lists its nodes, so it leaves that one out.
+ */
+function lacksAddedNode(scenario: Scenario, exported: Scenario, { run }: ReplayedPlan): boolean {
+  return (
+    run.violations.length > 0 &&
+    run.violations.every((violation) => {
+      const name = findUnknownNode(violation)
+      return name !== undefined && name in scenario.nodes && !(name in exported.nodes)
+    })
+  )
 }
 
 /**

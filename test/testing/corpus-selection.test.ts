@@ -164,3 +164,30 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
   expectFailure(withParameters(swarm, { limit: 7 }), 'saved before')
   expectPass(withParameters(swarm, { limit: 9 }))
 })
+
+it('a shrunk failure is skipped if other parameters add a node that its plan lacks', async () => {
+  const root = createProject({
+    'sized.ts': `import { always } from ${JSON.stringify(resolve('src/checkers/always.ts'))}
+      import { cluster, defineNode } from ${JSON.stringify(resolve('src/node/define-node.ts'))}
+      import { scenario } from ${JSON.stringify(resolve('src/simulation/scenario/define-scenario.ts'))}
+      const node = defineNode('node', {
+        initial: () => ({}),
+        boot(_, ctx) { ctx.send(ctx.options.last, { type: 'ping' }) },
+        on: { ping() {} },
+      })
+      export default scenario({ size: 2 }, ({ size }) => ({
+        title: 'Sized',
+        nodes: cluster(size, node({ last: 'n' + size })),
+        until: 1,
+        holds: [always('never 7', node, () => size !== 2)],
+      }))`,
+  })
+  const sized = await load(root, 'sized.ts')
+  const plan = { ...planOf(sized, 1), nodes: ['n1', 'n2'] }
+  saveFailure(
+    join(root, 'corpus'),
+    createFailureRecord(sized, plan, 'never 7', { engine: '0', scenario: 'sized' }),
+  )
+  expectFailure(sized, 'saved before')
+  expectPass(withParameters(sized, { size: 3 }))
+})

@@ -83,8 +83,8 @@ export class TrialRunner {
    * Whether a handler threw only because it sent to a node that the plan removed. That is not the
    * original bug.
    */
-  private isCausedByRemovedNode({ message }: Violation): boolean {
-    const [, name] = /to name a node \(.*\), got "([^"]+)"/.exec(message) ?? []
+  private isCausedByRemovedNode(violation: Violation): boolean {
+    const name = findUnknownNode(violation)
     return name !== undefined && name in this.scenario.nodes
   }
 }
@@ -98,4 +98,9 @@ export function restrictToProperty(scenario: Scenario, property: string): Scenar
     violates: [],
     reaches: [],
   }
+}
+
+/** If a handler threw because it addressed a node that is not in the run, returns that name. */
+export function findUnknownNode({ message }: Violation): string | undefined {
+  return /to name a node \(.*\), got "([^"]+)"/.exec(message)?.[1]
 }
