@@ -530,8 +530,8 @@ describe('verify', () => {
   })
 
   it.each([
-    ['now', /without ctx.now .* no time passes: .* let time pass with verify: { clock: /],
-    ['random', /without ctx.random .* write ctx.after\(\[min, max\], …\)/],
+    ['now', /not to use ctx.now .* no time passes: .* let time pass with verify: { clock: /],
+    ['random', /not to use ctx.random .* write ctx.after\(\[min, max\], …\)/],
   ] as const)(
     'refuses a handler that uses ctx.%s, even one that hides the error',
     (what, pattern) => {
@@ -575,7 +575,7 @@ describe('verify', () => {
       /made by defineNode .* n1 \(program\) is a program/,
     )
     expect(refused({ verify: undefined })).toThrow(
-      /within what bounds .* such as verify: \{ crashes: 1/,
+      /to declare bounds .* such as verify: \{ crashes: 1/,
     )
     expect(refused({ handling: ms(1) })).toThrow(/without handling when it is verified/)
     expect(refused({ storage: { persist: ms(1) } })).toThrow(/without storage when it is verified/)

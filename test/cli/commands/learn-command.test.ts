@@ -116,7 +116,7 @@ describe('lightcone learn', () => {
       },
     )
     expect(code).toBe(130)
-    expect(screen).toContain('To continue: npx lightcone learn')
+    expect(screen).toMatch(/To continue: (npx lightcone|node \S+) learn/)
   })
 
   it.each([

@@ -50,7 +50,7 @@ it('state that leaks between runs is detected, with the first divergence', () =>
   expect(text).toMatch(
     / plain, which differs\n.* immutable, which differs\n.* recorded, which differs\n/,
   )
-  expect(text).toMatch(/After \d shared events?, another time: .*wake/)
+  expect(text).toMatch(/After \d shared events?, a different time: .*wake/)
   expect({ scenario: leaking, seed: 1 }).not.toReplayIdentically()
 })
 

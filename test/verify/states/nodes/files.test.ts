@@ -85,6 +85,6 @@ it('an fsync covers what was written before it, and no more', () => {
 it('rejects files together with a clock', () => {
   const timed = { ...counting(false), verify: { clock: { tick: ms(10), until: ms(50) } } }
   expect(() => verify(timed)).toThrow(
-    /without ctx.disk .* Leave out clock, synchronous and symmetry/,
+    /not to use ctx.disk .* Leave out clock, synchronous and symmetry/,
   )
 })
