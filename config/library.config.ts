@@ -90,8 +90,8 @@ export default defineConfig({
         // One folder deep, like src/runner/package-paths.ts and src/corpus/version.ts, which
         // resolve paths from their own URL.
         chunkFileNames: 'shared/[name]-[hash].js',
-        // Node keeps a file two bytes a character, and takes twice as long to read it, for one
-        // letter beyond Latin-1.
+        // Node.js stores a whole file at two bytes per character, and takes twice as long to read
+        // it, if it contains a single character beyond Latin-1.
         charset: 'ascii',
         // Keep top-level `const`: V8 folds constants but reloads a `var` on every use, which costs
         // a fifth of each delivery.

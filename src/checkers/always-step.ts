@@ -36,22 +36,24 @@ export function alwaysStep<State, View>(
     rule: { type: 'step', view, holds: check } as unknown as Rule,
     monitor(nodes) {
       const before = new Map(filterByKind(nodes, kind).map((node) => [node.id, view(node.state)]))
-      let exercised = 0
+      let checkCount = 0
       return {
         changed(changed) {
           const node = changed as NodeView<State>
           const after = view(node.state)
           const result = holds(before.get(node.id) as View, after, node)
           before.set(node.id, after)
-          exercised++
+          checkCount++
           return toViolationMessage(requireAnswer(result, name))
         },
-        // A node that rejoins starts afresh, so it is not compared with its old state.
+        // On a membership change. A node that joins (`isThere`) starts afresh, so it is not
+        // compared with its old state.
         regrouped(node) {
           if (node.isThere) before.set(node.id, view(node.state as State))
           return null
         },
-        exercised: () => exercised,
+        // The number of checks that could have failed.
+        exercised: () => checkCount,
       }
     },
   }

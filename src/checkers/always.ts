@@ -49,20 +49,25 @@ export function always(
     },
     monitor(nodes) {
       let evaluation = prepareEvaluation(kinds, holds, nodes)
-      let exercised = 0
+      let checkCount = 0
       return {
         changed(node) {
-          exercised++
+          checkCount++
           return toViolationMessage(requireAnswer(evaluation.answer(node), name))
         },
+        // Records a change that is not checked now, because it is not yet durable.
         missed: (node) => evaluation.missed?.(node),
+        /**
+         * On a membership change; `isThere` is true for a joining node and false for one that left.
+         */
         regrouped({ isThere }) {
           evaluation = prepareEvaluation(kinds, holds, nodes)
           if (isThere) return null
-          exercised++
+          checkCount++
           return toViolationMessage(requireAnswer(evaluation.answer(null), name))
         },
-        exercised: () => exercised,
+        // The number of checks that could have failed.
+        exercised: () => checkCount,
       }
     },
   }

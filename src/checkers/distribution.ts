@@ -18,13 +18,13 @@ export type Bound = {
   | { readonly near: number; readonly within?: PerMillion }
 )
 
-const finite = is.satisfying('a number', Number.isFinite)
+const checkFinite = is.satisfying('a number', Number.isFinite)
 const checkBound = is.options({
   at: is.name(),
-  below: finite,
-  above: finite,
-  near: finite,
-  within: finite,
+  below: checkFinite,
+  above: checkFinite,
+  near: checkFinite,
+  within: checkFinite,
 })
 
 /**
@@ -85,6 +85,7 @@ function createDistributionProperty(
             measured = { value: computeStatistic(series), unit: series.unit }
           return null
         },
+        // The number of samples; 0 marks the run as vacuous for this property.
         exercised: () => count,
         measured: () => measured,
       }

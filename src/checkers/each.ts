@@ -20,6 +20,7 @@ export function each<State, Result extends Answer>(
     return true
   }
   return Object.assign(evaluateAll, {
+    // Creates the incremental evaluator, which receives the indices of the changed nodes.
     follow: (nodes: readonly NodeView<State>[]) => {
       const failing = new IndexSet(nodes.length)
       const evaluateNode = (index: number) => holds(nodes[index]!.state, nodes[index]!)

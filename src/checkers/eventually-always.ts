@@ -72,6 +72,7 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
       hasChanged = true
       return null
     },
+    // Requests `changed` calls only until the first one.
     isAttentive: () => !hasChanged,
     healed() {
       isHealed = true
@@ -79,40 +80,41 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
     },
     ended({ at }) {
       if (!isHealed) return undecided
-      const reason = toViolationMessage(createEvaluation().answer(null))
-      return reason === null
+      const failureReason = toViolationMessage(createEvaluation().answer(null))
+      return failureReason === null
         ? null
-        : addReason(`false at the end of the run (${formatTime(at)})`, reason)
+        : addReason(`false at the end of the run (${formatTime(at)})`, failureReason)
     },
+    // The check counts as non-vacuous only if some node changed.
     exercised: () => (hasChanged ? 1 : 0),
   }
 }
 
 function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Monitor {
   let evaluation: Evaluation | null = null
-  /** `null` before healing. */
+  /** The time from which the predicate must hold; `null` before faults stop at `healAt`. */
   let deadline: Micros | null = null
   let hasChanged = false
-  let exercised = 0
-  let reason: string | null = null
+  let checkCount = 0
+  let failureReason: string | null = null
 
   const evaluate = (changed: NodeView | null) => {
     evaluation ??= createEvaluation()
-    reason = toViolationMessage(evaluation.answer(changed))
-    if (hasChanged) exercised++
+    failureReason = toViolationMessage(evaluation.answer(changed))
+    if (hasChanged) checkCount++
   }
   const describeFailure = (at: Micros) =>
-    reason === null
+    failureReason === null
       ? null
       : addReason(
           `false at ${formatTime(at)}, but must hold from ${formatTime(deadline!)} on`,
-          reason,
+          failureReason,
         )
   const changed = (node: NodeView | null, now: Micros) => {
     hasChanged = true
     if (deadline === null) return null
     // The state before this change lasted through the deadline.
-    if (now > deadline && reason !== null) return describeFailure(deadline)
+    if (now > deadline && failureReason !== null) return describeFailure(deadline)
     evaluate(node)
     return now > deadline ? describeFailure(now) : null
   }
@@ -121,7 +123,9 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
       hasChanged = false
     },
     changed,
+    // Records a change that is not checked now, because it is not yet durable.
     missed: (node) => evaluation?.missed?.(node),
+    /** On a membership change; `isThere` is true for a joining node and false for one that left. */
     regrouped({ isThere }, now) {
       evaluation = null
       return isThere ? null : changed(null, now)
@@ -133,10 +137,10 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
       return null
     },
     ended: ({ at }) => (deadline === null || at < deadline ? undecided : describeFailure(deadline)),
-    exercised: () => exercised,
+    exercised: () => checkCount,
   }
 }
 
-function addReason(text: string, reason: string): string {
-  return reason === '' ? text : `${text}: ${reason}`
+function addReason(text: string, failureReason: string): string {
+  return failureReason === '' ? text : `${text}: ${failureReason}`
 }

@@ -20,7 +20,8 @@ import {
 
 export interface EventuallyOptions {
   /**
-   * How long after `healAt` the goal may take to hold, in µs. A run that ends earlier is undecided.
+   * How long after `healAt`, when faults stop, the goal may take to hold, in µs. A run that ends
+   * earlier is undecided.
    * @defaultValue until the end of the run
    */
   readonly within?: Micros
@@ -87,8 +88,9 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
   /** When a goal that held since the start first failed, if that was after healing. */
   let lostAt: Micros | null = null
   let fulfilled = false
-  let exercised = 0
-  let reason: string | null = null
+  // The number of checks that could have failed; 0 marks the run as vacuous.
+  let checkCount = 0
+  let failureReason: string | null = null
 
   const evaluate = (changed: NodeView | null) => {
     evaluation ??= createEvaluation()
@@ -103,15 +105,15 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
     }
   }
   const check = (changed: NodeView | null, now: Micros) => {
-    reason = evaluate(changed)
-    if (hasChanged || !holdsSinceStart) exercised++
-    if (!holdsSinceStart) fulfilled = reason === null
-    else if (reason !== null) {
+    failureReason = evaluate(changed)
+    if (hasChanged || !holdsSinceStart) checkCount++
+    if (!holdsSinceStart) fulfilled = failureReason === null
+    else if (failureReason !== null) {
       holdsSinceStart = false
       lostAt = now
     }
   }
-  const timeWaited = (now: Micros) => now - (lostAt ?? healedAt!)
+  const getTimeWaited = (now: Micros) => now - (lostAt ?? healedAt!)
   const describeWait = (time: Micros) => {
     const span = formatTime(time)
     const text =
@@ -120,15 +122,16 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
         : healedAt === 0
           ? `never true in ${span}`
           : `not true in the ${span} after healAt (${formatTime(healedAt!)})`
-    return reason ? `${text}: ${reason}` : text
+    return failureReason ? `${text}: ${failureReason}` : text
   }
+  // Whether the monitor still needs `changed` calls.
   const isAttentive = () => holdsSinceStart || (healedAt !== null && !fulfilled)
   const changed = (node: NodeView | null, now: Micros) => {
     if (!isAttentive()) return null
     hasChanged = true
     if (healedAt === null) holdsSinceStart = holdsIfDefined(node)
     // The goal was false until this change, so the deadline passed without it.
-    else if (!holdsSinceStart && within !== undefined && timeWaited(now) > within)
+    else if (!holdsSinceStart && within !== undefined && getTimeWaited(now) > within)
       return describeWait(within)
     else check(node, now)
     return null
@@ -139,7 +142,9 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
       holdsSinceStart = heldAtStart
     },
     changed,
+    // Records a change that is not checked now, because it is not yet durable.
     missed: (node) => evaluation?.missed?.(node),
+    /** On a membership change; `isThere` is true for a joining node and false for one that left. */
     regrouped({ isThere }, now) {
       evaluation = null
       return isThere ? null : changed(null, now)
@@ -157,12 +162,12 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
         // True initially and briefly, but false at the end: the run shows no progress towards the
         // goal.
         evaluation = null
-        if (!holdsIfDefined(null)) exercised = 0
+        if (!holdsIfDefined(null)) checkCount = 0
       }
       if (fulfilled || holdsSinceStart) return null
-      if (within === undefined) return describeWait(timeWaited(at))
-      return timeWaited(at) >= within ? describeWait(within) : undecided
+      if (within === undefined) return describeWait(getTimeWaited(at))
+      return getTimeWaited(at) >= within ? describeWait(within) : undecided
     },
-    exercised: () => exercised,
+    exercised: () => checkCount,
   }
 }

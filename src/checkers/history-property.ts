@@ -8,7 +8,10 @@ export interface HistoryCheckResult {
   readonly messages: readonly string[]
 }
 
-/** Wraps a history check that needs no step limit as a property. */
+/**
+ * Wraps a history check that needs no step limit as a property. `isCutShort` is true if the run
+ * stopped before the scenario's end.
+ */
 export function createHistoryProperty(
   name: string,
   check: (history: History, isCutShort?: boolean) => HistoryCheckResult,
@@ -21,15 +24,15 @@ export function createHistoryProperty(
     kinds: [],
     rule: { type: 'history', judge: (history) => toViolation(check(history)) },
     monitor() {
-      let exercised = 0
+      let checkedOperationCount = 0
       return {
         ended({ history, isCutShort }) {
           const result = check(history, isCutShort)
           if (result.verdict !== 'unknown')
-            exercised = history.filter(({ outcome }) => outcome === 'ok').length
+            checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
           return toViolation(result)
         },
-        exercised: () => exercised,
+        exercised: () => checkedOperationCount,
       }
     },
   }

@@ -12,6 +12,7 @@ export function intactLogs(options: LogOptions = {}): Property {
   return createHistoryProperty('intact logs', (history, isCutShort) => {
     const { verdict, anomalies } = checkLogs(
       history,
+      // A run that stopped early skipped the final reads of each log, which `drained` promises.
       isCutShort ? { ...options, drained: false } : options,
     )
     return { verdict, messages: formatAnomalies(anomalies.filter(({ forbidden }) => forbidden)) }

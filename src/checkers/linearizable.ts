@@ -55,15 +55,16 @@ export function linearizable<State, Input, Output>(
     depict: (history) => createDiagram(history as History<Input, Output>, model),
     monitor() {
       let finalHistory: History = []
-      let exercised = 0
+      let checkedOperationCount = 0
       return {
         ended({ history }) {
           finalHistory = history
-          exercised = history.filter(({ outcome }) => outcome === 'ok').length
+          checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
           return check(history)
         },
+        // Builds the detailed violation message, on demand.
         explained: () => explain(finalHistory),
-        exercised: () => exercised,
+        exercised: () => checkedOperationCount,
       }
     },
   }
@@ -79,6 +80,7 @@ function createDiagram<State, Input, Output>(
 ): HistoryPicture | null {
   const indexByInvocation = new Map(history.map(({ invoked }, index) => [invoked, index]))
   const toDrawnOperation = (operation: Operation<Input, Output>) => ({
+    // The operation's index in the history.
     place: indexByInvocation.get(operation.invoked)!,
     text: describeOperation(operation, model),
   })

@@ -24,9 +24,15 @@ export type Follower<Result extends Answer = Answer> = (changed: readonly number
 
 /** A predicate bound to the nodes of one run. */
 export interface Evaluation {
-  /** Evaluates the predicate after the given node has changed. */
+  /**
+   * Evaluates the predicate after the given node has changed; `null` if there is no change to
+   * record.
+   */
   answer(changed: NodeView | null): Answer
-  /** Records a change without evaluating. Only incremental evaluations need this. */
+  /**
+   * Records a change to a node without evaluating the predicate. Only incremental evaluations need
+   * this.
+   */
   readonly missed?: (node: NodeView) => void
 }
 
@@ -126,6 +132,7 @@ class IncrementalEvaluation implements Evaluation {
   }
 }
 
+/** Returns the nodes of a kind that are currently cluster members (`isThere`). */
 function findPresentNodes(nodes: WatchedNodes, kind: NodeKind<unknown>): NodeView[] {
   return filterByKind(nodes, kind).filter(({ isThere }) => isThere !== false)
 }

@@ -29,7 +29,9 @@ export interface Ending {
   /** Virtual time at the end of the run, in µs. */
   readonly at: Micros
   readonly history: History
-  /** Whether the run stopped before the scenario's end, as guided runs do. */
+  /**
+   * Whether the run stopped before the scenario's end, as runs guided by the adversarial search do.
+   */
   readonly isCutShort?: boolean
   /** The number of `ctx.note` calls per label. */
   readonly notes: ReadonlyMap<string, number>
@@ -39,7 +41,9 @@ export interface Ending {
 
 /** The verdict on a statistical property, computed across many runs. */
 export interface DistributionVerdict {
-  /** The verdict. */
+  /**
+   * Whether the statistic is within its bound; `undecided` if the confidence interval straddles it.
+   */
   readonly answer: 'holds' | 'violated' | 'undecided'
   /** `null` when nothing was measured. */
   readonly estimate: Estimate | null
@@ -114,7 +118,10 @@ export type Rule =
   | { readonly type: 'note' }
   | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => Answer }
 
-/** The definition of a property with a history variable. */
+/**
+ * The definition of a property with a memory: a history variable (as in TLA+) that records facts
+ * about the run so far and that the nodes never see.
+ */
 export interface MemoryRule<Memory extends object = object> {
   /** Creates the initial memory, which must be plain data. */
   readonly memory: () => Memory
@@ -141,8 +148,9 @@ export interface Property {
   /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**
-   * Creates a change detector for one node, which returns a dirty mask. The monitor is skipped when
-   * nothing it reads is dirty. If omitted, the monitor is called on every change.
+   * Creates a change detector for one node, which returns a dirty mask: one bit per part of the
+   * state that changed. The monitor is skipped when nothing it reads is dirty. If omitted, the
+   * monitor is called on every change.
    */
   readonly news?: () => News
   /**
@@ -151,7 +159,8 @@ export interface Property {
    */
   readonly reads?: number
   /**
-   * How a skipped check is counted: `'holds'` as exercised, `'nothing at risk'` as vacuous.
+   * How a check that is skipped, because none of `reads` is dirty, is counted: `'holds'` as a
+   * passed check (see `Monitor.exercised`), `'nothing at risk'` as vacuous.
    * @defaultValue `'holds'`
    */
   readonly unread?: 'holds' | 'nothing at risk'
@@ -193,7 +202,7 @@ class MemoryMonitor<Memory extends object> implements Monitor {
   private readonly memory: Memory
   private readonly observe: (memory: Memory, state: unknown, node: NodeView) => Answer | null
   private readonly finalCheck: ((memory: Memory) => Answer) | null
-  private count = 0
+  private checkCount = 0
 
   constructor(name: string, { memory, observer, ending }: MemoryRule<Memory>, nodes: WatchedNodes) {
     this.name = name
@@ -206,7 +215,7 @@ class MemoryMonitor<Memory extends object> implements Monitor {
     const { observe } = this
     const result = observe(this.memory, node.state, node)
     if (result === null) return null
-    this.count++
+    this.checkCount++
     return result === true ? null : toViolationMessage(requireAnswer(result, this.name))
   }
 
@@ -215,7 +224,7 @@ class MemoryMonitor<Memory extends object> implements Monitor {
   }
 
   exercised(): number {
-    return this.count
+    return this.checkCount
   }
 }
 

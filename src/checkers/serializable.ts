@@ -25,8 +25,8 @@ const checkers = { 'list-append': checkListAppend, 'rw-register': checkReadWrite
  * A history property: the transactions show no anomaly that the level forbids (Adya 1999; Kingsbury
  * & Alvaro 2020). The property is named after its level.
  *
- * A run in which no transactions conflict does not count as exercised. Under model checking,
- * written values must be unique, so that every history can be checked.
+ * A run in which no transactions conflict counts as vacuous. Under model checking, written values
+ * must be unique, so that every history can be checked.
  *
  * @example
  * serializable('list-append', { level: 'snapshot-isolation' })
@@ -52,6 +52,8 @@ export function serializable(
       // The check uses only the real-time order of operations, which the model checker preserves.
       judge(history) {
         const result = check(history)
+        // `judged` is false if the history is uncheckable: a value was written twice, or `null` was
+        // written.
         if (!result.judged)
           throw new UsageError(
             `Expected transactions that '${level}' can check when it is verified, got others: ${result.reason} Make clients write unique values.`,
@@ -73,15 +75,15 @@ export function serializable(
       return { linearizations: [], cycles }
     },
     monitor() {
-      let exercised = 0
+      let checkedOperationCount = 0
       return {
         ended({ history }) {
           const result = check(history)
           if (result.verdict !== 'unknown')
-            exercised = history.filter(({ outcome }) => outcome === 'ok').length
+            checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
           return toViolation(result, history)
         },
-        exercised: () => exercised,
+        exercised: () => checkedOperationCount,
       }
     },
   }

@@ -34,29 +34,34 @@ export function sometimes<State>(
         ? { type: 'state', begin: (nodes) => createEvaluator(kind, holds, nodes) }
         : { type: 'note' },
     monitor(nodes) {
-      let reached = 0
+      let reachedCount = 0
       if (!kind || !holds)
         return {
           ended({ notes }) {
-            reached = notes.get(name) ?? 0
+            reachedCount = notes.get(name) ?? 0
             return null
           },
-          exercised: () => reached,
+          exercised: () => reachedCount,
         }
       let goal = prepareEvaluation(kind, holds, nodes)
       return {
         changed(node) {
-          if (reached === 0 && isReached(goal.answer(node))) reached = 1
+          if (reachedCount === 0 && isReached(goal.answer(node))) reachedCount = 1
           return null
         },
+        // Records a change that is not checked now, because it is not yet durable.
         missed: (node) => goal.missed?.(node),
+        /**
+         * On a membership change; `isThere` is true for a joining node and false for one that left.
+         */
         regrouped({ isThere }) {
           goal = prepareEvaluation(kind, holds, nodes)
-          if (reached === 0 && !isThere && isReached(goal.answer(null))) reached = 1
+          if (reachedCount === 0 && !isThere && isReached(goal.answer(null))) reachedCount = 1
           return null
         },
-        isAttentive: () => reached === 0,
-        exercised: () => reached,
+        // `changed` calls are needed only until the goal is reached.
+        isAttentive: () => reachedCount === 0,
+        exercised: () => reachedCount,
       }
     },
   }

@@ -27,6 +27,7 @@ export function summed<State, Counted extends Sums, Result extends Answer>(
     return holds(totals.sums as Counted)
   }
   return Object.assign(evaluateAll, {
+    // Creates the incremental evaluator, which receives the indices of the changed nodes.
     follow: (nodes: readonly NodeView<State>[]) => {
       const totals = new Totals()
       const contributions: Record<string, number>[] = nodes.map(() => ({}))

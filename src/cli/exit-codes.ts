@@ -4,7 +4,7 @@ export const exitCodes = {
   ok: 0,
   /** A property was violated, or an expected violation did not occur. */
   violated: 1,
-  /** No verdict within the budget or, with --strict, a property was not exercised. */
+  /** No verdict within the budget or, with --strict, a property was never evaluated. */
   undecided: 2,
   /** Two runs of one seed diverged, or a saved failure replayed differently. */
   nondeterministic: 3,

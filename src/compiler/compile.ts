@@ -31,6 +31,7 @@ export interface CompiledFile
    * Whether a default import from CommonJS honours `__esModule`, as in bundlers and unlike in Node.
    */
   readonly honoursEsModule: boolean
+  /** The `paths` and `baseUrl` of the file's `tsconfig.json`. */
   readonly aliases: Aliases | null
 }
 
@@ -70,21 +71,21 @@ export function readSource(path: string, inputs: InputTracker): string {
 
 /**
  * Like {@link compileCached}, but uncached, for callers that manage their own cache entry.
- * @param forcesModule treat the file as an ES module regardless of its configuration
+ * @param forceModule treat the file as an ES module regardless of its configuration
  */
 export function compile(
   path: string,
   text: string,
   output: Output,
   inputs: InputTracker,
-  forcesModule = false,
+  forceModule = false,
 ): CompiledFile {
   if (path.endsWith('.json')) return compileJson(text)
   return withTypeScript((ts) => {
     const source = text.replace(/^#!/, '//')
     const project = readProject(ts, path, inputs)
     const syntax = scanModule(ts, toCompilerName(path), source)
-    const isModule = forcesModule || isEsModule(path, syntax, project, inputs)
+    const isModule = forceModule || isEsModule(path, syntax, project, inputs)
     const options = createOptions(ts, project, syntax, isModule, output)
     const program = createProgram(ts, { path, source, aliases: project.aliases }, options, inputs)
     const file = program.getSourceFile(toCompilerName(path))!

@@ -45,7 +45,8 @@ export function suspendAtImports(ts: TypeScript, keyword: 'await' | 'yield'): Tr
       node.pos < 0 &&
       ts.getOriginalNode(node) === node
 
-    // An ES module may declare these names itself, as bundles and schema libraries do.
+    // Rename the generated `exports` and `Object`, because an ES module may declare these names
+    // itself, as bundles and schema libraries do.
     const substitute = context.onSubstituteNode
     context.enableSubstitution(ts.SyntaxKind.Identifier)
     context.onSubstituteNode = (hint, node) => {

@@ -105,7 +105,8 @@ function parseConfig(
   const { config, error } = ts.readConfigFile(path.replaceAll('\\', '/'), host.readFile)
   if (error !== undefined) throw fail(error)
   const parsed = ts.parseJsonConfigFileContent(config, host, dirname(path), undefined, path)
-  // Unknown options are left to tsc: the project's version may be newer than this one.
+  // Unknown options are left to tsc, because the project's TypeScript may be newer than this one.
+  // Diagnostic codes below 2000 are syntax errors.
   const broken = parsed.errors.find(
     ({ code, file }) => BROKEN_EXTENDS_CODES.has(code) || (file && code < 2000),
   )

@@ -1,3 +1,6 @@
+// The corpus is a folder of saved failures, one JSON file each, which `run` replays before any
+// seed.
+
 import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'

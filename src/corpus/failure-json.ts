@@ -3,7 +3,7 @@ import type { FailureRecord } from '../explore/replay/failure-record.ts'
 
 /**
  * Formats a failure record as diff-friendly JSON, with one line per field, fault, operation and
- * pinned message.
+ * pinned message (a message whose delivery the plan fixes).
  */
 export function formatFailureJson(failure: FailureRecord): string {
   return `${formatJson(toJsonValue(failure), '', 0)}\n`

@@ -25,7 +25,7 @@ export function scenarioFolder(): string {
   return join(projectFolder(), SCENARIO_FOLDER)
 }
 
-/** Returns the default corpus folder, relative to the working directory. */
+/** Returns the default folder of saved failures (the corpus), relative to the working directory. */
 export function defaultCorpusFolder(): string {
   return relative(process.cwd(), join(projectFolder(), CORPUS_FOLDER)) || '.'
 }

@@ -102,7 +102,7 @@ class Copier {
    * Uses an object of the previous copy instead of an identical new one, unless it is already in
    * use.
    */
-  private reuse(value: object, copy: object, previous: object): object {
+  private reusePrevious(value: object, copy: object, previous: object): object {
     this.reused ??= new Set()
     if (this.reused.has(previous) || Object.isFrozen(previous)) return copy
     this.reused.add(previous)
@@ -122,7 +122,7 @@ class Copier {
       isSame &&= Object.is(child, before) && isPresent === index in previous!
     }
     if (copy.length < array.length) copy.length = array.length
-    return isSame ? this.reuse(array, copy, previous!) : copy
+    return isSame ? this.reusePrevious(array, copy, previous!) : copy
   }
 
   private copyFields(fields: Fields, kind: Kind, candidate: unknown): object {
@@ -143,7 +143,7 @@ class Copier {
       if (isObject(child)) copy[name] = this.copy(child, previous?.[name])
     }
     return previous !== undefined && hasSameFields(copy, previous)
-      ? this.reuse(fields, copy, previous)
+      ? this.reusePrevious(fields, copy, previous)
       : copy
   }
 

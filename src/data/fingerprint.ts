@@ -8,36 +8,36 @@ import { findUnsupported, isBuiltIn, notDataError, validate } from './validate.t
  * they are `equal`. It is not a hash, and is as long as the value. Classes are identified by name,
  * and cycles by their length.
  *
- * Functions, symbols and opaque objects equal only themselves. They are given ids, so their string
- * is valid only in this thread.
+ * Functions, symbols and opaque objects (whose contents cannot be read) equal only themselves. They
+ * are given ids, so their string is valid only in this thread.
  *
- * @param where Returns the value's name for error messages. If given, functions, symbols and opaque
- *   objects are rejected instead of given ids. Pass it if the string can affect a run, or if two
- *   copies of the value must get the same string.
+ * @param describeLocation Returns the value's name for error messages. If given, functions, symbols
+ *   and opaque objects are rejected instead of given ids. Pass it if the string can affect a run,
+ *   or if two copies of the value must get the same string.
  * @throws UsageError with the path of the rejected part.
  */
-export function fingerprint(value: unknown, where?: () => string): string {
+export function fingerprint(value: unknown, describeLocation?: () => string): string {
   return new TextWriter(
-    where ? equalityStyle : identityFallbackStyle,
+    describeLocation ? equalityStyle : identityFallbackStyle,
     value,
-    where ?? String,
+    describeLocation ?? String,
   ).write(value)
 }
 
 /** The text that `hmac` signs: a {@link fingerprint} that keeps the sign of zero. */
-export function signatureText(value: unknown, where: () => string): string {
-  return new TextWriter(signatureStyle, value, where).write(value)
+export function signatureText(value: unknown, describeLocation: () => string): string {
+  return new TextWriter(signatureStyle, value, describeLocation).write(value)
 }
 
 /**
  * The text by which the model checker identifies a state or a message. Unlike {@link fingerprint},
  * it keeps the order of maps and sets and the sign of zero, because a handler can observe them.
  *
- * @param where Names the value in the error, such as `the state of n1`.
+ * @param describeLocation Names the value in the error, such as `the state of n1`.
  * @throws UsageError with the path of a part that is not data (see `validate`).
  */
-export function stateFingerprint(value: unknown, where: () => string): string {
-  return new TextWriter(stateStyle, value, where).write(value)
+export function stateFingerprint(value: unknown, describeLocation: () => string): string {
+  return new TextWriter(stateStyle, value, describeLocation).write(value)
 }
 
 const equalityStyle: TextStyle = {
@@ -45,10 +45,10 @@ const equalityStyle: TextStyle = {
   sortsCollections: true,
   negativeZero: '0',
   accepts: (value, kind) => kind !== 'opaque' || readOpaqueContents(value) !== undefined,
-  reject(part, root, where) {
+  reject(part, root, describeLocation) {
     const description = isObject(part) ? `an instance of ${className(part)}` : `a ${typeof part}`
     const found = findUnsupported(root, (other) => (other === part ? description : null))
-    throw notDataError(found ?? { path: '', description }, where())
+    throw notDataError(found ?? { path: '', description }, describeLocation())
   },
 }
 
@@ -75,8 +75,8 @@ const stateStyle: TextStyle = {
   sortsCollections: false,
   negativeZero: '-0',
   accepts: isBuiltIn,
-  reject(_part, root, where) {
-    validate(root, where)
+  reject(_part, root, describeLocation) {
+    validate(root, describeLocation)
     assert(false, 'validate accepted a value that has no fingerprint')
   },
 }

@@ -14,6 +14,7 @@ const displayStyle: TextStyle = {
   sortsCollections: false,
   negativeZero: '0',
   accepts: (value, kind) => kind !== 'opaque' || readOpaqueContents(value) !== undefined,
+  /** Unsupported values are shown as a placeholder instead of throwing. */
   reject(part) {
     if (isObject(part)) return `${className(part)}{…}`
     return typeof part === 'symbol' ? String(part) : 'function'

@@ -18,7 +18,10 @@ export interface TextStyle {
   readonly negativeZero: '0' | '-0'
   /** Whether an object other than a record or a plain array can be written. */
   accepts(value: object, kind: Kind): boolean
-  /** The text of a function, a symbol or an object that is not accepted; `root` contains it. */
+  /**
+   * Handles a function, a symbol or an object that `accepts` refuses: returns a placeholder or
+   * throws. `root` is the whole value being written, and `where` returns its name for the error.
+   */
   reject(part: unknown, root: unknown, where: () => string): string
 }
 

@@ -23,9 +23,9 @@ export function findUnsupported(value: unknown, restriction: Restriction): Unsup
     if (description !== null) return { path: '', description }
     if (!isObject(part) || visited.has(part)) return null
     visited.add(part)
-    for (const [step, inner] of listPathSegments(part)) {
+    for (const [segment, inner] of listPathSegments(part)) {
       const found = visit(inner)
-      if (found !== null) return { ...found, path: step + found.path }
+      if (found !== null) return { ...found, path: segment + found.path }
     }
     return null
   }

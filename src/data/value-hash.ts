@@ -32,10 +32,13 @@ class HashCacheEntry {
    * and V8 stops inlining comparisons that have seen `undefined`. All elements of an array value
    * share one child.
    */
-  first: HashCacheEntry | null = null
-  next: HashCacheEntry | null = null
-  private last: HashCacheEntry | null = null
-  /** See {@link ValueHash}. Stored in every entry to save an argument in the recursion. */
+  firstChild: HashCacheEntry | null = null
+  nextSibling: HashCacheEntry | null = null
+  private lastChild: HashCacheEntry | null = null
+  /**
+   * Whether non-JSON values (maps, sets, dates, bigints, `NaN`) are hashed by content. Stored in
+   * every entry to save an argument in the recursion.
+   */
   readonly isExact: boolean
 
   constructor(isExact: boolean) {
@@ -44,9 +47,9 @@ class HashCacheEntry {
 
   append(): HashCacheEntry {
     const entry = new HashCacheEntry(this.isExact)
-    if (this.last === null) this.first = entry
-    else this.last.next = entry
-    this.last = entry
+    if (this.lastChild === null) this.firstChild = entry
+    else this.lastChild.nextSibling = entry
+    this.lastChild = entry
     return entry
   }
 
@@ -85,7 +88,7 @@ export class ValueHash {
       // The stack has overflowed on a cycle. Checking for one first would slow down every message.
       this.currentCache = new HashCacheEntry(this.currentCache.isExact)
       this.cachesByType.set(this.currentType, this.currentCache)
-      return hashOther(value, initialHash)
+      return hashFormattedValue(value, initialHash)
     }
   }
 
@@ -113,12 +116,12 @@ function hashRecord(
   cache: HashCacheEntry,
 ): number {
   let count = 0
-  let next = cache.first
+  let next = cache.firstChild
   for (const name in fields) {
     const value = fields[name]
     if (value === undefined || typeof value === 'function') continue
     const entry = next ?? cache.append()
-    next = entry.next
+    next = entry.nextSibling
     count++
     if (entry.name !== name) entry.cacheName(name)
     hash = mixWord(hash, entry.nameHash)
@@ -131,7 +134,7 @@ function hashRecord(
       hash = mixWord(hash + typeTags.integer, value)
     else hash = hashValue(value, hash, entry)
   }
-  if (cache.isExact && hasHiddenContents(fields)) hash = hashOther(fields, hash)
+  if (cache.isExact && hasHiddenContents(fields)) hash = hashFormattedValue(fields, hash)
   return mixWord(hash + typeTags.record, count)
 }
 
@@ -141,7 +144,7 @@ function hasHiddenContents(value: object): boolean {
   return kind === 'binary' ? !('length' in value) : kind !== 'record' && kind !== 'instance'
 }
 
-function hashOther(value: unknown, hash: number): number {
+function hashFormattedValue(value: unknown, hash: number): number {
   return mixWord(hash + typeTags.other, hashText(formatValue(value)))
 }
 
@@ -162,7 +165,7 @@ function hashValue(value: unknown, hash: number, cache: HashCacheEntry): number 
         ? hashList(value, hash, cache)
         : hashRecord(value as Readonly<Record<string, unknown>>, hash, cache)
     case 'bigint':
-      return cache.isExact ? hashOther(value, hash) : mixWord(hash, typeTags.missing)
+      return cache.isExact ? hashFormattedValue(value, hash) : mixWord(hash, typeTags.missing)
     default:
       return mixWord(hash, typeTags.missing)
   }
@@ -172,7 +175,7 @@ function hashFraction(value: number, hash: number, cache: HashCacheEntry): numbe
   // Non-finite numbers are not hashed by their bits, because NaN's bits differ between JavaScript
   // engines.
   if (!Number.isFinite(value))
-    return cache.isExact ? hashOther(value, hash) : mixWord(hash, typeTags.missing)
+    return cache.isExact ? hashFormattedValue(value, hash) : mixWord(hash, typeTags.missing)
   floatBuffer.setFloat64(0, value)
   return mixWord(
     mixWord(hash + typeTags.fraction, floatBuffer.getInt32(0)),
@@ -183,7 +186,7 @@ function hashFraction(value: number, hash: number, cache: HashCacheEntry): numbe
 function hashList(list: readonly unknown[], hash: number, cache: HashCacheEntry): number {
   hash = mixWord(hash + typeTags.list, list.length)
   // Elements usually have the same shape, so they share one cache entry.
-  const entry = cache.first ?? cache.append()
+  const entry = cache.firstChild ?? cache.append()
   for (const value of list) hash = hashValue(value, hash, entry)
   return hash
 }

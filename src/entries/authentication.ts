@@ -1,6 +1,9 @@
 /**
  * `lightcone/authentication`: HMAC-authenticated messages with sequence numbers, replay windows and
  * key rotation.
+ *
+ * `seal` adds a MAC to a message and `unseal` verifies it. A `correspondent` is a node that
+ * exchanges such messages. A `meddler` is a man in the middle, and a `Trick` is one of its attacks.
  */
 
 export { type AuthenticationBug, authenticationBugs } from '../systems/authentication/bugs.ts'

@@ -1,6 +1,10 @@
 /**
  * `lightcone/capacity`: queueing formulas, and an autoscaler for the backends of
  * `lightcone/load-balancing`.
+ *
+ * `prediction` records a formula's latencies as a metric. `onlyDrainedServersGo` checks that a
+ * removed server has no requests in flight, and `sizeDoesNotSwing` that the autoscaler does not
+ * oscillate.
  */
 export {
   type Autoscaler,

@@ -1,6 +1,10 @@
 /**
  * `lightcone/cassandra`: a leaderless store with per-operation consistency levels, its clients and
  * planted bugs.
+ *
+ * `missedWritesNeverAppear` checks that an abandoned write that a later read missed never takes
+ * effect (strict linearizability). `newerWritesStay` checks that no replica overwrites a newer
+ * write with an older one.
  */
 export { type CassandraBug, cassandraBugs } from '../systems/cassandra/bugs.ts'
 export { cassandra } from '../systems/cassandra/cassandra.ts'

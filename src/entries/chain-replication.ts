@@ -1,5 +1,8 @@
 /**
  * `lightcone/chain-replication`: chain replication, with its master, properties and planted bugs.
+ *
+ * `chainIsWhole` checks that every recovered server rejoins the chain. `inprocessRequests` and
+ * `updatePropagation` are the paper's invariants of those names.
  */
 export {
   type ChainReplicationBug,

@@ -1,6 +1,9 @@
 /**
  * `lightcone/checkpoint-lease`: replicas that use a lease to checkpoint one at a time, with their
  * properties and a planted bug.
+ *
+ * `oneTurnAtATime` checks, in the abstract `checkpointModel`, that no two replicas believe at once
+ * that they may take a checkpoint.
  */
 export { type CheckpointLeaseBug, checkpointLeaseBugs } from '../systems/checkpoint-lease/bugs.ts'
 export {

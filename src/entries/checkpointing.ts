@@ -1,6 +1,14 @@
 /**
  * `lightcone/checkpointing`: distributed snapshots, rollback recovery and stream checkpoints, with
  * planted bugs.
+ *
+ * - `borrowers`, `payments`, `spreadingWork` and `tokenRing` are example computations;
+ *   `Surroundings` is a process's environment.
+ * - A `Reach` is a rollback point of a process, with its message counts.
+ * - `everybodyGoesOn` checks that every process resumes after recovery, and `streamGoesOn` that
+ *   checkpoints keep completing.
+ * - `snapshotsHaveBeen` claims that a snapshot's states occurred at one moment, and is expected to
+ *   fail.
  */
 export type { GlobalState, Process, Surroundings } from '../protocols/checkpointing/process.ts'
 export { borrowers } from '../protocols/checkpointing/processes/borrowers.ts'

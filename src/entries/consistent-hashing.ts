@@ -1,6 +1,10 @@
 /**
- * `lightcone/consistent-hashing`: placements, and a replicated key-value store on them, with their
- * properties and planted bugs.
+ * `lightcone/consistent-hashing`: placements (mappings from keys to servers), and a replicated
+ * key-value store on them, with their properties and planted bugs.
+ *
+ * `Places` is the part of a placement that looks up keys. `sameMembersPlaceAlike` checks that
+ * placement depends only on the current members, and `storesGoForwards` that a node's membership
+ * view and key versions never regress.
  */
 export {
   type Administrator,

@@ -1,5 +1,9 @@
 /**
  * `lightcone/crdts`: conflict-free replicated data types, with their properties and planted bugs.
+ *
+ * `dataMeansItsUpdates` checks that each replica's value equals the type's specification applied to
+ * the updates that the replica knows. An `Author` is the replica that makes an update, a `Stamped`
+ * value has a timestamp and a writer, and a `Tally` counts the records processed from one sender.
  */
 export { type CrdtBug, crdtBugs } from '../systems/crdts/bugs.ts'
 export {

@@ -1,6 +1,12 @@
 /**
  * `lightcone/failure-detection`: SWIM, heartbeat and phi accrual failure detectors, with planted
  * bugs.
+ *
+ * - `Standing` is a member's status, `Opinion` a status in one incarnation, and `News` a gossiped
+ *   membership update.
+ * - `nobodyIsGivenUp` is strong accuracy, and `everybodyKnowsWhoHasGone` is strong completeness.
+ * - `witnessesDiffer` checks that repeated confirmations of a suspicion by one member count once.
+ * - `detectorTrial` is a benchmark node that measures detection time.
  */
 export { type SwimBug, swimBugs } from '../protocols/failure-detection/bugs.ts'
 export {

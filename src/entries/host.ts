@@ -1,4 +1,9 @@
-/** `lightcone/host`: runs unmodified Node.js programs as nodes of a scenario. */
+/**
+ * `lightcone/host`: runs unmodified Node.js programs as nodes of a scenario.
+ *
+ * Other nodes reach a program with `dial`, which opens a TCP connection (a `Line`), or with
+ * `httpCall`, whose request and response are `HttpQuestion` and `HttpAnswer`.
+ */
 
 export type { ProgramOptions } from '../runtime/launch.ts'
 export { program, type Signal, signal } from '../runtime/program.ts'

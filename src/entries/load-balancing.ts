@@ -1,6 +1,10 @@
 /**
  * `lightcone/load-balancing`: traffic generators, load balancers, backends and service meshes, with
  * their properties and planted bugs.
+ *
+ * A `Rotation` is the set of servers among which a balancer chooses. `errorsDoNotAttract` checks
+ * that a failing server does not receive an outsized share of requests, and `breakerLetsOneTry`
+ * that a half-open circuit breaker admits a single request.
  */
 export type { Duration } from '../node/duration.ts'
 export {

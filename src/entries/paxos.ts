@@ -1,4 +1,9 @@
-/** `lightcone/paxos`: Paxos and Multi-Paxos, with their properties and planted bugs. */
+/**
+ * `lightcone/paxos`: Paxos and Multi-Paxos, with their properties and planted bugs.
+ *
+ * `Deciders` describes the acceptors' quorums. `masterUntil` returns when a replica's master lease
+ * ends.
+ */
 export { type Acceptor, acceptor } from '../protocols/paxos/acceptor.ts'
 export type { Deciders } from '../protocols/paxos/acceptor-quorums.ts'
 export { type Ballot, compareBallots } from '../protocols/paxos/ballot.ts'

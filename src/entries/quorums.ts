@@ -1,4 +1,7 @@
-/** `lightcone/quorums`: quorum systems for Raft and Paxos. */
+/**
+ * `lightcone/quorums`: quorum systems for Raft and Paxos. `listed` takes explicit quorums, and
+ * `brokenOnPurpose` skips the check that quorums intersect.
+ */
 export { type QuorumBug, quorumBugs } from '../problems/quorums/bugs.ts'
 export {
   brokenOnPurpose,

@@ -1,4 +1,8 @@
-/** `lightcone/raft`: Raft, with its properties and planted bugs. */
+/**
+ * `lightcone/raft`: Raft, with its properties and planted bugs.
+ *
+ * `nobodyIsDeposed` checks that no leader steps down, in scenarios where it keeps its majority.
+ */
 
 export { type RaftBug, raftBugs } from '../protocols/raft/bugs.ts'
 export {

@@ -1,6 +1,9 @@
 /**
  * `lightcone/scheduling`: FIFO, fair and dominant-resource scheduling with delay scheduling and
  * preemption, and planted bugs.
+ *
+ * A `TimedJob` is a synthetic job whose tasks only take time. An `Entitlement` is a user's weight
+ * and minimum share, and a `Claim` adds the user's demand.
  */
 export { type SchedulingBug, schedulingBugs } from '../protocols/scheduling/bugs.ts'
 export { schedulingInvariants } from '../protocols/scheduling/invariants.ts'

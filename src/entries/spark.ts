@@ -1,6 +1,7 @@
 /**
  * `lightcone/spark`: Spark's RDDs and their scheduler on HDFS, with PageRank and k-means, its
- * properties and planted bugs.
+ * properties and planted bugs. `Widened` is a helper that widens literal types, such as `1` to
+ * `number`.
  */
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'

@@ -1,6 +1,6 @@
 /**
  * `lightcone/viewstamped-replication`: Viewstamped Replication, with its properties and planted
- * bugs.
+ * bugs. `viewsAreLeftForGood` checks that a replica's view number never decreases.
  */
 export {
   type ViewstampedReplicationBug,

@@ -29,8 +29,8 @@ export interface Failure {
   readonly message: string
   readonly hash: string
   /**
-   * The failing plan, if it differs from the one the seed generates. Kept only for each property's
-   * first failure.
+   * The failing plan (the run's faults, operations and other inputs), if it differs from the one
+   * the seed generates. Kept only for each property's first failure.
    */
   readonly plan?: Plan
 }
@@ -63,8 +63,8 @@ export interface Batch {
   readonly undecided: number
   readonly events: number
   /**
-   * Number of additional guided (adversarial) runs. Only those that find a violation add to the
-   * other results.
+   * Number of additional guided runs, which choose their faults by observing the nodes. Only those
+   * that find a violation add to the other results.
    */
   readonly games: number
   /** Total events of the guided runs. */
@@ -74,8 +74,9 @@ export interface Batch {
   /** Injection count by fault kind; 0 for a kind that was allowed but never injected. */
   readonly faults: Readonly<Record<string, number>>
   readonly properties: Readonly<Record<string, PropertyTally>>
+  /** Counts of unhandled messages, by node kind and message type. */
   readonly ignored: IgnoredMessages
-  /** Fault coverage, including guided runs. */
+  /** Fault coverage: how often faults occurred in each risky situation. Includes guided runs. */
   readonly perils: readonly FaultCoveragePoint[]
   /** Metrics recorded after the warm-up period. */
   readonly measures: Readonly<Record<string, MetricTally>>
@@ -90,6 +91,7 @@ const failuresMax = 1_000
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
   const faults = Object.fromEntries(allowedFaults(scenario).map((kind) => [kind, 0]))
+  // Properties that must hold in every run, must fail in some run, and must be true in some run.
   const declaredProperties = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
   const properties = Object.fromEntries(
     declaredProperties.map(({ name, type }): [string, PropertyTally] => [
@@ -287,7 +289,7 @@ export interface BatchVerdict {
   readonly violated: readonly string[]
   /** Expected violations that no seed produced. */
   readonly notShown: readonly string[]
-  /** `reaches` properties that no seed reached. */
+  /** Properties that some run must satisfy (`scenario.reaches`), but none did. */
   readonly notReached: readonly string[]
   /** Properties that were never evaluated, and fault kinds that were never injected. */
   readonly notExercised: readonly string[]

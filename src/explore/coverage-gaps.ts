@@ -11,6 +11,10 @@ const namesMax = 3
  * Returns warnings for fault coverage points that were never hit despite many opportunities, most
  * important first. Applies only to scenarios with fault generators, because explicitly scheduled
  * faults are timed deliberately.
+ *
+ * A coverage point is a risky situation, such as a crash during a disk write. `danger` is its type,
+ * `kind` the node kind and `what` the field or message type. `met` counts hits, and `chances`
+ * opportunities.
  */
 export function describeCoverageGaps(
   { faults, violates }: Scenario,
@@ -23,10 +27,10 @@ export function describeCoverageGaps(
       (a, b) =>
         priorityOrder.indexOf(a.danger) - priorityOrder.indexOf(b.danger) || b.chances - a.chances,
     )
-  const isFirst = ({ danger, kind }: FaultCoveragePoint, index: number) =>
+  const isFirstOfGroup = ({ danger, kind }: FaultCoveragePoint, index: number) =>
     missed.findIndex((other) => other.danger === danger && other.kind === kind) === index
   return missed
-    .filter(isFirst)
+    .filter(isFirstOfGroup)
     .slice(0, warningsMax)
     .map(({ danger, kind, chances }) => {
       const names = missed.flatMap((other) =>

@@ -87,8 +87,8 @@ function formatLines(events: Journal, from: number, to: number): string[] {
 }
 
 /**
- * Compares the scripts of two plans (their faults, operations and pins, one per line), and returns
- * the lines unique to each.
+ * Compares the scripts of two plans (their faults, operations and fixed message or timer delays,
+ * one per line), and returns the lines unique to each.
  */
 export function scriptDifference(
   scenario: Scenario,

@@ -3,9 +3,9 @@ import { type FaultGenerator, type FaultOutlook, sortByTime } from './generator.
 import { faultLabel } from './label.ts'
 
 /**
- * Filters an arbitrary schedule down to what the generators could have produced, sorted by time.
- * Each fault counts against the budget of the first generator of its kind. Faults that match no
- * generator are dropped.
+ * Filters an arbitrary fault schedule down to what the generators could have produced, sorted by
+ * time. Each fault counts against the budget (limit on nodes down at once) of the first generator
+ * of its kind, whose `within` function applies it. Faults that match no generator are dropped.
  */
 export function filterByGeneratorBudgets(
   generators: readonly FaultGenerator[],

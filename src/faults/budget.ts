@@ -12,15 +12,18 @@ export interface Budget {
    */
   readonly atMost: number
   /**
-   * Also count nodes that partitions or clogs leave without two-way links to a running majority.
-   * Off by default, because safety must not depend on the network and liveness is checked after
-   * healing.
+   * Also count nodes that partitions or clogs (links that hold messages back) leave without two-way
+   * links to a running majority. Off by default, because safety must not depend on the network and
+   * liveness is checked after healing.
    * @defaultValue false
    */
   readonly countPartitions?: boolean
 }
 
-/** The kind of location that a generator targets, which determines its default budget. */
+/**
+ * `by` is the kind of failure domain (machine, rack or site) that a generator targets. It
+ * determines the default budget.
+ */
 interface LocationScope {
   readonly by?: LocationKind | undefined
 }
@@ -68,7 +71,10 @@ export function createBudgetFilter(
   }
 }
 
-/** Counts the nodes in the largest minority of locations. */
+/**
+ * Counts the nodes that are down if a minority of the locations fails, taking the largest
+ * locations.
+ */
 function countNodesInMinority(nodes: readonly string[], by: LocationKind, locate: Locate): number {
   const counts = new Map<string | null, number>()
   for (const node of nodes) counts.set(locate(node)[by], (counts.get(locate(node)[by]) ?? 0) + 1)
@@ -87,8 +93,8 @@ class DownNodeTracker {
    * Nodes with a disk fault that may stop them, and when it ends. They count as down until a later
    * `restart`.
    */
-  private readonly failing = new Map<string, Micros>()
-  private cuts: { readonly pairs: readonly Pair[]; readonly until: Micros }[] = []
+  private readonly failingDisks = new Map<string, Micros>()
+  private linkCuts: { readonly pairs: readonly Pair[]; readonly until: Micros }[] = []
   private readonly nodes: readonly string[]
   private readonly budget: Budget
   private readonly locate: Locate
@@ -123,20 +129,20 @@ class DownNodeTracker {
         )
       case 'restart': {
         const repaired =
-          (this.failing.get(fault.node) ?? at) < at && this.failing.delete(fault.node)
+          (this.failingDisks.get(fault.node) ?? at) < at && this.failingDisks.delete(fault.node)
         return this.stopped.delete(fault.node) || repaired
       }
       case 'resume':
         return this.paused.delete(fault.node)
       case 'partition':
-        return this.tryCut(listCutPairs(fault.cut, this.nodes), until)
+        return this.tryCutLinks(listCutPairs(fault.cut, this.nodes), until)
       case 'clog':
-        return this.tryCut(
+        return this.tryCutLinks(
           fault.from.flatMap((from) => fault.to.map((to): Pair => [from, to])),
           until,
         )
       case 'heal':
-        this.cuts = []
+        this.linkCuts = []
         return true
       case 'outage':
         return this.tryApplyOutage(at, expandOutage(fault, this.nodes, this.locate))
@@ -176,16 +182,16 @@ class DownNodeTracker {
 
   /** A disk fault may stop every node on the machine. */
   private tryFailDisk(node: string, until: Micros): boolean {
-    const { failing, locate, nodes } = this
+    const { failingDisks, locate, nodes } = this
     const { machine } = locate(node)
     const colocated = nodes.filter((other) => other !== node && locate(other).machine === machine)
     return this.applyAtomically([node, ...colocated], (candidate) =>
-      this.tryMarkDown(candidate, failing, Math.max(until, failing.get(candidate) ?? 0)),
+      this.tryMarkDown(candidate, failingDisks, Math.max(until, failingDisks.get(candidate) ?? 0)),
     )
   }
 
   private applyAtomically<Part>(parts: readonly Part[], apply: (part: Part) => boolean): boolean {
-    const saved = [this.stopped, this.paused, this.failing].map(
+    const saved = [this.stopped, this.paused, this.failingDisks].map(
       (down) => [down, [...down]] as const,
     )
     if (parts.every(apply)) return true
@@ -199,7 +205,7 @@ class DownNodeTracker {
   private expireBefore(at: Micros): void {
     for (const recoveryTimes of [this.stopped, this.paused])
       for (const [node, until] of recoveryTimes) if (until < at) recoveryTimes.delete(node)
-    this.cuts = this.cuts.filter(({ until }) => until >= at)
+    this.linkCuts = this.linkCuts.filter(({ until }) => until >= at)
   }
 
   private tryStop(node: string, until: Micros): boolean {
@@ -217,24 +223,28 @@ class DownNodeTracker {
     return false
   }
 
-  private tryCut(pairs: readonly Pair[], until: Micros): boolean {
+  private tryCutLinks(pairs: readonly Pair[], until: Micros): boolean {
     if (!this.budget.countPartitions) return true
-    this.cuts.push({ pairs, until })
+    this.linkCuts.push({ pairs, until })
     if (this.isWithinBudget()) return true
-    this.cuts.pop()
+    this.linkCuts.pop()
     return false
   }
 
   private isWithinBudget(): boolean {
-    const down = new Set([...this.stopped.keys(), ...this.paused.keys(), ...this.failing.keys()])
-    const isolatedCount = this.cuts.length === 0 ? 0 : this.countWithoutMajority(down)
+    const down = new Set([
+      ...this.stopped.keys(),
+      ...this.paused.keys(),
+      ...this.failingDisks.keys(),
+    ])
+    const isolatedCount = this.linkCuts.length === 0 ? 0 : this.countWithoutMajority(down)
     return down.size + isolatedCount <= this.budget.atMost
   }
 
   /** Counts running nodes that lack two-way links to a running majority (including themselves). */
   private countWithoutMajority(down: ReadonlySet<string>): number {
     const cut = new Set(
-      this.cuts.flatMap(({ pairs }) => pairs.map(([from, to]) => `${from}>${to}`)),
+      this.linkCuts.flatMap(({ pairs }) => pairs.map(([from, to]) => `${from}>${to}`)),
     )
     const running = this.nodes.filter((node) => !down.has(node))
     const countReachable = (node: string) =>

@@ -25,7 +25,7 @@ export interface DelayOptions<Id extends string = string> {
   readonly duplicate?: boolean
   /**
    * For how long the fault applies to new messages, in µs.
-   * @defaultValue until `heal` or `healAt`
+   * @defaultValue until a `heal` fault or the scenario's `healAt`, the time at which all faults end
    */
   readonly lasts?: Micros
 }
@@ -37,8 +37,8 @@ export interface Delay<Id extends string = string>
   /** The message type. */
   readonly message?: string
   /**
-   * A plan is JSON, so it refers to a predicate by the index of its fault in the scenario's
-   * `faults`.
+   * Selects messages. A run's plan is stored as JSON, so there a number replaces the predicate: the
+   * index of its fault in the scenario's `faults`.
    */
   readonly where?: MessagePredicate | number
 }

@@ -29,11 +29,11 @@ export function describeFault(fault: Fault): string {
     case 'upgrade':
       return `upgrade ${fault.node} to ${fault.to}${fault.lasts !== undefined ? `, down for ${formatTime(fault.lasts)}` : ''}`
     case 'partition':
-      return `${describeCut(fault.cut)}${formatDuration(fault.lasts)}`
+      return `${describePartitionShape(fault.cut)}${formatDuration(fault.lasts)}`
     case 'clog':
       return `${formatNodes(fault.from)} → ${formatNodes(fault.to)} clogged${formatDuration(fault.lasts)}`
     case 'degrade':
-      return `${formatLinks(fault.from, fault.to)}: ${describeChange(fault.change)}${formatDuration(fault.lasts)}`
+      return `${formatLinks(fault.from, fault.to)}: ${describeLinkChange(fault.change)}${formatDuration(fault.lasts)}`
     case 'delay':
       return describeDelay(fault)
     case 'heal':
@@ -51,6 +51,7 @@ export function describeFault(fault: Fault): string {
     case 'outage':
       return `${fault.fault} ${getKindAndName(fault.place).join(' ')}${formatDuration(fault.lasts)}`
     case 'replay': {
+      // `back` is the number of messages before the most recent one.
       const { from, to, back = 0 } = fault
       return `replay the last message${back > 0 ? ` but ${back}` : ''}${formatEndpoints(from, to)}`
     }
@@ -82,7 +83,7 @@ function describeDelay({ message, from, to, where, count, duplicate, by, lasts }
   return words.filter(Boolean).join(' ')
 }
 
-function describeCut(cut: PartitionShape): string {
+function describePartitionShape(cut: PartitionShape): string {
   switch (cut.shape) {
     case 'groups':
       return `partition ${formatGroups(cut.groups)}`
@@ -99,7 +100,7 @@ function describeCut(cut: PartitionShape): string {
   }
 }
 
-function describeChange(change: Partial<LinkOptions>): string {
+function describeLinkChange(change: Partial<LinkOptions>): string {
   const parts: string[] = []
   for (const name of ['loss', 'duplication', 'corruption'] as const) {
     const probability = change[name]
@@ -126,6 +127,8 @@ function describeLatency(latency: Latency): string {
     case 'logNormal':
       return `log-normal, median ${formatTime(latency.median)}, sigma ${latency.sigma}`
     case 'bimodal':
+      // `usual` is the common distribution, `tail` the rare one, and `rarely` its probability in
+      // parts per million.
       return `${describeNestedLatency(latency.usual)}, and rarely (${latency.rarely / 10_000} %) ${describeLatency(latency.tail)}`
     default:
       return latency satisfies never

@@ -6,8 +6,9 @@ import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Delay } from './delay.ts'
 
 /**
- * A fault, as plain data. With `lasts` (µs) it ends automatically. Otherwise it lasts until a
- * recovery action (`restart`, `resume`, `heal`) or the scenario's `healAt`.
+ * A fault, as plain data; the constructor functions below document each type. With `lasts` (µs) it
+ * ends automatically. Otherwise it lasts until a recovery action (`restart`, `resume`, `heal`) or
+ * the scenario's `healAt`, the time at which all faults end.
  */
 export type Fault<Id extends string = string> =
   | { readonly type: 'crash'; readonly node: Id; readonly lasts?: Micros }
@@ -119,6 +120,7 @@ interface DurationOptions {
 }
 
 const lasts = is.time(undefined, 0)
+/** The third argument maps likely misspellings to the option to suggest. */
 const checkDurationOptions = is.options<DurationOptions>({ lasts }, [], {
   for: 'lasts',
   duration: 'lasts',

@@ -7,7 +7,10 @@ import type { TimedFault } from './fault.ts'
 export interface FaultOutlook {
   /** The nodes of the system under test, excluding clients. */
   readonly nodes: readonly string[]
-  /** Faults must start and end before this time in µs: `healAt`, or else the end of the run. */
+  /**
+   * Faults must start and end before this time in µs: the scenario's `healAt` (when all faults are
+   * healed), or else the end of the run.
+   */
   readonly until: Micros
   /** The nodes that are absent at the start of the run. */
   readonly later?: readonly string[]
@@ -32,7 +35,8 @@ export interface FaultGenerator {
   /** @throws UsageError if an option names an unknown node. */
   readonly generate: (random: Random, context: FaultOutlook) => TimedFault[]
   /**
-   * Filters a time-ordered schedule of its kinds down to its budget. Absent if it has no budget.
+   * Filters a time-ordered schedule of this generator's fault kinds so that it stays within the
+   * budget, the limit on nodes down at once. Absent if there is no budget.
    */
   readonly within?: (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[]
 }

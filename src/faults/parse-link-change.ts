@@ -45,6 +45,10 @@ export function parseLinkChange(text: string): Partial<LinkOptions> {
   return change
 }
 
+/**
+ * Reads a latency distribution. A bimodal one has a common distribution (`usual`) and a `tail` that
+ * applies with probability `rarely`.
+ */
 function readLatency(reader: Scanner): Latency {
   const usual =
     reader.tryConsume(/\(/) === null ? readSimpleLatency(reader) : readParenthesized(reader)

@@ -18,19 +18,20 @@ interface GrammarRule {
   readonly fault: (captures: MatchGroups) => Fault
 }
 
-const time = String.raw`\d+(?:\.\d+)?\s*(?:us|µs|ms|s|min|m|h)`
-const number = String.raw`\d+(?:\.\d+)?(?:e[+-]?\d+)?`
-const arrow = '(?:→|->)'
-const optionalDuration = `(?: for (?<lasts>${time}))?`
+const timePattern = String.raw`\d+(?:\.\d+)?\s*(?:us|µs|ms|s|min|m|h)`
+const numberPattern = String.raw`\d+(?:\.\d+)?(?:e[+-]?\d+)?`
+const arrowPattern = '(?:→|->)'
+const optionalDuration = `(?: for (?<lasts>${timePattern}))?`
 
-const optionalEndpoints = `(?: (?<from>\\S+) ${arrow} (?<to>\\S+))?`
-const content = '(?:by chance (?<chance>\\d+)|(?<json>\\{[^]*\\}))'
+const optionalEndpoints = `(?: (?<from>\\S+) ${arrowPattern} (?<to>\\S+))?`
+/** Message content: JSON, or `by chance N`, where N is the seed from which it is generated. */
+const contentPattern = '(?:by chance (?<chance>\\d+)|(?<json>\\{[^]*\\}))'
 
 /** One rule for each form that `describeFault` produces. */
 const grammar: readonly GrammarRule[] = [
   defineRule(
     'delay the next 2 vote messages on n1 → n2 by 1 s',
-    `(?<verb>delay|repeat)(?: the next (?<count>\\d+))?(?: (?<message>.+))? messages?(?: chosen by faults\\[(?<where>\\d+)\\])?(?: on (?:all links|(?<from>.+) ${arrow} (?<to>.+)))? (?:by|after) (?<by>${time})${optionalDuration}`,
+    `(?<verb>delay|repeat)(?: the next (?<count>\\d+))?(?: (?<message>.+))? messages?(?: chosen by faults\\[(?<where>\\d+)\\])?(?: on (?:all links|(?<from>.+) ${arrowPattern} (?<to>.+)))? (?:by|after) (?<by>${timePattern})${optionalDuration}`,
     ({ verb, count, message, where, from = 'all', to = 'all', by }) => ({
       type: 'delay',
       ...(message !== undefined && { message }),
@@ -53,7 +54,7 @@ const grammar: readonly GrammarRule[] = [
   ),
   defineRule(
     'alter the next message n1 → n2: {"amount":1000}',
-    `alter the next message${optionalEndpoints}: ${content}`,
+    `alter the next message${optionalEndpoints}: ${contentPattern}`,
     (captures) => ({
       type: 'alter',
       ...parseEndpoints(captures),
@@ -62,7 +63,7 @@ const grammar: readonly GrammarRule[] = [
   ),
   defineRule(
     'forge a message n1 → n2: {"type":"transfer"}',
-    `forge a message${optionalEndpoints}: ${content}`,
+    `forge a message${optionalEndpoints}: ${contentPattern}`,
     (captures) => ({
       type: 'forge',
       ...parseEndpoints(captures),
@@ -99,12 +100,12 @@ const grammar: readonly GrammarRule[] = [
   ),
   defineRule(
     'slow n1 down 10 times',
-    `slow (?<node>\\S+) down (?<factor>${number}) times${optionalDuration}`,
+    `slow (?<node>\\S+) down (?<factor>${numberPattern}) times${optionalDuration}`,
     ({ node, factor }) => ({ type: 'slow', node: node!, factor: Number(factor) }),
   ),
   defineRule(
     'upgrade n1 to v2, down for 20 ms',
-    `upgrade (?<node>\\S+) to (?<to>.+?)(?:, down for (?<lasts>${time}))?`,
+    `upgrade (?<node>\\S+) to (?<to>.+?)(?:, down for (?<lasts>${timePattern}))?`,
     ({ node, to }) => ({ type: 'upgrade', node: node!, to: to! }),
   ),
   defineRule(
@@ -128,13 +129,13 @@ const grammar: readonly GrammarRule[] = [
   ),
   defineRule(
     'cut n1 → n2 n3',
-    `cut (?<from>.+?) ${arrow} (?<to>.+?)${optionalDuration}`,
+    `cut (?<from>.+?) ${arrowPattern} (?<to>.+?)${optionalDuration}`,
     ({ from, to }) =>
       createPartitionFault({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
   ),
   defineRule(
     'n2 → n3 clogged',
-    `(?<from>.+?) ${arrow} (?<to>.+?) clogged${optionalDuration}`,
+    `(?<from>.+?) ${arrowPattern} (?<to>.+?) clogged${optionalDuration}`,
     ({ from, to }) => ({
       type: 'clog',
       from: parseNodes(from),
@@ -143,7 +144,7 @@ const grammar: readonly GrammarRule[] = [
   ),
   defineRule(
     'n1 → all: loss 30 %',
-    `(?:all links|(?<from>.+?) ${arrow} (?<to>.+)): (?<change>.+?)${optionalDuration}`,
+    `(?:all links|(?<from>.+?) ${arrowPattern} (?<to>.+)): (?<change>.+?)${optionalDuration}`,
     ({ from = 'all', to = 'all', change }) => ({
       type: 'degrade',
       ...(from !== 'all' && { from: parseNodes(from) }),
@@ -154,7 +155,7 @@ const grammar: readonly GrammarRule[] = [
   defineRule('heal all links', 'heal all links', () => ({ type: 'heal' })),
   defineRule(
     'set the clock of n1 5 ms forward',
-    `set the clock of (?<node>\\S+) (?<by>${time}) (?<way>forward|back)`,
+    `set the clock of (?<node>\\S+) (?<by>${timePattern}) (?<way>forward|back)`,
     ({ node, by, way }) => ({
       type: 'clockJump',
       node: node!,
@@ -163,7 +164,7 @@ const grammar: readonly GrammarRule[] = [
   ),
   defineRule(
     'clock of n1 runs 200 millionths too fast',
-    `clock of (?<node>\\S+) runs (?:true|(?<size>${number}) millionths too (?<way>fast|slow))${optionalDuration}`,
+    `clock of (?<node>\\S+) runs (?:true|(?<size>${numberPattern}) millionths too (?<way>fast|slow))${optionalDuration}`,
     ({ node, size = '0', way }) => ({
       type: 'clockDrift',
       node: node!,
@@ -217,7 +218,8 @@ export function parseFault(text: string): Fault {
 }
 
 /**
- * Parses a timed fault from a script line, such as `! fault#2: at 120 ms crash n1`, or from JSON.
+ * Parses a timed fault from JSON or from a line of a failure report, such as
+ * `! fault#2: at 120 ms crash n1`. The `! fault#2: ` prefix is optional.
  * @throws UsageError if the text is in neither format.
  */
 export function parseTimedFault(text: string): TimedFault {
@@ -238,7 +240,9 @@ export function parseTimedFault(text: string): TimedFault {
   return { at: parseTime(captures.at!), fault: parseFault(captures.fault!) }
 }
 
-const timedFaultPattern = new RegExp(`^(?:! )?(?:fault#\\d+: )?at (?<at>${time}) (?<fault>.+)$`)
+const timedFaultPattern = new RegExp(
+  `^(?:! )?(?:fault#\\d+: )?at (?<at>${timePattern}) (?<fault>.+)$`,
+)
 
 function defineRule(example: string, pattern: string, fault: GrammarRule['fault']): GrammarRule {
   return { example, fault, pattern: new RegExp(`^${pattern}$`) }

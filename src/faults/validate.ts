@@ -9,20 +9,21 @@ import { diskFaultKinds } from '../storage/disk.ts'
 import type { Fault, Place } from './fault.ts'
 import { defaultLocation, getKindAndName } from './outage.ts'
 
+/** Accepts any tag (`type` or `shape`), because the tag has already selected the validator. */
 const type = is.anything
 /** Nodes are checked against the scenario afterwards, in `checkNodeNames`. */
 const node = is.name()
 const nodeList = is.satisfying<unknown>("a list of nodes, such as ['n1', 'n2']", Array.isArray)
 const nodeGroups = is.satisfying<unknown>(
   "lists of nodes, such as [['n1'], ['n2', 'n3']]",
-  (given) => Array.isArray(given) && given.every(Array.isArray),
+  (value) => Array.isArray(value) && value.every(Array.isArray),
 )
 const nodeSet = is.names()
 const lasts = is.time(undefined, 0)
 const index = is.integer(undefined, 0)
-const isNumber = (given: unknown) => typeof given === 'number'
+const isNumber = (value: unknown) => typeof value === 'number'
 
-const checkCut = is.variants<PartitionShape, 'shape'>('shape', {
+const checkPartitionShape = is.variants<PartitionShape, 'shape'>('shape', {
   groups: is.options({ shape: type, groups: nodeGroups }, ['groups']),
   oneWay: is.options({ shape: type, from: nodeList, to: nodeList }, ['from', 'to']),
   bridge: is.options({ shape: type, bridge: node, sides: nodeGroups }, ['bridge', 'sides']),
@@ -32,11 +33,11 @@ const checkCut = is.variants<PartitionShape, 'shape'>('shape', {
 
 const alteredFields = is.satisfying<unknown>(
   'fields of a message other than its type (forge one instead), such as { amount: 1000 }',
-  (given) => is.isObject(given) && !('type' in given) && Object.keys(given).length > 0,
+  (value) => is.isObject(value) && !('type' in value) && Object.keys(value).length > 0,
 )
 const forgedMessage = is.satisfying<unknown>(
   "a message with a type, such as { type: 'transfer', amount: 1000 }",
-  (given) => is.isObject(given) && typeof given.type === 'string',
+  (value) => is.isObject(value) && typeof value.type === 'string',
 )
 const outage = is.oneOf(['crash', 'wipe', 'pause', 'isolate'])
 const place = is.options({ machine: is.name(), rack: is.name(), site: is.name() })
@@ -52,7 +53,7 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   slow: is.options({ type, node, factor: is.number(), lasts }, ['node', 'factor']),
   wipe: is.options({ type, node, lasts }, ['node']),
   upgrade: is.options({ type, node, to: is.string(), lasts }, ['node', 'to']),
-  partition: is.options({ type, cut: checkCut, lasts }, ['cut']),
+  partition: is.options({ type, cut: checkPartitionShape, lasts }, ['cut']),
   clog: is.options({ type, from: nodeSet, to: nodeSet, lasts }, ['from', 'to']),
   degrade: is.options({ type, from: nodeSet, to: nodeSet, change: checkLink, lasts }, ['change']),
   delay: is.options(
@@ -62,7 +63,7 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
       from: nodeSet,
       to: nodeSet,
       where: is.either(
-        (given) => typeof given === 'number',
+        (value) => typeof value === 'number',
         is.integer(undefined, 0),
         is.callback(),
       ),
@@ -109,7 +110,7 @@ export function validateFault(
     faultChecks[fault.type](fault, fault.type)
     checkNodeNames(fault, nodes)
     if (fault.type === 'upgrade') checkVersion(fault.to, versions)
-    if (fault.type === 'outage') checkPlace(fault.place, locations())
+    if (fault.type === 'outage') checkFailureDomain(fault.place, locations())
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     throw new UsageError(`${error.message} This is about ${where}.`, { code: error.code })
@@ -142,7 +143,7 @@ function checkVersion(version: string, versions: readonly string[]): void {
   is.oneOf(versions)(version, 'upgrade.to')
 }
 
-function checkPlace(place: Place, locations: readonly Location[]): void {
+function checkFailureDomain(place: Place, locations: readonly Location[]): void {
   if (Object.keys(place).length !== 1)
     throw invalid(
       `Expected outage.place to be one place, such as { rack: 'r1' }, got ${formatValue(place)}.`,

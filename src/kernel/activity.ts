@@ -17,8 +17,8 @@ export const activities = {
 export type Activity = (typeof activities)[keyof typeof activities]
 
 /** Indexes into the array that {@link publishActivity} takes. */
-export const activityLayout = { activityAt: 0, progressAt: 1, length: 2 } as const
-const { activityAt, progressAt } = activityLayout
+export const activityLayout = { activityIndex: 0, progressIndex: 1, length: 2 } as const
+const { activityIndex, progressIndex } = activityLayout
 
 let published: Int32Array = new Int32Array(activityLayout.length)
 
@@ -29,18 +29,18 @@ export function publishActivity(target: Int32Array): void {
 
 /** Runs `body` as the given activity, and then returns to the previous one. */
 export function runAsActivity<Result>(activity: Activity, body: () => Result): Result {
-  const previous = published[activityAt]!
-  published[activityAt] = activity
+  const previous = published[activityIndex]!
+  published[activityIndex] = activity
   reportProgress()
   try {
     return body()
   } finally {
-    published[activityAt] = previous
+    published[activityIndex] = previous
     reportProgress()
   }
 }
 
 /** Signals progress during a long computation that calls user code but handles no events. */
 export function reportProgress(): void {
-  published[progressAt]!++
+  published[progressIndex]!++
 }

@@ -15,12 +15,12 @@ const horizon = 1_073_741_824
 const groupBits = 5
 const levelBits = 3
 /** Offset of the first bucket, after one bitmask word per group. */
-const firstBucket = 32
+const firstBucketOffset = 32
 /** Offset of the first entry, after two words per bucket. */
-const firstEntry = firstBucket + 2 * 32 * 32
+const firstEntryOffset = firstBucketOffset + 2 * 32 * 32
 /** The initial layout: zero masks, and each bucket's tail pointing to the bucket itself. */
-const emptyWheel = new Int32Array(firstEntry).map((_, word) =>
-  (word & 1) === 1 && word > firstBucket ? word - 1 : 0,
+const emptyWheel = new Int32Array(firstEntryOffset).map((_, word) =>
+  (word & 1) === 1 && word > firstBucketOffset ? word - 1 : 0,
 )
 /** Buckets up to this size are scanned in place. Larger ones cascade to lower levels. */
 const scanLimit = 4
@@ -56,7 +56,7 @@ export class EventQueue {
   /** Head of the list of released entries, linked by their first words; 0 if empty. */
   private freeList = 0
   /** Offset of the first entry that was never allocated. */
-  private nextUnused = firstEntry
+  private nextUnused = firstEntryOffset
   /** Bitmask of non-empty groups, lowest level first. */
   private groupMask = 0
   private base: Micros = 0
@@ -87,9 +87,9 @@ export class EventQueue {
   }
 
   /** Converts an entry's offset to a 1-based index. */
-  entryNumber(entry: number): number {
+  toEntryNumber(entry: number): number {
     // Truncate immediately, so that V8 compiles the division to a multiplication.
-    return (((entry - firstEntry) / entryWords) | 0) + 1
+    return (((entry - firstEntryOffset) / entryWords) | 0) + 1
   }
 
   /** Lists all entries ever allocated, including released ones. */
@@ -104,7 +104,7 @@ export class EventQueue {
   findAllocated(word: number, mask: number, bits: number): number[] {
     const { words, nextUnused } = this
     const found: number[] = []
-    for (let entry = firstEntry; entry < nextUnused; entry += entryWords)
+    for (let entry = firstEntryOffset; entry < nextUnused; entry += entryWords)
       if ((words[entry + word]! & mask) === bits) found.push(entry)
     return found
   }
@@ -135,15 +135,15 @@ export class EventQueue {
     const group = 31 - Math.clz32(groupMask & -groupMask)
     const bucketMask = words[group]!
     const bucketIndex = (group << groupBits) + 31 - Math.clz32(bucketMask & -bucketMask)
-    const bucket = firstBucket + (bucketIndex << 1)
+    const bucket = firstBucketOffset + (bucketIndex << 1)
     const last = words[bucket + 1]!
     let selected = words[bucket]!
     let earliest = words[selected + 1]!
     let previous = bucket
     // All entries of a lowest-level bucket have the same time, so only higher levels need a scan.
     if (group >> levelBits > 0)
-      for (let seen = 1, current = selected; current !== last; seen++) {
-        if (seen === scanLimit) {
+      for (let scannedCount = 1, current = selected; current !== last; scannedCount++) {
+        if (scannedCount === scanLimit) {
           this.cascade(bucket, group)
           return this.pop(limit)
         }
@@ -175,7 +175,7 @@ export class EventQueue {
     if (this.list !== null) return this.list.listPending()
     const { words, overflowTimes, overflowEntries } = this
     const pending: { time: Micros; entry: number }[] = []
-    for (let bucket = firstBucket; bucket < firstEntry; bucket += 2)
+    for (let bucket = firstBucketOffset; bucket < firstEntryOffset; bucket += 2)
       for (let current = bucket; current !== words[bucket + 1]; ) {
         current = words[current]!
         pending.push({ time: this.base + words[current + 1]!, entry: current })
@@ -190,7 +190,9 @@ export class EventQueue {
     const entry = this.nextUnused
     this.nextUnused = entry + entryWords
     if (this.nextUnused > this.words.length) {
-      const words = new Int32Array(firstEntry + Math.max(2 * (entry - firstEntry), 64 * entryWords))
+      const words = new Int32Array(
+        firstEntryOffset + Math.max(2 * (entry - firstEntryOffset), 64 * entryWords),
+      )
       words.set(this.words)
       this.words = words
     }
@@ -203,7 +205,7 @@ export class EventQueue {
     // ⌊the highest bit that differs / 8⌋
     const level = (31 - Math.clz32((offset ^ this.cursor) | 1)) >> 3
     const bucketIndex = (level << digitBits) | ((offset >> (level << 3)) & digitMask)
-    const bucket = firstBucket + (bucketIndex << 1)
+    const bucket = firstBucketOffset + (bucketIndex << 1)
     words[words[bucket + 1]!] = first
     words[bucket + 1] = last
     const group = bucketIndex >> groupBits

@@ -7,8 +7,8 @@ import { mix } from './mix.ts'
  *
  * The generator is seedrandom's `alea`, whose double arithmetic is identical in every JavaScript
  * engine. Each consumer has its own stream (`<seed>/node/n1`, `<seed>/plan`, …), so an extra draw
- * in one does not shift the others; shrinking and replay depend on this. Links, which may number a
- * million, use counter-based streams instead (see `LinkDraws`).
+ * in one does not shift the others; replay and the minimization of failures depend on this. Network
+ * links, which may number a million, use counter-based streams instead (see `LinkDraws`).
  */
 export class Random {
   // Alea's state, with each fraction stored as a signed 32-bit multiple of 2⁻³² to avoid doubles.

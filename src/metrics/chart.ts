@@ -52,10 +52,10 @@ export function renderChartsSvg(charts: readonly Chart[]): string {
     .join('')
   const style = `.lightcone-charts{color-scheme:inherit;font:12px system-ui,sans-serif}.lc-ground{fill:light-dark(#fff,#151a23)}.lightcone-charts text{fill:light-dark(#182030,#e4e9f2)}.lc-grid{stroke:light-dark(#dde2ea,#2a3342)}.lc-line{stroke:var(--lc)}.lc-dot,.lc-band{fill:var(--lc)}${colours}`
   const totalHeight = charts.length * height
-  const drawn = charts.map(
+  const renderedCharts = charts.map(
     (chart, index) => `<g transform="translate(0 ${index * height})">${renderChart(chart)}</g>`,
   )
-  return `<svg xmlns="http://www.w3.org/2000/svg" class="lightcone-charts" viewBox="0 0 ${width} ${totalHeight}" width="${width}" height="${totalHeight}" role="img" aria-label="${escapeMarkup(charts.map(({ title }) => title).join(', '))}" font-family="system-ui, sans-serif" font-size="12" style="color-scheme:light dark"><style>${style}</style><rect class="lc-ground" width="${width}" height="${totalHeight}" fill="#fff"/>${drawn.join('')}</svg>`
+  return `<svg xmlns="http://www.w3.org/2000/svg" class="lightcone-charts" viewBox="0 0 ${width} ${totalHeight}" width="${width}" height="${totalHeight}" role="img" aria-label="${escapeMarkup(charts.map(({ title }) => title).join(', '))}" font-family="system-ui, sans-serif" font-size="12" style="color-scheme:light dark"><style>${style}</style><rect class="lc-ground" width="${width}" height="${totalHeight}" fill="#fff"/>${renderedCharts.join('')}</svg>`
 }
 
 /**
@@ -64,8 +64,8 @@ export function renderChartsSvg(charts: readonly Chart[]): string {
  */
 export function getEdgeValues({ curves }: Chart): readonly [from: number, to: number] {
   const [min, max] = getExtent(curves.flatMap(({ points }) => points.map(({ x }) => x)))
-  const perPixel = (max - min) / (width - left - right)
-  return [min - left * perPixel, max + right * perPixel]
+  const unitsPerPixel = (max - min) / (width - left - right)
+  return [min - left * unitsPerPixel, max + right * unitsPerPixel]
 }
 
 function renderChart({ title, x, y, curves }: Chart): string {
@@ -107,6 +107,7 @@ function renderLegend(curves: readonly Curve[]): string {
   return curves
     .map(({ name }, index) => {
       const startX = nextX
+      // In pixels: the line sample and its gaps, plus an estimated width per character.
       nextX += 40 + 6.5 * name.length
       return `<g class="lc${index % curveStyles.length}">${renderLine(`M${startX} 36h22`, index)}<text x="${startX + 27}" y="40">${escapeMarkup(name)}</text></g>`
     })
@@ -135,11 +136,11 @@ function renderCurve(
               `<circle class="lc-dot" cx="${toPixelX(x)}" cy="${toPixelY(y)}" r="2.5" fill="${colour}"/>`,
           )
           .join('')
-  const errors =
+  const errorBars =
     bars.join('') === ''
       ? ''
       : `<path class="lc-line" d="${bars.join('')}" stroke="${colour}" stroke-width="5" stroke-opacity=".25"/>`
-  return `<g class="lc${index % curveStyles.length}">${errors}${renderLine(path, index)}${dots}</g>`
+  return `<g class="lc${index % curveStyles.length}">${errorBars}${renderLine(path, index)}${dots}</g>`
 }
 
 function renderLine(path: string, index: number): string {

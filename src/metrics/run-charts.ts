@@ -28,16 +28,17 @@ export function createCdfCharts(measures: Measures): Chart[] {
       curves: [
         {
           name: `${series.count} values`,
-          points: percents.map((percent) => ({ x: series.percentile(percent), y: percent })),
+          points: wholePercents.map((percent) => ({ x: series.percentile(percent), y: percent })),
         },
       ],
     }))
 }
 
-const percents = Array.from({ length: 101 }, (_, percent) => percent)
+const wholePercents = Array.from({ length: 101 }, (_, percent) => percent)
 
 /** Plots each node's mean if there are few nodes, and otherwise the median and 99th percentile. */
 function createCurves(series: Series, bucketWidth: Micros): Curve[] {
+  // `places` holds each sample's node, as an index into `series.nodes`.
   const nodeIndexes = new Set(series.places)
   if (nodeIndexes.size > 1 && nodeIndexes.size <= nodeCurvesMax)
     return [...nodeIndexes]

@@ -37,7 +37,7 @@ export class Distances {
   }
 
   /** `null` when the network has no topology. */
-  between(from: number, to: number): Distance | null {
+  getDistance(from: number, to: number): Distance | null {
     const { topology, locations } = this
     if (topology === null) return null
     const rack = locations?.[from]?.rack ?? null

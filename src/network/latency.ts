@@ -23,11 +23,11 @@ export type Latency =
 const time = is.time(undefined, 0)
 const sigma = is.satisfying<number>(
   'between 0 and 5',
-  (given) => Number.isFinite(given) && given >= 0 && given <= 5,
+  (value) => Number.isFinite(value) && value >= 0 && value <= 5,
 )
 const rarely = is.satisfying<number>(
   'a probability in millionths (write percent(1) or oneIn(100))',
-  (given) => Number.isFinite(given) && given >= 0 && given <= 1_000_000,
+  (value) => Number.isFinite(value) && value >= 0 && value <= 1_000_000,
 )
 const type = is.anything
 
@@ -144,10 +144,10 @@ function createNestedSampler(latency: Latency, depth: number): LatencySampler {
 }
 
 /** The check for a latency distribution, which may come from hand-written JSON. */
-export function checkLatency(given: unknown, where: string): Latency {
-  if (!is.isObject(given))
-    throw invalidValue(where, 'a distribution, such as uniform(ms(1), ms(5))', given)
-  const latency = checkFields(given, where)
+export function checkLatency(value: unknown, where: string): Latency {
+  if (!is.isObject(value))
+    throw invalidValue(where, 'a distribution, such as uniform(ms(1), ms(5))', value)
+  const latency = checkFields(value, where)
   if (latency.type === 'uniform' && latency.max < latency.min)
     throw invalidValue(locate(where, 'max'), `at least min (${latency.min} µs)`, latency.max)
   if (latency.type === 'exponential' && latency.mean < latency.min)

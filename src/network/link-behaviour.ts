@@ -53,8 +53,8 @@ const corruptionSalt = drawSalt(4)
 const int32Min = -2_147_483_648
 
 /**
- * Turns a message's random draw into its latency, loss, duplication and corruption. Immutable, and
- * shared by links with equal options.
+ * Turns a message's draw (its one random 32-bit integer) into its latency, loss, duplication and
+ * corruption. Immutable, and shared by links with equal options.
  */
 export class LinkBehaviour {
   readonly isFifo: boolean
@@ -68,7 +68,7 @@ export class LinkBehaviour {
   private readonly latencyScale: number
   private readonly sample: LatencySampler | null
   /** Whether the link has neither FIFO order nor a bandwidth limit. */
-  private readonly isUnqueued: boolean
+  private readonly hasNoQueueing: boolean
   // A fault occurs if its derived draw is below the bound.
   private readonly lossBound: number
   private readonly duplicationBound: number
@@ -85,9 +85,9 @@ export class LinkBehaviour {
     const hasRandomFaults = options.loss > 0 || options.duplication > 0 || options.corruption > 0
     this.isFifo = options.order === 'fifo'
     this.bandwidth = options.bandwidth
-    this.isUnqueued = !this.isFifo && this.bandwidth === null
+    this.hasNoQueueing = !this.isFifo && this.bandwidth === null
     this.isDeterministic =
-      this.isUnqueued && !hasRandomFaults && range !== null && range.min === range.max
+      this.hasNoQueueing && !hasRandomFaults && range !== null && range.min === range.max
     this.corruptionIsSilent = options.corruptionIs === 'silent'
   }
 
@@ -98,7 +98,7 @@ export class LinkBehaviour {
   fastPathLatency(draw: number): Micros {
     const { lossBound, duplicationBound } = this
     if (
-      this.isUnqueued === false ||
+      this.hasNoQueueing === false ||
       (lossBound !== int32Min && (mix(draw ^ lossSalt) ^ int32Min) < lossBound) ||
       (duplicationBound !== int32Min &&
         (mix(draw ^ duplicationSalt) ^ int32Min) < duplicationBound) ||

@@ -5,10 +5,10 @@ import { drawSalt, Random } from '../kernel/random.ts'
 const keysPerNode = 4
 
 /**
- * Per-link random streams. Each message takes exactly one draw, whichever features are enabled, and
- * all decisions about it derive from that draw. The k-th message of a link therefore gets the same
- * draw when loss is disabled, a fault is removed or another link's traffic changes. Shrinking
- * depends on this.
+ * Per-link random streams. Each message takes exactly one draw (a random 32-bit integer), whichever
+ * features are enabled, and all decisions about it derive from that draw. The k-th message of a
+ * link therefore gets the same draw when loss is disabled, a fault is removed or another link's
+ * traffic changes. Shrinking (minimizing a failing run) depends on this.
  *
  * The streams are counter-based (Salmon, Moraes, Dror & Shaw, "Parallel random numbers: as easy as
  * 1, 2, 3", SC 2011): a draw is a function of k and the keys of both endpoints, so each of up to a

@@ -25,8 +25,8 @@ export class Link {
   private freeAt: Micros = 0
 
   /**
-   * Queues a message and returns its arrival time in µs. `size` matters only if bandwidth is
-   * limited.
+   * Queues a message and returns its arrival time in µs. `draw` is the message's random 32-bit
+   * integer, which determines its latency. `size` matters only if bandwidth is limited.
    */
   computeArrival(behaviour: LinkBehaviour, now: Micros, draw: number, size: Bytes): Micros {
     let departure = now

@@ -41,8 +41,9 @@ interface Degradation {
 }
 
 /**
- * The network state of a run: each link's behaviour, and the active partitions, clogs and
- * degradations.
+ * The network state of a run: each link's behaviour, and the active partitions (links that drop
+ * messages), clogs (links that hold messages back) and degradations (changed loss, latency and so
+ * on).
  */
 export class Network {
   /** Whether no link is cut and all links have the default behaviour. */
@@ -70,8 +71,11 @@ export class Network {
    * have the default.
    */
   private linkBehaviours: (LinkBehaviour | null)[] | null = null
-  /** Undegraded behaviours, by distance name. */
-  private readonly byDistance = new Map<string, LinkBehaviour>()
+  /**
+   * Behaviours without degradations, by the name of the link's distance: `rack`, or a pair of
+   * regions.
+   */
+  private readonly behavioursByDistance = new Map<string, LinkBehaviour>()
   private readonly distances: Distances
 
   /**
@@ -255,7 +259,7 @@ export class Network {
     const { distances } = this
     if (distances.areColocated(from, to)) return sameMachine
     const overrides = this.options.links?.[`${this.nodes[from]}>${this.nodes[to]}`]
-    const distance = distances.between(from, to)
+    const distance = distances.getDistance(from, to)
     const degradations = [...this.degradations.values()].filter(
       ({ from: senders, to: receivers }) =>
         (senders === null || senders.has(from)) && (receivers === null || receivers.has(to)),
@@ -271,10 +275,10 @@ export class Network {
   }
 
   private getDistanceBehaviour(distance: Distance): LinkBehaviour {
-    let behaviour = this.byDistance.get(distance.name)
+    let behaviour = this.behavioursByDistance.get(distance.name)
     if (behaviour === undefined) {
       behaviour = new LinkBehaviour(this.getBaseOptions(distance))
-      this.byDistance.set(distance.name, behaviour)
+      this.behavioursByDistance.set(distance.name, behaviour)
     }
     return behaviour
   }

@@ -118,12 +118,12 @@ function listRingCutPairs(ring: readonly string[]): [string, string][] {
   const size = ring.length
   const majority = Math.floor(size / 2) + 1
   // How many neighbours a node reaches on each side, rounded up.
-  const reach = Math.ceil((majority - 1) / 2)
+  const neighboursPerSide = Math.ceil((majority - 1) / 2)
   const pairs: [string, string][] = []
   for (let i = 0; i < size; i++)
     for (let j = 0; j < size; j++) {
       const distance = Math.min((i - j + size) % size, (j - i + size) % size)
-      if (distance > reach) pairs.push([ring[i]!, ring[j]!])
+      if (distance > neighboursPerSide) pairs.push([ring[i]!, ring[j]!])
     }
   return pairs
 }

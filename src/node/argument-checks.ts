@@ -56,8 +56,9 @@ export function checkMeasurement(self: NodeId, name: string, value: number): voi
 }
 
 /**
- * Checks a broadcast from a node without peers. This is allowed in a one-node cluster if the node's
- * own kind handles the message or no kind does, and wherever peers may be added later.
+ * Checks a broadcast from a node without peers (other nodes of its kind). This is allowed in a
+ * one-node cluster if the node's own kind handles the message or no kind does, and wherever peers
+ * may be added later.
  *
  * @param specs All nodes that the scenario declares.
  * @throws UsageError if the message was evidently meant for another node kind.
@@ -72,7 +73,8 @@ export function checkEmptyBroadcast(
   const { type } = message
   if (definition.on.has(type) || specs.filter((spec) => spec.kind === kind).length > 1) return
   const receiver = specs.find((spec) => spec.definition.on.has(type))
-  // A generator has no table of handlers, and may receive any type.
+  // A node written as a generator function (`run`) has no table of handlers, and may receive any
+  // type.
   const isForGenerator =
     definition.run === null && specs.some((spec) => spec.definition.run !== null)
   if (receiver === undefined && !isForGenerator) return

@@ -16,14 +16,17 @@ export interface Disconnected {
 export const disconnected: AnyMessage = { type: 'disconnected' }
 
 /**
- * An internal overload of `connect` with custom disconnect notices, so that they can be routed to
- * nested protocols.
+ * An internal overload of `connect` that takes the messages (notices) delivered to this node and to
+ * the peer when the connection ends. Protocols nested in a node wrap them in an envelope, so that
+ * they are routed back to the protocol.
  */
 export interface RoutedConnect {
   connect(to: NodeId, localNotice?: AnyMessage, remoteNotice?: AnyMessage): Connection
 }
 
-/** Adds the reason to the innermost message of a possibly nested disconnect notice. */
+/**
+ * Adds the reason to a disconnect notice, which may be wrapped in envelopes `{ type, message }`.
+ */
 export function withDisconnectReason(
   localNotice: AnyMessage,
   reason: Disconnected['reason'],

@@ -81,7 +81,10 @@ export interface Synced {
   readonly ok: boolean
 }
 
-/** The API common to handler nodes and generator nodes. */
+/**
+ * The API common to nodes written as event handlers (`defineNode`) and as generator functions
+ * (`defineProgram`).
+ */
 export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = unknown> {
   /** The node's own name. */
   readonly self: NodeId
@@ -110,8 +113,8 @@ export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = 
   /** The node's own random stream. */
   readonly random: Random
   /**
-   * The node's planned workload: the result of the definition's `operations`, minus any that
-   * shrinking removed.
+   * The node's planned workload: the result of the definition's `operations`, minus any that were
+   * removed to minimize a failure.
    */
   readonly operations: readonly unknown[]
   /** The number of the node's running and queued work items. */
@@ -146,7 +149,9 @@ export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = 
    * automatically.
    */
   removeNode(node: NodeId, options?: Removal): void
-  /** Records a labelled event, for `sometimes` properties, statistics and the trace. */
+  /**
+   * Records a labelled event, for `sometimes` (reachability) properties, statistics and the trace.
+   */
   note(label: string): void
   /**
    * Records a metric sample, for tables, charts and properties. Values with the unit `'µs'` are
@@ -188,9 +193,9 @@ export interface Context<
   /** Replies to the current message, over its connection if it has one. */
   reply(message: Message): void
   /**
-   * Sets a timer that runs the handler `timeout` after `delay`. It follows the wall clock, unless
-   * the definition lists it under `steady`. There is one timer per name and key, so setting it
-   * again reschedules it.
+   * Sets a timer that runs the handler `timeout` after `delay`. It follows the wall clock, or the
+   * monotonic clock if the definition lists it under `steady`. There is one timer per name and key,
+   * so setting it again reschedules it.
    *
    * Given an arrival process such as `poisson(200)`, it fires at the next arrival. If its own
    * handler sets it again, it keeps that rate even when the node has been busy or paused.
@@ -249,7 +254,8 @@ export type Wait<Result> = Generator<Suspension, Result, unknown>
 
 /**
  * The condition that a suspended generator waits for. The context's blocking operations yield it to
- * the simulator.
+ * the simulator. `answer` waits for the reply to one request (`call`), and `answers` for `enough`
+ * replies to several (`gather`).
  */
 export type Suspension =
   | { readonly type: 'sleep'; readonly delay: Micros | Arrivals }

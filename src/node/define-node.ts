@@ -31,21 +31,22 @@ export function defineNode<
   Completion extends string = never,
 >(
   kind: string,
-  parts: NodeParts<State, Message, Options, Timeout, Completion>,
+  fields: NodeParts<State, Message, Options, Timeout, Completion>,
 ): NodeFactory<State, Options> {
-  validateNodeParts(kind, parts)
-  const { steady = [] } = parts
+  validateNodeParts(kind, fields)
+  const { steady = [] } = fields
   const behaviour = {
+    // Whether a timer follows the monotonic clock.
     steady: (timer: string) => (steady as readonly string[]).includes(timer),
-    sizes: new Map(Object.entries(parts.sizes ?? {})),
-    boot: parts.boot ?? null,
-    on: new Map(Object.entries(parts.on ?? {})),
-    timeout: new Map(Object.entries(parts.timeout ?? {})),
-    disk: new Map(Object.entries(parts.disk ?? {})),
-    corrupted: parts.corrupted ?? null,
+    sizes: new Map(Object.entries(fields.sizes ?? {})),
+    boot: fields.boot ?? null,
+    on: new Map(Object.entries(fields.on ?? {})),
+    timeout: new Map(Object.entries(fields.timeout ?? {})),
+    disk: new Map(Object.entries(fields.disk ?? {})),
+    corrupted: fields.corrupted ?? null,
     run: null,
   }
-  return createFactory(kind, parts, behaviour, getPartKinds(kind, parts.parts))
+  return createFactory(kind, fields, behaviour, getPartKinds(kind, fields.parts))
 }
 
 /**
@@ -64,51 +65,53 @@ export function defineProgram<
   State extends object,
   Message extends AnyMessage,
   Options = Record<never, never>,
->(kind: string, parts: ProgramParts<State, Message, Options>): NodeFactory<State, Options> {
-  validateProgramParts(kind, parts)
-  const { steady = false } = parts
-  return createFactory(kind, parts, {
+>(kind: string, fields: ProgramParts<State, Message, Options>): NodeFactory<State, Options> {
+  validateProgramParts(kind, fields)
+  const { steady = false } = fields
+  return createFactory(kind, fields, {
     steady: () => steady,
-    sizes: new Map(Object.entries(parts.sizes ?? {})),
+    sizes: new Map(Object.entries(fields.sizes ?? {})),
     boot: null,
     on: new Map(),
     timeout: new Map(),
     disk: new Map(),
     corrupted: null,
-    run: parts.run,
+    run: fields.run,
   })
 }
 
 function createFactory<State, Options>(
   kind: string,
-  parts: CommonSpec<State, Options>,
+  fields: CommonSpec<State, Options>,
   behaviour: unknown,
   nestedKinds: readonly PartKind[] = [],
 ): NodeFactory<State, Options> {
-  const { persistent = [], entries = [], logs = [], pool = {} } = parts
+  const { persistent = [], entries = [], logs = [], pool = {} } = fields
   // Erase the protocol's types so that the simulator can hold nodes of any protocol.
   // `NodeSpec<State>` keeps the state's type for properties and conditions.
   const baseDefinition = {
     kind,
-    client: parts.client ?? false,
-    initial: parts.initial,
+    client: fields.client ?? false,
+    initial: fields.initial,
     persistent: typeof persistent === 'function' ? persistent : () => persistent,
     entries,
     logs: logs.map((path) => path.split('.')),
-    wiped: parts.wiped,
+    wiped: fields.wiped,
     pool:
       typeof pool === 'function'
         ? (options: Options) => checkPool(pool(options) ?? null, `pool of the node '${kind}'`)
         : () => pool,
-    lane: parts.lane ?? null,
-    operations: parts.operations ?? null,
+    lane: fields.lane ?? null,
+    operations: fields.operations ?? null,
+    // The nested protocols, which `composeDefinition` fills in.
     holding: null,
     ...(behaviour as object),
   } as unknown as NodeDefinition
   const definition =
     nestedKinds.length === 0 ? baseDefinition : composeDefinition(baseDefinition, nestedKinds)
   const checkOptions =
-    parts.options && is.options(Object.fromEntries(parts.options.map((key) => [key, is.anything])))
+    fields.options &&
+    is.options(Object.fromEntries(fields.options.map((key) => [key, is.anything])))
   const createSpec = (options?: Options): NodeSpec<State> => {
     checkOptions?.(options, `${kind}()`)
     return { kind, definition, options: options ?? {} }
@@ -130,11 +133,11 @@ export function later<State>(spec: NodeSpec<State>): NodeSpec<State> {
  * The union 1 | 2 | … | N, which makes a wrong node name in a scenario a compile error. It is
  * tail-recursive, so that N may be large.
  */
-type UpTo<N extends number, Counted extends unknown[] = [], Numbers = never> = number extends N
+type OneToN<N extends number, Counted extends unknown[] = [], Numbers = never> = number extends N
   ? number
   : Counted['length'] extends N
     ? Numbers
-    : UpTo<N, [...Counted, unknown], Numbers | [...Counted, unknown]['length']>
+    : OneToN<N, [...Counted, unknown], Numbers | [...Counted, unknown]['length']>
 
 /**
  * Declares `count` identical nodes, named `prefix` plus 1, 2, …. The default prefix is `n`.
@@ -145,11 +148,11 @@ export function cluster<State, const Count extends number, const Prefix extends 
   count: Count,
   spec: NodeSpec<State>,
   prefix: Prefix = 'n' as Prefix,
-): { [Id in `${Prefix}${UpTo<Count> & number}`]: NodeSpec<State> } {
+): { [Id in `${Prefix}${OneToN<Count> & number}`]: NodeSpec<State> } {
   is.integer()(count, 'the count of cluster(count, …)')
   checkNodeSpec(spec, 'the node of cluster(count, node)')
   is.string()(prefix, 'the prefix of cluster(count, node, prefix)')
   const nodes: Record<string, NodeSpec<State>> = {}
   for (let i = 1; i <= count; i++) nodes[`${prefix}${i}`] = spec
-  return nodes as { [Id in `${Prefix}${UpTo<Count> & number}`]: NodeSpec<State> }
+  return nodes as { [Id in `${Prefix}${OneToN<Count> & number}`]: NodeSpec<State> }
 }

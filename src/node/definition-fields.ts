@@ -52,8 +52,8 @@ export interface CommonSpec<State, Options> {
    */
   readonly lane?: readonly [role: keyof State & string, epoch?: keyof State & string]
   /**
-   * Generates the node's workload. It is stored in the plan, so that shrinking can remove
-   * individual operations.
+   * Generates the node's workload. It is stored in the run's plan (all of its inputs), so that
+   * individual operations can be removed to minimize a failure.
    */
   readonly operations?: (options: Options, random: Random, context: Outlook) => readonly unknown[]
 }
@@ -110,7 +110,9 @@ export interface NodeParts<
    * dropped.
    */
   readonly corrupted?: (state: State, ctx: Context<Message, Options, Timeout, Completion>) => void
-  /** Nested protocols, created with `part` or `parts`. */
+  /**
+   * Protocols embedded in this node, such as Raft inside a broker, created with `part` or `parts`.
+   */
   readonly parts?: readonly AnyPart[]
 }
 

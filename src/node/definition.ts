@@ -30,9 +30,12 @@ export interface NodeDefinition {
   readonly client: boolean
   readonly initial: (options: unknown, self: NodeId) => Record<string, unknown>
   readonly persistent: (options: unknown) => readonly string[]
-  /** The persistent fields whose entries are never mutated. */
+  /** The persistent arrays and records whose entries are added and removed, but never mutated. */
   readonly entries: readonly string[]
-  /** The path of each log, split into segments; `*` matches any key. */
+  /**
+   * The state paths of long arrays and records whose writes are tracked incrementally, split into
+   * segments; `*` matches any key.
+   */
   readonly logs: readonly (readonly string[])[]
   /** Removes on-disk data from the initial state after a disk wipe. */
   readonly wiped?: ((state: unknown) => void) | undefined
@@ -54,7 +57,10 @@ export interface NodeDefinition {
   readonly run:
     | ((state: unknown, ctx: ErasedContext) => Generator<Suspension, void, unknown>)
     | null
-  /** The node's nested protocols; `null` if there are none. */
+  /**
+   * The protocols embedded in this node ("parts"), such as Raft inside a broker; `null` if there
+   * are none.
+   */
   readonly holding: NestedProtocols | null
   /**
    * Set for Node.js programs. Their memory is outside `state` and cannot be copied, and their

@@ -52,7 +52,7 @@ export function assignMachines(
   const machineByNode = new Map<NodeId, Machine>()
   const indexes = new Map(nodes.map((node, index) => [node, index]))
   for (const [name, { nodes: declared, ...options }] of Object.entries(machines)) {
-    // A shrunk plan may omit some nodes.
+    // A run that was minimized after a failure may omit some nodes.
     const present = declared.flatMap((node) => indexes.get(node) ?? [])
     const machine = Object.freeze({
       name,

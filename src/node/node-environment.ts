@@ -24,13 +24,19 @@ export interface RunningNode {
   readonly environment: NodeEnvironment
   readonly spec: NodeSpec
   readonly state: Record<string, unknown>
+  /** The node's context. `stream` is its random stream; `null` until first used. */
   readonly ctx: Context & ProgramContext & { readonly stream: Random | null }
   readonly timers: Timers
   readonly disk: DiskImage
   readonly clock: NodeClock | null
   readonly localNow: Micros
+  /** The running generator of a node written as a generator function; otherwise `null`. */
   readonly generator: {
+    /** The generator's recorded inputs, from which a copy of the run can recreate it. */
     readonly tape: GeneratorTape | null
+    /**
+     * Tracks blocking operations that were created but not started, to detect a forgotten `yield*`.
+     */
     readonly waits: UnstartedWaits
     markDiskUsed(): void
   } | null
@@ -91,10 +97,11 @@ export interface NodeEnvironment extends DiskEnvironment {
   newCall(): number
   /** Returns the handler table shared by all nodes of a kind. */
   getHandlers(spec: NodeSpec): MessageHandlers
+  /** Records a labelled event (`ctx.note`). */
   note(instance: RunningNode, label: string): void
   /**
-   * Adds a line of a Node.js program's output to the journal, without affecting the hash or the
-   * statistics.
+   * Adds a line of a Node.js program's output to the recorded trace, without affecting the trace
+   * hash or the statistics.
    */
   print?(instance: RunningNode, line: string): void
   measure(instance: RunningNode, name: string, value: number, unit: string): void

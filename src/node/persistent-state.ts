@@ -9,7 +9,10 @@ import type { NodeSpec } from './definition.ts'
 
 type State = Record<string, unknown>
 
-/** Returns the part of a node's state that survives a crash. */
+/**
+ * Returns the part of a node's state that survives a crash. `holding` describes the protocols
+ * nested in the node, and its `shed` drops their volatile fields.
+ */
 export function getPersistentState({ definition, options }: NodeSpec, state: State): State {
   const { holding } = definition
   return pickFields(
@@ -37,8 +40,8 @@ export function readDurable(durable: Snapshot, self: NodeId): State {
 }
 
 /**
- * Lists the persistent fields that differ from their initial values. Fields of nested protocols are
- * qualified, as in `log.votedFor`.
+ * Lists the persistent fields that differ from their initial values. Fields of nested protocols
+ * (stored under `state.parts`, and listed by `holding.inUse`) are qualified, as in `log.votedFor`.
  */
 export function listModifiedPersistentFields(
   { definition, options }: Pick<NodeSpec, 'definition' | 'options'>,

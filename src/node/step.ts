@@ -136,6 +136,7 @@ export function recoverState(spec: NodeSpec, self: NodeId, persisted: State): St
   const state = createState(spec, self)
   for (const field of definition.persistent(options))
     if (field in persisted) state[field] = persisted[field]
+  // Reset the volatile fields of nested protocols to their initial values.
   definition.holding?.revive(state, options, self)
   return state
 }

@@ -8,10 +8,10 @@ import { checkPool } from './work.ts'
 type AnyNodeParts = NodeParts<Record<string, unknown>, AnyMessage, unknown, string, string>
 type AnyProgramParts = ProgramParts<Record<string, unknown>, AnyMessage, unknown>
 
-const isFunction = (given: unknown) => typeof given === 'function'
+const isFunction = (value: unknown) => typeof value === 'function'
 const fields = is.satisfying<unknown>(
   "a list of fields, such as ['term', 'log']",
-  (given) => Array.isArray(given) && given.every((field) => typeof field === 'string'),
+  (value) => Array.isArray(value) && value.every((field) => typeof field === 'string'),
 )
 const handlers = is.record(is.callback())
 
@@ -41,6 +41,7 @@ const checkNodeParts = is.options<AnyNodeParts>(
     parts: is.list(is.anything),
   },
   ['initial'],
+  // Likely wrong names, each with the option to suggest instead.
   {
     start: 'boot',
     onStart: 'boot',
@@ -66,10 +67,11 @@ const checkProgramParts = is.options<AnyProgramParts>(
 )
 
 /** @throws UsageError for arguments of `defineNode` that are unknown, missing or inconsistent. */
-export function validateNodeParts(kind: string, given: unknown): void {
+export function validateNodeParts(kind: string, value: unknown): void {
   const where = describeNode(kind)
-  const parts = checkNodeParts(given, where)
+  const parts = checkNodeParts(value, where)
   const timers = Object.keys(parts.timeout ?? {})
+  // `steady` lists the timers that follow the monotonic clock.
   if (parts.steady?.length && timers.length === 0)
     throw invalid(`Expected steady of ${where} to name timers, but it has none.`)
   is.list(is.oneOf(timers))(parts.steady ?? [], locate(where, 'steady'))
@@ -79,9 +81,9 @@ export function validateNodeParts(kind: string, given: unknown): void {
 /**
  * @throws UsageError for arguments of `defineProgram` that are unknown, missing or inconsistent.
  */
-export function validateProgramParts(kind: string, given: unknown): void {
+export function validateProgramParts(kind: string, value: unknown): void {
   const where = describeNode(kind)
-  validatePersistence(checkProgramParts(given, where), where)
+  validatePersistence(checkProgramParts(value, where), where)
 }
 
 function describeNode(kind: string): string {
@@ -101,11 +103,11 @@ function validatePersistence(parts: AnyNodeParts | AnyProgramParts, where: strin
 
 /**
  * Validates a node declaration. An uncalled factory also has a `definition`, but is rejected
- * because it is a function.
+ * because it is a function. `where` names the value in the error.
  */
-export function checkNodeSpec(given: unknown, where: string): NodeSpec {
-  if (is.isObject(given) && given.definition !== undefined) return given as unknown as NodeSpec
+export function checkNodeSpec(value: unknown, where: string): NodeSpec {
+  if (is.isObject(value) && value.definition !== undefined) return value as unknown as NodeSpec
   throw invalid(
-    `Expected ${where} to be made by a definition, such as raft({ … }), got ${formatValue(given)}; is a call () missing?`,
+    `Expected ${where} to be made by a definition, such as raft({ … }), got ${formatValue(value)}; is a call () missing?`,
   )
 }

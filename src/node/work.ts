@@ -21,7 +21,7 @@ export interface Pool {
 export interface Load {
   /** Number of running work items. */
   readonly running: number
-  /** Number of items waiting for a slot or a core. */
+  /** Number of items waiting for a free pool slot or CPU core. */
   readonly waiting: number
 }
 

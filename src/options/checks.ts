@@ -16,7 +16,7 @@ import type { Micros } from '../kernel/time.ts'
 import { invalid, invalidValue, locate, typeTag, unknownOption } from './messages.ts'
 
 /** Validates a value and fills in its default. `where` names it in errors: see `locate`. */
-export type Check<Value> = (given: unknown, where: string) => Value
+export type Check<Value> = (input: unknown, where: string) => Value
 
 /** A check for every key of an options type, so that a key without one is a compile error. */
 export type Shape<Options> = { readonly [Key in keyof Options]-?: Check<unknown> }
@@ -26,24 +26,24 @@ const million = 1_000_000
 /** A value that passes a test. `expected` completes the sentence "Expected … to be". */
 export function satisfying<Value>(
   expected: string,
-  isValid: (given: Value) => boolean,
+  isValid: (input: Value) => boolean,
   fallback?: Value,
 ): Check<Value> {
-  return (given, where) => {
-    if (given === undefined && fallback !== undefined) return fallback
-    if (given !== undefined && given !== null && isValid(given as Value)) return given as Value
-    throw invalidValue(where, expected, given)
+  return (input, where) => {
+    if (input === undefined && fallback !== undefined) return fallback
+    if (input !== undefined && input !== null && isValid(input as Value)) return input as Value
+    throw invalidValue(where, expected, input)
   }
 }
 
 /** Any value: for user data, and for options that are validated elsewhere. */
-export const anything: Check<unknown> = (given) => given
+export const anything: Check<unknown> = (input) => input
 
 export const boolean = (fallback?: boolean) =>
-  satisfying<boolean>('true or false', (given) => typeof given === 'boolean', fallback)
+  satisfying<boolean>('true or false', (input) => typeof input === 'boolean', fallback)
 
 export const string = (fallback?: string) =>
-  satisfying<string>('a string', (given) => typeof given === 'string', fallback)
+  satisfying<string>('a string', (input) => typeof input === 'string', fallback)
 
 /** A string that is not empty, such as a node id. */
 export const name = (fallback?: string) => satisfying<string>('a name', isName, fallback)
@@ -51,12 +51,12 @@ export const name = (fallback?: string) => satisfying<string>('a name', isName, 
 export const callback = () =>
   satisfying<(...parameters: never[]) => unknown>(
     'a function',
-    (given) => typeof given === 'function',
+    (input) => typeof input === 'function',
   )
 
 /** An integer of at least `min`. */
 export const integer = (fallback?: number, min = 1) =>
-  satisfying<number>(`a whole number, ${min} or more`, (given) => isInteger(given, min), fallback)
+  satisfying<number>(`a whole number, ${min} or more`, (input) => isInteger(input, min), fallback)
 
 /** An integer of any sign. */
 export const signedInteger = () => satisfying<number>('a whole number', Number.isSafeInteger)
@@ -65,19 +65,19 @@ export const signedInteger = () => satisfying<number>('a whole number', Number.i
 export const number = (fallback?: number, min = 1) =>
   satisfying<number>(
     `a number, ${min} or more`,
-    (given) => Number.isFinite(given) && given >= min,
+    (input) => Number.isFinite(input) && input >= min,
     fallback,
   )
 
 /** A number above 0, which may be infinite: a rate or a limit. */
 export const positive = (expected = 'a number above 0') =>
-  satisfying<number>(expected, (given) => typeof given === 'number' && given > 0)
+  satisfying<number>(expected, (input) => typeof input === 'number' && input > 0)
 
 /** A time or a duration in µs, of at least `min`. */
 export const time = (fallback?: Micros, min = 1) =>
   satisfying<Micros>(
     `a time in whole µs, ${min} or more, such as ms(100)`,
-    (given) => isInteger(given, min),
+    (input) => isInteger(input, min),
     fallback,
   )
 
@@ -85,7 +85,7 @@ export const time = (fallback?: Micros, min = 1) =>
 export const perMillion = (fallback?: number, min = 0) =>
   satisfying<number>(
     `a share in whole millionths, from ${min} to a million, such as percent(10)`,
-    (given) => isInteger(given, min) && given <= million,
+    (input) => isInteger(input, min) && input <= million,
     fallback,
   )
 
@@ -93,11 +93,11 @@ export const perMillion = (fallback?: number, min = 0) =>
 export const range = (example = '[ms(10), ms(50)]', lowest = 1) =>
   satisfying<readonly [min: number, max: number]>(
     `[min, max], whole numbers with ${lowest} ≤ min ≤ max, such as ${example}`,
-    (given) =>
-      Array.isArray(given) &&
-      given.length === 2 &&
-      isInteger(given[0], lowest) &&
-      isInteger(given[1], given[0]),
+    (input) =>
+      Array.isArray(input) &&
+      input.length === 2 &&
+      isInteger(input[0], lowest) &&
+      isInteger(input[1], input[0]),
   )
 
 /** One of the given values. The error suggests the nearest. */
@@ -105,17 +105,17 @@ export function oneOf<const Value>(
   values: readonly Value[],
   fallback?: NoInfer<Value>,
 ): Check<Value> {
-  return (given = fallback, where) => {
-    if (values.includes(given as Value)) return given as Value
-    throw invalidValue(where, `one of ${values.join(', ')}`, given, values.map(String))
+  return (input = fallback, where) => {
+    if (values.includes(input as Value)) return input as Value
+    throw invalidValue(where, `one of ${values.join(', ')}`, input, values.map(String))
   }
 }
 
 /** One of a scenario's nodes. The error suggests the nearest. */
 export function node(nodes: readonly string[]): Check<string> {
-  return (given, where) => {
-    if (nodes.includes(given as string)) return given as string
-    throw invalidValue(where, `the name of a node (${nodes.join(', ')})`, given, nodes)
+  return (input, where) => {
+    if (nodes.includes(input as string)) return input as string
+    throw invalidValue(where, `the name of a node (${nodes.join(', ')})`, input, nodes)
   }
 }
 
@@ -123,11 +123,11 @@ export function node(nodes: readonly string[]): Check<string> {
 export const names = (fallback?: readonly string[]) =>
   satisfying<readonly string[]>(
     "a list of different names, such as ['n1', 'n2']",
-    (given) =>
-      Array.isArray(given) &&
-      given.every(isName) &&
-      new Set(given).size === given.length &&
-      (given.length > 0 || fallback !== undefined),
+    (input) =>
+      Array.isArray(input) &&
+      input.every(isName) &&
+      new Set(input).size === input.length &&
+      (input.length > 0 || fallback !== undefined),
     fallback,
   )
 
@@ -136,12 +136,12 @@ export function list<Item>(
   item: Check<Item>,
   { min = 0, distinct = false }: { readonly min?: number; readonly distinct?: boolean } = {},
 ): Check<readonly Item[]> {
-  return (given, where) => {
-    if (!Array.isArray(given) || given.length < min)
-      throw invalidValue(where, min === 0 ? 'a list' : `a list of ${min} or more`, given)
-    const items = [...given].map((value, index) => checkItem(item, value, where, index))
-    if (distinct && new Set(given).size < given.length)
-      throw invalidValue(where, 'a list without duplicates', given)
+  return (input, where) => {
+    if (!Array.isArray(input) || input.length < min)
+      throw invalidValue(where, min === 0 ? 'a list' : `a list of ${min} or more`, input)
+    const items = [...input].map((value, index) => checkItem(item, value, where, index))
+    if (distinct && new Set(input).size < input.length)
+      throw invalidValue(where, 'a list without duplicates', input)
     return items
   }
 }
@@ -151,9 +151,9 @@ export function record<Value>(
   value: Check<Value>,
   key?: Check<unknown>,
 ): Check<Readonly<Record<string, Value>>> {
-  return (given = {}, where) => {
-    if (!isObject(given)) throw invalidValue(where, 'an object', given)
-    const entries = Object.entries(given).map(([name, item]) => {
+  return (input = {}, where) => {
+    if (!isObject(input)) throw invalidValue(where, 'an object', input)
+    const entries = Object.entries(input).map(([name, item]) => {
       key?.(name, `each key of ${where}`)
       return [name, value(item, locate(where, name))]
     })
@@ -163,26 +163,26 @@ export function record<Value>(
 
 /** Also accepts `undefined`. */
 export function optional<Value>(check: Check<Value>): Check<Value | undefined> {
-  return (given, where) => (given === undefined ? undefined : check(given, where))
+  return (input, where) => (input === undefined ? undefined : check(input, where))
 }
 
 /** Also accepts `Infinity`, meaning no limit. */
 export function limit(check: Check<number>): Check<number> {
-  return (given, where) => (given === Number.POSITIVE_INFINITY ? given : check(given, where))
+  return (input, where) => (input === Number.POSITIVE_INFINITY ? input : check(input, where))
 }
 
 /** A feature that is off by default: `undefined` and `null` give `null`. */
 export function nullable<Value>(check: Check<Value>): Check<Value | null> {
-  return (given, where) => (given === undefined || given === null ? null : check(given, where))
+  return (input, where) => (input === undefined || input === null ? null : check(input, where))
 }
 
 /** A union: `ifTrue` checks the values that pass `test`, and `ifFalse` all others. */
 export function either<A, B>(
-  test: (given: unknown) => boolean,
+  test: (input: unknown) => boolean,
   ifTrue: Check<A>,
   ifFalse: Check<B>,
 ): Check<A | B> {
-  return (given, where) => (test(given) ? ifTrue(given, where) : ifFalse(given, where))
+  return (input, where) => (test(input) ? ifTrue(input, where) : ifFalse(input, where))
 }
 
 /** A discriminated union: the value of the key `tag` selects the check. */
@@ -191,9 +191,9 @@ export function variants<Union extends Readonly<Record<Tag, string>>, Tag extend
   checks: Readonly<Record<Union[Tag], Check<unknown>>>,
 ): Check<Union> {
   const checkTag = oneOf(Object.keys(checks) as Union[Tag][])
-  return (given, where) => {
-    if (!isObject(given)) throw invalidValue(where, `an object with a ${tag}`, given)
-    return checks[checkItem(checkTag, given[tag], where, tag)](given, where) as Union
+  return (input, where) => {
+    if (!isObject(input)) throw invalidValue(where, `an object with a ${tag}`, input)
+    return checks[checkItem(checkTag, input[tag], where, tag)](input, where) as Union
   }
 }
 
@@ -208,9 +208,9 @@ export function options<Options extends object>(
   synonyms: Readonly<Record<string, keyof Options & string>> = {},
 ): Check<Options> {
   const checks: Readonly<Record<string, Check<unknown>>> = shape
-  return (given = {}, where) => {
-    const keys = checkKeys(given, where, checks, synonyms)
-    const values = given as Record<string, unknown>
+  return (input = {}, where) => {
+    const keys = checkKeys(input, where, checks, synonyms)
+    const values = input as Record<string, unknown>
     for (const key of required) {
       checkItem(checks[key]!, values[key], where, key)
       if (values[key] === undefined) throw invalidValue(locate(where, key), 'given', undefined)
@@ -218,7 +218,7 @@ export function options<Options extends object>(
     for (const key of keys)
       if (values[key] !== undefined && !required.includes(key as keyof Options & string))
         checkItem(checks[key]!, values[key], where, key)
-    return given as Options
+    return input as Options
   }
 }
 
@@ -230,9 +230,9 @@ export function settings<Settings>(
   shape: { readonly [Key in keyof Settings]: Check<Settings[Key]> },
 ): Check<Readonly<Settings>> {
   const checks: Readonly<Record<string, Check<unknown>>> = shape
-  return (given = {}, where) => {
-    checkKeys(given, where, checks)
-    const values = given as Record<string, unknown>
+  return (input = {}, where) => {
+    checkKeys(input, where, checks)
+    const values = input as Record<string, unknown>
     const entries = Object.entries(checks).map(([key, check]) => [
       key,
       checkItem(check, values[key], where, key),
@@ -263,16 +263,16 @@ function checkItem<Value>(
  * `undefined` counts as absent, so `{ ...shared, other: undefined }` passes.
  */
 function checkKeys(
-  given: unknown,
+  input: unknown,
   where: string,
   shape: object,
   synonyms: Readonly<Record<string, string>> = {},
 ): string[] {
-  if (!isObject(given))
-    throw invalidValue(where.endsWith('()') ? `the options of ${where}` : where, 'an object', given)
-  const keys = Object.keys(given)
+  if (!isObject(input))
+    throw invalidValue(where.endsWith('()') ? `the options of ${where}` : where, 'an object', input)
+  const keys = Object.keys(input)
   for (const key of keys) {
-    if (Object.hasOwn(shape, key) || given[key] === undefined) continue
+    if (Object.hasOwn(shape, key) || input[key] === undefined) continue
     const synonym = Object.hasOwn(synonyms, key) ? synonyms[key] : undefined
     throw unknownOption(where, key, Object.keys(shape), synonym)
   }
@@ -285,18 +285,18 @@ export function ensure(condition: boolean, message: string): asserts condition {
 }
 
 /** Whether a value is an object with named fields: not an array, a `Map`, a promise or `null`. */
-export function isObject(given: unknown): given is Record<string, unknown> {
-  if (typeof given !== 'object' || given === null) return false
+export function isObject(input: unknown): input is Record<string, unknown> {
+  if (typeof input !== 'object' || input === null) return false
   return (
-    Object.getPrototypeOf(given) === Object.prototype ||
-    ['Object', 'Module'].includes(typeTag(given))
+    Object.getPrototypeOf(input) === Object.prototype ||
+    ['Object', 'Module'].includes(typeTag(input))
   )
 }
 
-function isInteger(given: number, min: number): boolean {
-  return Number.isSafeInteger(given) && given >= min
+function isInteger(input: number, min: number): boolean {
+  return Number.isSafeInteger(input) && input >= min
 }
 
-function isName(given: unknown): boolean {
-  return typeof given === 'string' && given !== ''
+function isName(input: unknown): boolean {
+  return typeof input === 'string' && input !== ''
 }

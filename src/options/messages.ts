@@ -38,14 +38,14 @@ export function typeTag(value: unknown): string {
  * | `plan` | `plan.retry` | `plan.retry[0]` |
  */
 export function locate(where: string, key: string | number): string {
-  const step = typeof key === 'number' ? `[${key}]` : `.${key}`
+  const segment = typeof key === 'number' ? `[${key}]` : `.${key}`
   if (where.startsWith('the '))
     return `${typeof key === 'number' ? `item ${key}` : key} of ${where}`
   const ownerIndex = where.indexOf(' of ')
-  if (ownerIndex >= 0) return `${where.slice(0, ownerIndex)}${step}${where.slice(ownerIndex)}`
+  if (ownerIndex >= 0) return `${where.slice(0, ownerIndex)}${segment}${where.slice(ownerIndex)}`
   if (where.endsWith('()')) return `${where.slice(0, -1)}{ ${key} })`
-  if (where.endsWith(' })')) return `${where.slice(0, -' })'.length)}${step} })`
-  return `${where}${step}`
+  if (where.endsWith(' })')) return `${where.slice(0, -' })'.length)}${segment} })`
+  return `${where}${segment}`
 }
 
 /**

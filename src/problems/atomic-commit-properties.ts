@@ -34,8 +34,8 @@ function parseDeadline(
 /**
  * Creates the atomic commitment properties (Bernstein, Hadzilacos & Goodman 1987, §7.3) for a
  * protocol's processes.
- * @param getBalances Returns the balances of a node whose resource is a ledger, or `null` for other
- *   nodes.
+ * @param getBalances Returns the balances of a node whose resource is a ledger (bank accounts), or
+ *   `null` for other nodes.
  */
 export function atomicCommitProperties(
   processes: readonly CommitProcess[],
@@ -47,7 +47,9 @@ export function atomicCommitProperties(
     commitOnlyIfAllVotedYes: commitOnlyIfAllVotedYes(processes),
     /** Only for scenarios without failures. */
     commitIfAllVotedYes: commitIfAllVotedYes(processes),
-    /** After `healAt`, every process decides within the deadline (2 s by default). */
+    /**
+     * After faults stop at `healAt`, every process decides within the deadline (2 s by default).
+     */
     allDecideAfterRepair: (deadline?: Deadline): Property =>
       allDecideAfterRepair(processes, parseDeadline(deadline, 'allDecideAfterRepair')),
     /** Every running process decides within the deadline (2 s by default). */

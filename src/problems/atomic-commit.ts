@@ -108,8 +108,9 @@ export function createCursorStepReader(
 }
 
 /**
- * Creates a safety property that checks each new step. `check` returns `null` if the step does not
- * exercise the property.
+ * Creates a safety property that checks each new step. Its memory is a history variable: plain data
+ * about the run so far, which the nodes never see. `check` returns `null` if the step could not
+ * have violated the property.
  */
 function alwaysByStep<Memory extends object>(
   name: string,
@@ -119,6 +120,7 @@ function alwaysByStep<Memory extends object>(
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
   return createMemoryProperty(name, kinds, {
+    // `seen` counts the steps already read from each node; `of` holds the caller's memory.
     memory: () => ({ seen: {} as Record<NodeId, number>, of: createMemory() }),
     observer(nodes) {
       const read = createCursorStepReader(processes, nodes)

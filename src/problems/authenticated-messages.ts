@@ -3,8 +3,9 @@ import type { NodeView, Property } from '../checkers/property.ts'
 import { fingerprint } from '../data/fingerprint.ts'
 import type { NodeKind } from '../node/context.ts'
 
-/** The highest sequence number received. */
+/** The sliding window with which a receiver detects replayed messages. */
 export interface ReplayWindow {
+  /** The highest sequence number received. */
   highest: number
   /** The received sequence numbers that are still inside the window. */
   seen: number[]
@@ -100,7 +101,7 @@ function withIncrementalCounts(
     monitor(nodes) {
       const counts = new Map<string, Counts>()
       let violations = 0
-      let exercised = 0
+      let checkCount = 0
       const adjustCount = (key: string, side: Side, delta: number) => {
         const entry = counts.get(key) ?? { sent: 0, accepted: 0 }
         violations -= Number(isViolation(entry))
@@ -111,17 +112,18 @@ function withIncrementalCounts(
       const readers = nodes.map((node) =>
         Object.entries(lists)
           .filter(([, [{ kind }]]) => kind === node.kind)
-          .map(([side, [, listOf]]) => ({
+          .map(([side, [, getList]]) => ({
             side: side as Side,
-            listOf,
+            getList,
             keys: [] as string[],
             last: undefined as unknown,
           })),
       )
       const read = ({ index, isThere, state }: NodeView) => {
         for (const reader of readers[index]!) {
-          const { side, listOf, keys, last } = reader
-          const list = isThere === false ? [] : listOf(state as never)
+          const { side, getList, keys, last } = reader
+          // A node that is not a cluster member (`isThere`) contributes nothing.
+          const list = isThere === false ? [] : getList(state as never)
           if (list[keys.length - 1] !== last)
             for (const key of keys.splice(0)) adjustCount(key, side, -1)
           for (const key of list.slice(keys.length).map(toKey)) {
@@ -133,16 +135,18 @@ function withIncrementalCounts(
       }
       const checkAll = () => property.monitor(nodes).changed!(nodes[0]!, 0)
       const changed = (node: NodeView) => {
-        if (exercised++ === 0) nodes.forEach(read)
+        if (checkCount++ === 0) nodes.forEach(read)
         read(node)
         return violations > 0 ? checkAll() : null
       }
       return {
         changed,
+        // A node joined or left.
         regrouped: changed,
+        // A change that is not yet durable: count it, but do not check.
         missed: read,
         ended: checkAll,
-        exercised: () => exercised,
+        exercised: () => checkCount,
       }
     },
   }

@@ -83,10 +83,11 @@ function decidesWithin(
       const read = createStepReader(processes, nodes)
       const openVotes = new Map<string, TimedVote>()
       let healedAt: Micros | null = afterHealing ? null : 0
-      let exercised = 0
+      let yesVoteCount = 0
       /** The earliest deadline of any open vote, in µs. */
       let nextDeadline = Number.POSITIVE_INFINITY
-      // A crash can lose an unforced decision, which reopens the vote. A lost vote stays open.
+      // A crash can lose a decision that was not yet synced to disk, which reopens the vote. A lost
+      // vote stays open.
       const rereadLog = (node: NodeView) => {
         for (const vote of findOpenVotes(
           node.id,
@@ -99,7 +100,7 @@ function decidesWithin(
           const key = `${node.id}/${step.transaction}`
           if (step.type !== 'yes') openVotes.delete(key)
           else {
-            exercised++
+            yesVoteCount++
             openVotes.set(key, { ...toOpenVote(node.id, step), since: now })
           }
         }
@@ -138,7 +139,8 @@ function decidesWithin(
           if (healedAt === null) return undecided
           return [...openVotes.values()].some((vote) => vote.since !== null) ? undecided : null
         },
-        exercised: () => exercised,
+        // The number of checks that could have failed.
+        exercised: () => yesVoteCount,
       }
     },
   }

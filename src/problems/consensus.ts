@@ -22,6 +22,7 @@ export function agreement<State>(kind: NodeKind<State>, decided: Decided<State>)
   return alwaysWithMemory(
     'agreement',
     kind,
+    // The history variable: the first decision, and the node that made it.
     () => ({ first: null as { value: unknown; by: string } | null }),
     (memory, state, { id }) => {
       const decision = decided(state)

@@ -147,11 +147,12 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
         return isNew ? (checkWrite(write.key, write) ?? true) : null
       }
     },
+    // Check all writes once more at the end of the run.
     ending: createFullCheck,
   })
 }
 
-/** The property's monitor state. */
+/** The property's memory: a history variable that the nodes never see. */
 interface WriteHistory {
   /** The latest acknowledged write of each key. */
   latest: Record<string, Version>

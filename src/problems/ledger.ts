@@ -26,6 +26,7 @@ export function ledger(accounts: Readonly<Balances>): TransactionalResource<Bala
   return {
     initial: () => ({ ...accounts }),
     locks: (work) => (work.f === 'move' ? Object.keys(work.by) : work.accounts),
+    /** Whether the participant can vote yes. */
     canPromise(balances, work) {
       if (work.f === 'read')
         return work.accounts.every((account) => getField(balances, account) !== undefined)
@@ -84,7 +85,7 @@ export function moneyConserved(
   })
 }
 
-/** The monitor state of `moneyConserved`. */
+/** The memory of `moneyConserved`: a history variable that the nodes never see. */
 interface MoneyTotals {
   /** The number of steps already read from each process. */
   seen: Record<NodeId, number>

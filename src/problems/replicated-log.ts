@@ -102,6 +102,7 @@ export function sameLogSameState<State>(
     () => ({
       /** The first state observed at each applied index. */
       states: [] as { state: unknown; by: NodeId }[],
+      // The last observed `lastApplied` of each server.
       seen: [] as number[],
     }),
     ({ states, seen }, server, { id, index: nodeIndex, up }) => {

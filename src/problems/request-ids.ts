@@ -1,6 +1,7 @@
 /**
- * Gives each incarnation its own range of request ids, so that a late response is never matched to
- * a new request. `boots` must be persistent.
+ * Starts a new range of request ids for this incarnation, so that a late response to a request from
+ * before a restart is never matched to a new request. Call it at boot. `boots` counts the node's
+ * starts and must be persistent; `lastId` is the last request id used.
  */
 export function startRequestIdRange(state: { boots: number; lastId: number }): void {
   const idsPerIncarnation = 100_000_000

@@ -15,6 +15,7 @@ export function transactionalRegisters(): TransactionalResource<
   return {
     initial: () => ({}),
     locks: (work) => [...new Set(work.map(([, key]) => String(key)))],
+    // Always votes yes.
     canPromise: () => true,
     read: (database, work) => execute({ ...database }, work),
     apply(database, work) {

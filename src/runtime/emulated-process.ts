@@ -60,16 +60,16 @@ export function isInProcess(): boolean {
   return running !== null
 }
 
-let slotCount = 0
+let perProcessValueCount = 0
 
 /** Declares a per-process value. Returns a getter that creates it on first use. */
 export function perProcess<Value>(
   create: (owner: EmulatedProcess) => Value,
 ): (owner?: EmulatedProcess) => Value {
-  const slot = slotCount++
+  const valueIndex = perProcessValueCount++
   return (owner = currentProcess()) => {
-    owner.slotValues[slot] ??= create(owner)
-    return owner.slotValues[slot] as Value
+    owner.perProcessValues[valueIndex] ??= create(owner)
+    return owner.perProcessValues[valueIndex] as Value
   }
 }
 
@@ -88,9 +88,10 @@ export class EmulatedProcess implements JobOwner {
   /** The node instance that the process runs on. */
   readonly host: NodeInstance
   readonly launch: LaunchConfig
+  /** The microtask and `nextTick` queues. */
   readonly jobs: Jobs = new Jobs(this)
-  /** The values declared with `perProcess`, by slot. */
-  readonly slotValues: unknown[] = Array(slotCount).fill(null)
+  /** The values declared with `perProcess`, in declaration order. */
+  readonly perProcessValues: unknown[] = Array(perProcessValueCount).fill(null)
   /** Output buffers to flush before virtual time advances. */
   readonly pendingFlushes: { flush(): void }[] = []
   readonly pid: number
@@ -118,12 +119,12 @@ export class EmulatedProcess implements JobOwner {
     this.launch = launch
     this.pid = host.ctx.random.int(100, 32_767)
     this.startedAt = host.ctx.steadyNow
-    this.clockOrigin = this.startedAt - this.elapsed(0)
+    this.clockOrigin = this.startedAt - this.readNodeClock(0)
   }
 
   /** The monotonic clock, in µs. */
   get steadyNow(): Micros {
-    return this.clockOrigin + this.elapsed(this.blockedTime)
+    return this.clockOrigin + this.readNodeClock(this.blockedTime)
   }
 
   /** Counts a clock read, to detect busy-waiting. */
@@ -269,7 +270,7 @@ export class EmulatedProcess implements JobOwner {
   }
 
   /** Returns the node's monotonic clock reading `offset` µs of simulation time into this event. */
-  private elapsed(offset: Micros): Micros {
+  private readNodeClock(offset: Micros): Micros {
     const { clock, environment } = this.host
     return clock === null ? environment.now + offset : clock.readMonotonic(environment.now + offset)
   }
@@ -309,7 +310,7 @@ export class EmulatedProcess implements JobOwner {
     this.armedAt = first?.at ?? 0
     if (armedKind !== undefined) host.ctx.cancel(armedKind)
     if (first !== undefined)
-      host.ctx.after(Math.max(0, first.at - this.clockOrigin - this.elapsed(0)), first.kind)
+      host.ctx.after(Math.max(0, first.at - this.clockOrigin - this.readNodeClock(0)), first.kind)
   }
 }
 

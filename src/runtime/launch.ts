@@ -41,7 +41,7 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
   readonly client?: boolean
   /**
    * Generates the workload that `operations()` of `lightcone/probe` returns. The shrinker removes
-   * operations one by one.
+   * operations one by one. `Outlook` is the context in which the workload is generated.
    */
   readonly operations?: (random: Random, workload: Outlook) => readonly unknown[]
   /**
@@ -67,6 +67,7 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
 /** A program's compiled code and resolved options. */
 export interface LaunchConfig extends ProgramOptions<object> {
   readonly kind: string
+  /** The project's files, as the program sees them under `/app`. */
   readonly image: ProjectImage
   readonly entry: SourceFile
   readonly diskLatency: readonly [min: Micros, max: Micros]

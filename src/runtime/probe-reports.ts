@@ -9,7 +9,7 @@ import { currentProcess, type EmulatedProcess, perProcess } from './emulated-pro
  */
 class ProbeReports {
   /** The functions passed to `expose`, which are called after each event. */
-  readonly views: (() => object)[] = []
+  readonly stateProviders: (() => object)[] = []
   private readonly owner: EmulatedProcess
   private readonly deferred: (() => void)[] = []
   /** The last exposed value of each field, serialized. */
@@ -20,16 +20,18 @@ class ProbeReports {
     this.owner = owner
   }
 
+  /** Starts a turn (one event of the process's node) and applies the deferred reports. */
   beginTurn(state: Record<string, unknown>): void {
     this.state = state
     if (this.deferred.length > 0) for (const report of this.deferred.splice(0)) report()
   }
 
-  refreshViews(): void {
-    for (const view of this.views) this.owner.jobs.run(() => this.expose(view()))
+  refreshExposedState(): void {
+    for (const provider of this.stateProviders) this.owner.jobs.run(() => this.expose(provider()))
   }
 
   endTurn(): void {
+    // Arm a timer, so that another turn applies the deferred reports.
     if (this.deferred.length > 0) this.owner.host.ctx.after(0, 'disk', 'reports')
   }
 
@@ -88,7 +90,7 @@ export const probe: typeof Probe = {
     return { complete: createFinisher('complete'), fail: createFinisher('fail') }
   },
   expose(fields) {
-    if (typeof fields === 'function') getProbeReports().views.push(fields as () => object)
+    if (typeof fields === 'function') getProbeReports().stateProviders.push(fields as () => object)
     else getProbeReports().expose(fields)
   },
   note(label) {

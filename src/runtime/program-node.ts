@@ -108,6 +108,8 @@ export function createProgramNode<State>(
     sizes: packetSizes,
     ...(operations && { operations: (_, random, workload) => operations(random, workload) }),
   })
+  // `isReal` marks a Node.js program. `unheard` runs an event while withholding it from the
+  // program. `steady` puts all timers on the monotonic clock.
   const definition = {
     ...base.definition,
     isReal: true,
@@ -155,7 +157,7 @@ function runEventLoopTurn(
   proc.runTurn(() => {
     if (!isSuppressed || body === runDueTasks) body(proc)
     getImmediates(proc).run()
-    reports.refreshViews()
+    reports.refreshExposedState()
     if (proc.refCount === 0) exitIfIdle(proc)
   })
   if (proc.hasExited) cleanUpAfterExit(proc)
@@ -168,6 +170,7 @@ function exitIfIdle(proc: EmulatedProcess): void {
   const { jobs, emitter } = proc
   jobs.run(() => emitter?.emit('beforeExit', emitter.exitCode ?? 0))
   getImmediates(proc).run()
+  // Node.js exits with code 13 if a top-level await never settles.
   if (proc.refCount === 0)
     jobs.run(() => proc.exit(emitter?.exitCode ?? (getModules().hasUnsettledAwait ? 13 : 0)))
 }

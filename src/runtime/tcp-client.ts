@@ -38,16 +38,17 @@ class ClientConnection implements Line {
   private unacknowledgedBytes = 0
   private readonly ctx: ProgramContext<Packet>
   private readonly connection: string
-  private readonly siblings: Map<string, ClientConnection>
+  private readonly nodeConnections: Map<string, ClientConnection>
 
   constructor(ctx: ProgramContext<Packet>, node: string, port: number) {
     this.ctx = ctx
     this.connection = ctx.connect(node)
-    this.siblings = (connectionsByNode.get(ctx) ?? new Map()).set(this.connection, this)
-    connectionsByNode.set(ctx, this.siblings)
+    this.nodeConnections = (connectionsByNode.get(ctx) ?? new Map()).set(this.connection, this)
+    connectionsByNode.set(ctx, this.nodeConnections)
     ctx.send(this.connection, {
       type: 'SYN',
       port,
+      // A source port from Linux's ephemeral range.
       from: 32_768 + (Number(this.connection.split('#').at(-1)) % 28_232),
     })
   }
@@ -70,19 +71,20 @@ class ClientConnection implements Line {
 
   close(): void {
     this.isOpen = false
-    this.siblings.delete(this.connection)
+    this.nodeConnections.delete(this.connection)
     this.ctx.close(this.connection)
   }
 
   *waitUntil(condition: () => boolean, timeout: Micros): Wait<boolean> {
     const { ctx } = this
+    // `steadyNow` is the node's monotonic clock.
     const deadline = ctx.steadyNow + timeout
     while (!condition()) {
       const received = this.isOpen
         ? yield* ctx.receive(Math.max(0, deadline - ctx.steadyNow))
         : null
       if (received === null) return false
-      this.siblings.get(received.caller.node)?.handlePacket(received.message)
+      this.nodeConnections.get(received.caller.node)?.handlePacket(received.message)
     }
     return true
   }

@@ -42,8 +42,11 @@ import { Transmission } from './transport/transmission.ts'
 /** The components of a running simulation. */
 export interface RunComponents extends LoopComponents {
   readonly transmission: Transmission
+  /** Decides each sent message's latency, loss and duplication. */
   readonly traffic: Traffic | null
+  /** Models shared bandwidth; `null` if the scenario sets no limits. */
   readonly departures: Departures
+  /** Holds outgoing messages until their sender is no longer busy. */
   readonly inFlight: InFlight
   readonly delays: MessageDelays
   readonly connections: Connections
@@ -53,8 +56,8 @@ export interface RunComponents extends LoopComponents {
 }
 
 /**
- * Creates and wires the components of a run, and schedules its plan's faults. Does not boot the
- * nodes.
+ * Creates and wires the components of a run, and schedules the faults of its plan (the inputs
+ * generated from the seed). Does not boot the nodes.
  */
 export function assembleRun(
   scenario: Scenario,
@@ -168,6 +171,7 @@ export function assembleRun(
     checker,
     membership,
   })
+  // `perils` is the public name of the fault coverage option.
   const faultCoverage = options.perils
     ? new FaultCoverageTracker(eventList, recorder, connections, scenario)
     : null
@@ -192,6 +196,7 @@ export function assembleRun(
     faultCoverage,
     membership,
   })
+  // `chances` are the times at which the random streams switch to another seed.
   for (const { at, seed } of plan.chances ?? []) eventList.schedule(at, entryKinds.reseed, -1, seed)
   // Scheduled before the heal, so that they come first at equal times.
   for (const { at, fault } of plan.faults) eventList.schedule(at, entryKinds.fault, -1, fault)
@@ -205,6 +210,7 @@ export function assembleRun(
     observer,
     nodeEvents,
     clusterEvents,
+    // `handling` is the processing time per event.
     needsSlowPath:
       scenario.handling > 0 || options.states === 'immutable' || interceptor !== undefined,
     transmission,
@@ -239,7 +245,10 @@ function createInstance(
   return instance
 }
 
-/** Returns the plan's pinned deliveries; `null` if it has none. */
+/**
+ * Returns the message deliveries that the plan fixes ("pins") in place of random ones; `null` if it
+ * has none.
+ */
 function createPinnedDeliveries(
   { network, pins }: Plan,
   nodes: readonly NodeId[],

@@ -10,10 +10,13 @@ interface Copyable<Sim> {
   copy(earlier?: Sim, eventsMax?: number): { readonly copy: Sim; readonly objects: number }
 }
 
-/** A generator's tape, and how many of its inputs had been consumed. */
-interface TapePosition {
+/**
+ * The recorded inputs (tape) of a node written as a generator function, and how many had been
+ * consumed. Generators cannot be copied, so they are recreated by replaying these inputs.
+ */
+interface ReplayPosition {
   readonly tape: GeneratorTape
-  readonly inputs: number
+  readonly inputCount: number
 }
 
 /** A saved copy of a run, which can be resumed any number of times. */
@@ -23,11 +26,12 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
   /** Number of objects that were copied. */
   readonly objectCount: number
   private readonly saved: Sim
-  private readonly tapePositions: readonly (TapePosition | null)[]
+  private readonly replayPositions: readonly (ReplayPosition | null)[]
 
   /**
-   * Saves a rewindable simulation between two events. Returns `null` if a generator has used its
-   * disk, a Node.js program is running, or a state holds an object that cannot be copied.
+   * Saves a simulation between two events; it must have been created with `rewindable`, which
+   * records generator inputs. Returns `null` if a generator has used its disk, a Node.js program is
+   * running, or a state holds an object that cannot be copied.
    * @param earlier A previous checkpoint to share unchanged objects with.
    */
   static tryCreate<Sim extends Copyable<Sim>>(
@@ -49,8 +53,10 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
     const { copy, objects } = simulation.copy(earlier?.saved)
     this.saved = copy
     this.objectCount = objects
-    this.tapePositions = simulation.hosts.map(({ generator }) =>
-      generator === null ? null : { tape: generator.tape!, inputs: generator.tape!.inputs.length },
+    this.replayPositions = simulation.hosts.map(({ generator }) =>
+      generator === null
+        ? null
+        : { tape: generator.tape!, inputCount: generator.tape!.inputs.length },
     )
   }
 
@@ -70,9 +76,9 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
    */
   resume(eventsMax?: number): Sim {
     const simulation = this.saved.copy(undefined, eventsMax).copy
-    for (const [index, tapePosition] of this.tapePositions.entries())
-      if (tapePosition !== null)
-        replayGenerator(simulation.hosts[index]!, tapePosition.tape, tapePosition.inputs)
+    for (const [index, replayPosition] of this.replayPositions.entries())
+      if (replayPosition !== null)
+        replayGenerator(simulation.hosts[index]!, replayPosition.tape, replayPosition.inputCount)
     return simulation
   }
 }

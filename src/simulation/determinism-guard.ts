@@ -31,7 +31,7 @@ interface Trap {
 
 const globals = globalThis as unknown as Patchable
 let traps: Trap[] | null = null
-let depth = 0
+let guardDepth = 0
 
 /**
  * Runs simulated code with the global sources of time, randomness and concurrency replaced by
@@ -39,7 +39,7 @@ let depth = 0
  */
 export function withDeterminismGuard<Result>(body: () => Result): Result {
   traps ??= createTraps()
-  if (depth++ === 0)
+  if (guardDepth++ === 0)
     for (const trap of traps) {
       trap.original = trap.owner[trap.name]
       trap.owner[trap.name] = trap.trap
@@ -48,14 +48,14 @@ export function withDeterminismGuard<Result>(body: () => Result): Result {
     return runAsActivity(activities.events, body)
   } finally {
     // Restore before decrementing, because a timeout may terminate execution here too.
-    if (depth === 1) restoreOriginals(traps)
-    depth--
+    if (guardDepth === 1) restoreOriginals(traps)
+    guardDepth--
   }
 }
 
 /** Lifts the traps for the simulator's own work during a run, such as compiling a file. */
 export function withoutDeterminismGuard<Result>(body: () => Result): Result {
-  if (depth === 0) return runAsActivity(activities.internal, body)
+  if (guardDepth === 0) return runAsActivity(activities.internal, body)
   const current = traps!.map(({ owner, name }) => owner[name])
   restoreOriginals(traps!)
   try {
@@ -73,8 +73,8 @@ export const restoreHooks: (() => void)[] = []
  */
 export function restoreGlobals(): void {
   for (const restore of restoreHooks) restore()
-  if (depth > 0) restoreOriginals(traps!)
-  depth = 0
+  if (guardDepth > 0) restoreOriginals(traps!)
+  guardDepth = 0
 }
 
 function restoreOriginals(installed: readonly Trap[]): void {
@@ -114,8 +114,8 @@ export function throwOnExit(code?: unknown): never {
 type StructuredClone = (...parameters: unknown[]) => unknown
 
 /**
- * `structuredClone` rejects proxies, but with `storage` set, handlers see long logs through
- * proxies.
+ * Wraps `structuredClone`, which rejects proxies. When the scenario simulates storage latency,
+ * handlers see long arrays and records through write-tracking proxies.
  */
 function wrapStructuredClone(structuredClone: StructuredClone): StructuredClone {
   return (...parameters) => {

@@ -1,6 +1,7 @@
 /**
- * A hook that lets tools alter the effects of events, as the causal slice does. Intercepted runs
- * use subclasses of the node instance and its environment, so other runs have no overhead.
+ * A hook that lets tools alter the effects of events, as `explain` does to find the events that a
+ * violation depends on. Intercepted runs use subclasses of the node instance and its environment,
+ * so other runs have no overhead.
  */
 import type { AnyMessage, NodeId, Synced } from '../node/context.ts'
 import { NodeInstance, type NumberedType } from '../node/instance/node-instance.ts'
@@ -16,7 +17,9 @@ export type InterceptedEvent =
       readonly message: AnyMessage
     }
   | { readonly type: 'timeout'; readonly name: string }
-  /** `message` is `null` for the work of a generator. */
+  /**
+   * The completion of `ctx.work`. `message` is `null` for a node written as a generator function.
+   */
   | { readonly type: 'worked'; readonly message: AnyMessage | null }
   | { readonly type: 'synced' }
 

@@ -17,7 +17,7 @@ export type NodeWatcher = (nodes: WatchedNodes) => (node: NodeView, now: Micros)
 export interface SimulationOptions {
   /** The seed to generate the plan from, or a random source to draw a seed from. */
   readonly seed?: Seed | RandomSource
-  /** A plan instead of a seed. */
+  /** The run's inputs (faults, client operations and seed), given instead of a seed. */
   readonly plan?: Plan
   /**
    * Keep a journal of all events, and checkpoints for rewinding.
@@ -41,12 +41,13 @@ export interface SimulationOptions {
    */
   readonly rewindable?: boolean
   /**
-   * Record every message and its delivery in `Run.sent`, so that a plan can pin it.
+   * Record every message and its delivery in `Run.sent`, so that a plan can fix ("pin") those
+   * deliveries.
    * @defaultValue false
    */
   readonly recordSent?: boolean
   /**
-   * Collect fault coverage in `Run.perils`.
+   * Collect fault coverage in `Run.perils`: which situations that exercise recovery code occurred.
    * @defaultValue false
    */
   readonly perils?: boolean
@@ -69,9 +70,12 @@ export interface SimulationOptions {
   readonly deepHash?: boolean | 'exact'
   /** An earlier end time in µs. */
   readonly until?: Micros
-  /** A delivery policy that replaces the plan's message pins. */
+  /**
+   * Decides each message's latency, loss and duplication, replacing the deliveries that the plan
+   * fixes.
+   */
   readonly fates?: DeliveryPolicy
-  /** A timer policy that replaces the plan's timer pins. */
+  /** Decides timer delays, replacing those that the plan fixes. */
   readonly timers?: TimerPolicy
   /**
    * A hook for tools that observe nodes, such as the guided search. It must not change their state.

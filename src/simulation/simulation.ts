@@ -53,11 +53,14 @@ export interface Run {
   readonly measures: Measures
   /** The history of client invocations and responses. */
   readonly history: History
-  /** The plan that was run. Together with the scenario, it reproduces the run. */
+  /**
+   * The run's inputs: faults, client operations and seed. Together with the scenario, it reproduces
+   * the run.
+   */
   readonly plan: Plan
   /**
-   * With `recordSent`: every message in send order. Pinning them reproduces the run without network
-   * randomness.
+   * With `recordSent`: every message in send order. Fixing their deliveries in a plan reproduces
+   * the run without network randomness.
    */
   readonly sent?: readonly SentMessage[]
   /** With `perils`: the run's fault coverage. */
@@ -101,7 +104,10 @@ export class Simulation {
   readonly checkpoints: Checkpoints<Simulation> | null
   private readonly components: RunComponents
   private readonly until: Micros
-  /** The options for a diagnostic rerun if messages are shared; otherwise `null`. */
+  /**
+   * If nodes share message objects, the options for a rerun that checks whether a violation was
+   * caused by mutating a sent message; otherwise `null`.
+   */
   private readonly rerunOptions: SimulationOptions | null
   private eventsMax: number
   private readonly injected: Injected[] = []
@@ -137,6 +143,7 @@ export class Simulation {
       plan.until ?? scenario.until,
       scenario.until,
     )
+    // `vitals` are the watchdog's progress counters.
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
     this.rerunOptions =
       messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
@@ -407,7 +414,11 @@ function createRerun(scenario: Scenario, options: SimulationOptions): Rerun {
   }
 }
 
-/** Lists `no-crash` as expected, so that even a throwing handler does not end the run. */
+/**
+ * The property lists (`holds`: must hold; `violates`: expected to fail; `reaches`: must occur) of
+ * an unchecked run. `no-crash` is listed as expected to fail, so that even a throwing handler does
+ * not end the run.
+ */
 const noProperties: Pick<Scenario, 'holds' | 'violates' | 'reaches'> = {
   holds: [],
   violates: [noCrash],

@@ -163,18 +163,18 @@ export class DiskImage {
   }
 
   /** Completes an fsync of the file's first `covered` writes. Returns false if it failed. */
-  completeFsync(file: string, covered: number): boolean {
+  completeFsync(file: string, coveredWrites: number): boolean {
     const opened = this.files.get(file)
     if (this.faults.has('fsync-fails')) {
       this.environment.recordDiskFault('fsync-fails')
-      opened?.retire(covered)
+      opened?.retire(coveredWrites)
       return false
     }
     if (this.faults.has('fsync-lies')) {
       this.environment.recordDiskFault('fsync-lies')
       return true
     }
-    opened?.flush(covered)
+    opened?.flush(coveredWrites)
     return true
   }
 

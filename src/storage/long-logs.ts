@@ -28,9 +28,10 @@ const longLogSizeMin = 64
 const searchInterval = 32
 
 /**
- * Tracks writes to the long logs in one node's state. During a handler each log is replaced by a
- * proxy; between handlers the state is plain data. Invariant: no write bypasses a proxy, because a
- * log is watched only while the state holds exactly one reference to it, at the same path.
+ * Tracks writes to the long logs (arrays or records of immutable entries) in one node's state, so
+ * that snapshots need not compare them in full. During a handler each log is replaced by a proxy;
+ * between handlers the state is plain data. Invariant: no write bypasses a proxy, because a log is
+ * watched only while the state holds exactly one reference to it, at the same path.
  */
 export class LongLogs {
   private bindings: LogBinding[] = []
@@ -45,9 +46,12 @@ export class LongLogs {
     return this.withReplacements(state, (log) => log.proxy, handle)
   }
 
-  /** Runs `read` with each watched log replaced by its current version. */
-  withVersions<Result>(state: Fields, paths: readonly Path[], read: () => Result): Result {
-    if (++this.snapshotCount % searchInterval === 0) this.search(state, paths)
+  /**
+   * Runs `read` with each watched log replaced by a `LogVersion`, an immutable handle to its
+   * current contents.
+   */
+  withLogVersions<Result>(state: Fields, paths: readonly Path[], read: () => Result): Result {
+    if (++this.snapshotCount % searchInterval === 0) this.findLongLogs(state, paths)
     return this.hasWatchedLogs
       ? this.withReplacements(state, (log) => log.getVersion(), read)
       : read()
@@ -59,23 +63,23 @@ export class LongLogs {
     body: () => Result,
   ): Result {
     this.bindings = this.bindings.filter((binding) => isInPlace(state, binding))
-    const slots = this.bindings.map(({ path, log }) => ({
+    const substitutions = this.bindings.map(({ path, log }) => ({
       parent: getParent(state, path)!,
       name: path.at(-1)!,
       log,
       replacement: getReplacement(log),
     }))
-    for (const { parent, name, replacement } of slots) parent[name] = replacement
+    for (const { parent, name, replacement } of substitutions) parent[name] = replacement
     try {
       return body()
     } finally {
       // A parent object that was frozen meanwhile keeps the proxy.
-      for (const { parent, name, log, replacement } of slots)
+      for (const { parent, name, log, replacement } of substitutions)
         if (parent[name] === replacement) Reflect.set(parent, name, log.entries)
     }
   }
 
-  private search(state: Fields, patterns: readonly Path[]): void {
+  private findLongLogs(state: Fields, patterns: readonly Path[]): void {
     const watched = new Set<object>(this.bindings.map(({ log }) => log.entries))
     let shared: Set<object> | undefined
     for (const path of patterns.flatMap((pattern) => expandPattern(state, pattern))) {
@@ -97,9 +101,17 @@ export class LongLogs {
   }
 }
 
+/**
+ * Whether the log is still at its path and still records writes. Recording stops once writes far
+ * outnumber entries.
+ */
 function isInPlace(state: Fields, { path, log }: LogBinding): boolean {
   const parent = getParent(state, path)
-  return !log.isExpired && parent?.[path.at(-1)!] === log.entries && Object.isExtensible(parent)
+  return (
+    !log.hasStoppedRecording &&
+    parent?.[path.at(-1)!] === log.entries &&
+    Object.isExtensible(parent)
+  )
 }
 
 function getParent(state: Fields, path: Path): Fields | undefined {

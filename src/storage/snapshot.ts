@@ -36,8 +36,9 @@ export class Snapshot {
   /** The names of the fields, in order; `null` if it has no fields. */
   readonly names: readonly string[] | null
   /**
-   * Its parts: primitives, snapshots and log versions. A typed array, a date or an opaque object
-   * has a copy of its contents instead, and a cycle the number of levels up to its target.
+   * Its parts: primitives, snapshots and log versions (immutable handles to a long log's contents).
+   * A typed array, a date or an opaque (unreadable) object has a copy of its contents instead, and
+   * a cycle the number of levels up to its target.
    */
   readonly values: readonly unknown[]
 
@@ -119,7 +120,7 @@ function restoreValue(
   substitute: Substitute,
 ): unknown {
   if (!isObject(part)) return part
-  const snapshot = expand(part)
+  const snapshot = expandLogVersion(part)
   const { kind, source, names, values } = snapshot
   const existing = restored.get(source)
   if (existing !== undefined || kind === 'cycle') return existing
@@ -167,17 +168,17 @@ function getChildEntryPaths(entryPaths: EntryPaths, name: string | number): Entr
     .map((path) => path.slice(1))
 }
 
-const expanded = new WeakMap<LogVersion, Snapshot>()
+const expandedLogVersions = new WeakMap<LogVersion, Snapshot>()
 
 /** Expands a log version into a snapshot of its entries. Snapshots are returned unchanged. */
-function expand(part: object): Snapshot {
+function expandLogVersion(part: object): Snapshot {
   if (!(part instanceof LogVersion)) return part as Snapshot
-  if (!expanded.has(part))
-    expanded.set(
+  if (!expandedLogVersions.has(part))
+    expandedLogVersions.set(
       part,
       takeSnapshot(entryContainer, part.log.entriesAfter(part.writes), undefined, []) as Snapshot,
     )
-  return expanded.get(part)!
+  return expandedLogVersions.get(part)!
 }
 
 /** Takes a snapshot of a value, reusing `earlier`, the previous snapshot at the same position. */
@@ -198,7 +199,7 @@ function takeSnapshot(
   const kind = classify(value)
   if (kind === 'binary' || kind === 'date') return new Snapshot(kind, value, null, [clone(value)])
   if (kind === 'opaque') return new Snapshot(kind, value, null, [clone(readPublicContents(value))])
-  const before = isObject(earlier) ? expand(earlier) : null
+  const before = isObject(earlier) ? expandLogVersion(earlier) : null
   const previous = before === null || !hasParts(before.kind) ? noValues : before.values
   const values: unknown[] = []
   ancestors.push(value)
@@ -331,7 +332,7 @@ function haveSameContents(latest: unknown, earlier: unknown): boolean {
   if (!isObject(latest) || !isObject(earlier)) return Object.is(latest, earlier)
   if (latest instanceof LogVersion) return isSameLog(latest, earlier)
   const a = latest as Snapshot
-  const b = expand(earlier)
+  const b = expandLogVersion(earlier)
   if (a.kind !== b.kind || Object.getPrototypeOf(a.source) !== Object.getPrototypeOf(b.source))
     return isUnchangedSubstitute(a, b)
   if (a.kind === 'entry') return identical(a.source, b.source)

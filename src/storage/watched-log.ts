@@ -45,8 +45,8 @@ export class WatchedLog {
    * Set once writes far outnumber entries. Recording then stops, because a full comparison has
    * become the cheaper option.
    */
-  isExpired = false
-  private readonly base: Entries
+  hasStoppedRecording = false
+  private readonly initialEntries: Entries
   private readonly writes: Write[] = []
   private size: number
   private latest: LogVersion
@@ -55,7 +55,7 @@ export class WatchedLog {
 
   constructor(entries: Entries) {
     this.entries = entries
-    this.base = shallowCopy(entries)
+    this.initialEntries = shallowCopy(entries)
     for (const entry of Object.values(entries)) deepFreeze(entry)
     this.size = countEntries(entries)
     this.latest = new LogVersion(this, 0, this.size)
@@ -92,7 +92,7 @@ export class WatchedLog {
 
   /** Reconstructs the contents after the given number of writes. */
   entriesAfter(writes: number): Entries {
-    const entries = shallowCopy(this.base)
+    const entries = shallowCopy(this.initialEntries)
     for (const { key, after, deletes } of this.writes.slice(0, writes))
       if (deletes) delete entries[key]
       else setField(entries, key, after)
@@ -112,12 +112,12 @@ export class WatchedLog {
   }
 
   /** Returns `null` if only the order of a record's keys may have changed. */
-  private isUnchangedSince(first: number): boolean | null {
-    if (first === this.writes.length) return true
+  private isUnchangedSince(firstWriteIndex: number): boolean | null {
+    if (firstWriteIndex === this.writes.length) return true
     const isList = Array.isArray(this.entries)
     const seenKeys = new Set<string>()
     let isInOrder = true
-    for (let index = first; index < this.writes.length; index++) {
+    for (let index = firstWriteIndex; index < this.writes.length; index++) {
       const { key, before, deletes } = this.writes[index]!
       if (isList && !(Number(key) >= 0)) continue
       const current = this.getEntry(key)
@@ -138,13 +138,13 @@ export class WatchedLog {
     after: unknown,
     deletes: boolean,
   ): true {
-    if (this.isExpired || typeof key === 'symbol') return true
+    if (this.hasStoppedRecording || typeof key === 'symbol') return true
     if (Array.isArray(this.entries)) this.size = this.entries.length
     else this.size += Number(after !== undefined) - Number(before !== undefined)
     // Skip no-op writes, such as `push` setting `length` to its current value.
     if (deletes || before !== after || after === undefined)
       this.writes.push({ key, before, after, deletes })
-    this.isExpired = this.writes.length > 16 * this.size
+    this.hasStoppedRecording = this.writes.length > 16 * this.size
     return true
   }
 }

@@ -2,7 +2,7 @@ import { formatCommand } from '../corpus/shell-command.ts'
 import { version } from '../corpus/version.ts'
 import { explain } from '../explore/explain/explain.ts'
 import { explanationText } from '../explore/explain/explanation-text.ts'
-import { recordFromExplanation } from '../explore/replay/create-failure-record.ts'
+import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { encodeToken } from '../explore/replay/token.ts'
 import type { ShrinkOptions } from '../explore/shrink/shrink-session.ts'
@@ -65,7 +65,7 @@ export function explainFailure(
     stop: () => Date.now() - startedAt > budget / 1000,
     ...(others && { others }),
   })
-  const record = recordFromExplanation(explanation, {
+  const record = createRecordFromExplanation(explanation, {
     engine: version,
     scenario: file ?? placeholderFileName,
   })

@@ -1,7 +1,10 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 
-/** The kinds of journal entry. */
+/**
+ * The kinds of journal entry. `synced` is a completed fsync, `worked` a completed `ctx.work`,
+ * `held` a message that a fault delays, and `note` a label from `ctx.note`.
+ */
 export const eventKinds = [
   'boot',
   'deliver',
@@ -134,14 +137,14 @@ export class Journal {
     if (!(index >= 0 && index < this.length) || !Number.isInteger(index)) return undefined
     const { start, times, kinds, endpoints, causes, details } = this.chunks[index >> chunkBits]!
     const offset = index & chunkMask
-    const word = endpoints[offset]!
+    const packedEndpoints = endpoints[offset]!
     const cause = causes[offset]!
     return {
       index,
       at: start + times[offset]!,
       kind: eventKinds[kinds[offset]!]!,
-      node: this.nodes[(word >>> nodeBits) - 1] ?? null,
-      peer: this.nodes[(word & nodeMask) - 1] ?? null,
+      node: this.nodes[(packedEndpoints >>> nodeBits) - 1] ?? null,
+      peer: this.nodes[(packedEndpoints & nodeMask) - 1] ?? null,
       cause: cause < 0 ? null : cause,
       detail: details[offset],
     }

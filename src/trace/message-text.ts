@@ -1,8 +1,8 @@
 import { shortJson } from './short-json.ts'
 
 /**
- * Formats a message: `appendEntries {term: 3}`, or `ranges.appendEntries a-m {term: 3}` for a
- * nested protocol.
+ * Formats a message: `appendEntries {term: 3}`. For a protocol nested in a node, the protocol's
+ * name and instance id (`part`) are added: `ranges.appendEntries a-m {term: 3}`.
  */
 export function formatMessage(message: unknown, lengthMax?: number): string {
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }

@@ -97,8 +97,8 @@ function describeArrayChanges(
 }
 
 /**
- * Describes the changes in a node's nested protocols, prefixed with their names:
- * `ranges a-m.votedFor: …`.
+ * Describes the changes in the protocols nested in a node (`state.parts`), prefixed with the
+ * protocol's name and instance id: `ranges a-m.votedFor: …`.
  */
 function describeNestedChanges(
   before: ParentState['parts'],

@@ -36,6 +36,7 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       return `${node}  timeout ${String(detail)}`
     case 'synced':
       return `${node}  ${String(detail)} is synced`
+    // A completed `ctx.work`.
     case 'worked':
       return `${node}  has done ${detail === null ? 'its work' : formatMessage(detail)}`
     case 'boot':

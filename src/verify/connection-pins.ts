@@ -12,25 +12,29 @@ interface Stream {
   readonly over: Connection
   readonly openedAt: Micros
   /** The send time of each segment, and the arrival times of those delivered so far. */
-  readonly sent: Micros[]
-  readonly arrived: Micros[]
+  readonly sendTimes: Micros[]
+  readonly arrivalTimes: Micros[]
   failure: { readonly at: Micros; readonly reason: NonNullable<Pin['fails']> } | null
 }
 
 /**
  * Builds the pins (scripted deliveries and failures) that make a simulation's connections follow a
- * path.
+ * path found by the model checker.
  */
 export class ConnectionPins {
   private readonly streams = new Map<string, Stream>()
 
+  /**
+   * One pin per segment, and one per stream for its failure. A pin without `arrivals` never takes
+   * effect at the receiver.
+   */
   get pins(): Pin[] {
     return [...this.streams.values()].flatMap(
-      ({ openedAt, sent, arrived, failure, ...endpoints }) => [
-        ...sent.map((at, index) => ({
+      ({ openedAt, sendTimes, arrivalTimes, failure, ...endpoints }) => [
+        ...sendTimes.map((at, index) => ({
           ...endpoints,
           nth: index + 1,
-          arrivals: index < arrived.length ? [arrived[index]! - at] : [],
+          arrivals: index < arrivalTimes.length ? [arrivalTimes[index]! - at] : [],
         })),
         {
           ...endpoints,
@@ -45,22 +49,22 @@ export class ConnectionPins {
   send(from: NodeId, to: NodeId, over: Connection, now: Micros): void {
     // Both directions are created together.
     this.getStream(from, over, now)
-    this.getStream(to, over, now).sent.push(now)
+    this.getStream(to, over, now).sendTimes.push(now)
   }
 
   /** Records a step at one end of a connection. */
   add({ type, node, over, message, isLost }: Step, now: Micros): void {
     if (isLost) return
     const stream = this.getStream(node, over!, now)
-    const { sent, arrived } = stream
+    const { sendTimes, arrivalTimes } = stream
     if (type === 'accept' || type === 'deliver') {
-      arrived.push(now)
+      arrivalTimes.push(now)
       return
     }
     const reason = type === 'break' ? 'timed out' : (message as Disconnected).reason
     if (reason !== 'closed') stream.failure = { at: now, reason }
     // Segments superseded by a newer connection arrive before the close, and are discarded.
-    else while (arrived.length < sent.length) arrived.push(now)
+    else while (arrivalTimes.length < sendTimes.length) arrivalTimes.push(now)
   }
 
   private getStream(to: NodeId, over: Connection, now: Micros): Stream {
@@ -71,8 +75,8 @@ export class ConnectionPins {
         to,
         over,
         openedAt: now,
-        sent: [],
-        arrived: [],
+        sendTimes: [],
+        arrivalTimes: [],
         failure: null,
       })
     return this.streams.get(key)!

@@ -60,12 +60,15 @@ export function createCounterexample(
   const { message, stack } =
     model.symmetry === null ? found : (findViolationAtEnd(path, model, property) ?? found)
   const depth = states.length - 1
-  const isViolated = (plan: Plan) => violates(scenario, plan, property)
+  const isViolated = (plan: Plan) => planViolates(scenario, plan, property)
   const replay = createReplay(scenario, seed, operations, steps, isViolated)
   return { property, message, depth, steps, ...replay, ...(stack !== undefined && { stack }) }
 }
 
-/** Returns the property's violation at the end of a path, if it has a message. */
+/**
+ * Returns the property's violation at the end of a path, if it has a message. `vector` is the
+ * encoded final state.
+ */
 function findViolationAtEnd(
   { vector, violations }: Path,
   { invariants }: CheckedModel,
@@ -78,7 +81,7 @@ function findViolationAtEnd(
 }
 
 /** Whether running a plan violates a property, regardless of other violations. */
-export function violates(scenario: Scenario, plan: Plan, property: string): boolean {
+export function planViolates(scenario: Scenario, plan: Plan, property: string): boolean {
   const { violations } = simulate(expectAllViolations(scenario), { plan })
   return violations.some((violation) => violation.property === property)
 }

@@ -86,6 +86,7 @@ interface SentMessage {
 /** One occasion on which a timer was set. */
 interface TimerSetting {
   readonly node: NodeId
+  /** The timer's name, then a newline and its key if it has one. */
   readonly label: string
   readonly nth: number
   readonly at: Micros
@@ -98,7 +99,7 @@ class PinScript {
   readonly messages: SentMessage[] = []
   readonly connections = new ConnectionPins()
   private readonly timerSettings: TimerSetting[] = []
-  private readonly counts = new Map<string, number>()
+  private readonly occurrenceCounts = new Map<string, number>()
 
   add(step: Step, now: Micros): void {
     const { type, node } = step
@@ -139,6 +140,7 @@ class PinScript {
         isConsumed: false,
       })
     }
+    // `settings` lists the timers that the step set.
     for (const label of step.settings) {
       const nth = this.increment(`${node}\n${label}`)
       this.timerSettings.push({ node, label, nth, at: now, firesAt: null })
@@ -163,8 +165,8 @@ class PinScript {
   }
 
   private increment(label: string): number {
-    const count = (this.counts.get(label) ?? 0) + 1
-    this.counts.set(label, count)
+    const count = (this.occurrenceCounts.get(label) ?? 0) + 1
+    this.occurrenceCounts.set(label, count)
     return count
   }
 }

@@ -14,8 +14,9 @@ import { decodeAction, type Happening, type Step } from './step.ts'
 export interface Path {
   /** Starts with the boot of each node. */
   readonly steps: readonly Step[]
-  /** The final state, and the violations of the last step. */
+  /** The final state, encoded as integers. */
   readonly vector: Int32Array
+  /** The violations of the last step. */
   readonly violations: readonly StepViolation[]
 }
 
@@ -65,16 +66,22 @@ interface ChosenStep {
   readonly sortKey: string
   readonly violations: readonly StepViolation[]
   readonly action: Action
+  /** The id of the node's memoized transition; negative if no node changes. */
   readonly transition: number
   /** For an initial state: the overrides that produced it. */
   readonly overrides: InitialOverrides
   readonly vector: Int32Array
+  /** The halves of the next state's 64-bit hash. */
   readonly high: number
   readonly low: number
 }
 
+/** A step that sends no messages and sets no timers (`settings`). */
 const noEffects = { sent: [], settings: [] }
 
+/**
+ * Replays a path step by step. `system.local` holds the interned per-node states and transitions.
+ */
 class PathFinder implements SuccessorVisitor {
   private readonly model: CheckedModel
   private readonly system: TransitionSystem
@@ -140,6 +147,7 @@ class PathFinder implements SuccessorVisitor {
   /** Ignores self-loops: a shortest path has none. */
   stayed(): void {}
 
+  /** Receives a successor of the current state, and chooses it if it is the best match so far. */
   found(next: NextState): void {
     const { model, target, property, system, chosen, action: wanted } = this
     model.fingerprint(next)
@@ -188,6 +196,8 @@ class PathFinder implements SuccessorVisitor {
     const { action, transition, vector, high, low } = chosen
     const { local, configurations } = this.system
     if (action.node >= 0) {
+      // A node's vector entry is a configuration id: its local state plus the messages in flight to
+      // it.
       const before = configurations.getLocal(this.vector[action.node]!)
       this.addStep(decodeAction(local, action), before, transition)
     } else if (this.vector.length > 0)

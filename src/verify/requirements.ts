@@ -19,7 +19,7 @@ export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds
 export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): void {
   requireClockSupport(scenario, bounds)
   requireConnectionSupport(scenario, bounds)
-  requireTimers(scenario, bounds)
+  requireKnownTimers(scenario, bounds)
   const { title, nodes, machines, storage, handling, clocks } = scenario
   for (const [id, { kind, definition, isLater }] of Object.entries(nodes)) {
     if (isLater)
@@ -55,8 +55,10 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
     requireRule(property, title)
 }
 
-/** A misspelt name in `mayFire` would silently disable a timer. */
-function requireTimers({ title, nodes }: Scenario, { mayFire = [] }: VerifyBounds): void {
+/**
+ * `mayFire` lists the timers that are allowed to fire. A misspelt name would silently disable one.
+ */
+function requireKnownTimers({ title, nodes }: Scenario, { mayFire = [] }: VerifyBounds): void {
   const timers = [
     ...new Set(Object.values(nodes).flatMap(({ definition }) => [...definition.timeout.keys()])),
   ]
@@ -69,7 +71,10 @@ function requireTimers({ title, nodes }: Scenario, { mayFire = [] }: VerifyBound
     )
 }
 
-/** Connections need at-most-once delivery, and their names break symmetry. */
+/**
+ * Connections (explored if `breaks` is set) need at-most-once delivery, and their names break
+ * symmetry.
+ */
 function requireConnectionSupport(
   { title }: Scenario,
   { breaks, network, symmetry = [] }: VerifyBounds,
@@ -85,7 +90,7 @@ function requireConnectionSupport(
     )
 }
 
-/** A bounded clock cuts runs short, so liveness and deadlock cannot be checked. */
+/** A bounded clock cuts runs short, so liveness and deadlock (`mayEnd`) cannot be checked. */
 function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds): void {
   if (clock === undefined) return
   const { title, holds, violates, healAt, until } = scenario
@@ -107,6 +112,9 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
     )
 }
 
+/**
+ * The model checker needs a property's `rule`: its declarative form, which keeps no private state.
+ */
 function requireRule({ name, rule }: Property, title: string): void {
   if (name === noCrash.name) return
   if (rule === undefined)

@@ -51,7 +51,10 @@ export class Search implements SuccessorVisitor {
   readonly graph: StepGraph | null
   /** Whether the search has ended, for any reason. */
   isOver = false
-  /** Called for every new state. The vector is reused after the call. */
+  /**
+   * Called for every new state, encoded as a vector of integers. The vector is reused after the
+   * call.
+   */
   visit: ((vector: Int32Array) => void) | null = null
 
   private readonly bounds: VerifyBounds
@@ -59,13 +62,13 @@ export class Search implements SuccessorVisitor {
   /** The names of the properties that are expected to be violated. */
   private readonly expected: ReadonlySet<string>
   private readonly violatedNames = new Set<string>()
-  private readonly reachTargets: StateProperty[]
+  private readonly unreachedTargets: StateProperty[]
   /** The `ctx.note` labels in `reaches` that have not been reached yet. */
-  private readonly labels: Set<string>
+  private readonly unreachedLabels: Set<string>
   /** The id of the state being expanded, or -1 while initial states are generated. */
   private parent = -1
   private successorCount = 0
-  private expanded = 0
+  private expandedCount = 0
   /** The graph that records the current state's steps; `null` if they need no recording. */
   private recordingGraph: StepGraph | null = null
 
@@ -83,8 +86,8 @@ export class Search implements SuccessorVisitor {
     this.graph =
       goals.length > 0 ? new StepGraph(this.system, goals, bounds.synchronous ?? false) : null
     this.expected = new Set(scenario.violates.map(({ name }) => name))
-    this.reachTargets = [...this.model.reachTargets]
-    this.labels = new Set(this.model.labels)
+    this.unreachedTargets = [...this.model.reachTargets]
+    this.unreachedLabels = new Set(this.model.labels)
     this.order = createOrder(this)
   }
 
@@ -168,15 +171,20 @@ export class Search implements SuccessorVisitor {
     this.isOver = true
   }
 
+  /** Called by the transition system for `steps` self-loops of the state being expanded. */
   stayed(steps: number): void {
     this.generated += steps
     this.unchanged += steps
-    if (this.labels.size === 0) return
+    if (this.unreachedLabels.size === 0) return
     this.model.high = this.visited.getHigh(this.parent)
     this.model.low = this.visited.getLow(this.parent)
     this.checkLabels()
   }
 
+  /**
+   * Called by the transition system for each successor: checks its properties, and queues it if it
+   * is new.
+   */
   found(next: NextState): void {
     const { model, system, order } = this
     this.generated++
@@ -187,7 +195,7 @@ export class Search implements SuccessorVisitor {
     if (system.violations.length > 0)
       for (const { property, message, stack } of system.violations)
         this.recordViolation(property, message, stack)
-    if (this.labels.size > 0) this.checkLabels()
+    if (this.unreachedLabels.size > 0) this.checkLabels()
     const knownId = this.visited.find(fingerprintHigh, fingerprintLow)
     // Two sets of initial overrides can give the same state.
     if (knownId >= 0 && this.parent < 0) return
@@ -203,11 +211,12 @@ export class Search implements SuccessorVisitor {
       const message = property.check(vector, changedNode)
       if (message !== null) this.recordViolation(property.name, message)
     }
+    // States outside the user's `within` constraint are not explored.
     if (model.within !== null && model.within.check(vector, changedNode) !== null) {
       this.recordingGraph?.addStep(blockedBy.within)
       return
     }
-    for (const target of this.reachTargets)
+    for (const target of this.unreachedTargets)
       if (target.check(vector, -1) === null) this.recordReached(target.name)
     this.visited.add(fingerprintHigh, fingerprintLow)
     this.parents.push(this.parent)
@@ -252,20 +261,20 @@ export class Search implements SuccessorVisitor {
 
   private recordReached(name: string): void {
     this.reached.push(this.createFinding(name, ''))
-    const index = this.reachTargets.findIndex((target) => target.name === name)
-    if (index >= 0) this.reachTargets.splice(index, 1)
-    this.labels.delete(name)
+    const index = this.unreachedTargets.findIndex((target) => target.name === name)
+    if (index >= 0) this.unreachedTargets.splice(index, 1)
+    this.unreachedLabels.delete(name)
   }
 
   private checkLabels(): void {
-    for (const label of this.labels)
-      if (this.system.local.noted.has(label)) this.recordReached(label)
+    for (const label of this.unreachedLabels)
+      if (this.system.local.notedLabels.has(label)) this.recordReached(label)
   }
 
   private checkBounds(): void {
     const { states } = this.bounds
     if (states !== undefined && this.visited.size >= states) this.exhausted = 'states'
-    else if ((++this.expanded & 255) === 0 && isOutOfMemory(this.bounds, this.bytes))
+    else if ((++this.expandedCount & 255) === 0 && isOutOfMemory(this.bounds, this.bytes))
       this.exhausted = 'memory'
     else return
     this.isOver = true

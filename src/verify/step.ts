@@ -71,7 +71,10 @@ export interface Step extends Happening {
   readonly settings: readonly string[]
 }
 
-/** Decodes an action's ids into names and values. */
+/**
+ * Decodes an action's ids into names and values. An envelope is a message with its sender and
+ * receiver; on a connection, `brings` says whether it carries a connect, a message or a disconnect.
+ */
 export function decodeAction(
   { ids, envelopes, timers }: LocalStates,
   { type, node, detail }: Action,

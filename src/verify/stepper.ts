@@ -19,6 +19,7 @@ export interface Choice extends Happening {
   readonly violations: readonly { readonly property: string; readonly message: string }[]
 }
 
+/** A global state encoded as integers, and the halves of its 64-bit hash. */
 interface StateSnapshot {
   readonly vector: Int32Array
   readonly high: number
@@ -38,7 +39,9 @@ export class Stepper implements SuccessorVisitor {
     const bounds = requireBounds(scenario)
     requireSearchable(scenario, bounds)
     const properties = [...scenario.holds, ...scenario.violates]
+    // `swarm: {}` turns off the per-seed variation of parameters.
     const { operations } = planOf({ ...scenario, swarm: {} }, seed)
+    // `layout: false` keeps states apart that differ only in key order or aliasing.
     this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })
     this.invariants = compileStateProperties(properties, this.system.configurations)
     this.system.visitInitial(this)
@@ -82,6 +85,8 @@ export class Stepper implements SuccessorVisitor {
     const { system } = this
     const { local, configurations, action, transition, violations: stepViolations } = system
     const { node } = action
+    // A node's vector entry is a configuration id: its local state plus the messages in flight to
+    // it.
     const view = (stateVector: Int32Array) =>
       local.locals.toView(configurations.getLocal(stateVector[node]!))
     const before = node < 0 || transition < 0 ? null : view(this.current.vector)

@@ -24,12 +24,18 @@ export interface Verification extends VerifyProgress {
    * throws.
    */
   readonly properties: readonly string[]
-  /** The limit that was reached, if any. */
+  /**
+   * The limit that made the search incomplete, if any: either one that ended it early
+   * (`ExhaustedBound`), or one that blocked a step that a liveness check needed (`BlockingBound`).
+   */
   readonly exhausted: ExhaustedBound | BlockingBound | null
   /** The liveness properties left undecided, each with the limit that caused it. */
   readonly unsettled: Readonly<Record<string, ExhaustedBound | BlockingBound>>
   readonly violations: readonly Counterexample[]
-  /** The depth at which each entry of `reaches` was first reached; `null` if it was not. */
+  /**
+   * The depth at which each target in the scenario's `reaches` was first reached; `null` if it was
+   * not.
+   */
   readonly reached: Readonly<Record<string, number | null>>
   /** A trace to each reached entry of `reaches`. */
   readonly witnesses: readonly Witness[]
@@ -85,26 +91,26 @@ export function createVerification(
       { code: 'invalid-value' },
     )
   const violated = new Set(violations.map(({ property }) => property))
-  const declared = scenario.violates.map(({ name }) => name)
-  const notShown = declared.filter((name) => !violated.has(name))
+  const expectedViolations = scenario.violates.map(({ name }) => name)
+  const notShown = expectedViolations.filter((name) => !violated.has(name))
   const reached = Object.fromEntries(
     scenario.reaches.map(({ name }) => [
       name,
       outcome.reached.find(({ property }) => property === name)?.depth ?? null,
     ]),
   )
-  const isUnexpected = [...violated].some((name) => !declared.includes(name))
-  const isShown = declared.length > 0 && notShown.length === 0
-  const isMissing = notShown.length > 0 || Object.values(reached).includes(null)
+  const hasUnexpectedViolation = [...violated].some((name) => !expectedViolations.includes(name))
+  const areAllExpectedFound = expectedViolations.length > 0 && notShown.length === 0
+  const hasUnmetExpectation = notShown.length > 0 || Object.values(reached).includes(null)
   return {
     ...progress,
-    verdict: isUnexpected
+    verdict: hasUnexpectedViolation
       ? 'violated'
-      : isShown
+      : areAllExpectedFound
         ? 'shown'
         : exhausted !== null
           ? 'undecided'
-          : isMissing
+          : hasUnmetExpectation
             ? 'violated'
             : 'verified',
     properties: [...scenario.holds, ...scenario.violates, ...scenario.reaches]

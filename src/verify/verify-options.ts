@@ -47,6 +47,8 @@ const checkFields = is.options<VerifyOptions>({
   walks: is.limit(is.integer()),
   reductions: is.options<Reductions>({
     symmetry: is.boolean(),
+    // `unheard` drops messages that have no handler, `idle` omits deliveries without effect, and
+    // `sleep` enables sleep sets.
     unheard: is.boolean(),
     idle: is.boolean(),
     sleep: is.boolean(),

@@ -26,7 +26,9 @@ interface SearchOptions extends VerifyOptions {
 const pollInterval = 256
 const defaultWalks = 1_000
 
-/** The state limit of the exact search that backs up an incomplete audit. */
+/**
+ * The state limit of the repeated search, without merged layouts, that follows an incomplete audit.
+ */
 const exactStatesMax = 10_000
 
 /**
@@ -79,7 +81,7 @@ function verifyByLevels(scenario: Scenario, options: SearchOptions): Verificatio
   return conclude()
 }
 
-/** One shard of a breadth-first search, and the coordinator of all shards. */
+/** One shard (a worker's part) of a breadth-first search, and the coordinator of all shards. */
 export interface ShardedSearch {
   readonly shard: Shard
   readonly levels: LevelCoordinator
@@ -163,7 +165,7 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
     search,
     seed,
     operations,
-    () => heartbeat(options),
+    () => signalProgress(options),
   )
   const witnesses = search.reached.map((finding) =>
     createWitness(
@@ -193,8 +195,9 @@ function verifyInOrder(order: OrderName, original: Scenario, options: SearchOpti
 }
 
 /**
- * Qualifies a `verified` verdict whose audit was incomplete. A small search is repeated without
- * merging layouts; otherwise the result lists its assumptions.
+ * Qualifies a `verified` verdict whose audit (the check that the search's reductions were valid)
+ * was incomplete. A small search is repeated without merging layouts, that is, states that differ
+ * only in key order or aliasing. Otherwise the result lists its assumptions.
  */
 function resolveAuditGaps(
   verification: Verification,
@@ -269,8 +272,8 @@ function attachObservers(
   return visit === undefined ? null : (vector) => visit(decodeState(system, vector))
 }
 
-/** Signals progress to the watchdog. */
-function heartbeat({ vitals }: { readonly vitals?: Int32Array | undefined }): void {
+/** Signals progress to the watchdog thread. `vitals` holds `[work done, running node or -1]`. */
+function signalProgress({ vitals }: { readonly vitals?: Int32Array | undefined }): void {
   if (vitals === undefined) return
   vitals[0]!++
   vitals[1] = -1
@@ -281,7 +284,7 @@ function poll(
   { vitals, progress, stop }: VerifyOptions,
   current: VerifyProgress,
 ): 'time' | 'stopped' | null {
-  heartbeat({ vitals })
+  signalProgress({ vitals })
   progress?.(current)
   return stop?.() ?? null
 }

@@ -14,7 +14,10 @@ export interface VisitedState {
   }[]
 }
 
-/** Decodes a state vector. */
+/**
+ * Decodes a state vector. Each node's entry is a configuration id, which stands for the node's
+ * local state plus the messages in flight to it.
+ */
 export function decodeState(system: TransitionSystem, vector: Int32Array): VisitedState {
   const { local } = system
   const messages = listInFlight(system, vector).map((envelope) => {

@@ -8,7 +8,8 @@ import type { CheckedModel } from './states/checked-model.ts'
 import type { Step } from './step.ts'
 
 /**
- * A trace to an entry of `reaches`. It is shortest if the search order is `breadth` or `deepening`.
+ * A trace to a target in the scenario's `reaches` list. It is shortest if the search order is
+ * `breadth` or `deepening`.
  */
 export interface Witness {
   /** The name of the `sometimes` property. */
@@ -16,11 +17,14 @@ export interface Witness {
   readonly steps: readonly Step[]
   /** A plan that reproduces the trace in the simulator. */
   readonly plan: Plan
-  /** Whether running the plan also reaches the situation. */
+  /** Whether running the plan also reaches the target. */
   readonly replays: boolean
 }
 
-/** Builds a witness from the states that lead to the situation, or to the step that notes it. */
+/**
+ * Builds a witness from the states that lead to the target named `situation`, or to the step that
+ * emits a `ctx.note` with that label.
+ */
 export function createWitness(
   scenario: Scenario,
   model: CheckedModel,
@@ -30,6 +34,7 @@ export function createWitness(
   operations: Plan['operations'],
 ): Witness {
   const { steps } = reconstructPath(model, states, situation)
+  // For a `sometimes` property, `exercised` counts how often it was true.
   const isReached = (plan: Plan) =>
     simulate(scenario, { plan }).properties.some(
       ({ name, exercised }) => name === situation && exercised > 0,

@@ -73,6 +73,7 @@ export function lockWorker<Client, Service>(
   }
   const lock = part('lock', service, {
     options: ({ service: options }: Options) => options,
+    /** Handles a response from the nested lock client. */
     answered(state: LockWorker, response: LockAnswer, ctx: Ctx) {
       if (response.type === 'locked') {
         ctx.note('a worker has the lock')
@@ -111,6 +112,7 @@ export function lockWorker<Client, Service>(
       begin: (state, ctx) => lock.ask(state, ctx, { type: 'lock', name: getLockName(ctx.options) }),
       write,
     },
+    // These timers follow the monotonic clock.
     steady: ['begin', 'write'],
   })
   const checkOptions = is.options<Options>(

@@ -17,11 +17,12 @@ export function registerWorkload(options: KeyOptions = {}): Workload<RegisterInp
   const chooseKey = createKeyChooser(options)
   return {
     name: 'register',
-    next(random, client, number) {
+    next(random, client, operationNumber) {
       const key = chooseKey(random)
+      // `chance(a, b)` is true with probability a/b.
       return random.chance(1, 2)
         ? { f: 'read', key }
-        : { f: 'write', key, value: `${client}.${number}` }
+        : { f: 'write', key, value: `${client}.${operationNumber}` }
     },
     isRead: ({ f }) => f === 'read',
   }
@@ -38,10 +39,10 @@ export function casWorkload(
     name: 'cas-register',
     next(random) {
       const key = chooseKey(random)
-      const value = () => random.int(1, values)
-      const kind = random.int(1, 4)
-      if (kind === 1) return { f: 'write', key, value: value() }
-      return kind === 2 ? { f: 'cas', key, value: [value(), value()] } : { f: 'read', key }
+      const drawValue = () => random.int(1, values)
+      const roll = random.int(1, 4)
+      if (roll === 1) return { f: 'write', key, value: drawValue() }
+      return roll === 2 ? { f: 'cas', key, value: [drawValue(), drawValue()] } : { f: 'read', key }
     },
     isRead: ({ f }) => f === 'read',
   }
@@ -53,12 +54,12 @@ export function keyValueWorkload(options: KeyOptions = {}): Workload<KeyValueInp
   const chooseKey = createKeyChooser(options)
   return {
     name: 'key-value',
-    next(random, client, number) {
+    next(random, client, operationNumber) {
       const key = chooseKey(random)
-      const value = `${client}.${number}`
-      const kind = random.int(1, 10)
-      if (kind <= 5) return { f: 'read', key }
-      return kind <= 9 ? { f: 'append', key, value } : { f: 'write', key, value: [value] }
+      const value = `${client}.${operationNumber}`
+      const roll = random.int(1, 10)
+      if (roll <= 5) return { f: 'read', key }
+      return roll <= 9 ? { f: 'append', key, value } : { f: 'write', key, value: [value] }
     },
     isRead: ({ f }) => f === 'read',
   }
@@ -84,10 +85,10 @@ export function queueWorkload(options: KeyOptions = {}): Workload<QueueInput> {
   const chooseKey = createKeyChooser({ keys: 1, ...options })
   return {
     name: 'queue',
-    next(random, client, number) {
+    next(random, client, operationNumber) {
       const key = chooseKey(random)
       return random.chance(1, 2)
-        ? { f: 'enqueue', key, value: `${client}.${number}` }
+        ? { f: 'enqueue', key, value: `${client}.${operationNumber}` }
         : { f: 'dequeue', key }
     },
     isRead: () => false,
@@ -101,9 +102,9 @@ export function lockWorkload(options: KeyOptions = {}): Workload<MutexInput> {
   return {
     name: 'lock',
     // Cycle through the locks, so that each release matches the preceding acquire.
-    next: (_random, owner, number) => ({
-      f: number % 2 === 1 ? 'acquire' : 'release',
-      key: `k${(Math.floor((number - 1) / 2) % keys) + 1}`,
+    next: (_random, owner, operationNumber) => ({
+      f: operationNumber % 2 === 1 ? 'acquire' : 'release',
+      key: `k${(Math.floor((operationNumber - 1) / 2) % keys) + 1}`,
       owner,
     }),
     isRead: () => false,
@@ -145,12 +146,12 @@ export function listAppendWorkload(
   const chooseKey = createKeyChooser({ keys: 3, ...options })
   return {
     name: 'list-append',
-    next(random, client, number) {
+    next(random, client, operationNumber) {
       const value = Array.from({ length: random.int(1, length) }, (_, step): ListAppend => {
         const key = chooseKey(random)
         return random.chance(1, 2)
           ? ['r', key, null]
-          : ['append', key, `${client}.${number}.${step}`]
+          : ['append', key, `${client}.${operationNumber}.${step}`]
       })
       return { f: 'txn', value }
     },

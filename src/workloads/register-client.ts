@@ -54,7 +54,9 @@ export function registerClient<Options extends RegisterClientOptions>(
   return {
     client: true,
     initial: (options) => ({
+      // The server currently used.
       favourite: getServers(options)[0] ?? '',
+      // The number of finished operations.
       over: 0,
       planned: options.operations ?? 10,
       current: null,
@@ -78,6 +80,7 @@ export function registerClient<Options extends RegisterClientOptions>(
         startOperation(state, input, ctx)
       },
     },
+    // This timer follows the monotonic clock.
     steady: ['next'],
   } satisfies Partial<NodeParts<RegisterClient, never, Options, 'next', never>>
 }

@@ -62,9 +62,11 @@ const defaultWorkload: Workload = keyValueWorkload()
 const definition = defineProgram<LogClient, Message, LogClientOptions>('log-client', {
   client: true,
   initial: ({ servers }) => ({
+    // The server currently used.
     favourite: servers[0] ?? '',
     session: null,
     sequence: 0,
+    // The number of finished operations.
     over: 0,
     planned: 0,
   }),
@@ -73,10 +75,10 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
     const drawThinkTime = createThinkTimeSampler(options)
     const plannedOperations: LogClientOperation[] = []
     // A plain loop is faster than `Array.from({ length })`, which looks up each missing element.
-    for (let number = 1; number <= (options.operations ?? 10); number++)
+    for (let operationNumber = 1; operationNumber <= (options.operations ?? 10); operationNumber++)
       plannedOperations.push({
         after: drawThinkTime(random),
-        input: workload.next(random, self, number),
+        input: workload.next(random, self, operationNumber),
       })
     return plannedOperations
   },

@@ -35,6 +35,7 @@ export function transfers(
   return {
     name: 'transfers',
     next(random) {
+      // With probability 1/4.
       if (random.chance(1, 4)) return { f: 'read' }
       const [from, to] = random.sample(accounts, 2) as [string, string]
       return { f: 'transfer', from, to, amount: random.int(1, most) }
@@ -42,7 +43,10 @@ export function transfers(
     work(input): Readonly<Record<NodeId, LedgerWork>> {
       if (input.f === 'read')
         return Object.fromEntries(
-          Object.entries(accountsOf).map(([node, held]) => [node, { f: 'read', accounts: held }]),
+          Object.entries(accountsOf).map(([node, nodeAccounts]) => [
+            node,
+            { f: 'read', accounts: nodeAccounts },
+          ]),
         )
       const { from, to, amount } = input
       const [source, target] = [participantByAccount.get(from)!, participantByAccount.get(to)!]

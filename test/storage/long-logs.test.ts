@@ -27,7 +27,7 @@ class Node {
   }
 
   snapshot(earlier: Snapshot | null): Snapshot {
-    return this.logs.withVersions(this.state, paths, () =>
+    return this.logs.withLogVersions(this.state, paths, () =>
       snapshotFields(this.state, ['held'], [], earlier, paths),
     )
   }

@@ -1,8 +1,11 @@
 import type { History, Operation } from '../history.ts'
 import { createLineError, quoteValue } from './form.ts'
 
-/** The input of a parsed operation: its function, optional key and argument. */
-export interface ReadOperation {
+/**
+ * The input of an operation of any kind that was read from a history file: its function `f`,
+ * optional key and argument.
+ */
+export interface ParsedInput {
   readonly f: string
   readonly key?: string | number
   readonly value: unknown
@@ -25,9 +28,9 @@ interface OperationSource {
  * may come between them; their relative order is recorded in their inputs.
  */
 export function expandDrains(
-  operations: History<ReadOperation, unknown>,
+  operations: History<ParsedInput, unknown>,
   sources: readonly OperationSource[],
-): History<ReadOperation, unknown> {
+): History<ParsedInput, unknown> {
   const events: { at: number; sequence: number; setPosition: (position: number) => void }[] = []
   const expanded = operations.flatMap((operation, index) => {
     const parts =
@@ -54,9 +57,9 @@ export function expandDrains(
 }
 
 function splitIntoDequeues(
-  drain: Operation<ReadOperation, unknown>,
+  drain: Operation<ParsedInput, unknown>,
   { line, returnLine }: OperationSource,
-): Operation<ReadOperation, unknown>[] {
+): Operation<ParsedInput, unknown>[] {
   if (drain.outcome === 'failed') return []
   if (drain.outcome === 'indeterminate')
     throw createLineError(

@@ -22,9 +22,10 @@ export function* ednLinesOf(history: History): Generator<string> {
 function formatArgument(f: string, value: unknown): string {
   if (f === 'transfer') return formatEdn(value, formatKeyword)
   if (!['txn', 'send', 'poll'].includes(f) || !Array.isArray(value)) return formatEdn(value)
-  const microOperations = value.map((micro: unknown) => {
-    if (!Array.isArray(micro) || typeof micro[0] !== 'string') return formatEdn(micro)
-    return `[${[formatKeyword(micro[0]), ...micro.slice(1).map((part) => formatEdn(part))].join(' ')}]`
+  const microOperations = value.map((microOperation: unknown) => {
+    if (!Array.isArray(microOperation) || typeof microOperation[0] !== 'string')
+      return formatEdn(microOperation)
+    return `[${[formatKeyword(microOperation[0]), ...microOperation.slice(1).map((part) => formatEdn(part))].join(' ')}]`
   })
   return `[${microOperations.join(' ')}]`
 }

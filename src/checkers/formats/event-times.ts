@@ -114,11 +114,11 @@ export function findSortError(events: readonly TimedEvent[]): UsageError | null 
     const { process, line, time } = event
     if (time === undefined)
       return createLineError(line, 'expected a `time`, to order the events by.')
-    const before = previous.get(process)
-    if (before !== undefined && time < before.time!)
+    const previousEvent = previous.get(process)
+    if (previousEvent !== undefined && time < previousEvent.time!)
       return createLineError(
         line,
-        `time goes backwards within process ${process}, since line ${before.line}.`,
+        `time goes backwards within process ${process}, since line ${previousEvent.line}.`,
       )
     previous.set(process, event)
   }

@@ -1,7 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
-import type { ReadOperation } from './drains.ts'
+import type { ParsedInput } from './drains.ts'
 import { EdnReader } from './edn.ts'
 import { createLineError, type FormReader } from './form.ts'
 import { JepsenLogReader } from './jepsen-log.ts'
@@ -92,7 +92,7 @@ export class HistoryReader {
    * Returns the history after the last chunk.
    * @throws UsageError with the line number.
    */
-  finish(): History<ReadOperation, unknown> {
+  finish(): History<ParsedInput, unknown> {
     if (this.reader === null) {
       throw this.prefix.trim() === ''
         ? new UsageError('Expected a history, got an empty text.')
@@ -130,7 +130,7 @@ function createFormReader(format: HistoryFormat): FormReader {
 export function readHistory(
   text: string,
   options: HistoryReaderOptions = {},
-): History<ReadOperation, unknown> {
+): History<ParsedInput, unknown> {
   const reader = new HistoryReader(options)
   reader.push(text)
   return reader.finish()

@@ -45,7 +45,7 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
   history.forEach(requireExportable)
   const operations = history as History<Input>
   const hasKeys = operations.some(({ input }) => input.key !== undefined)
-  const needsMarker =
+  const needsIndependentKeysMarker =
     hasKeys && !operations.some(({ input }) => input.f === 'read' && input.value == null)
   const events = operations.flatMap((operation) => [
     { position: operation.invoked, operation, isCompletion: false },
@@ -61,7 +61,7 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
   for (const { operation, isCompletion } of events) {
     const { process: client, input } = operation
     if (!processNumbers.has(client)) processNumbers.set(client, processCount++)
-    const { argument, others } = splitInput(input)
+    const { argument, extraFields } = splitInput(input)
     const { type, value, ...output } = isCompletion
       ? describeCompletion(operation, argument)
       : ({ type: 'invoke', value: argument } as const)
@@ -72,11 +72,12 @@ export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
       type,
       f: input.f,
       value: hasKeys ? [input.key ?? '', value] : value,
-      ...others,
+      ...extraFields,
       ...output,
-      ...(needsMarker && !isCompletion && { [independentField]: true }),
+      ...(needsIndependentKeysMarker && !isCompletion && { [independentField]: true }),
     }
     const time = isCompletion ? operation.returnedAt : operation.invokedAt
+    // Converts µs to ns.
     yield time === undefined ? untimedEvent : { ...untimedEvent, time: time * 1000 }
     if (!isUnresolved(operation)) continue
     processNumbers.delete(client)
@@ -93,18 +94,18 @@ function isUnresolved({ input, returned, outcome, output }: Operation<Input>): b
   )
 }
 
-function splitInput({ f, key: _key, value, ...others }: Input): {
+function splitInput({ f, key: _key, value, ...extraFields }: Input): {
   argument: unknown
-  others: object
+  extraFields: object
 } {
   // In Jepsen's bank test, the value of a transfer is {:from, :to, :amount}.
-  if (f === 'transfer' && value === undefined) return { argument: others, others: {} }
-  return { argument: value ?? null, others }
+  if (f === 'transfer' && value === undefined) return { argument: extraFields, extraFields: {} }
+  return { argument: value ?? null, extraFields }
 }
 
 /**
- * Knossos replaces an invocation's value by its completion's, so an update must repeat its
- * argument.
+ * Knossos, Jepsen's linearizability checker, replaces an invocation's value by its completion's, so
+ * an update must repeat its argument.
  */
 function describeCompletion(
   { input: { f }, outcome, output }: Operation<Input>,
@@ -118,23 +119,23 @@ function describeCompletion(
 }
 
 function requireExportable({ input, output, process }: Operation, index: number): void {
-  const refuse = (reason: string): never => {
+  const fail = (reason: string): never => {
     throw new UsageError(
       `The history cannot be exported for Jepsen: operation ${index} (process ${process}) ${reason}`,
     )
   }
-  const { f, key, value: _value, ...others } = (isObject(input) ? input : {}) as Partial<Input>
+  const { f, key, value: _value, ...extraFields } = (isObject(input) ? input : {}) as Partial<Input>
   if (typeof f !== 'string')
-    refuse(
+    fail(
       `is ${formatValue(input)}. Expected { f, key, value }, such as { f: 'write', key: 'x', value: 1 }.`,
     )
   if (key !== undefined && typeof key !== 'string' && typeof key !== 'number')
-    refuse(`has the key ${formatValue(key)}. Expected a string or a number.`)
-  const reserved = Object.keys(others).find((field) => standardFields.includes(field))
+    fail(`has the key ${formatValue(key)}. Expected a string or a number.`)
+  const reserved = Object.keys(extraFields).find((field) => standardFields.includes(field))
   if (reserved !== undefined)
-    refuse(`has the field '${reserved}', which Jepsen uses itself. Move it into the value.`)
+    fail(`has the field '${reserved}', which Jepsen uses itself. Move it into the value.`)
   if (findUnsupported([input, output], describeNonJson) !== null)
-    refuse(`has a value that JSON cannot express: ${formatValue(input)} → ${formatValue(output)}.`)
+    fail(`has a value that JSON cannot express: ${formatValue(input)} → ${formatValue(output)}.`)
 }
 
 function describeNonJson(part: unknown): string | null {

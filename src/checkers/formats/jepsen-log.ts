@@ -86,6 +86,8 @@ export class JepsenLogReader implements FormReader {
       const isKeyword = word.startsWith(':')
       const isFunction = (name = '') => this.functions.has(name.replace(/^:/, ''))
       if (isKnown && isKeyword && (f === undefined || isFunction(word))) return true
+      // Otherwise require a known function, preceded by an event type or by a process and any
+      // keyword.
       if (!isFunction(f)) return false
       return eventType.test(word) ? isKeyword || isProcess || index === 1 : isKeyword && isProcess
     })

@@ -9,7 +9,7 @@ import {
   outputField,
   standardFields,
 } from './conventions.ts'
-import { expandDrains, type ReadOperation } from './drains.ts'
+import { expandDrains, type ParsedInput } from './drains.ts'
 import {
   areOrdersCompatible,
   findSortError,
@@ -26,9 +26,9 @@ type Fields = Readonly<Record<string, unknown>>
 
 /** Thrown when a history's timestamps contradict its line order. Carries both interpretations. */
 export class AmbiguousOrderError extends UsageError {
-  readonly byFile: History<ReadOperation, unknown>
+  readonly byFile: History<ParsedInput, unknown>
   /** `null` if the events cannot be sorted by time. */
-  readonly byTime: History<ReadOperation, unknown> | null
+  readonly byTime: History<ParsedInput, unknown> | null
 
   constructor(
     reversal: string,
@@ -54,7 +54,7 @@ interface Invocation {
 }
 
 /** An operation under construction. */
-interface Draft extends Invocation {
+interface OperationDraft extends Invocation {
   readonly process: string
   readonly invoked: number
   type: CompletionType
@@ -76,12 +76,17 @@ interface Draft extends Invocation {
  * For a transaction (`txn`) the output is the whole list.
  */
 export class OperationPairing {
+  /**
+   * Whether values are `[key, value]` pairs (`independent`) or plain values; `undefined` to detect
+   * it.
+   */
   private keys: 'independent' | 'single' | undefined
   private readonly order: 'file' | 'time' | undefined
   /** Indexed by position in the history. */
   private readonly events: TimedEvent[] = []
-  private readonly drafts: Draft[] = []
-  private readonly inFlight = new Map<string, Draft>()
+  private readonly drafts: OperationDraft[] = []
+  private readonly inFlight = new Map<string, OperationDraft>()
+  /** Per process name: 1 plus the number of its `info` completions so far. */
   private readonly incarnations = new Map<string, number>()
   private lastIndex = -1
 
@@ -152,7 +157,7 @@ export class OperationPairing {
     if (fields[independentField] === true) this.keys ??= 'independent'
     const incarnation = this.incarnations.get(name) ?? 1
     const process = incarnation === 1 ? name : `${name}#${incarnation}`
-    const draft: Draft = {
+    const draft: OperationDraft = {
       f,
       key: parseKey(key, line),
       argument: value ?? null,
@@ -227,7 +232,7 @@ export class OperationPairing {
    * @throws UsageError with the line number; `AmbiguousOrderError` if time goes backwards and no
    *   order was given.
    */
-  finish(): History<ReadOperation, unknown> {
+  finish(): History<ParsedInput, unknown> {
     const events = this.events
     // An `index` field fixes the order, so harmless time reversals are tolerated.
     const isOrdered =
@@ -243,7 +248,7 @@ export class OperationPairing {
     return byTime
   }
 
-  private assemble(drafts: readonly Draft[]): History<ReadOperation, unknown> {
+  private assemble(drafts: readonly OperationDraft[]): History<ParsedInput, unknown> {
     const independent =
       this.keys === 'independent' || (this.keys === undefined && hasIndependentKeys(drafts))
     const operations = drafts.map((draft) => toOperation(draft, independent))
@@ -252,7 +257,7 @@ export class OperationPairing {
 }
 
 /** Replaces each position by its rank, and sorts the operations by invocation. */
-function reorder(drafts: readonly Draft[], ranks: readonly number[]): Draft[] {
+function reorder(drafts: readonly OperationDraft[], ranks: readonly number[]): OperationDraft[] {
   return drafts
     .map((draft) => ({
       ...draft,
@@ -281,7 +286,9 @@ function parseFunction(f: unknown, value: unknown, line: number): string {
   // Elle's histories omit `f`.
   const isTransaction =
     Array.isArray(value) &&
-    value.every((micro) => Array.isArray(micro) && typeof micro[0] === 'string')
+    value.every(
+      (microOperation) => Array.isArray(microOperation) && typeof microOperation[0] === 'string',
+    )
   if (f === undefined && isTransaction) return 'txn'
   throw createLineError(
     line,
@@ -295,9 +302,9 @@ function parseKey(key: unknown, line: number): string | number | undefined {
   throw createLineError(line, `expected \`key\` to be a name or a number, got ${quoteValue(key)}.`)
 }
 
-function hasIndependentKeys(drafts: readonly Draft[]): boolean {
+function hasIndependentKeys(drafts: readonly OperationDraft[]): boolean {
   if (!drafts.every(({ key, argument }) => key === undefined && isPair(argument))) return false
-  const takesNoArgument = ({ f }: Draft) => isQuery(f) || isLockFunction(f)
+  const takesNoArgument = ({ f }: OperationDraft) => isQuery(f) || isLockFunction(f)
   if (
     drafts.some(
       (draft) => takesNoArgument(draft) && isPair(draft.argument) && draft.argument[1] === null,
@@ -321,25 +328,25 @@ function matchesRequest(returned: unknown, requested: unknown): boolean {
   if (!Array.isArray(returned) || !Array.isArray(requested)) return equal(returned, requested)
   return (
     returned.length === requested.length &&
-    returned.every((micro: unknown, i) => {
-      const requestedMicro: unknown = requested[i]
-      if (!Array.isArray(micro) || !Array.isArray(requestedMicro))
-        return equal(micro, requestedMicro)
-      const [f, key, value] = micro
-      if (f === 'poll') return requestedMicro[0] === f
+    returned.every((microOperation: unknown, i) => {
+      const requestedMicroOperation: unknown = requested[i]
+      if (!Array.isArray(microOperation) || !Array.isArray(requestedMicroOperation))
+        return equal(microOperation, requestedMicroOperation)
+      const [f, key, value] = microOperation
+      if (f === 'poll') return requestedMicroOperation[0] === f
       // A completed send has the value `[offset, value]`.
       if (
         f === 'send' &&
         Array.isArray(value) &&
         value.length === 2 &&
-        equal(value[1], requestedMicro[2])
+        equal(value[1], requestedMicroOperation[2])
       )
-        return equal(key, requestedMicro[1])
+        return equal(key, requestedMicroOperation[1])
       const isRead = /^r(ead)?$/.test(String(f))
       return (
-        f === requestedMicro[0] &&
-        equal(key, requestedMicro[1]) &&
-        (isRead || equal(value, requestedMicro[2]))
+        f === requestedMicroOperation[0] &&
+        equal(key, requestedMicroOperation[1]) &&
+        (isRead || equal(value, requestedMicroOperation[2]))
       )
     })
   )
@@ -353,7 +360,7 @@ function isPair(value: unknown): value is readonly [string | number, unknown] {
   )
 }
 
-function toOperation(draft: Draft, independent: boolean): Operation<ReadOperation, unknown> {
+function toOperation(draft: OperationDraft, independent: boolean): Operation<ParsedInput, unknown> {
   const { process, f, owner, type, output, invoked, returned, invokedAt, returnedAt } = draft
   let { key, argument, value } = draft
   if (independent) {

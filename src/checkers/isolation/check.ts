@@ -51,6 +51,7 @@ export const isolationChecks = {
 /** The options with defaults applied, and the mutable state of one check. */
 export interface Settings {
   readonly level: ConsistencyModel
+  /** The transaction orders to add to the data dependencies: none (0), session, real-time. */
   readonly orders: readonly Order[]
   readonly budget: SearchBudget
   readonly findings: Findings
@@ -99,16 +100,17 @@ export function checkCycles(
     findings.add(name, () => describeCycle(transactions, name, cycle, explainEdge))
   }
   const { model } = findSufficientRequirement(level)
-  const isSettled =
+  const isDecided =
     vacuousReason !== null ||
     (SESSION_MODELS.includes(level) && (findings.violates(level) || checkAxioms()))
-  let undecidedReason = !isSettled && !findings.violates(model) ? search() : null
-  if (!isSettled && findings.violates(model) && !findings.violates(level))
+  let undecidedReason = !isDecided && !findings.violates(model) ? search() : null
+  if (!isDecided && findings.violates(model) && !findings.violates(level))
     undecidedReason = `The history satisfies ${findProvenLevel(settings)}, and does not satisfy ${model}; ${level} lies between them, and no cycle decides whether it is satisfied.`
   return findings.toResult(history, {
     level,
     checkedModels: listCheckedModels(orders),
     complete: complete && undecidedReason === null,
+    // The history could be checked.
     judged: true,
     unknown: vacuousReason ?? undecidedReason,
   })

@@ -36,7 +36,7 @@ export type AnomalyName =
   | 'garbage-read'
 
 /** Maps each model that some anomaly can rule out to the models directly weaker than it. */
-const WEAKER = {
+const DIRECTLY_WEAKER_MODELS = {
   'read-uncommitted': [],
   'read-committed': ['read-uncommitted'],
   'monotonic-atomic-view': ['read-committed'],
@@ -71,10 +71,12 @@ const WEAKER = {
 } as const satisfies Record<string, readonly string[]>
 
 /** A transactional consistency model, from `read-uncommitted` to `strict-serializable`. */
-export type ConsistencyModel = keyof typeof WEAKER
+export type ConsistencyModel = keyof typeof DIRECTLY_WEAKER_MODELS
 
 /** Every known model, weaker before stronger. */
-export const CONSISTENCY_MODELS = /* @__PURE__ */ Object.keys(WEAKER) as readonly ConsistencyModel[]
+export const CONSISTENCY_MODELS = /* @__PURE__ */ Object.keys(
+  DIRECTLY_WEAKER_MODELS,
+) as readonly ConsistencyModel[]
 
 const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   'PL-1': 'read-uncommitted',
@@ -117,7 +119,7 @@ const FORBIDS: Readonly<Partial<Record<ConsistencyModel, readonly AnomalyName[]>
 }
 
 /** The weakest model that each visibility anomaly rules out. */
-const VIOLATED_AXIOMS: Readonly<Partial<Record<AnomalyName, ConsistencyModel>>> = {
+const MODEL_BY_VISIBILITY_ANOMALY: Readonly<Partial<Record<AnomalyName, ConsistencyModel>>> = {
   'fractured-read': 'read-atomic',
   'causality-violation': 'causal',
   'prefix-violation': 'prefix',
@@ -165,13 +167,16 @@ function transitiveClosure<T extends string>(
 
 const listDirectlyStronger = (model: ConsistencyModel) =>
   CONSISTENCY_MODELS.filter((other) =>
-    (WEAKER[other] as readonly ConsistencyModel[]).includes(model),
+    (DIRECTLY_WEAKER_MODELS[other] as readonly ConsistencyModel[]).includes(model),
   )
 
 const listStrongerOrEqual = (model: ConsistencyModel) =>
   transitiveClosure([model], listDirectlyStronger)
 const listWeakerOrEqual = (model: ConsistencyModel) =>
-  transitiveClosure<ConsistencyModel>([model], (m) => WEAKER[m] as readonly ConsistencyModel[])
+  transitiveClosure<ConsistencyModel>(
+    [model],
+    (m) => DIRECTLY_WEAKER_MODELS[m] as readonly ConsistencyModel[],
+  )
 
 /** Whether `model` is at least as strong as `other`. */
 export function isAtLeast(model: ConsistencyModel, other: ConsistencyModel): boolean {
@@ -192,7 +197,7 @@ export function modelsRuledOutBy(names: Iterable<AnomalyName>): readonly Consist
   const ruledOut = transitiveClosure(violated, listDirectlyStronger)
   // Visibility anomalies may depend on the session order, which plain snapshot isolation and
   // serializability ignore.
-  for (const axiom of [...implied].flatMap((name) => VIOLATED_AXIOMS[name] ?? []))
+  for (const axiom of [...implied].flatMap((name) => MODEL_BY_VISIBILITY_ANOMALY[name] ?? []))
     for (const model of listStrongerOrEqual(axiom))
       if (SESSION_MODELS.includes(model) || isAtLeast(model, 'strong-session-snapshot-isolation'))
         ruledOut.add(model)
@@ -231,7 +236,7 @@ export function findStrongest(models: readonly ConsistencyModel[]): readonly Con
  * @throws UsageError, listing the known models, if the name is unknown.
  */
 export function parseConsistencyModel(name: string): ConsistencyModel {
-  if (Object.hasOwn(WEAKER, name)) return name as ConsistencyModel
+  if (Object.hasOwn(DIRECTLY_WEAKER_MODELS, name)) return name as ConsistencyModel
   const alias = Object.hasOwn(ALIASES, name) ? ALIASES[name] : undefined
   if (alias !== undefined) return alias
   throw new UsageError(

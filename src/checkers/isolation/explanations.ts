@@ -18,16 +18,18 @@ export function formatItem(value: unknown): string {
 
 /** Describes the transaction at an index of the history. */
 export function describeTransaction(transactions: Transactions, transaction: number): string {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const operation = operations[transaction]!
   const parts: string[] = []
   for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
     const name = formatItem(keys[key[row]!])
     const input = operation.input as { readonly value: readonly (readonly unknown[])[] }
-    const appends = input.value.some(([f]) => f === 'append')
+    const isAppendWorkload = input.value.some(([f]) => f === 'append')
     if (f[row] === WRITE)
       parts.push(
-        appends
+        isAppendWorkload
           ? `append ${formatItem(value[row])} to ${name}`
           : `${name} := ${formatItem(value[row])}`,
       )

@@ -68,6 +68,7 @@ export interface VerdictContext {
   readonly level: ConsistencyModel
   readonly checkedModels: readonly ConsistencyModel[]
   readonly complete: boolean
+  /** Whether the history could be checked at all; see `IsolationResult.judged`. */
   readonly judged: boolean
   /** Why a history without anomalies is still undecided, or `null`. */
   readonly unknown: string | null

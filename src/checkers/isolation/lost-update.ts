@@ -13,32 +13,35 @@ export function findLostUpdates(
   findings: Findings,
   versions: readonly string[],
 ): void {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
-  const updaters = new Map<string, { key: number; read: unknown; writers: number[] }>()
-  let reads = 0
+  const updatersByVersion = new Map<string, { key: number; read: unknown; writers: number[] }>()
+  let readCount = 0
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok') continue
     const firstReads = new Map<number, { version: string; read: unknown }>()
     const written = new Set<number>()
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
-      const k = key[row]!
+      const keyIndex = key[row]!
       if (f[row] === READ) {
-        const version = versions[reads++]!
-        if (!written.has(k) && !firstReads.has(k)) firstReads.set(k, { version, read: value[row] })
+        const version = versions[readCount++]!
+        if (!written.has(keyIndex) && !firstReads.has(keyIndex))
+          firstReads.set(keyIndex, { version, read: value[row] })
         continue
       }
-      if (written.has(k)) continue
-      written.add(k)
-      const before = firstReads.get(k)
-      if (before === undefined) continue
-      const id = `${k} ${before.version}`
-      const group = updaters.get(id)
+      if (written.has(keyIndex)) continue
+      written.add(keyIndex)
+      const firstRead = firstReads.get(keyIndex)
+      if (firstRead === undefined) continue
+      const id = `${keyIndex} ${firstRead.version}`
+      const group = updatersByVersion.get(id)
       if (group === undefined)
-        updaters.set(id, { key: k, read: before.read, writers: [transaction] })
+        updatersByVersion.set(id, { key: keyIndex, read: firstRead.read, writers: [transaction] })
       else group.writers.push(transaction)
     }
   }
-  for (const { key: k, read, writers } of updaters.values()) {
+  for (const { key: keyIndex, read, writers } of updatersByVersion.values()) {
     if (writers.length < 2) continue
     findings.add('lost-update', () => {
       const shown = writers.slice(0, 4)
@@ -49,7 +52,7 @@ export function findLostUpdates(
         writers.length > shown.length ? ` So did ${writers.length - shown.length} more.` : ''
       return {
         transactions: writers,
-        explanation: `lost-update: transactions updated the same version without seeing each other's writes.\n${lines.join('\n')}\nAll read ${formatItem(keys[k])} = ${formatItem(read ?? (writeName === 'append' ? [] : null))} and then wrote ${formatItem(keys[k])}.${remainder}`,
+        explanation: `lost-update: transactions updated the same version without seeing each other's writes.\n${lines.join('\n')}\nAll read ${formatItem(keys[keyIndex])} = ${formatItem(read ?? (writeName === 'append' ? [] : null))} and then wrote ${formatItem(keys[keyIndex])}.${remainder}`,
       }
     })
   }

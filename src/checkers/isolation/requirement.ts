@@ -3,8 +3,9 @@ import type { CycleClass, Order } from './graph/cycle-search.ts'
 import { PROCESS, REALTIME } from './graph/dependency-graph.ts'
 
 /**
- * The least severe class of forbidden cycles. More severe classes, and the same classes under
- * weaker orders, are forbidden too.
+ * What an isolation level requires of the dependency graph: `base` is the least severe class of
+ * forbidden cycles, and `order` the transaction order added to the graph (0 for none). More severe
+ * classes, and the same classes under weaker orders, are forbidden too.
  */
 export interface Requirement {
   readonly base: CycleClass

@@ -100,17 +100,18 @@ export function parseTransactions(history: History, writeName: WriteName): Trans
   let row = 0
   for (const [index, list] of lists.entries()) {
     const areReadsKnown = history[index]!.outcome === 'ok'
-    for (const micro of list) {
-      const id = toIdentity(micro[1])
+    for (const microOperation of list) {
+      const id = toIdentity(microOperation[1])
       let keyIndex = keyIndices.get(id)
       if (keyIndex === undefined) {
         keyIndex = keys.length
         keyIndices.set(id, keyIndex)
-        keys.push(micro[1])
+        keys.push(microOperation[1])
       }
-      f[row] = micro[0] === writeName ? WRITE : READ
+      f[row] = microOperation[0] === writeName ? WRITE : READ
       key[row] = keyIndex
-      value[row] = micro[0] === writeName || areReadsKnown ? (micro[2] ?? null) : null
+      value[row] =
+        microOperation[0] === writeName || areReadsKnown ? (microOperation[2] ?? null) : null
       row++
     }
   }
@@ -141,15 +142,23 @@ function parseMicroOperations(
       `Expected ${location} to hold a list of micro-operations, got ${formatTruncated(list)}.`,
     )
   }
-  for (const micro of list as unknown[]) {
-    if (!Array.isArray(micro) || micro.length < 2 || (micro[0] !== 'r' && micro[0] !== writeName)) {
+  for (const microOperation of list as unknown[]) {
+    if (
+      !Array.isArray(microOperation) ||
+      microOperation.length < 2 ||
+      (microOperation[0] !== 'r' && microOperation[0] !== writeName)
+    ) {
       throw new UsageError(
-        `Expected every micro-operation of ${location} to be ['r', key, value] or ['${writeName}', key, value], got ${formatTruncated(micro)}.`,
+        `Expected every micro-operation of ${location} to be ['r', key, value] or ['${writeName}', key, value], got ${formatTruncated(microOperation)}.`,
       )
     }
-    if (writeName === 'append' && micro[0] === 'r' && !Array.isArray(micro[2] ?? [])) {
+    if (
+      writeName === 'append' &&
+      microOperation[0] === 'r' &&
+      !Array.isArray(microOperation[2] ?? [])
+    ) {
       throw new UsageError(
-        `Expected ${location} to read a list or null, got ${formatTruncated(micro)}.`,
+        `Expected ${location} to read a list or null, got ${formatTruncated(microOperation)}.`,
       )
     }
   }

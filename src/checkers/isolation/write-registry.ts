@@ -18,7 +18,9 @@ export interface WriteRegistry {
   intern(key: number, value: unknown): number
   /** Returns the id of a value, or `undefined` if it has none yet. */
   find(key: number, value: unknown): number | undefined
+  /** The value of each id. */
   readonly values: readonly unknown[]
+  /** The key index of each id. */
   readonly keys: readonly number[]
   /** Returns the committed or indeterminate writer of a value id, or `NO_TRANSACTION`. */
   writer(value: number): number
@@ -31,6 +33,8 @@ export interface WriteRegistry {
 }
 
 export function registerWrites(transactions: Transactions): WriteRegistry {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const ids: Map<Identity, number>[] = keys.map(() => new Map())
   const values: unknown[] = []
@@ -40,15 +44,15 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
   const intermediate: boolean[] = []
   let duplicateWrite: string | null = null
 
-  const find = (k: number, written: unknown) => ids[k]!.get(toIdentity(written))
-  const intern = (k: number, written: unknown): number => {
+  const find = (keyIndex: number, written: unknown) => ids[keyIndex]!.get(toIdentity(written))
+  const intern = (keyIndex: number, written: unknown): number => {
     const id = toIdentity(written)
-    const known = ids[k]!.get(id)
+    const known = ids[keyIndex]!.get(id)
     if (known !== undefined) return known
     const newId = values.length
-    ids[k]!.set(id, newId)
+    ids[keyIndex]!.set(id, newId)
     values.push(written)
-    keyById.push(k)
+    keyById.push(keyIndex)
     writers.push(NO_TRANSACTION)
     failedWriters.push(NO_TRANSACTION)
     intermediate.push(false)
@@ -60,20 +64,20 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
     lastWrite.clear()
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       if (f[row] !== WRITE) continue
-      const k = key[row]!
-      const written = intern(k, value[row])
+      const keyIndex = key[row]!
+      const written = intern(keyIndex, value[row])
       if (outcome === 'failed') {
         if (failedWriters[written] === NO_TRANSACTION) failedWriters[written] = transaction
         continue
       }
-      const other = writers[written]!
-      if (other !== NO_TRANSACTION) {
-        duplicateWrite ??= `Operations ${other} and ${transaction} both wrote ${formatTruncated(value[row])} to key ${formatTruncated(keys[k])}: reads of it are ambiguous, so the workload must write every value of a key only once.`
+      const otherWriter = writers[written]!
+      if (otherWriter !== NO_TRANSACTION) {
+        duplicateWrite ??= `Operations ${otherWriter} and ${transaction} both wrote ${formatTruncated(value[row])} to key ${formatTruncated(keys[keyIndex])}: reads of it are ambiguous, so the workload must write every value of a key only once.`
       }
       writers[written] = transaction
-      const before = lastWrite.get(k)
-      if (before !== undefined) intermediate[before] = true
-      lastWrite.set(k, written)
+      const previousWrite = lastWrite.get(keyIndex)
+      if (previousWrite !== undefined) intermediate[previousWrite] = true
+      lastWrite.set(keyIndex, written)
     }
   }
 

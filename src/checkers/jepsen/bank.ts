@@ -1,6 +1,6 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import type { ReadOperation } from '../formats/drains.ts'
+import type { ParsedInput } from '../formats/drains.ts'
 import type { History } from '../history.ts'
 import type { HistoryVerdict } from '../history-verdict.ts'
 
@@ -24,7 +24,7 @@ type Balances = Readonly<Record<string, unknown>>
  * show that total, only known accounts, and no missing or negative balance.
  */
 export function checkBank(
-  history: History<ReadOperation, unknown>,
+  history: History<ParsedInput, unknown>,
   { initial, negativeBalances = false }: BankOptions = {},
 ): HistoryVerdict {
   const reads = [...history.entries()].filter(

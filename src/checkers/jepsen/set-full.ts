@@ -1,6 +1,6 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
-import type { ReadOperation } from '../formats/drains.ts'
+import type { ParsedInput } from '../formats/drains.ts'
 import type { History } from '../history.ts'
 import type { HistoryVerdict } from '../history-verdict.ts'
 
@@ -12,10 +12,10 @@ interface Element {
   readonly value: unknown
   readonly reads: Reads
   /**
-   * The earliest-returning operation that proves the element is present (its add, or a read): its
-   * history index `by`, and the position `at` of its return.
+   * The earliest-returning operation that proves the element is present (its add, or a read), and
+   * the position of its return.
    */
-  known: { readonly by: number; readonly at: number } | undefined
+  known: { readonly operationIndex: number; readonly returnPosition: number } | undefined
   lastPresent: number
   lastAbsent: number
 }
@@ -28,22 +28,22 @@ const NEVER = -1
  * linearizable set. Elements that were never added are assumed to be initial contents.
  */
 export function checkSetFull(
-  history: History<ReadOperation, unknown>,
+  history: History<ParsedInput, unknown>,
   { linearizable = false }: { readonly linearizable?: boolean } = {},
 ): HistoryVerdict {
   const readsBySet = new Map<string, Reads>()
-  const getReads = ({ key }: ReadOperation): Reads => {
+  const getReads = ({ key }: ParsedInput): Reads => {
     const set = fingerprint(key ?? null)
-    const known = readsBySet.get(set) ?? []
-    readsBySet.set(set, known)
-    return known
+    const setReads = readsBySet.get(set) ?? []
+    readsBySet.set(set, setReads)
+    return setReads
   }
-  const toElementId = ({ key }: ReadOperation, value: unknown) => fingerprint([key ?? null, value])
+  const toElementId = ({ key }: ParsedInput, value: unknown) => fingerprint([key ?? null, value])
   const elements = new Map<string, Element>()
-  for (const [by, { input, outcome, returned }] of history.entries()) {
-    if (input.f === 'read' && outcome === 'ok') getReads(input).push(by)
+  for (const [operationIndex, { input, outcome, returned }] of history.entries()) {
+    if (input.f === 'read' && outcome === 'ok') getReads(input).push(operationIndex)
     if (input.f !== 'add') continue
-    const known = outcome === 'ok' ? { by, at: returned! } : undefined
+    const known = outcome === 'ok' ? { operationIndex, returnPosition: returned! } : undefined
     const { value } = input
     elements.set(toElementId(input, value), {
       value,
@@ -54,8 +54,10 @@ export function checkSetFull(
     })
   }
   const duplicated = new Set<unknown>()
-  for (const [readIndex, by] of [...readsBySet.values()].flatMap((reads) => [...reads.entries()])) {
-    const { input, output, returned } = history[by]!
+  for (const [readIndex, operationIndex] of [...readsBySet.values()].flatMap((reads) => [
+    ...reads.entries(),
+  ])) {
+    const { input, output, returned } = history[operationIndex]!
     const seen = new Set<string>()
     for (const value of Array.isArray(output) ? output : []) {
       const id = toElementId(input, value)
@@ -63,8 +65,8 @@ export function checkSetFull(
       seen.add(id)
       const element = elements.get(id)
       if (element === undefined) continue
-      if (element.known === undefined || returned! < element.known.at)
-        element.known = { by, at: returned! }
+      if (element.known === undefined || returned! < element.known.returnPosition)
+        element.known = { operationIndex, returnPosition: returned! }
       if (element.lastPresent < readIndex - 1) element.lastAbsent = readIndex - 1
       element.lastPresent = readIndex
     }
@@ -75,7 +77,9 @@ export function checkSetFull(
 
   /** Whether a read invoked after the element was known to be present did not return it. */
   const isMissed = ({ known, lastAbsent, reads }: Element) =>
-    known !== undefined && lastAbsent !== NEVER && history[reads[lastAbsent]!]!.invoked > known.at
+    known !== undefined &&
+    lastAbsent !== NEVER &&
+    history[reads[lastAbsent]!]!.invoked > known.returnPosition
   const missed = [...elements.values()].filter(isMissed)
   const lost = missed.filter(({ lastPresent, lastAbsent }) => lastPresent < lastAbsent)
   const stale = missed.filter(({ lastPresent, lastAbsent }) => lastPresent > lastAbsent)
@@ -93,7 +97,7 @@ export function checkSetFull(
   const describeOperation = (operation: number) =>
     `operation ${operation} (process ${history[operation]!.process})`
   const describeMiss = ({ value, known, lastAbsent, reads }: Element) =>
-    `${formatValue(value)} was there when ${describeOperation(known!.by)} returned, but ${describeOperation(reads[lastAbsent]!)}, invoked later, did not read it.`
+    `${formatValue(value)} was there when ${describeOperation(known!.operationIndex)} returned, but ${describeOperation(reads[lastAbsent]!)}, invoked later, did not read it.`
   const errors = [
     ...(lost.length > 0
       ? [

@@ -108,6 +108,7 @@ export function checkLinearizability<State, Input, Output>(
   checkModel(model, 'the model of checkLinearizability(…)')
   checkOptions(options, 'checkLinearizability()')
   const { budget = DEFAULT_BUDGET, stop, explain = true, witness = false } = options
+  // One timeline per independent object: its operations, in invocation order.
   const timelines = splitIntoTimelines(history, model)
   const linearizations: Linearization<Input, Output>[] = []
   let steps = 0

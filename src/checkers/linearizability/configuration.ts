@@ -3,12 +3,14 @@ import { OPTIONAL, OVERWRITES, READ, type Timeline } from './timeline.ts'
 import type { SlotMasks } from './visited-configurations.ts'
 
 /**
- * The search's current configuration: the next pending return, the model state, and which in-flight
- * operations are linearized. Each in-flight operation occupies a slot, which is freed when it
- * returns. Sets of slots are bit sets.
+ * The linearizability search's current configuration: the next pending return, the model state, and
+ * which in-flight operations are linearized. Each in-flight operation occupies a slot (a bit
+ * position), which is freed when it returns. Sets of slots are bit sets. An overwrite is a blind
+ * write: an update that is possible in every state and always gives the same state.
  *
- * It is kept in normal form: reads are linearized as soon as the state allows, and the returns of
- * linearized operations are consumed, so the awaited operation is never linearized yet.
+ * The configuration is kept in normal form: reads are linearized as soon as the state allows, and
+ * the returns of linearized operations are consumed, so the awaited operation is never linearized
+ * yet.
  */
 export class Configuration<State, Input, Output> {
   /** The number of 32-bit words in each bit set. */
@@ -24,6 +26,7 @@ export class Configuration<State, Input, Output> {
    * They can be hidden: inserted immediately before that one, where no read observes them.
    */
   readonly hideable: Int32Array
+  /** The slots in use, by kind of operation. */
   readonly masks: SlotMasks
   /** The operation in each slot. */
   readonly operationBySlot: Int32Array
@@ -34,7 +37,7 @@ export class Configuration<State, Input, Output> {
   private readonly timeline: Timeline<Input, Output>
   private readonly space: StateSpace<State, Input, Output>
   private readonly order: number[] | undefined
-  private lastOverwrite = 0
+  private lastOverwriteIndex = 0
 
   /** @param order if given, receives the linearization. */
   constructor(
@@ -53,13 +56,14 @@ export class Configuration<State, Input, Output> {
     this.done = new Int32Array(words)
     this.hideable = new Int32Array(words)
     this.masks = {
+      // Completed updates whose result depends on the state.
       strict: new Int32Array(words),
       reads: new Int32Array(words),
       overwriting: new Int32Array(words),
       optional: new Int32Array(words),
     }
     this.state = space.initial
-    this.invokeUntil(0)
+    this.markInFlightFrom(0)
     this.consumeReturns()
   }
 
@@ -83,14 +87,15 @@ export class Configuration<State, Input, Output> {
   /** Linearizes an in-flight update that leads to `state`. */
   linearize(operation: number, state: number): void {
     const { done, hideable, masks, order } = this
-    const overwrites = (this.timeline.kinds[operation]! & OVERWRITES) !== 0
+    const isOverwrite = (this.timeline.kinds[operation]! & OVERWRITES) !== 0
     if (order !== undefined) {
-      if (overwrites) this.lastOverwrite = order.length
+      if (isOverwrite) this.lastOverwriteIndex = order.length
       order.push(operation)
     }
     this.markDone(operation)
-    if (overwrites)
-      for (let w = 0; w < this.words; w++) hideable[w] = masks.overwriting[w]! & ~done[w]!
+    if (isOverwrite)
+      for (let wordIndex = 0; wordIndex < this.words; wordIndex++)
+        hideable[wordIndex] = masks.overwriting[wordIndex]! & ~done[wordIndex]!
     this.readsEnabled = 0
     if (state !== this.state) {
       this.state = state
@@ -101,7 +106,7 @@ export class Configuration<State, Input, Output> {
 
   /** Linearizes a hideable operation just before the last overwrite. */
   hide(operation: number): void {
-    this.order?.splice(this.lastOverwrite++, 0, operation)
+    this.order?.splice(this.lastOverwriteIndex++, 0, operation)
     this.markDone(operation)
     this.consumeReturns()
   }
@@ -114,9 +119,9 @@ export class Configuration<State, Input, Output> {
     while (this.event > event) this.undoReturn()
     this.state = state
     const { words, done, hideable } = this
-    for (let w = 0; w < words; w++) {
-      done[w] = bits[offset + w]!
-      hideable[w] = bits[offset + words + w]!
+    for (let wordIndex = 0; wordIndex < words; wordIndex++) {
+      done[wordIndex] = bits[offset + wordIndex]!
+      hideable[wordIndex] = bits[offset + words + wordIndex]!
     }
   }
 
@@ -128,12 +133,12 @@ export class Configuration<State, Input, Output> {
 
   private linearizeReads(): void {
     const { done, masks } = this
-    for (let w = 0; w < this.words; w++) {
-      let pending = masks.reads[w]! & ~done[w]!
+    for (let wordIndex = 0; wordIndex < this.words; wordIndex++) {
+      let pending = masks.reads[wordIndex]! & ~done[wordIndex]!
       while (pending !== 0) {
         const bit = pending & -pending
         pending ^= bit
-        this.tryRead(this.operationBySlot[w * 32 + 31 - Math.clz32(bit)]!)
+        this.tryRead(this.operationBySlot[wordIndex * 32 + 31 - Math.clz32(bit)]!)
       }
     }
   }
@@ -154,7 +159,7 @@ export class Configuration<State, Input, Output> {
       clearBit(this.done, slot)
       clearBit(this.selectMask(operation), slot)
       this.event++
-      if (this.event < returns.length) this.invokeUntil(invokedBefore[this.event - 1]!)
+      if (this.event < returns.length) this.markInFlightFrom(invokedBefore[this.event - 1]!)
     }
   }
 
@@ -176,11 +181,12 @@ export class Configuration<State, Input, Output> {
   }
 
   /**
-   * Marks as in flight the operations from `first` on that were invoked before the awaited return.
+   * Marks as in flight the operations from `firstOperation` on that were invoked before the awaited
+   * return.
    */
-  private invokeUntil(first: number): void {
+  private markInFlightFrom(firstOperation: number): void {
     const end = this.timeline.invokedBefore[this.event] ?? 0
-    for (let operation = first; operation < end; operation++) {
+    for (let operation = firstOperation; operation < end; operation++) {
       const slot = this.slotByOperation[operation]!
       this.operationBySlot[slot] = operation
       setBit(this.selectMask(operation), slot)

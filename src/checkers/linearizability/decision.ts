@@ -4,7 +4,7 @@ import { type Limits, LinearizationSearch } from './search.ts'
 import type { Timeline } from './timeline.ts'
 import { decideByZones } from './zones.ts'
 
-/** Whether one timeline is linearizable. */
+/** Whether one timeline (the operations on one object, in invocation order) is linearizable. */
 export type Decision =
   | {
       readonly verdict: 'linearizable'
@@ -22,7 +22,11 @@ export interface NotLinearizable {
   readonly suspects?: readonly number[]
 }
 
-/** Tries the zone algorithm, then the model's own decision procedure, and finally the search. */
+/**
+ * Tries the linear-time zone algorithm for registers (Gibbons & Korach 1997), then the model's own
+ * decision procedure (`settle`), and finally the search, on a model specialized to these operations
+ * (`fit`) if there is one.
+ */
 export function decide<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,

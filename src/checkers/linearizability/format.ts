@@ -18,9 +18,11 @@ export interface Violation<State, Input, Output> {
   readonly lastState: State
   /**
    * Up to eight longest partial linearizations. Each explains all returns before that of `stuck`
-   * and ends in a different state, none of which allows `stuck`. If the earlier returns need an
-   * effect of `stuck` that its output contradicts, there is only one, which includes `stuck` as an
-   * indeterminate operation.
+   * and ends in a different state, none of which allows `stuck`.
+   *
+   * Earlier returns may need an effect of `stuck` that its output contradicts: for example, a read
+   * saw the value of a compare-and-set that later returns false. Then there is only one partial
+   * linearization, which includes `stuck` as an indeterminate operation.
    */
   readonly partials: readonly {
     readonly operations: readonly Operation<Input, Output>[]

@@ -39,6 +39,8 @@ export function weaken<Input, Output>(
  *
  * This is delta debugging (Zeller & Hildebrandt 2002) with `weaken` instead of removal. Weakening
  * never introduces a violation, so one final pass over single operations suffices.
+ * @param stuck the first operation that cannot be linearized
+ * @param suspects operations that probably cause the violation; they are tried first
  */
 export function minimize<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
@@ -54,10 +56,10 @@ export function minimize<State, Input, Output>(
     check(new Set(kept)).verdict === 'not-linearizable'
 
   const suspected = operations.filter((operation) => suspects?.includes(operation))
-  const start =
+  const initialFailingSet =
     suspected.length > 0 && fails(suspected) ? suspected : growFailingSet(operations, stuck, check)
   let kept = sortReadsFirst(
-    start ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'),
+    initialFailingSet ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'),
     model,
   )
   for (let size = kept.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
@@ -94,7 +96,7 @@ function growFailingSet<Input, Output>(
   stuck: Operation<Input, Output>,
   check: (kept: ReadonlySet<Operation<Input, Output>>) => CheckResult<Input, Output>,
 ): Operation<Input, Output>[] | undefined {
-  const recent = operations
+  const latestReturnFirst = operations
     .filter(({ returned }) => returned !== null)
     .sort((a, b) => b.returned! - a.returned!)
   const kept = new Set([stuck])
@@ -108,8 +110,8 @@ function growFailingSet<Input, Output>(
     const before = kept.size
     for (const operation of late) kept.add(operation)
     if (kept.size > before) continue
-    if (next >= recent.length) return undefined
-    for (const operation of recent.slice(next, next + batchSize)) kept.add(operation)
+    if (next >= latestReturnFirst.length) return undefined
+    for (const operation of latestReturnFirst.slice(next, next + batchSize)) kept.add(operation)
     next += batchSize
     batchSize *= 2
   }
@@ -153,13 +155,13 @@ function checkSubset<State, Input, Output>(
   limits: Limits,
 ): CheckResult<Input, Output> {
   if (limits.steps < 0 || limits.stop?.()) return { verdict: 'unknown' }
-  const origins = new Map<Operation<Input, Output>, Operation<Input, Output>>()
+  const originalByVariant = new Map<Operation<Input, Output>, Operation<Input, Output>>()
   for (const operation of operations) {
     const isKept = kept.has(operation) || operation.outcome === 'indeterminate'
     const variant = isKept ? operation : weaken(operation, model)
-    if (variant !== undefined) origins.set(variant, operation)
+    if (variant !== undefined) originalByVariant.set(variant, operation)
   }
-  const history = dropUnobservableWrites([...origins.keys()], model)
+  const history = dropUnobservableWrites([...originalByVariant.keys()], model)
   const used: Operation<Input, Output>[] = []
   for (const timeline of splitIntoTimelines(history, model)) {
     const stepsMax = Math.min(limits.steps, STEPS_PER_ATTEMPT)
@@ -167,7 +169,8 @@ function checkSubset<State, Input, Output>(
     const decision = decide(timeline, model, localLimits)
     limits.steps -= stepsMax - Math.max(0, localLimits.steps)
     if (decision.verdict !== 'linearizable') return { verdict: decision.verdict }
-    for (const index of decision.order()) used.push(origins.get(timeline.operations[index]!)!)
+    for (const index of decision.order())
+      used.push(originalByVariant.get(timeline.operations[index]!)!)
   }
   return { verdict: 'linearizable', used }
 }
@@ -184,15 +187,17 @@ function dropUnobservableWrites<State, Input, Output>(
   if (model.access === undefined) return history
   const values = new ValueInterner()
   const written: (number | undefined)[] = []
-  const uses: number[] = []
+  const readCounts: number[] = []
   let failedCasCount = 0
   for (const { input, output, outcome } of history) {
     const access =
       outcome === 'failed' ? undefined : model.access(input, outcome === 'ok' ? output : undefined)
     if (access === undefined) return history
+    // `other` is the value that a failed compare-and-set found the object not to have.
     if (access.other !== undefined) failedCasCount++
     for (const value of [access.read, access.other]) {
-      if (value !== undefined) uses[values.intern(value)] = (uses[values.intern(value)] ?? 0) + 1
+      if (value !== undefined)
+        readCounts[values.intern(value)] = (readCounts[values.intern(value)] ?? 0) + 1
     }
     written.push(access.write === undefined ? undefined : values.intern(access.write))
   }
@@ -201,8 +206,8 @@ function dropUnobservableWrites<State, Input, Output>(
     const value = written[i]
     if (outcome !== 'indeterminate' || value === undefined) return outcome !== 'indeterminate'
     if (model.access!(input, undefined)?.read !== undefined)
-      return uses[value] !== undefined || failedCasCount > 0
-    if (uses[value] === undefined) return unreadWritesLeft-- > 0
-    return uses[value]!-- + failedCasCount > 0
+      return readCounts[value] !== undefined || failedCasCount > 0
+    if (readCounts[value] === undefined) return unreadWritesLeft-- > 0
+    return readCounts[value]!-- + failedCasCount > 0
   })
 }

@@ -60,15 +60,20 @@ const UNOBSERVED_OVERWRITE = 1
  */
 const WAS_HIDEABLE = 2
 
-const NONE = 0x7fffffff
+const NO_MOVE = 0x7fffffff
 
 /**
- * Searches for a linearization of one timeline. This is the depth-first search of Wing & Gong
- * (1993), without recursion, and with Lowe's (2017) just-in-time linearization and memoization:
- * nothing is linearized until a return requires it, and equal configurations are explored once. In
- * addition:
+ * Searches for a linearization of one timeline (the operations on one object). This is the
+ * depth-first search of Wing & Gong (1993), without recursion, and with Lowe's (2017) just-in-time
+ * linearization and memoization: nothing is linearized until a return requires it, and equal
+ * configurations are explored once.
+ *
+ * A configuration is the next pending return (`event`), whose operation is the awaited one, the
+ * model state, and the set of linearized in-flight operations. Each in-flight operation has a slot:
+ * its position in the bit sets. In addition:
  * - Reads are linearized as soon as the state allows, because they cannot block a later step.
- * - An overwrite can be hidden: inserted retroactively just before another overwrite.
+ * - An overwrite (a blind write) can be hidden: inserted retroactively just before another
+ *   overwrite.
  * - Of several equivalent in-flight operations, the first to return goes first.
  * - Dominated configurations are pruned (see `VisitedConfigurations`).
  */
@@ -105,7 +110,7 @@ export class LinearizationSearch<State, Input, Output> {
     const { configuration } = this
     let stepsUntilPoll = STOP_POLL_INTERVAL
     this.furthest = configuration.event
-    this.push(NONE, 0)
+    this.push(NO_MOVE, 0)
     while (!configuration.isComplete) {
       const before = this.steps
       const move = this.nextMove()
@@ -117,7 +122,7 @@ export class LinearizationSearch<State, Input, Output> {
         if (limits.stop?.()) return 'unknown'
         stepsUntilPoll = STOP_POLL_INTERVAL
       }
-      if (move !== NONE) this.applyMove(move)
+      if (move !== NO_MOVE) this.applyMove(move)
       else {
         if (configuration.event === deadEnds?.at && this.collectDeadEnd(deadEnds)) return 'unknown'
         if (--this.depth === 0) return 'stuck'
@@ -155,7 +160,7 @@ export class LinearizationSearch<State, Input, Output> {
     if (configuration.event > event) {
       if (configuration.event > this.furthest) this.furthest = configuration.event
     } else {
-      if (this.overwrites(move) && configuration.readsEnabled === 0) flags |= UNOBSERVED_OVERWRITE
+      if (this.isOverwrite(move) && configuration.readsEnabled === 0) flags |= UNOBSERVED_OVERWRITE
       if (hideable) flags |= WAS_HIDEABLE
     }
     if (configuration.isComplete || this.visited.tryAdd(configuration)) this.push(move, flags)
@@ -163,7 +168,8 @@ export class LinearizationSearch<State, Input, Output> {
   }
 
   /**
-   * Returns the top frame's next move: an operation to linearize, `~operation` to hide, or `NONE`.
+   * Returns the top frame's next move: an operation to linearize, `~operation` to hide, or
+   * `NO_MOVE`.
    */
   private nextMove(): number {
     const { frames, configuration } = this
@@ -191,7 +197,7 @@ export class LinearizationSearch<State, Input, Output> {
         this.steps++
         const slot = this.findPendingUpdate(phase - TRY_SLOTS)
         frames[frame + PHASE] = slot < 0 ? phase : TRY_SLOTS + slot + 1
-        if (slot < 0) return NONE
+        if (slot < 0) return NO_MOVE
         const operation = configuration.operationBySlot[slot]!
         if (operation === awaited || operation === frames[frame + ENABLER]) continue
         if (
@@ -252,22 +258,23 @@ export class LinearizationSearch<State, Input, Output> {
     return (this.timeline.kinds[operation]! & READ) !== 0
   }
 
-  private overwrites(operation: number): boolean {
+  private isOverwrite(operation: number): boolean {
     return operation >= 0 && (this.timeline.kinds[operation]! & OVERWRITES) !== 0
   }
 
   private isRedundantOverwrite(operation: number, flags: number): boolean {
-    return (flags & UNOBSERVED_OVERWRITE) !== 0 && this.overwrites(operation)
+    return (flags & UNOBSERVED_OVERWRITE) !== 0 && this.isOverwrite(operation)
   }
 
   /** Returns the first slot at or after `from` with an unlinearized in-flight update, or −1. */
   private findPendingUpdate(from: number): number {
     const { done, masks, words } = this.configuration
     let mask = -1 << from
-    for (let w = from >>> 5; w < words; w++, mask = -1) {
-      const updates = masks.strict[w]! | masks.overwriting[w]! | masks.optional[w]!
-      const found = updates & ~done[w]! & mask
-      if (found !== 0) return w * 32 + 31 - Math.clz32(found & -found)
+    for (let wordIndex = from >>> 5; wordIndex < words; wordIndex++, mask = -1) {
+      const updates =
+        masks.strict[wordIndex]! | masks.overwriting[wordIndex]! | masks.optional[wordIndex]!
+      const found = updates & ~done[wordIndex]! & mask
+      if (found !== 0) return wordIndex * 32 + 31 - Math.clz32(found & -found)
     }
     return -1
   }
@@ -288,9 +295,9 @@ export class LinearizationSearch<State, Input, Output> {
     frames[frame + ENABLER] = -1
     frames[frame + FLAGS] = flags
     const { words, done, hideable } = configuration
-    for (let w = 0; w < words; w++) {
-      frames[frame + BITS + w] = done[w]!
-      frames[frame + BITS + words + w] = hideable[w]!
+    for (let wordIndex = 0; wordIndex < words; wordIndex++) {
+      frames[frame + BITS + wordIndex] = done[wordIndex]!
+      frames[frame + BITS + words + wordIndex] = hideable[wordIndex]!
     }
   }
 

@@ -5,8 +5,8 @@ import { OPTIONAL, OVERWRITES, type Timeline } from './timeline.ts'
 import { ValueInterner } from './value-interner.ts'
 
 /**
- * Interns the states that a model reaches on one timeline, and computes transitions between their
- * ids.
+ * Interns the states that a model reaches on one timeline (the operations on one object), and
+ * computes transitions between their ids.
  */
 export class StateSpace<State, Input, Output> {
   readonly initial: number
@@ -78,7 +78,10 @@ export class StateSpace<State, Input, Output> {
     return classId
   }
 
-  /** For an optional operation, returns the previous optional one of its class, or −1. */
+  /**
+   * For an optional (indeterminate) operation, returns the previous optional one of its class, or
+   * −1.
+   */
   findPreviousOptional(operation: number): number {
     if (this.previousInClass === undefined) {
       const { kinds } = this.timeline

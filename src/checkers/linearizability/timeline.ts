@@ -56,14 +56,14 @@ export function splitIntoTimelines<State, Input, Output>(
     else if (model.overwrites?.(input, output)) kinds[i] = OVERWRITES
     kept[i] = 1
   }
-  const { partOf, keys } = partitionByKey(history, model, kept)
-  return buildTimelines(history, events, kinds, partOf, keys)
+  const { partitionByOperation, keys } = partitionByKey(history, model, kept)
+  return buildTimelines(history, events, kinds, partitionByOperation, keys)
 }
 
 /** All invocations (`i`) and returns (`~i`) of operations `i`, in order. */
 function sortEvents(history: History): Int32Array {
-  let events = 0
-  let last = 0
+  let eventCount = 0
+  let lastPosition = 0
   for (let i = 0; i < history.length; i++) {
     const { invoked, returned, outcome } = history[i]!
     const hasReturn = outcome !== 'indeterminate'
@@ -77,12 +77,15 @@ function sortEvents(history: History): Int32Array {
           `${hasReturn ? '' : ', and returned null as it is indeterminate'}, got invoked ${invoked}, returned ${returned}.`,
       )
     }
-    events += hasReturn ? 2 : 1
-    last = Math.max(last, returned ?? invoked)
+    eventCount += hasReturn ? 2 : 1
+    lastPosition = Math.max(lastPosition, returned ?? invoked)
   }
+  // Counting sort is faster if the positions are dense.
   const ordered =
-    last < 4 * events + 1024 ? sortByCounting(history, last) : sortByComparison(history)
-  if (ordered.length !== events) {
+    lastPosition < 4 * eventCount + 1024
+      ? sortByCounting(history, lastPosition)
+      : sortByComparison(history)
+  if (ordered.length !== eventCount) {
     throw new UsageError(
       'Expected every invocation and return of the history to have a position of its own, got two at the same. ' +
         'Number them in the order in which they were observed.',
@@ -91,15 +94,15 @@ function sortEvents(history: History): Int32Array {
   return ordered
 }
 
-function sortByCounting(history: History, last: number): Int32Array {
-  const eventAt = new Int32Array(last + 1)
+function sortByCounting(history: History, lastPosition: number): Int32Array {
+  const eventAt = new Int32Array(lastPosition + 1)
   for (let i = 0; i < history.length; i++) {
     const { invoked, returned } = history[i]!
     eventAt[invoked] = i + 1
     if (returned !== null) eventAt[returned] = ~i
   }
   let count = 0
-  for (let position = 0; position <= last; position++) {
+  for (let position = 0; position <= lastPosition; position++) {
     const event = eventAt[position]!
     if (event !== 0) eventAt[count++] = event > 0 ? event - 1 : event
   }
@@ -126,8 +129,8 @@ function partitionByKey<State, Input, Output>(
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
   kept: Uint8Array,
-): { partOf: Int32Array; keys: (Key | null | undefined)[] } {
-  const partOf = new Int32Array(history.length).fill(-1)
+): { partitionByOperation: Int32Array; keys: (Key | null | undefined)[] } {
+  const partitionByOperation = new Int32Array(history.length).fill(-1)
   const partitionsByKey = new Map<Key, number>()
   const keys: (Key | null | undefined)[] = []
   const groups: number[][] = []
@@ -146,19 +149,24 @@ function partitionByKey<State, Input, Output>(
     const key = model.key?.(history[i]!.input)
     if (typeof key === 'object' && key.length > 0) {
       const merged = key.map(getPartition)
-      partOf[i] = merged[0]!
+      partitionByOperation[i] = merged[0]!
       if (merged.length > 1) groups.push(merged)
     } else if (key === undefined || typeof key === 'object') accessesAllKeys = true
-    else partOf[i] = getPartition(key)
+    else partitionByOperation[i] = getPartition(key)
   }
   if (accessesAllKeys)
-    return { partOf: partOf.map((_, i) => kept[i]! - 1), keys: [model.key && null] }
-  return groups.length === 0 ? { partOf, keys } : mergePartitions(partOf, keys, groups)
+    return {
+      partitionByOperation: partitionByOperation.map((_, i) => kept[i]! - 1),
+      keys: [model.key && null],
+    }
+  return groups.length === 0
+    ? { partitionByOperation, keys }
+    : mergePartitions(partitionByOperation, keys, groups)
 }
 
 /** Merges the partitions that some operation accesses together, using union–find. */
 function mergePartitions(
-  partOf: Int32Array,
+  partitionByOperation: Int32Array,
   keys: readonly (Key | null | undefined)[],
   groups: number[][],
 ) {
@@ -178,7 +186,9 @@ function mergePartitions(
   for (let partition = 0; partition < keys.length; partition++)
     if (findRoot(partition) !== partition) merged.add(findRoot(partition))
   return {
-    partOf: partOf.map((partition) => (partition < 0 ? -1 : findRoot(partition))),
+    partitionByOperation: partitionByOperation.map((partition) =>
+      partition < 0 ? -1 : findRoot(partition),
+    ),
     keys: keys.map((key, partition) => (merged.has(partition) ? null : key)),
   }
 }
@@ -188,44 +198,44 @@ function buildTimelines<Input, Output>(
   history: History<Input, Output>,
   events: Int32Array,
   kinds: Uint8Array,
-  partOf: Int32Array,
+  partitionByOperation: Int32Array,
   keys: readonly (Key | null | undefined)[],
 ): Timeline<Input, Output>[] {
-  const operationsFrom = new Int32Array(keys.length + 1)
-  const returnsFrom = new Int32Array(keys.length + 1)
-  for (let i = 0; i < partOf.length; i++) {
-    const partition = partOf[i]!
+  const operationOffsets = new Int32Array(keys.length + 1)
+  const returnOffsets = new Int32Array(keys.length + 1)
+  for (let i = 0; i < partitionByOperation.length; i++) {
+    const partition = partitionByOperation[i]!
     if (partition < 0) continue
-    operationsFrom[partition + 1]!++
-    if ((kinds[i]! & OPTIONAL) === 0) returnsFrom[partition + 1]!++
+    operationOffsets[partition + 1]!++
+    if ((kinds[i]! & OPTIONAL) === 0) returnOffsets[partition + 1]!++
   }
   for (let partition = 0; partition < keys.length; partition++) {
-    operationsFrom[partition + 1]! += operationsFrom[partition]!
-    returnsFrom[partition + 1]! += returnsFrom[partition]!
+    operationOffsets[partition + 1]! += operationOffsets[partition]!
+    returnOffsets[partition + 1]! += returnOffsets[partition]!
   }
   const operations: Operation<Input, Output>[][] = keys.map(() => [])
-  const timelineKinds = new Uint8Array(operationsFrom[keys.length]!)
+  const timelineKinds = new Uint8Array(operationOffsets[keys.length]!)
   const invoked = new Int32Array(timelineKinds.length)
   const returned = new Int32Array(timelineKinds.length).fill(NEVER)
-  const returns = new Int32Array(returnsFrom[keys.length]!)
+  const returns = new Int32Array(returnOffsets[keys.length]!)
   const invokedBefore = new Int32Array(returns.length)
   const indexInTimeline = new Int32Array(history.length)
   const returnsSeen = new Int32Array(keys.length)
   for (const event of events) {
     const i = event < 0 ? ~event : event
-    const partition = partOf[i]!
+    const partition = partitionByOperation[i]!
     if (partition < 0) continue
     const members = operations[partition]!
-    const from = operationsFrom[partition]!
-    const clock = members.length + returnsSeen[partition]!
+    const from = operationOffsets[partition]!
+    const position = members.length + returnsSeen[partition]!
     if (event >= 0) {
       indexInTimeline[i] = members.length
-      invoked[from + members.length] = clock
+      invoked[from + members.length] = position
       timelineKinds[from + members.length] = kinds[i]!
       members.push(history[i]!)
     } else {
-      const returnIndex = returnsFrom[partition]! + returnsSeen[partition]!++
-      returned[from + indexInTimeline[i]!] = clock
+      const returnIndex = returnOffsets[partition]! + returnsSeen[partition]!++
+      returned[from + indexInTimeline[i]!] = position
       returns[returnIndex] = indexInTimeline[i]!
       invokedBefore[returnIndex] = members.length
     }
@@ -233,8 +243,8 @@ function buildTimelines<Input, Output>(
   const timelines: Timeline<Input, Output>[] = []
   for (let partition = 0; partition < keys.length; partition++) {
     if (operations[partition]!.length === 0) continue
-    const [from, to] = [operationsFrom[partition]!, operationsFrom[partition + 1]!]
-    const [first, last] = [returnsFrom[partition]!, returnsFrom[partition + 1]!]
+    const [from, to] = [operationOffsets[partition]!, operationOffsets[partition + 1]!]
+    const [first, last] = [returnOffsets[partition]!, returnOffsets[partition + 1]!]
     timelines.push({
       key: keys[partition],
       operations: operations[partition]!,

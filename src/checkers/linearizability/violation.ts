@@ -7,12 +7,16 @@ import { type Limits, LinearizationSearch, type PartialLinearization } from './s
 import { splitIntoTimelines, type Timeline } from './timeline.ts'
 
 const PARTIALS_MAX = 8
-const STEPS_FOR_PARTIALS = 500_000
+const PARTIAL_SEARCH_STEPS_MAX = 500_000
 
 /** A minimum budget that ignores `stop`, so that a short history is always explained. */
 const GRACE_STEPS = 200_000
 
-/** Explains a non-linearizable timeline. Returns undefined if the limits are reached first. */
+/**
+ * Explains a non-linearizable timeline (the operations on one object). It finds the first operation
+ * that cannot be linearized (`stuck`), the longest partial linearizations before it, and a minimal
+ * failing sub-history. Returns undefined if the limits are reached first.
+ */
 export function explainViolation<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
@@ -26,10 +30,10 @@ export function explainViolation<State, Input, Output>(
   const unkeyedModel: Model<State, Input, Output> = Object.create(model, {
     key: { value: undefined },
   })
-  const event = findFirstFailure(timeline, unkeyedModel, decision.reached, limits)
-  if (event === undefined) return undefined
-  const stuck = timeline.operations[timeline.returns[event]!]!
-  const prefix = takePrefix(timeline, event, unkeyedModel)
+  const returnIndex = findFirstFailure(timeline, unkeyedModel, decision.reached, limits)
+  if (returnIndex === undefined) return undefined
+  const stuck = timeline.operations[timeline.returns[returnIndex]!]!
+  const prefix = takePrefix(timeline, returnIndex, unkeyedModel)
   const partials = findLongestPartials(prefix, stuck, unkeyedModel, limits)
   if (partials === undefined) return undefined
   const suspects = decision.suspects?.map((index) => timeline.operations[index]!)
@@ -50,13 +54,13 @@ export function explainViolation<State, Input, Output>(
  */
 function takePrefix<State, Input, Output>(
   timeline: Timeline<Input, Output>,
-  event: number,
+  returnIndex: number,
   model: Model<State, Input, Output>,
 ): Operation<Input, Output>[] {
   const { operations, returned, returns, invokedBefore } = timeline
-  const end = returned[returns[event]!]!
+  const end = returned[returns[returnIndex]!]!
   return operations
-    .slice(0, invokedBefore[event])
+    .slice(0, invokedBefore[returnIndex])
     .flatMap((operation, i) =>
       returned[i]! <= end || operation.outcome === 'indeterminate'
         ? operation
@@ -75,9 +79,9 @@ function findFirstFailure<State, Input, Output>(
   reached: number,
   limits: Limits,
 ): number | undefined {
-  const decidePrefix = (event: number) => {
+  const decidePrefix = (returnIndex: number) => {
     if (limits.stop?.()) return 'unknown'
-    const [prefix] = splitIntoTimelines(takePrefix(timeline, event, model), model)
+    const [prefix] = splitIntoTimelines(takePrefix(timeline, returnIndex, model), model)
     return prefix === undefined ? 'linearizable' : decide(prefix, model, limits).verdict
   }
   let low = reached
@@ -105,7 +109,7 @@ function findLongestPartials<State, Input, Output>(
   const timeline = splitIntoTimelines(prefix, model)[0]!
   const found: PartialLinearization<State>[] = []
   const localLimits: Limits = {
-    steps: Math.min(limits.steps, STEPS_FOR_PARTIALS),
+    steps: Math.min(limits.steps, PARTIAL_SEARCH_STEPS_MAX),
     stop: limits.stop,
   }
   new LinearizationSearch(timeline, model).run(localLimits, {
@@ -129,10 +133,10 @@ function findOnePartial<State, Input, Output>(
   model: Model<State, Input, Output>,
   limits: Limits,
 ): { operations: Operation<Input, Output>[]; state: State } | undefined {
-  const before = prefix.flatMap((operation) =>
+  const weakenedPrefix = prefix.flatMap((operation) =>
     operation === stuck ? (weaken(stuck, model) ?? []) : operation,
   )
-  const timeline = splitIntoTimelines(before, model)[0]
+  const timeline = splitIntoTimelines(weakenedPrefix, model)[0]
   const operations: Operation<Input, Output>[] = []
   let state = model.initial()
   if (timeline === undefined) return { operations, state }

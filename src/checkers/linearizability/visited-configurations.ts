@@ -1,6 +1,9 @@
-/** Bit sets that say which slots hold which kind of operation. */
+/**
+ * Bit sets that say which slots hold which kind of operation. A slot is the bit position of an
+ * in-flight operation; an overwrite is a write whose result does not depend on the state.
+ */
 export interface SlotMasks {
-  /** Completed updates that are not blind overwrites. */
+  /** Completed updates whose result depends on the state, such as compare-and-set. */
   readonly strict: Int32Array
   readonly reads: Int32Array
   /** Completed blind overwrites. */
@@ -11,9 +14,15 @@ export interface SlotMasks {
 
 /** The part of a configuration that is stored and compared. */
 export interface ConfigurationKey {
+  /** The index of the next pending return. */
   readonly event: number
   readonly state: number
+  /** Slots of linearized operations. */
   readonly done: Int32Array
+  /**
+   * Slots of overwrites that can still be inserted, unobserved, just before the last linearized
+   * one.
+   */
   readonly hideable: Int32Array
   readonly masks: SlotMasks
 }
@@ -47,7 +56,7 @@ export class VisitedConfigurations {
   private readonly stride: number
   private rows: Int32Array
   private buckets: Int32Array
-  private used = 0
+  private usedLength = 0
   private count = 0
 
   constructor(words: number) {
@@ -62,8 +71,8 @@ export class VisitedConfigurations {
     const { event, state, done, masks } = configuration
     const { words } = this
     let hash = Math.imul(event, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b)
-    for (let w = 0; w < words; w++)
-      hash = Math.imul(hash ^ (done[w]! & masks.strict[w]!), 0xc2b2ae35)
+    for (let wordIndex = 0; wordIndex < words; wordIndex++)
+      hash = Math.imul(hash ^ (done[wordIndex]! & masks.strict[wordIndex]!), 0xc2b2ae35)
     hash ^= hash >>> 15
     const bucket = hash & (this.buckets.length - 1)
     const { rows } = this
@@ -97,30 +106,30 @@ export class VisitedConfigurations {
     const { rows, words } = this
     let dominates = true
     let isDominated = true
-    for (let w = 0; w < words; w++) {
-      const a = rows[row + BITS + w]!
-      const b = done[w]!
-      if (((a ^ b) & masks.strict[w]!) !== 0) return 0
-      const aHides = rows[row + BITS + words + w]!
-      const bHides = hideable[w]!
-      const reads = masks.reads[w]!
-      const overwriting = masks.overwriting[w]!
-      const skippable = overwriting | masks.optional[w]!
-      const onlyA = a & ~b
-      const onlyB = b & ~a
+    for (let wordIndex = 0; wordIndex < words; wordIndex++) {
+      const storedDone = rows[row + BITS + wordIndex]!
+      const newDone = done[wordIndex]!
+      if (((storedDone ^ newDone) & masks.strict[wordIndex]!) !== 0) return 0
+      const storedHideable = rows[row + BITS + words + wordIndex]!
+      const newHideable = hideable[wordIndex]!
+      const reads = masks.reads[wordIndex]!
+      const overwriting = masks.overwriting[wordIndex]!
+      const skippable = overwriting | masks.optional[wordIndex]!
+      const onlyStored = storedDone & ~newDone
+      const onlyNew = newDone & ~storedDone
       if (
-        ((onlyB & reads) |
-          (onlyA & skippable) |
-          (onlyB & ~aHides & overwriting) |
-          (bHides & ~aHides)) !==
+        ((onlyNew & reads) |
+          (onlyStored & skippable) |
+          (onlyNew & ~storedHideable & overwriting) |
+          (newHideable & ~storedHideable)) !==
         0
       )
         dominates = false
       if (
-        ((onlyA & reads) |
-          (onlyB & skippable) |
-          (onlyA & ~bHides & overwriting) |
-          (aHides & ~bHides)) !==
+        ((onlyStored & reads) |
+          (onlyNew & skippable) |
+          (onlyStored & ~newHideable & overwriting) |
+          (storedHideable & ~newHideable)) !==
         0
       )
         isDominated = false
@@ -131,19 +140,19 @@ export class VisitedConfigurations {
 
   private insert(hash: number, { event, state, done, hideable }: ConfigurationKey): void {
     const { stride, words } = this
-    const row = this.used
+    const row = this.usedLength
     if (row + stride > this.rows.length) this.rows = doubleCapacity(this.rows)
     if (++this.count > this.buckets.length) this.rehash()
     const { rows } = this
     rows[row + HASH] = hash
     rows[row + EVENT] = event
     rows[row + STATE] = state
-    for (let w = 0; w < words; w++) {
-      rows[row + BITS + w] = done[w]!
-      rows[row + BITS + words + w] = hideable[w]!
+    for (let wordIndex = 0; wordIndex < words; wordIndex++) {
+      rows[row + BITS + wordIndex] = done[wordIndex]!
+      rows[row + BITS + words + wordIndex] = hideable[wordIndex]!
     }
     this.link(row)
-    this.used = row + stride
+    this.usedLength = row + stride
   }
 
   private link(row: number): void {

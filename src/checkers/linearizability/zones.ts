@@ -2,7 +2,7 @@ import type { Model } from './model.ts'
 import { OPTIONAL, type Timeline } from './timeline.ts'
 import { ValueInterner } from './value-interner.ts'
 
-/** The result of the zone algorithm. */
+/** The result of the zone algorithm. A timeline is the list of operations on one object. */
 export type ZoneVerdict =
   | {
       readonly linearizable: true
@@ -27,10 +27,10 @@ const AMBIGUOUS = -3
  *
  * A write and the reads of its value form a cluster. A compare-and-set chains one cluster to the
  * next, and each chain is a block that no other operation can interleave with. A block's `low` is
- * its earliest return and its `high` its latest invocation; A can precede B unless low(B) <
- * high(A). Every cycle of such constraints contains a 2-cycle (the block with the lowest `low` and
- * its predecessor), so checking pairs suffices: forward zones (low < high) must not overlap, and no
- * backward zone (high < low) may lie within a forward zone.
+ * its earliest return and its `high` its latest invocation; the interval between them is its zone.
+ * A can precede B unless low(B) < high(A). Every cycle of such constraints contains a 2-cycle (the
+ * block with the lowest `low` and its predecessor), so checking pairs suffices: forward zones (low
+ * < high) must not overlap, and no backward zone (high < low) may lie within a forward zone.
  */
 export function decideByZones<State, Input, Output>(
   timeline: Timeline<Input, Output>,
@@ -186,21 +186,21 @@ class Blocks {
    */
   private chainClusters(): number[] | undefined {
     const { read, write, happened, initialCluster } = this
-    let clusters = 1
-    let chained = 0
+    let clusterCount = 1
+    let chainedCount = 0
     for (let first = initialCluster; first >= 0; first--) {
       if (first < initialCluster && (happened[first] === 0 || write[first]! < 0)) continue
-      if (first < initialCluster) clusters++
+      if (first < initialCluster) clusterCount++
       if (first < initialCluster && read[first]! >= 0) continue
       for (let cluster = first; cluster >= 0; cluster = this.next[cluster]!) {
-        chained++
+        chainedCount++
         const conflict = this.addCluster(first, cluster)
         if (conflict !== undefined) return conflict
       }
     }
     // Any unchained clusters form a cycle of compare-and-sets, each reading the previous one's
     // write.
-    if (chained < clusters)
+    if (chainedCount < clusterCount)
       return this.listEffective().filter((i) => write[i]! >= 0 && this.blockByCluster[i]! < 0)
     return undefined
   }
@@ -301,15 +301,15 @@ class Blocks {
   private listWritesBetween(a: number, b: number): number[] {
     const writes: number[] = []
     const ends = [this.getCluster(a), this.getCluster(b)]
-    let inside = 0
+    let endsSeen = 0
     for (
       let cluster = this.blockByCluster[ends[0]!]!;
       cluster >= 0;
       cluster = this.next[cluster]!
     ) {
       const isEnd = cluster === ends[0] || cluster === ends[1]
-      if (isEnd) inside++
-      if ((isEnd || inside === 1) && cluster < this.initialCluster) writes.push(cluster)
+      if (isEnd) endsSeen++
+      if ((isEnd || endsSeen === 1) && cluster < this.initialCluster) writes.push(cluster)
       if (ends[0] === ends[1] && isEnd) break
     }
     return writes

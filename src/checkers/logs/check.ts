@@ -14,7 +14,8 @@ export interface LogOptions {
    */
   readonly allow?: readonly LogAnomalyName[]
   /**
-   * Whether clients read all logs to the end after the last send, which forbids `unseen`.
+   * Whether clients read all logs to the end after the last send. If so, an acknowledged record
+   * that was never polled (`unseen`) is a violation.
    * @defaultValue false
    */
   readonly drained?: boolean
@@ -165,6 +166,7 @@ function checkOrder(
     const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${formatOperation(before.operationIndex)}`}`
     if (distance < 1)
       findings.add(
+        // The prefix `int-` (internal) marks an anomaly within one operation.
         `${isSameOperation ? 'int-' : ''}nonmonotonic-${action}`,
         () => `${current} after ${previous}.`,
       )

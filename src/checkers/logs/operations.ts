@@ -88,8 +88,10 @@ function parseSendsAndPolls({ input, output, outcome }: Operation, location: str
     )
   const sends: ObservedRecord[] = []
   const polls: ObservedRecord[][] = []
-  for (const micro of list as readonly unknown[]) {
-    const [f, key, value] = Array.isArray(micro) ? (micro as readonly unknown[]) : []
+  for (const microOperation of list as readonly unknown[]) {
+    const [f, key, value] = Array.isArray(microOperation)
+      ? (microOperation as readonly unknown[])
+      : []
     if (f === 'send' && (typeof key === 'string' || typeof key === 'number'))
       sends.push(
         hasOutput
@@ -107,7 +109,7 @@ function parseSendsAndPolls({ input, output, outcome }: Operation, location: str
       )
     else
       throw new UsageError(
-        `Expected each part of ${location} to be ['send', log, value] or ['poll'], got ${formatValue(micro)}.`,
+        `Expected each part of ${location} to be ['send', log, value] or ['poll'], got ${formatValue(microOperation)}.`,
       )
   }
   return { sends, polls, assignedLogs: null }

@@ -58,6 +58,7 @@ export function casRegister(
     access(input, output) {
       if (input.f === 'read') return { read: output }
       if (input.f === 'write') return { write: input.value }
+      // A refused `cas` shows only that the register held a value `other` than the expected one.
       return output === false
         ? { other: input.value[0] }
         : { read: input.value[0], write: input.value[1] }

@@ -6,31 +6,36 @@ import type { QueueInput, QueueOutput } from './queue-operations.ts'
 type DrainState = readonly [queued: unknown, ...taken: readonly number[]]
 
 /**
- * Wraps a queue model so that the dequeues of each drain happen in order. An indeterminate dequeue
- * can be skipped. Skipping any other is a dead end, because it can no longer be linearized.
+ * Wraps a queue model so that the dequeues of each drain (a Jepsen operation that dequeues until
+ * the queue is empty) happen in order. An indeterminate dequeue can be skipped. Skipping any other
+ * is a dead end, because it can no longer be linearized.
  */
 export function withDrainOrder<State>(
   operations: readonly Operation<QueueInput, QueueOutput>[],
   model: Model<State, QueueInput, QueueOutput>,
 ): Model<unknown, QueueInput, QueueOutput> {
-  const drains = new Map<string, number>()
+  const stateIndexByDrain = new Map<string, number>()
   for (const { input } of operations)
-    if (input.f === 'dequeue' && input.drain !== undefined && !drains.has(input.drain[0]))
-      drains.set(input.drain[0], drains.size + 1)
-  if (drains.size === 0) return model as Model<unknown, QueueInput, QueueOutput>
+    if (
+      input.f === 'dequeue' &&
+      input.drain !== undefined &&
+      !stateIndexByDrain.has(input.drain[0])
+    )
+      stateIndexByDrain.set(input.drain[0], stateIndexByDrain.size + 1)
+  if (stateIndexByDrain.size === 0) return model as Model<unknown, QueueInput, QueueOutput>
   const { mayFail, isRead } = model
   const ordered: Model<DrainState, QueueInput, QueueOutput> = {
     name: model.name,
-    initial: () => [model.initial(), ...new Array<number>(drains.size).fill(0)],
+    initial: () => [model.initial(), ...new Array<number>(stateIndexByDrain.size).fill(0)],
     step(state, input, output) {
       const next = model.step(state[0] as State, input, output)
       if (next === impossible) return impossible
       const after: [unknown, ...number[]] = [next, ...(state.slice(1) as number[])]
       if (input.f === 'dequeue' && input.drain !== undefined) {
         const [drain, index] = input.drain
-        const slot = drains.get(drain)!
-        if (index < (state[slot] as number)) return impossible
-        after[slot] = index + 1
+        const stateIndex = stateIndexByDrain.get(drain)!
+        if (index < (state[stateIndex] as number)) return impossible
+        after[stateIndex] = index + 1
       }
       return after
     },

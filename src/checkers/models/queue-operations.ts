@@ -1,8 +1,10 @@
 import type { Key } from '../linearizability/model.ts'
 
 /**
- * Appends `value` to the queue `key`, or removes its first element. Dequeues that share a `drain`
- * id happen in the order of their indices, possibly with other operations between them.
+ * Appends `value` to the queue `key`, or removes its first element. A drain is a Jepsen operation
+ * that empties the queue, split into dequeues: `drain` holds its id and the dequeue's index
+ * (`place`). Dequeues of one drain happen in index order, possibly with other operations between
+ * them.
  */
 export type QueueInput =
   | { readonly f: 'enqueue'; readonly key?: Key; readonly value: unknown }

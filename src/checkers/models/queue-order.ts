@@ -17,7 +17,10 @@ interface Item {
   readonly enqueueEnd: number
   readonly dequeueStart: number
   readonly dequeueEnd: number
-  /** The value that the same drain took just before this one. */
+  /**
+   * The value that the same drain (a series of ordered dequeues that empties the queue) took just
+   * before this one.
+   */
   readonly drainPredecessor?: Item
 }
 
@@ -156,20 +159,20 @@ function findEmptyMoments(
   const occupied = items
     .filter(({ enqueueEnd, dequeueStart }) => enqueueEnd < dequeueStart)
     .sort((a, b) => a.enqueueEnd - b.enqueueEnd)
-  const from: number[] = []
-  const to: number[] = []
+  const occupiedStarts: number[] = []
+  const occupiedEnds: number[] = []
   for (const { enqueueEnd, dequeueStart } of occupied) {
-    if (to.length > 0 && enqueueEnd <= to.at(-1)!)
-      to[to.length - 1] = Math.max(to.at(-1)!, dequeueStart)
+    if (occupiedEnds.length > 0 && enqueueEnd <= occupiedEnds.at(-1)!)
+      occupiedEnds[occupiedEnds.length - 1] = Math.max(occupiedEnds.at(-1)!, dequeueStart)
     else {
-      from.push(enqueueEnd)
-      to.push(dequeueStart)
+      occupiedStarts.push(enqueueEnd)
+      occupiedEnds.push(dequeueStart)
     }
   }
   const emptyPositions: number[] = []
   for (const { invoked, returned } of emptyDequeues) {
-    const interval = countBelow(from, invoked + 1) - 1
-    const emptyPosition = interval >= 0 ? Math.max(invoked, to[interval]!) : invoked
+    const interval = countBelow(occupiedStarts, invoked + 1) - 1
+    const emptyPosition = interval >= 0 ? Math.max(invoked, occupiedEnds[interval]!) : invoked
     if (emptyPosition >= returned!) return undefined
     emptyPositions.push(emptyPosition)
   }
@@ -191,8 +194,8 @@ function countBelow(sorted: readonly number[], limit: number): number {
 /** Finds a feasible FIFO order of the items, if there is one. */
 function findFifoOrder(items: readonly Item[]): Item[] | undefined {
   const byEnqueue = [...items].sort((a, b) => a.enqueueStart - b.enqueueStart)
-  const enqueueEnds = [...items].sort((a, b) => a.enqueueEnd - b.enqueueEnd || 0)
-  const dequeueEnds = [...items].sort((a, b) =>
+  const byEnqueueEnd = [...items].sort((a, b) => a.enqueueEnd - b.enqueueEnd || 0)
+  const byDequeueEnd = [...items].sort((a, b) =>
     a.dequeueEnd < b.dequeueEnd ? -1 : a.dequeueEnd > b.dequeueEnd ? 1 : 0,
   )
   const placed = new Set<Item>()
@@ -201,7 +204,7 @@ function findFifoOrder(items: readonly Item[]): Item[] | undefined {
   const members = items.some(({ drainPredecessor }) => drainPredecessor)
     ? new Set(items)
     : undefined
-  const waiting = new Map<Item, Item>()
+  const waitingByPredecessor = new Map<Item, Item>()
   const consider = (item: Item) => {
     const { drainPredecessor } = item
     if (
@@ -209,24 +212,24 @@ function findFifoOrder(items: readonly Item[]): Item[] | undefined {
       members!.has(drainPredecessor) &&
       !placed.has(drainPredecessor)
     )
-      waiting.set(drainPredecessor, item)
+      waitingByPredecessor.set(drainPredecessor, item)
     else candidates.push(item)
   }
   let next = 0
   let enqueueCursor = 0
   let dequeueCursor = 0
   while (order.length < items.length) {
-    while (placed.has(enqueueEnds[enqueueCursor]!)) enqueueCursor++
-    while (placed.has(dequeueEnds[dequeueCursor]!)) dequeueCursor++
-    const earliestDequeueEnd = dequeueEnds[dequeueCursor]!.dequeueEnd
-    const first = Math.min(enqueueEnds[enqueueCursor]!.enqueueEnd, earliestDequeueEnd)
-    while (next < items.length && byEnqueue[next]!.enqueueStart < first)
+    while (placed.has(byEnqueueEnd[enqueueCursor]!)) enqueueCursor++
+    while (placed.has(byDequeueEnd[dequeueCursor]!)) dequeueCursor++
+    const earliestDequeueEnd = byDequeueEnd[dequeueCursor]!.dequeueEnd
+    const earliestEnd = Math.min(byEnqueueEnd[enqueueCursor]!.enqueueEnd, earliestDequeueEnd)
+    while (next < items.length && byEnqueue[next]!.enqueueStart < earliestEnd)
       consider(byEnqueue[next++]!)
     const item = candidates.pop()
     if (item === undefined || earliestDequeueEnd < item.dequeueStart) return undefined
     placed.add(item)
     order.push(item)
-    const successor = waiting.get(item)
+    const successor = waitingByPredecessor.get(item)
     if (successor !== undefined) candidates.push(successor)
   }
   return order

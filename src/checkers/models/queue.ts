@@ -37,7 +37,9 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
     }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
+    // Decides most histories without a search.
     settle: decideByOrder,
+    // Otherwise the search uses a model specialized to the history.
     fit: (operations) =>
       withDrainOrder(operations, specialize(operations, areFailuresObserved) ?? queue(options)),
     describeOperation: (input, output) =>
@@ -53,7 +55,7 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
  * Represents a value that is never dequeued, and everything behind it, which cannot be dequeued
  * either.
  */
-const STUCK = '\0'
+const NEVER_DEQUEUED = '\0'
 
 const VALUES_MAX = 0xffff
 
@@ -86,10 +88,11 @@ function specialize(
     }
   }
   if (values.size >= VALUES_MAX) return undefined
-  const optional = new Set<QueueInput>()
-  for (const { input, outcome } of operations) if (outcome === 'indeterminate') optional.add(input)
+  const indeterminateInputs = new Set<QueueInput>()
   for (const { input, outcome } of operations)
-    if (outcome !== 'indeterminate') optional.delete(input)
+    if (outcome === 'indeterminate') indeterminateInputs.add(input)
+  for (const { input, outcome } of operations)
+    if (outcome !== 'indeterminate') indeterminateInputs.delete(input)
   const isUnique = (value: number) => enqueueCounts[value] === 1 && dequeueCounts[value] === 1
   const isBehindLaterDequeue = (queued: string, value: number) => {
     for (let i = 0; i < queued.length; i++) {
@@ -113,12 +116,16 @@ function specialize(
       if (dequeueCounts[value] === undefined) {
         // A value that is never dequeued can only block others, so skip its enqueue if that is
         // optional.
-        if (optional.has(input)) return impossible
-        if (!hasUnknownDequeues) return queued.endsWith(STUCK) ? queued : queued + STUCK
+        if (indeterminateInputs.has(input)) return impossible
+        if (!hasUnknownDequeues)
+          return queued.endsWith(NEVER_DEQUEUED) ? queued : queued + NEVER_DEQUEUED
       }
-      if (isUnique(value) && (queued.endsWith(STUCK) || isBehindLaterDequeue(queued, value)))
+      if (
+        isUnique(value) &&
+        (queued.endsWith(NEVER_DEQUEUED) || isBehindLaterDequeue(queued, value))
+      )
         return impossible
-      if (queued.endsWith(STUCK)) return queued
+      if (queued.endsWith(NEVER_DEQUEUED)) return queued
       return queued + String.fromCharCode(value + 1)
     },
     ...(areFailuresObserved && {

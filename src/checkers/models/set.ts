@@ -102,7 +102,7 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
       if (!reads.has(set)) reads.set(set, new Map())
       reads.get(set)!.set(
         output,
-        output.reduce((sum: bigint, value) => sum | assignBit(set, value), 0n),
+        output.reduce((mask: bigint, value) => mask | assignBit(set, value), 0n),
       )
     }
   }

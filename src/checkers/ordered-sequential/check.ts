@@ -25,7 +25,10 @@ export interface OrderedSequentialResult {
 
 const examplesMax = 3
 
-/** An operation's position in the write order, as reported in its response. */
+/**
+ * An operation's position in the write order (its zxid, in ZooKeeper's terms), as reported in its
+ * response.
+ */
 interface ZxidObservation {
   readonly zxid: number
   readonly operationIndex: number
@@ -78,8 +81,8 @@ function checkOrder(
    */
   let highestSeen: ZxidObservation | undefined
   let highestWritten: ZxidObservation | undefined
-  const latest = new Map<string, ZxidObservation>()
-  const writers = new Map<number, number>()
+  const latestByProcess = new Map<string, ZxidObservation>()
+  const writerByZxid = new Map<number, number>()
   for (const [operationIndex, { f, zxid, writes }] of operations.entries()) {
     const { invoked, process } = history[operationIndex]!
     for (
@@ -94,13 +97,13 @@ function checkOrder(
         highestWritten = completed
     }
     if (zxid === null) continue
-    const before = latest.get(process)
-    latest.set(process, { zxid, operationIndex })
+    const previousOfClient = latestByProcess.get(process)
+    latestByProcess.set(process, { zxid, operationIndex })
     const priorSeen = highestSeen
     const priorWrite = highestWritten
     if (writes.length > 0) {
-      const other = writers.get(zxid)
-      writers.set(zxid, operationIndex)
+      const other = writerByZxid.get(zxid)
+      writerByZxid.set(zxid, operationIndex)
       if (other !== undefined)
         report(
           () =>
@@ -111,10 +114,10 @@ function checkOrder(
           () =>
             `${describeAt(operationIndex)} has a zxid no higher than ${describeAt(priorSeen.operationIndex)}, which returned before it began.`,
         )
-    } else if (before !== undefined && zxid < before.zxid)
+    } else if (previousOfClient !== undefined && zxid < previousOfClient.zxid)
       report(
         () =>
-          `${describeAt(operationIndex)} has a lower zxid than ${describeAt(before.operationIndex)} of the same client.`,
+          `${describeAt(operationIndex)} has a lower zxid than ${describeAt(previousOfClient.operationIndex)} of the same client.`,
       )
     else if (f === 'sync' && priorWrite !== undefined && zxid < priorWrite.zxid)
       report(

@@ -1,7 +1,10 @@
 import type { NodeSpec, PartDescriptor } from '../../node/definition.ts'
 import type { NodeView, WatchedNodes } from '../property.ts'
 
-/** A nested protocol instance (a part), presented to properties as a node. */
+/**
+ * A part (an instance of a protocol nested inside a node), presented to properties as a node of its
+ * own.
+ */
 export interface PartOfNode {
   readonly group: string
   readonly view: NodeView
@@ -51,6 +54,7 @@ export class PartGroups {
       part,
       entriesById: new Map(),
     })))
+    // `of` returns the node's instances of this part kind, by id.
     for (const [kindIndex, { part, entriesById }] of kinds.entries())
       for (const id in part.of(node.state)) {
         let entry = entriesById.get(id)
@@ -91,14 +95,14 @@ export class PartGroups {
     name: string,
     { name: part }: PartDescriptor,
     id: string,
-    holder: NodeView,
+    owner: NodeView,
   ): Group {
     let group = this.groupsByName.get(name)
     if (group === undefined) {
       const views = this.nodes.map((node) => {
         const spec = this.specs[node.id]!
         return listPartKinds(spec, this.kinds).map(
-          (kind) => new PartView(node, kind, spec, id, kind.name === part ? holder : node),
+          (kind) => new PartView(node, kind, spec, id, kind.name === part ? owner : node),
         )
       })
       const members =
@@ -117,6 +121,7 @@ export function listPartKinds(
   { definition }: NodeSpec,
   kinds: readonly string[],
 ): PartDescriptor[] {
+  // `holding` describes the protocols nested in this kind of node.
   return definition.holding?.kinds.filter(({ definition: { kind } }) => kinds.includes(kind)) ?? []
 }
 
@@ -131,13 +136,13 @@ class PartView implements NodeView {
   /** The state shown while the node has no such part. */
   private readonly initialState: unknown
 
-  /** @param holder a node that has a part of this group */
+  /** @param owner a node that has a part of this group */
   constructor(
     node: NodeView,
     part: PartDescriptor,
     { options }: NodeSpec,
     partId: string,
-    holder: NodeView,
+    owner: NodeView,
   ) {
     this.id = node.id
     this.index = node.index
@@ -146,7 +151,9 @@ class PartView implements NodeView {
     this.node = node
     this.part = part
     this.partId = partId
-    const given = part.of(holder.state)[partId]?.given
+    const given = part.of(owner.state)[partId]?.given
+    // `unborn` creates a part's initial state; `given` is the argument that the part was created
+    // with.
     this.initialState = part.unborn(partId, given, options, node.id).state
   }
 
@@ -154,6 +161,7 @@ class PartView implements NodeView {
     return this.node.up && this.part.of(this.node.state)[this.partId] !== undefined
   }
 
+  /** Whether the enclosing node is a cluster member. */
   get isThere(): boolean {
     return this.node.isThere !== false
   }

@@ -15,18 +15,23 @@ import { listPartKinds, PartGroups } from './groups.ts'
 type Specs = Readonly<Record<string, NodeSpec>>
 
 /**
- * Extends a property to nested protocols (parts). Each group of parts of the kinds that it reads is
- * checked as a separate cluster; standalone nodes of those kinds are checked as usual. Returns the
- * property unchanged if there are no such parts.
+ * Extends a property to nested protocols (parts). A group is the parts with the same name across
+ * nodes. Each group of the kinds that the property reads is checked as a separate cluster;
+ * standalone nodes of those kinds are checked as usual. Returns the property unchanged if there are
+ * no such parts.
  */
 export function liftToParts(property: Property, specs: Specs): Property {
   const { kinds, rule } = property
-  const holders = Object.values(specs).filter((spec) => listPartKinds(spec, kinds).length > 0)
-  if (holders.length === 0) return property
+  const enclosingSpecs = Object.values(specs).filter(
+    (spec) => listPartKinds(spec, kinds).length > 0,
+  )
+  if (enclosingSpecs.length === 0) return property
+  // Drop the node-level change detection (`news`, `reads`, `unread`); `GroupsMonitor` applies it
+  // per part.
   const { news: _news, reads: _reads, unread: _unread, rule: _rule, ...otherFields } = property
   return {
     ...otherFields,
-    kinds: [...new Set([...kinds, ...holders.map(({ kind }) => kind)])],
+    kinds: [...new Set([...kinds, ...enclosingSpecs.map(({ kind }) => kind)])],
     monitor: (nodes) => new GroupsMonitor(property, specs, nodes),
     ...(rule && { rule: liftRule(rule, kinds, specs) }),
   }
@@ -38,7 +43,7 @@ class GroupsMonitor implements Monitor {
   private readonly groups: PartGroups
   private readonly monitors = new Map<string, Monitor>()
   private readonly changeDetectors = new Map<NodeView, News>()
-  /** The number of checks skipped because nothing was dirty. They count as exercised. */
+  /** The number of checks skipped because nothing had changed. They count as passed checks. */
   private skippedChecks = 0
   private healedAt: number | null = null
   private violatedMonitor: Monitor | null = null
@@ -66,6 +71,7 @@ class GroupsMonitor implements Monitor {
     return null
   }
 
+  /** Called when a node joins or leaves the cluster. */
   regrouped(node: NodeView, now: number): string | null {
     for (const [group, monitor] of this.monitors) {
       const members = group === '' ? [node] : this.groups.getMembers(group)
@@ -91,6 +97,7 @@ class GroupsMonitor implements Monitor {
     return this.violatedMonitor?.explained?.() ?? ''
   }
 
+  /** The number of checks that could have failed. */
   exercised(): number {
     let sum = this.skippedChecks
     for (const monitor of this.monitors.values()) sum += monitor.exercised()
@@ -102,6 +109,8 @@ class GroupsMonitor implements Monitor {
    * for all of its parts, so most are clean.
    */
   private isDirty(view: NodeView): boolean {
+    // `news` creates a change detector, whose `of` returns a dirty mask; `reads` selects the
+    // relevant bits; `unread` says whether a skipped check counts as passed.
     const { news, reads = -1, unread } = this.property
     if (news === undefined) return true
     let detector = this.changeDetectors.get(view)
@@ -122,6 +131,7 @@ class GroupsMonitor implements Monitor {
       monitor.started?.()
       if (this.healedAt !== null) monitor.healed?.(this.healedAt)
     }
+    // `isAttentive` is false while a monitor needs no `changed` calls.
     if (monitor.isAttentive?.() === false || !this.isDirty(view)) return null
     return prefixWithGroup(group, monitor.changed?.(view, now) ?? null)
   }
@@ -188,6 +198,7 @@ function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
           return true
         },
       }
+    // A rule with a history variable (memory): keep one per group.
     case 'memory':
       return {
         type: 'memory',

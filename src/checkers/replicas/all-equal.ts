@@ -11,24 +11,25 @@ import { fingerprintState } from './replica-fingerprints.ts'
  * eventuallyAlways('all stores converge', store, allEqual(({ entries }) => entries))
  */
 export function allEqual<State>(view: (state: State) => unknown): Predicate<State, true | string> {
+  // Creates the incremental evaluator, which receives the indices of the changed nodes.
   const follow = (nodes: readonly NodeView<State>[]) => {
     const fingerprints: string[] = []
     /** The first node's fingerprint. `differing` holds the nodes that have another. */
-    let first = ''
+    let firstFingerprint = ''
     const differing = new IndexSet(nodes.length)
     return (changed: readonly number[]) => {
       for (const index of changed) {
         const { state, id } = nodes[index]!
         fingerprints[index] = fingerprintState(view(state), () => `what allEqual(…) reads of ${id}`)
       }
-      const hasFirstChanged = fingerprints[0] !== undefined && fingerprints[0] !== first
-      if (hasFirstChanged) first = fingerprints[0]!
+      const hasFirstChanged = fingerprints[0] !== undefined && fingerprints[0] !== firstFingerprint
+      if (hasFirstChanged) firstFingerprint = fingerprints[0]!
       for (const index of hasFirstChanged ? fingerprints.keys() : changed)
-        differing.set(index, fingerprints[index] !== first)
+        differing.set(index, fingerprints[index] !== firstFingerprint)
       const other = differing.first()
       return (
         other < 0 ||
-        `${nodes[0]!.id} has ${first}, and ${nodes[other]!.id} has ${fingerprints[other]}`
+        `${nodes[0]!.id} has ${firstFingerprint}, and ${nodes[other]!.id} has ${fingerprints[other]}`
       )
     }
   }

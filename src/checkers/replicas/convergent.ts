@@ -30,6 +30,8 @@ export function convergent<State>(
     { updates: is.callback(), state: is.callback() },
     ['updates', 'state'],
   )(replicated, 'convergent()')
+  // The memory (a history variable) maps each set of updates to its first observation. `null` marks
+  // a check that compared nothing.
   return createMemoryProperty<Record<string, FirstObservation>>(name, [kind.kind], {
     memory: () => ({}),
     observer:

@@ -55,6 +55,7 @@ async function checkInWorker(
       'check-history-worker',
       task,
       {
+        // Disable the watchdog: the budget's timer stops the worker instead.
         stall: Number.POSITIVE_INFINITY,
         nodes: [],
         onProgress: (result) => (earlyResult = result),

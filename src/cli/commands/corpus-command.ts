@@ -1,3 +1,7 @@
+// The corpus is the folder of saved failures. Replaying one has the outcome `reproduced` (same
+// run), `drifted` (same violation, different run), `passes`, `unfit` (cannot be replayed) or
+// `undecided`.
+
 import { type Corpus, readCorpus, removeFailure, type SavedFailure } from '../../corpus/corpus.ts'
 import {
   createInconclusiveOutcome,
@@ -16,6 +20,7 @@ import { console } from '../output/console.ts'
 
 export interface CorpusCommandOptions {
   readonly corpus: string
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
   readonly json?: true
 }
@@ -78,7 +83,10 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
 interface Row {
   readonly saved: SavedFailure
   readonly outcome: SavedOutcome
-  /** The number of faults, operations and pinned messages, formatted for display. */
+  /**
+   * The number of faults, operations and pinned messages (those whose delivery the plan fixes),
+   * formatted for display.
+   */
   readonly size: string
   readonly json: unknown
 }
@@ -118,7 +126,7 @@ async function replayCorpus({ saved }: Corpus, { stall }: CorpusCommandOptions):
 async function replayScenarioFailures(
   name: string,
   saved: readonly SavedFailure[],
-  stall: number,
+  stallTimeoutMs: number,
 ): Promise<readonly SavedOutcome[]> {
   let file: ScenarioFile
   const failAll = (outcome: 'unfit' | 'undecided', error: unknown) => {
@@ -131,7 +139,11 @@ async function replayScenarioFailures(
     return failAll('unfit', error)
   }
   try {
-    return await replaySavedFailures({ file, scenario: await loadScenario(file) }, saved, stall)
+    return await replaySavedFailures(
+      { file, scenario: await loadScenario(file) },
+      saved,
+      stallTimeoutMs,
+    )
   } catch (error) {
     // The scenario may be broken only temporarily, so its saved failures must not be pruned.
     return failAll('undecided', error)

@@ -27,8 +27,8 @@ export interface DemoCommandOptions {
 
 const DEMO_SCENARIO = 'raft/old-leader-answers-reads'
 /** The watchdog timeout and the shrinking budget, in wall-clock ms. */
-const stall = 60_000
-const budget = 30_000
+const STALL_TIMEOUT_MS = 60_000
+const SHRINK_BUDGET_MS = 30_000
 
 /** `lightcone demo`: finds, shrinks and explains a planted Raft bug, step by step. */
 export async function demoCommand(
@@ -67,13 +67,13 @@ export async function demoCommand(
     property: null,
     also: [],
     alone: true,
-    budget,
+    budget: SHRINK_BUDGET_MS,
   }
   const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(
     'explain-worker',
     task,
     {
-      stall,
+      stall: STALL_TIMEOUT_MS,
       nodes: Object.keys(scenario.nodes),
       onProgress: ({ trials }) => progressLine.show(() => `   ${trials} smaller runs tried`),
     },
@@ -95,7 +95,7 @@ export async function demoCommand(
   printIndented(
     await writeReport({ file, plan, property: null, explanation, commands }, report, {
       scenario,
-      stall,
+      stall: STALL_TIMEOUT_MS,
     }),
   )
   if (open && (await openInBrowser(pathToFileURL(resolve(report)).href)))
@@ -122,7 +122,13 @@ async function findFirstFailure(loaded: LoadedScenario, { line, ...search }: Sea
   const startTime = Date.now()
   let runs = 0
   const outcomes = runScenarios([loaded], {
-    ...{ ...search, stall, strategy: 'random', untilQuiet: null, checkDeterminism: false },
+    ...{
+      ...search,
+      stall: STALL_TIMEOUT_MS,
+      strategy: 'random',
+      untilQuiet: null,
+      checkDeterminism: false,
+    },
     progress: ({ seeds }) => {
       runs += seeds
       line.show(() => `   ${runs} runs`)
@@ -130,6 +136,7 @@ async function findFirstFailure(loaded: LoadedScenario, { line, ...search }: Sea
   })
   for await (const { batch } of outcomes) {
     line.clear()
+    // `batch.shown` lists the violations that the scenario expects.
     const seed = batch.shown[0]?.seed
     if (seed === undefined) break
     const failing = Object.values(batch.properties).reduce((sum, { violated }) => sum + violated, 0)

@@ -10,8 +10,10 @@ import { console } from '../output/console.ts'
 import { formatDivergence } from '../output/divergence-text.ts'
 
 export interface DiffCommandOptions {
+  /** The number of transcript lines to show around the divergence. */
   readonly context: string
   readonly json?: true
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
 }
 

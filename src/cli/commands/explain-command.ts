@@ -6,7 +6,7 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import {
   createFailureRecord,
-  recordFromExplanation,
+  createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -34,6 +34,7 @@ export interface ExplainCommandOptions {
   /** Print the full explanation without truncating it. */
   readonly full: boolean
   readonly report?: string
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
   /** The corpus directory, or false to disable saving. */
   readonly corpus: string | false
@@ -48,7 +49,7 @@ export async function explainCommand(
   args: readonly string[],
   options: ExplainCommandOptions,
 ): Promise<ExitCode> {
-  const budget = parseTime(options.budget) / 1000
+  const budgetMs = parseTime(options.budget) / 1000
   if (options.report !== undefined) requireReportName(options.report)
   const { scenario, file, seed, failure } = await selectRun(name, args, options)
   const interrupt = new AbortController()
@@ -61,7 +62,7 @@ export async function explainCommand(
     property: options.property ?? null,
     also: parseSeedList(options.also),
     alone: options.alone,
-    budget,
+    budget: budgetMs,
   }
   const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation | null>(
     'explain-worker',
@@ -86,8 +87,8 @@ export async function explainCommand(
     )
     return exitCodes.ok
   }
-  const names = { engine: version, scenario: file.name }
-  const record = recordFromExplanation(explanation, names)
+  const origin = { engine: version, scenario: file.name }
+  const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
   const command = formatCommand('replay', encodeToken(record))
   console.log(
@@ -106,7 +107,7 @@ export async function explainCommand(
   }
   if (options.corpus !== false) {
     const original =
-      failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, names)
+      failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, origin)
     const { path, isNew } = saveFailure(options.corpus, record)
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
     const originalPath = corpusPath(options.corpus, original)

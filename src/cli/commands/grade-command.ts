@@ -19,6 +19,7 @@ import { ProgressLine } from '../output/progress-line.ts'
 
 export interface GradeCommandOptions {
   readonly course?: string
+  /** A secret from which the grading seeds are derived, instead of using the public seeds. */
   readonly salt?: string
   readonly jobs?: string
   readonly json?: true

@@ -106,7 +106,7 @@ const KEY_BINDINGS = {
 class LessonSession {
   private readonly course: CourseFolder
   private readonly workspace: Workspace
-  private readonly fast: boolean
+  private readonly lastExercisesOnly: boolean
   private readonly sandboxes = new SandboxPool(limits)
   private exercise: ExerciseFolder | null = null
   private status: ExerciseStatus = { attempt: null, typeErrors: [] }
@@ -114,10 +114,10 @@ class LessonSession {
   private latestAttemptId = 0
   private unwatch: (() => void) | null = null
 
-  constructor(course: CourseFolder, workspace: Workspace, fast: boolean) {
+  constructor(course: CourseFolder, workspace: Workspace, lastExercisesOnly: boolean) {
     this.course = course
     this.workspace = workspace
-    this.fast = fast
+    this.lastExercisesOnly = lastExercisesOnly
   }
 
   /** Grades an exercise once and prints the result. */
@@ -198,7 +198,10 @@ class LessonSession {
 
   /** Returns the next unfinished exercise, wrapping around at the end. */
   private findNext(exercise: ExerciseFolder): ExerciseFolder | null {
-    return findNextExercise(this.course, this.workspace, { fast: this.fast, after: exercise })
+    return findNextExercise(this.course, this.workspace, {
+      fast: this.lastExercisesOnly,
+      after: exercise,
+    })
   }
 
   private async openExercise(exercise: ExerciseFolder | null): Promise<void> {

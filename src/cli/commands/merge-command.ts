@@ -47,7 +47,7 @@ export async function mergeCommand(
     runs: scenarios.length * countSeeds(run.seeds),
   })
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
-    for (const [scenario, loaded] of scenarios.entries()) {
+    for (const [scenarioIndex, loaded] of scenarios.entries()) {
       if (signal.aborted) return
       const campaign = new Campaign(loaded, dispatcher, {
         ...run,
@@ -56,10 +56,10 @@ export async function mergeCommand(
         progress,
         untilQuiet: null,
       })
-      for (const generation of assignGenerations(shardingPlan, scenario)) {
+      for (const generation of assignGenerations(shardingPlan, scenarioIndex)) {
         if (campaign.isFinished || signal.aborted) break
-        const result = await assembleGeneration(campaign, generation, (first) =>
-          results.get(sliceKey(scenario, first)),
+        const result = await assembleGeneration(campaign, generation, (firstSeed) =>
+          results.get(sliceKey(scenarioIndex, firstSeed)),
         )
         campaign.add(result)
         progress(result.seeds.batch, loaded.file)
@@ -76,13 +76,13 @@ export async function mergeCommand(
 }
 
 /**
- * Combines the slices of a generation. If it was split across shards, its guided runs are executed
- * here.
+ * Combines the shards' slices of a generation: a range of seeds, followed by adversary-guided runs
+ * (`games`). If the generation was split across shards, its guided runs are executed here.
  */
 async function assembleGeneration(
   campaign: Campaign,
   generation: AssignedGeneration,
-  getShardResult: (first: number) => GenerationResult | undefined,
+  getShardResult: (firstSeed: number) => GenerationResult | undefined,
 ): Promise<GenerationResult> {
   const sliceFindings: RangeFindings[] = []
   // A shard stops early if a guided run hangs, but that run is discarded if another shard has an

@@ -26,6 +26,7 @@ export interface MutateCommandOptions {
   readonly strategy: string
   readonly jobs?: string
   readonly json?: true
+  /** Watchdog timeout for one handler, such as `5s`. */
   readonly stall: string
 }
 
@@ -97,12 +98,12 @@ function describeBaselineFailure(
 
 function formatProgress(
   results: ReadonlyMap<number, MutantResult>,
-  mutants: number,
+  mutantCount: number,
   elapsedMs: number,
 ): string {
   const killed = [...results.values()].filter(({ type }) => type === 'killed').length
   const remaining = formatTime(
-    Math.round(((mutants - results.size) * elapsedMs) / results.size / 1000) * 1_000_000,
+    Math.round(((mutantCount - results.size) * elapsedMs) / results.size / 1000) * 1_000_000,
   )
-  return `${results.size}/${mutants} mutants, ${killed} killed, ${remaining} left`
+  return `${results.size}/${mutantCount} mutants, ${killed} killed, ${remaining} left`
 }

@@ -22,8 +22,8 @@ const templates = resolvePackagePath('templates')
 export async function newCommand(name: string): Promise<ExitCode> {
   requireName(name)
   const project = projectFolder()
-  // The templates are ES modules. TypeScript accepts an import of the compiled name under every
-  // tsconfig.json, and one of the source name only with `allowImportingTsExtensions`.
+  // The templates are ES modules. The test imports the protocol as `.js` or `.mjs`, because
+  // importing `.ts` requires `allowImportingTsExtensions`.
   const [extension, compiledExtension] = isCommonJs(project) ? ['mts', 'mjs'] : ['ts', 'js']
   const protocol = join(scenarioFolder(), `${name}.${extension}`)
   const test = join(scenarioFolder(), `${name}.test.${extension}`)
@@ -75,7 +75,7 @@ function requireName(name: string): void {
   )
 }
 
-/** Whether TypeScript takes the project's `.ts` files for CommonJS, as after `npm init -y`. */
+/** Whether TypeScript treats the project's `.ts` files as CommonJS, as after `npm init -y`. */
 function isCommonJs(project: string): boolean {
   try {
     return JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')).type !== 'module'

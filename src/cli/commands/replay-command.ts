@@ -29,6 +29,7 @@ export interface ReplayCommandOptions extends WhatIfOptions {
   readonly export?: string
   readonly format?: string
   readonly report?: string
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
 }
 
@@ -72,9 +73,9 @@ async function replay(
   if (change !== null) return await runWhatIf(target, change)
   const run = await executeReplay(target, { until, exportTo, transcript: true })
   const { file, scenario, failure, seed } = target
-  const holdsNow = failure && until === null && run.verdict === 'passed'
+  const noLongerFails = failure && until === null && run.verdict === 'passed'
   const lines = [
-    ...(holdsNow ? [colorize('green', `✓ ${failure.property} holds now.`)] : []),
+    ...(noLongerFails ? [colorize('green', `✓ ${failure.property} holds now.`)] : []),
     ...run.violations.flatMap((violation, index) =>
       describeViolation(violation, run.causes[index]),
     ),
@@ -176,6 +177,7 @@ function getExplainArgs(
   return failure ? [name] : [...getSeedArgs(file, `${seed}`), '--property', property]
 }
 
+/** Explains that a replay differs from the saved run. `drift` gives the details, if known. */
 function describeDrift(
   { hash, engine }: FailureRecord,
   file: ScenarioFile,

@@ -49,6 +49,7 @@ export interface SweepCommandOptions {
   readonly json?: true
   readonly export?: string
   readonly report?: string
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
 }
 
@@ -59,7 +60,7 @@ export async function sweepCommand(
   seeds: SeedRange,
   workers: LocalWorkers,
 ): Promise<ExitCode> {
-  const figure = parseStatistic(options.figure)
+  const statistic = parseStatistic(options.figure)
   if (options.report !== undefined) requireReportName(options.report)
   if (options.export !== undefined && !options.export.endsWith('.svg'))
     throw new UsageError(
@@ -97,20 +98,20 @@ export async function sweepCommand(
     if (options.json) process.stdout.write(`${JSON.stringify({ type: 'point', ...point })}\n`)
   }
   progressLine.clear()
-  const measures = selectMetrics(points, options.measure, loaded)
+  const metricNames = selectMetrics(points, options.measure, loaded)
   const reportText = [
-    ...(points.length > 0 ? formatTables(points, sweepParameters, measures) : []),
+    ...(points.length > 0 ? formatTables(points, sweepParameters, metricNames) : []),
     ...failures,
   ].join('\n')
   if (options.json) console.error(reportText)
   else console.log(reportText)
-  const charts = createSweepCharts(points, sweepParameters, measures, figure)
+  const charts = createSweepCharts(points, sweepParameters, metricNames, statistic)
   if (options.export !== undefined) {
     writeOutputFile(options.export, renderChartsSvg(charts))
     console.error(`Charts: ${options.export}`)
   }
   if (options.report !== undefined) {
-    const tableText = formatTables(points, sweepParameters, measures).join('\n')
+    const tableText = formatTables(points, sweepParameters, metricNames).join('\n')
     writeOutputFile(options.report, renderSweepHtml(loaded.scenario.title, charts, tableText))
     console.error(`HTML report: ${pathToFileURL(resolve(options.report))}`)
   }
@@ -143,7 +144,10 @@ function createVariant({ file, scenario }: LoadedScenario, parameters: Parameter
   return { file: { ...file, parameters }, scenario: withParameters(scenario, parameters) }
 }
 
-/** Describes a failure at one point of the sweep, whose metrics then come from a broken system. */
+/**
+ * Describes a failure at one point of the sweep, whose metrics then come from a broken system.
+ * `trouble` is a run error, such as a hang or nondeterminism.
+ */
 function describeFailure({ file, trouble, batch }: ScenarioOutcome): string[] {
   const where = `With ${formatParameters(file.parameters!)}`
   if (trouble !== null) return [`${where}, seed ${trouble.seed}: ${trouble.sentence}`]
@@ -183,7 +187,7 @@ function selectMetrics(
 }
 
 function parseStatistic(name: string): Statistic {
-  const found = STATISTICS.find((figure) => figure === name)
+  const found = STATISTICS.find((statistic) => statistic === name)
   if (found) return found
   throw new UsageError(
     `Expected --figure to be one of ${STATISTICS.join(', ')}, got '${name}'.${didYouMean(name, STATISTICS)}`,
@@ -194,17 +198,17 @@ function parseStatistic(name: string): Statistic {
 function formatTables(
   points: readonly SweepPoint[],
   sweepParameters: readonly SweepParameter[],
-  measures: readonly string[],
+  metricNames: readonly string[],
 ): string[] {
   const names = sweepParameters.map(({ name }) => name)
-  return measures.flatMap((measure, index) => [
+  return metricNames.flatMap((metricName, index) => [
     ...(index === 0 ? [] : ['']),
-    measure,
+    metricName,
     ...formatColumns([
       [...names, 'mean', 'median', '90 %', '99 %'],
       ...points.map(({ parameters, measures: found }) => [
         ...names.map((name) => String(parameters[name])),
-        ...formatCells(found[measure]),
+        ...formatCells(found[metricName]),
       ]),
     ]),
   ])
@@ -215,7 +219,7 @@ function formatCells(overview: MetricOverview | undefined): string[] {
   const { unit, mean, median, p90, p99 } = overview
   return [
     formatEstimate(mean, unit),
-    ...[median, p90, p99].map((figure) => formatQuantity(figure.mean, unit)),
+    ...[median, p90, p99].map((statistic) => formatQuantity(statistic.mean, unit)),
   ]
 }
 

@@ -46,6 +46,7 @@ export async function uiCommand(name: string, options: UiCommandOptions): Promis
 interface WatchContext {
   readonly server: UiServer
   readonly seeds: SeedRange
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
   readonly interrupted: AbortSignal
 }
@@ -59,9 +60,9 @@ async function watchAndServe(
   // The thread is reused between saves to keep its JIT-compiled code.
   let thread = await createThreadPool('ui-worker', 1)
   while (!interrupted.aborted) {
-    const saved = new AbortController()
-    const unwatch = watchSaves(await findImportedFiles(file.path), () => saved.abort())
-    const stop = AbortSignal.any([interrupted, saved.signal])
+    const saveController = new AbortController()
+    const unwatch = watchSaves(await findImportedFiles(file.path), () => saveController.abort())
+    const stop = AbortSignal.any([interrupted, saveController.signal])
     let isThreadReusable = false
     try {
       const task: UiTask = { file, seeds, shownSeed }

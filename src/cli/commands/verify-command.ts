@@ -44,9 +44,11 @@ export interface VerifyCommandOptions {
   readonly states?: string
   readonly memory?: string
   readonly time?: string
+  /** Time limit for shrinking a counterexample. */
   readonly budget: string
   readonly json?: true
   readonly step?: true
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
 }
 
@@ -131,6 +133,7 @@ export async function verifyCommand(
     const statuses = verifications.map(({ verdict }) => STATUS_BY_VERDICT[verdict])
     console.log(`\n${formatStatusCounts(statuses, scenarios.length)}`)
   }
+  // `exhausted` names the bound that ended a search; 'stopped' means that it was interrupted.
   const isComplete =
     verifications.length === scenarios.length &&
     verifications.every(({ exhausted }) => exhausted !== 'stopped')
@@ -144,6 +147,7 @@ export async function verifyCommand(
   return isUndecided ? exitCodes.undecided : exitCodes.ok
 }
 
+/** The verdict `shown` means that the expected violations were found. */
 const STATUS_BY_VERDICT = {
   verified: 'passed',
   shown: 'passed',
@@ -221,12 +225,12 @@ async function createSearchIdentity(
   seed: string,
   reductions: Reductions,
   { checkpoint, resume }: VerifyCommandOptions,
-  scenarios: number,
+  scenarioCount: number,
 ): Promise<SearchIdentity | null> {
   if (checkpoint === undefined && resume === undefined) return null
-  if (scenarios !== 1)
+  if (scenarioCount !== 1)
     throw new UsageError(
-      `Expected one scenario with --checkpoint or --resume, got ${scenarios}; name the one to search.`,
+      `Expected one scenario with --checkpoint or --resume, got ${scenarioCount}; name the one to search.`,
     )
   if (hasLivenessProperty(scenario))
     throw new UsageError(

@@ -45,7 +45,10 @@ function hasTime(text: string): boolean {
   return /^\s*(at |fault#|! |\{.*"at":)/.test(text)
 }
 
-/** Prints whether the modified plan still fails, and where it diverges from the original run. */
+/**
+ * Prints whether the modified plan still fails, and where it diverges from the original run
+ * (`difference.parting`).
+ */
 export async function runWhatIf(
   { file, scenario, seed, failure, stall }: ReplayTarget,
   change: WhatIf,

@@ -37,7 +37,7 @@ export async function workerCommand(
   options: WorkerCommandOptions,
 ): Promise<ExitCode> {
   const threads = parseJobs(options.jobs)
-  const idle =
+  const idleTimeoutMs =
     options.idle === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(options.idle, '--idle')
   // Report a bad path now rather than when a run arrives.
   findScenarioFiles(args)
@@ -57,20 +57,23 @@ export async function workerCommand(
   const sessions = new Map<string, WorkerSession>()
   let lastBusyAt = performance.now()
   const poll = async () => {
-    if (performance.now() - lastBusyAt > idle && redis.status !== 'ready') stop.abort()
+    if (performance.now() - lastBusyAt > idleTimeoutMs && redis.status !== 'ready') stop.abort()
     for (const id of new Set([...sessions.keys(), ...(await listOpenRuns(redis))])) {
       const stream = new JobStream(redis, id)
       if (!(await stream.isOpen())) {
         await sessions.get(id)?.end()
         sessions.delete(id)
       } else if (!sessions.has(id)) {
-        const code = await stream.codeVersion()
-        if (code !== null)
-          sessions.set(id, new WorkerSession(worker, stream, code, await connectToRedis(url)))
+        const codeVersion = await stream.codeVersion()
+        if (codeVersion !== null)
+          sessions.set(
+            id,
+            new WorkerSession(worker, stream, codeVersion, await connectToRedis(url)),
+          )
       }
     }
     if ([...sessions.values()].some(({ isFinished }) => !isFinished)) lastBusyAt = performance.now()
-    else if (performance.now() - lastBusyAt > idle) stop.abort()
+    else if (performance.now() - lastBusyAt > idleTimeoutMs) stop.abort()
   }
   await repeat(stop.signal, POLL_INTERVAL_MS, poll, reportError)
   await Promise.all([...sessions.values()].map((session) => session.end('It was stopped.')))

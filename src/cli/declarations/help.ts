@@ -128,7 +128,10 @@ export function getExamples(command: Command): string[] {
   return (examples[getCommandPath(command)] ?? []).map((words) => `lightcone ${words}`)
 }
 
-/** Scripts find the commands after the one line `Commands:`, which commander puts above `help`. */
+/**
+ * Moves the `Commands:` heading above the first group, because scripts parse the list that follows
+ * it. Commander would print it only above the `help` command.
+ */
 function addCommandsHeading(text: string): string {
   const firstHeading = `\n${Object.keys(commandGroups)[0]}:\n`
   return text.replace('\nCommands:\n', '\nHelp:\n').replace(firstHeading, '\nCommands:\n$&')

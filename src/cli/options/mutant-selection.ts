@@ -49,12 +49,12 @@ export function selectMutants(
     throw new UsageError(
       `Expected --only to name files or lines of the protocol, such as ${all[0]?.location ?? 'lock.ts:12'}, got '${requested}'.`,
     )
-  const order = ({ number, location }: (typeof matching)[number]) => {
+  const getSampleRank = ({ number, location }: (typeof matching)[number]) => {
     const { original, changed } = mutants[number - 1]!
     return hashText(`${location.replace(/:\d+$/, '')} ${original} ${changed}`)
   }
   return matching
-    .map((item) => ({ number: item.number, order: order(item) }))
+    .map((item) => ({ number: item.number, order: getSampleRank(item) }))
     .sort((a, b) => a.order - b.order || a.number - b.number)
     .slice(0, count)
     .map(({ number }) => number)

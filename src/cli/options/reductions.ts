@@ -2,8 +2,12 @@ import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
 
-/** State-space reductions that are disabled by default. */
+/**
+ * State-space reductions that are disabled by default. `sleep` is partial-order reduction with
+ * sleep sets.
+ */
 export const OPT_IN_REDUCTIONS = ['sleep'] as const satisfies readonly (keyof Reductions)[]
+/** State-space reductions that are enabled by default. `Reductions` describes each. */
 export const DEFAULT_REDUCTIONS = [
   'symmetry',
   'unheard',

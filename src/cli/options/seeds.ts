@@ -45,7 +45,8 @@ export function requireSeed(seed: string | undefined): string {
 }
 
 /**
- * Parses `--until-quiet` into a probability, 1% by default. Returns `null` if the option is absent.
+ * Parses `--until-quiet`: the probability of new coverage below which a run stops, 1% by default.
+ * Returns `null` if the option is absent.
  * @throws UsageError if it is not a percentage.
  */
 export function parseUntilQuiet(text: string | true | undefined): number | null {

@@ -12,8 +12,8 @@ import { formatColumns } from './columns.ts'
 import { formatCount } from './number-format.ts'
 
 /**
- * A failure's status relative to the scenario's previous run. `back` means that only older runs had
- * it.
+ * A failure's status relative to the scenario's previous run. `back` means that it reappeared:
+ * older runs had it, but the previous one did not.
  */
 type Status = 'new' | 'back' | 'still' | 'gone'
 
@@ -95,16 +95,16 @@ function compareFailures(
  */
 function collectFailures(entries: readonly LogEntry[]): Map<string, LoggedFailure> {
   const all = new Map<string, LoggedFailure>()
-  const runs = new Map<string, string>()
+  const latestRunByProperty = new Map<string, string>()
   for (const { failures, run } of entries)
     for (const { property, seed, count } of failures) {
       const before = all.get(property)
       all.set(property, {
         property,
-        seed: runs.get(property) === run ? before!.seed : seed,
+        seed: latestRunByProperty.get(property) === run ? before!.seed : seed,
         count: count + (before?.count ?? 0),
       })
-      runs.set(property, run)
+      latestRunByProperty.set(property, run)
     }
   return all
 }
@@ -171,7 +171,7 @@ function formatLoggedFailure(
     return [`  ${scenario}: '${property}' does not hold of all seeds together`]
   return [
     `  ${scenario}: '${property}' does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}`,
-    // A guided run has no seed. It is replayed from its corpus file instead.
+    // An adversary-guided run ("game N") has no seed. It is replayed from its saved failure file.
     ...(seed.startsWith('game')
       ? []
       : [`    ${formatCommand('replay', scenario, '--seed', seed)}`]),

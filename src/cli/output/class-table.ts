@@ -53,6 +53,7 @@ export function formatClassTable(
   ].join('\n')
 }
 
+/** Formats the checker's message (`found`) and the run's causal trace (`story`). */
 function formatFailure({ attempt: { verdict } }: GradedAnswer): string[] {
   return [...verdict.found.split('\n'), ...(verdict.run?.story ?? [])].map((line) => `  ${line}`)
 }

@@ -1,7 +1,8 @@
 import type { Parting } from '../../explore/diff.ts'
 
 /**
- * Formats the transcripts around the divergence of two runs. Lines after it are prefixed with the
+ * Formats the transcripts around the divergence of two runs: the shared lines (`before`, numbered
+ * from `from`), then each run's own lines (`a` and `b`, numbered from `parted`), prefixed with the
  * run's name.
  */
 export function formatDivergence(

@@ -47,8 +47,8 @@ export function formatRunSummary(
 const MAX_OPERATIONS_SHOWN = 20
 
 /**
- * Shortens a script by collapsing long lists of operations, and faults scheduled after the end,
- * into ranges.
+ * Shortens a script (a run's faults and operations, one per line) by collapsing long lists of
+ * operations, and faults scheduled after the end, into ranges.
  * @param dueFaultCount the number of faults scheduled before the run ended
  */
 export function abbreviateScript(lines: readonly string[], dueFaultCount: number): string {

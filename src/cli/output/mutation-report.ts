@@ -12,6 +12,7 @@ export interface TestedMutant {
   readonly original: string
   /** `null` if the mutation removes the code. */
   readonly changed: string | null
+  /** The type `lived` means that the mutant survived, and `differed` that it changed a trace. */
   readonly result: MutantResult
 }
 
@@ -72,6 +73,7 @@ export function formatMutationReport(tested: readonly TestedMutant[]): string[] 
   ]
 }
 
+/** `lived` counts survivors that changed a trace, and `unchanged` the other survivors. */
 function computeScore(tested: readonly TestedMutant[]) {
   const count = (predicate: (result: MutantResult) => boolean) =>
     tested.filter(({ result }) => predicate(result)).length

@@ -55,6 +55,7 @@ export function formatRunTotals(report: RunReport): string {
   const statuses = outcomes.map((outcome) => getReportedStatus(outcome, report))
   const sum = (count: (batch: ScenarioOutcome['batch']) => number) =>
     outcomes.reduce((total, { batch }) => total + count(batch), 0)
+  // `games` counts the adversary-guided runs.
   const guidedRuns = sum(({ games }) => games)
   const runs = [
     pluralize(
@@ -80,8 +81,8 @@ export function formatRunTotals(report: RunReport): string {
 }
 
 /**
- * A scenario that has its own line shows the warnings that may mean a vacuous pass. The others need
- * `--verbose`.
+ * A scenario with its own line in the table shows the warnings that may mean a vacuous pass. All
+ * other warnings need `--verbose`.
  */
 function splitWarnings(report: RunReport): { shown: string[]; hidden: string[] } {
   const [shown, hidden]: [string[], string[]] = [[], []]

@@ -16,6 +16,7 @@ export function formatSavedReport(
   ]
 }
 
+/** `unfit` means that the failure cannot be replayed; `declared`, that the scenario expects it. */
 function formatUnexpectedOutcome({
   path,
   property,

@@ -2,7 +2,10 @@ import { getDisconnectReason } from '../../node/connection.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import type { Happening } from '../../verify/step.ts'
 
-/** Formats a model-checker transition as one line. */
+/**
+ * Formats a model-checker transition (a `Happening`) as one line. `over` is the connection that it
+ * uses.
+ */
 export function formatStep({ type, node, from, message, timer, file, over }: Happening): string {
   if (type === 'tick') return 'time passes'
   if (type === 'accept') return `connection ${over} reaches ${node}`

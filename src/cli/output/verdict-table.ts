@@ -15,7 +15,9 @@ import { quoteNames } from './quote.ts'
 export interface TableOptions {
   /** The saved failures that were replayed first. */
   readonly saved: readonly SavedOutcome[]
-  /** Whether a scenario with an unexercised fault or property is marked as undecided. */
+  /**
+   * Whether a scenario is undecided if a fault was never injected or a property never evaluated.
+   */
   readonly strict: boolean
   /** Whether to list every scenario, metric and warning. */
   readonly verbose: boolean
@@ -26,7 +28,7 @@ export type Status = 'passed' | 'failed' | 'undecided'
 const STATUS_COLORS = { passed: 'green', failed: 'red', undecided: 'yellow' } as const
 const STATUS_ICONS = { passed: '✓', failed: '✗', undecided: '?' }
 
-/** Counts scenarios by status. Those of the `total` that have no status were not run. */
+/** Counts scenarios by status. Scenarios in `total` that have no status are reported as not run. */
 export function formatStatusCounts(statuses: readonly Status[], total: number): string {
   const counts = (['failed', 'undecided', 'passed'] as const).flatMap((status) => {
     const count = statuses.filter((other) => other === status).length
@@ -90,7 +92,8 @@ function formatFolderResult(row: readonly ScenarioOutcome[]): string {
 
 /**
  * A scenario passes only if all its runs finished, and they and its saved failures had the expected
- * results.
+ * results (`asDeclared`). `trouble` is a run error, such as a hang or nondeterminism; `open` lists
+ * undecided properties.
  */
 export function getStatus(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): Status {
   const { scenario, batch, trouble, complete } = outcome
@@ -107,7 +110,7 @@ function findUnexpected({ file }: ScenarioOutcome, saved: readonly SavedOutcome[
   return saved.filter((entry) => entry.scenario === file.name && !hasExpectedOutcome(entry))
 }
 
-/** Like {@link getStatus}, but under `--strict` a pass with something unexercised is undecided. */
+/** Like {@link getStatus}, but under `--strict` a vacuous pass is undecided. */
 export function getReportedStatus(
   outcome: ScenarioOutcome,
   { saved, strict }: TableOptions,
@@ -147,6 +150,7 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
   if (parts.length === 0 && !hasProperties(scenario))
     parts.push('no property is checked, only that no handler throws; list properties under holds')
   if (parts.length === 0)
+    // `batch.shown` lists the expected violations that occurred.
     parts.push(
       formatPassed(scenario.holds.length, [
         ...batch.shown.map(({ property }) => property),
@@ -173,7 +177,9 @@ export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): strin
   })
 }
 
-/** Lists the fault coverage points that were never hit. */
+/**
+ * Lists the fault coverage points (situations in which a fault could be injected) that no run hit.
+ */
 export function formatCoverageGaps(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) =>
     evaluateBatch(scenario, batch).neverMet.map((message) => `${file.name}: ${message}`),
@@ -235,7 +241,7 @@ export function formatFailureReport(
       `${colorize('red', '✗')} ${file.name}, ${formatRunName(seed)}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
       describe(failure).replace(/^/gm, '  '),
       ...(index === 0 && replayWarning !== null ? [`  ${replayWarning}`] : []),
-      // A guided run has no seed. It is replayed from its corpus file instead.
+      // An adversary-guided run has no seed. It is replayed from its saved failure file.
       ...(plan
         ? []
         : [

@@ -5,7 +5,7 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import {
   createFailureRecord,
-  recordFromExplanation,
+  createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { formatTime } from '../../kernel/time.ts'
@@ -80,6 +80,7 @@ export function formatVerification(
   return lines
 }
 
+/** Explains why simulating a counterexample's steps does not reproduce its violation. */
 function explainReplayMismatch({ cycle }: Counterexample): string {
   return cycle === undefined
     ? 'A run of these steps does not violate it: runs cannot put several events at one tick, and a handler tells the difference.'
@@ -115,6 +116,10 @@ function formatVerdict(scenario: Scenario, verification: Verification): string {
   ].join('; ')
 }
 
+/**
+ * `exhausted` names the bound that ended the search; `unsettled` holds the undecided liveness
+ * properties.
+ */
 function formatUndecided({ exhausted, unsettled }: Verification): string {
   if (exhausted === 'stopped') return 'stopped before the search was complete'
   if (exhausted === 'walks') return 'undecided: random walks cover only part of the state space'
@@ -206,7 +211,7 @@ function formatCounterexample({ steps, cycle }: Counterexample): string[] {
 }
 
 function createToken({ name }: ScenarioFile, explanation: Explanation): string {
-  return encodeToken(recordFromExplanation(explanation, { engine: version, scenario: name }))
+  return encodeToken(createRecordFromExplanation(explanation, { engine: version, scenario: name }))
 }
 
 /** Returns the replay token of a liveness counterexample, which is not shrunk. */

@@ -9,7 +9,7 @@ import { writeReport } from './html-report.ts'
 
 /**
  * Writes an attempt's run as an HTML report and opens it if a browser is available. Returns the
- * message to print.
+ * message to print. An exercise's `worlds` are its scenarios, by name.
  */
 export async function showAttempt(
   workspace: Workspace,

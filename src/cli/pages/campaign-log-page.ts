@@ -43,28 +43,29 @@ export function writeLogReport(
 /** Charts failures, coverage and speed over time, across all scenarios. */
 export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
   if (entries.length === 0) return []
-  const begin = Date.parse(entries[0]!.run)
-  const span = Math.max(1, Date.parse(entries.at(-1)!.at) - begin)
-  const [unit, unitMs] = units.find(([, unitMs]) => span >= 3 * unitMs) ?? units[3]
+  const startTime = Date.parse(entries[0]!.run)
+  const spanMs = Math.max(1, Date.parse(entries.at(-1)!.at) - startTime)
+  const [unit, unitMs] = units.find(([, unitMs]) => spanMs >= 3 * unitMs) ?? units[3]
   const groups = [
     ...groupEntries(entries, ({ at }) =>
-      Math.floor(((Date.parse(at) - begin) / span) * MAX_TIME_BUCKETS),
+      Math.floor(((Date.parse(at) - startTime) / spanMs) * MAX_TIME_BUCKETS),
     ).values(),
   ]
   const toSeries = (getValue: (group: readonly LogEntry[]) => number): Point[] =>
     groups.map((group) => ({
-      x: (Date.parse(group.at(-1)!.at) - begin) / unitMs,
+      x: (Date.parse(group.at(-1)!.at) - startTime) / unitMs,
       y: getValue(group),
     }))
   const chart = (title: string, name: string, points: readonly Point[]): Chart => ({
     title,
-    x: { label: `${unit} since ${formatTimestamp(begin)}`, unit: '' },
+    x: { label: `${unit} since ${formatTimestamp(startTime)}`, unit: '' },
     y: { label: name, unit: '' },
     curves: [{ name, points }],
   })
-  const seeds = (group: readonly LogEntry[]) => sumBy(group, (entry) => countDistinctSeeds([entry]))
+  const countSeedsIn = (group: readonly LogEntry[]) =>
+    sumBy(group, (entry) => countDistinctSeeds([entry]))
   const failureRate = (group: readonly LogEntry[]) =>
-    (1_000 * sumBy(group, ({ failed }) => failed)) / Math.max(1, seeds(group))
+    (1_000 * sumBy(group, ({ failed }) => failed)) / Math.max(1, countSeedsIn(group))
   // Exclude the idle time between runs from the speed.
   const writtenAt = new Map<string, string>()
   const getDurationMs = ({ run, at }: LogEntry) => {
@@ -78,12 +79,15 @@ export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
     chart(
       'Speed',
       'seeds a second',
-      toSeries((group) => (1_000 * seeds(group)) / Math.max(1, sumBy(group, getDurationMs))),
+      toSeries((group) => (1_000 * countSeedsIn(group)) / Math.max(1, sumBy(group, getDurationMs))),
     ),
   ]
 }
 
-/** Returns a function that adds a group of entries and returns the cumulative coverage. */
+/**
+ * Returns a function that adds a group of entries and returns the estimated number of distinct
+ * abstract states (`situations`) so far.
+ */
 function createCoverageCounter(): (group: readonly LogEntry[]) => number {
   const reached = new Map<string, CoverageSketch>()
   return (group) => {

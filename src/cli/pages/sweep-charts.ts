@@ -27,18 +27,20 @@ const titles: Readonly<Record<Exclude<Statistic, 'all'>, string>> = {
 export function createSweepCharts(
   points: readonly SweepPoint[],
   [first, ...rest]: readonly SweepParameter[],
-  measures: readonly string[],
+  metricNames: readonly string[],
   statistic: Statistic,
 ): Chart[] {
   const { name, values } = first!
   // A parameter with a single value does not distinguish curves.
   const others = rest.filter((varied) => varied.values.length > 1)
-  const words = values.every((value) => typeof value === 'number') ? undefined : values.map(String)
+  const categoryLabels = values.every((value) => typeof value === 'number')
+    ? undefined
+    : values.map(String)
   const plotted: readonly Exclude<Statistic, 'all'>[] =
     statistic !== 'all' ? [statistic] : others.length > 0 ? ['mean'] : ['mean', 'median', 'p99']
-  const charts = measures.map((measure): Chart => {
+  const charts = metricNames.map((metricName): Chart => {
     const measuredPoints = points.flatMap(({ parameters, measures: all }) =>
-      all[measure] === undefined ? [] : [{ parameters, overview: all[measure] }],
+      all[metricName] === undefined ? [] : [{ parameters, overview: all[metricName] }],
     )
     const curves = cartesianProduct(others).flatMap((fixed) => {
       const curvePoints = measuredPoints.filter(({ parameters }) =>
@@ -49,7 +51,9 @@ export function createSweepCharts(
         return {
           name: label.length === 0 ? titles[plottedStatistic] : label.join(', '),
           points: curvePoints.map(({ parameters, overview }) => ({
-            x: words ? words.indexOf(String(parameters[name])) : (parameters[name] as number),
+            x: categoryLabels
+              ? categoryLabels.indexOf(String(parameters[name]))
+              : (parameters[name] as number),
             y: overview[plottedStatistic].mean,
             error: overview[plottedStatistic].error,
           })),
@@ -57,9 +61,9 @@ export function createSweepCharts(
       })
     })
     return {
-      title: plotted.length === 1 ? `${measure}: ${titles[plotted[0]!]}` : measure,
-      x: { label: name, unit: '', ...(words && { words }) },
-      y: { label: measure, unit: measuredPoints[0]?.overview.unit ?? '' },
+      title: plotted.length === 1 ? `${metricName}: ${titles[plotted[0]!]}` : metricName,
+      x: { label: name, unit: '', ...(categoryLabels && { words: categoryLabels }) },
+      y: { label: metricName, unit: measuredPoints[0]?.overview.unit ?? '' },
       curves,
     }
   })
@@ -70,7 +74,7 @@ export function createSweepCharts(
   // One statistic of several metrics with the same unit: plot them in one chart for comparison.
   const title = titles[statistic]
   const curves = charts.map((chart, index) => ({
-    name: measures[index]!,
+    name: metricNames[index]!,
     points: chart.curves[0]!.points,
   }))
   return [{ ...firstChart, title, y: { ...firstChart.y, label: title }, curves }]

@@ -23,10 +23,10 @@ const lateDeliveryOneIn = 5
 
 /**
  * Guided (adversarial) search. An ordinary seed draws its faults before the run. A guided run
- * instead observes the nodes, and injects faults, delays messages and aligns timers right after a
- * state change. It has no protocol knowledge, and uses only the fault kinds that the scenario's
- * generators can produce. A violation counts only if it recurs when the run's decisions are
- * replayed as an ordinary plan.
+ * instead observes the nodes, and injects faults, delays messages and makes timers expire together
+ * right after a state change. It has no protocol knowledge, and uses only the fault kinds that the
+ * scenario's generators can produce. A violation counts only if it recurs when the run's decisions
+ * are replayed as an ordinary plan.
  */
 export class Adversary {
   /** The faults that the scenario allows with its default parameters. */
@@ -43,9 +43,11 @@ export class Adversary {
 
   /**
    * Executes one guided run, which is fully determined by its number.
-   * @param options As for `simulate`.
+   * @param options `vitals` are progress counters shared with a watchdog thread; `perils` enables
+   *   fault coverage.
    */
   run(runNumber: number, options: Omit<GuidedRunOptions, 'until'> = {}): GuidedRunResult {
+    // The seed label of guided runs. It is stored in saved failures, so it cannot change.
     const seed = `game ${runNumber}`
     const parameters = drawParameters(this.scenario, seed)
     const scenario = parameters ? selectVariant(this.scenario, { parameters }) : this.scenario

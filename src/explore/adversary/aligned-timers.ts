@@ -9,9 +9,9 @@ import type { FaultInjectionStrategy } from './fault-injection-strategy.ts'
  * together.
  */
 export class AlignedTimers implements TimerPolicy {
-  /** Fixed delays for individual timers, which let a plan reproduce this run. */
+  /** The timer delays that were overridden. A plan that lists them reproduces this run. */
   readonly pins: TimerPin[] = []
-  private readonly counts = new Map<string, number>()
+  private readonly countsByTimer = new Map<string, number>()
   private readonly random: Random
   private readonly strategy: FaultInjectionStrategy
   private readonly isRecorded: boolean
@@ -22,23 +22,27 @@ export class AlignedTimers implements TimerPolicy {
     this.isRecorded = isRecorded
   }
 
+  /** Returns the delay to use for a timer that is being set. `delay` was drawn from `range`. */
   next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay): Micros {
     const after = typeof range === 'number' ? delay : this.alignDelay(delay, range)
     if (this.isRecorded) this.recordPin({ node, timer, key, after }, after !== delay)
     return after
   }
 
+  /**
+   * Picks one of `distinctTimerDelays` evenly spaced delays, or occasionally keeps the random one.
+   */
   private alignDelay(delay: Micros, [min, max]: readonly [Micros, Micros]): Micros {
     const { random, strategy } = this
-    const { timerLevels: levels, unalignedTimerOneIn } = strategy
+    const { distinctTimerDelays: levels, unalignedTimerOneIn } = strategy
     if (levels === 0 || random.chance(1, unalignedTimerOneIn)) return delay
     return min + Math.floor(((max - min) * random.int(0, levels - 1)) / levels)
   }
 
   private recordPin(pin: Required<Omit<TimerPin, 'nth'>>, isPinned: boolean): void {
     const label = `${pin.node}\n${pin.timer}\n${pin.key}`
-    const nth = (this.counts.get(label) ?? 0) + 1
-    this.counts.set(label, nth)
+    const nth = (this.countsByTimer.get(label) ?? 0) + 1
+    this.countsByTimer.set(label, nth)
     if (isPinned) this.pins.push({ ...pin, nth })
   }
 }

@@ -62,13 +62,12 @@ export class AllowedFaults {
   readonly wipes: { readonly nodes: readonly string[]; readonly countMax: number }
   /** The maximum number of nodes that may be down at once. */
   readonly downMax: number
-  /**
-   * Whether server-to-server messages may be heavily reordered, and whether they may be duplicated.
-   */
+  /** Whether server-to-server messages may be heavily reordered. */
   readonly delaysMessages: boolean
+  /** Whether server-to-server messages may be duplicated. */
   readonly repeatsMessages: boolean
   /**
-   * Whether a late-delivery run may withhold or duplicate messages, and the maximum delay in µs.
+   * Whether a `LateDeliveryRun` may withhold or duplicate messages, and the maximum delay in µs.
    */
   readonly lateDelivery: {
     readonly withholds: boolean
@@ -77,19 +76,19 @@ export class AllowedFaults {
   }
   /** Median message latency in µs. */
   readonly medianLatency: Micros
-  /** The end of the fault period in µs. */
+  /** The time after which no more faults are injected, in µs. */
   readonly end: Micros
   private readonly scenario: Scenario
   private readonly generators: readonly FaultGenerator[]
   /** The generators that the guided run replaces. */
-  private readonly replaced: readonly FaultGenerator[]
+  private readonly replacedGenerators: readonly FaultGenerator[]
 
   constructor(scenario: Scenario) {
     const { faults, network } = scenario
     const { nodes, until } = getFaultContext(scenario)
     this.scenario = scenario
     this.generators = faults.filter((source) => 'generate' in source)
-    this.replaced = this.generators.filter(({ kinds }) =>
+    this.replacedGenerators = this.generators.filter(({ kinds }) =>
       kinds.every((kind) => standaloneKinds.test(kind)),
     )
     this.servers = nodes
@@ -120,39 +119,41 @@ export class AllowedFaults {
       countMax: Math.max(...wipes.map(({ length }) => length)),
     }
     this.downMax = this.computeDownMax()
-    const changes = drawn.flatMap((fault) => (fault.type === 'degrade' ? fault.change : []))
+    const linkChanges = drawn.flatMap((fault) => (fault.type === 'degrade' ? fault.change : []))
     const allowsReordering = [network, ...Object.values(network.links ?? {})].every(
       ({ order }) => order !== 'fifo',
     )
-    this.delaysMessages = allowsReordering && changes.some(({ latency }) => latency !== undefined)
+    this.delaysMessages =
+      allowsReordering && linkChanges.some(({ latency }) => latency !== undefined)
     this.repeatsMessages =
-      allowsReordering && [network, ...changes].some(({ duplication = 0 }) => duplication > 0)
+      allowsReordering && [network, ...linkChanges].some(({ duplication = 0 }) => duplication > 0)
 
     const delays = drawn.filter((fault) => fault.type === 'delay')
     const delayMax =
       this.delaysMessages || this.repeatsMessages
         ? until
         : Math.max(0, ...delays.map(({ by }) => by))
-    const holdsBack = delays.some(({ duplicate }) => !duplicate)
+    const delaysOriginals = delays.some(({ duplicate }) => !duplicate)
     this.lateDelivery = {
       delayMax,
       // A message that is withheld for longer than it may be delayed is lost, as in a partition.
       withholds:
-        this.delaysMessages || (holdsBack && (delayMax >= until || this.targets.cut.length > 0)),
+        this.delaysMessages ||
+        (delaysOriginals && (delayMax >= until || this.targets.cut.length > 0)),
       repeats: this.repeatsMessages || delays.some(({ duplicate }) => duplicate),
     }
   }
 
   /** Returns the seed's plan without the faults that a guided run injects itself. */
   createBasePlan(seed: string): Plan {
-    const plan = createPlanWithout(this.replaced, this.scenario, seed)
+    const plan = createPlanWithout(this.replacedGenerators, this.scenario, seed)
     return { ...plan, faults: plan.faults.filter(({ fault }) => !this.isReplaceable(fault)) }
   }
 
   /** Whether a plan stays within the limits of the scenario's generators. */
   allows({ faults }: Plan): boolean {
     const drawn = faults.filter(({ fault }) => !this.isExplicit(fault))
-    return this.filterAdmitted(drawn).length === drawn.length
+    return this.filterWithinBudgets(drawn).length === drawn.length
   }
 
   /** Whether the fault was generated, and could equally occur at another time. */
@@ -160,16 +161,17 @@ export class AllowedFaults {
     return standaloneKinds.test(faultLabel(fault)) && !this.isExplicit(fault)
   }
 
+  /** Whether the scenario specifies this very fault, as opposed to a generator drawing it. */
   private isExplicit(fault: Fault): boolean {
     if (fault.type === 'delay' && fault.where !== undefined) return true
     return this.scenario.faults.some((source) => 'fault' in source && source.fault === fault)
   }
 
-  private filterAdmitted(schedule: readonly TimedFault[]): readonly TimedFault[] {
+  private filterWithinBudgets(schedule: readonly TimedFault[]): readonly TimedFault[] {
     return filterByGeneratorBudgets(this.generators, schedule, getFaultContext(this.scenario))
   }
 
-  /** Samples fault schedules from the generators, with this variant's parameters. */
+  /** Samples fault schedules from the generators, with the scenario's current parameters. */
   private drawSchedules(): Fault[][] {
     return Array.from({ length: samplePlanCount }, (_, number) =>
       drawFaults(this.scenario, `${number}~repertoire`)
@@ -179,8 +181,9 @@ export class AllowedFaults {
   }
 
   private computeDownMax(): number {
-    return this.filterAdmitted(this.targets.crash.map((node) => ({ at: 0, fault: crash(node) })))
-      .length
+    return this.filterWithinBudgets(
+      this.targets.crash.map((node) => ({ at: 0, fault: crash(node) })),
+    ).length
   }
 }
 

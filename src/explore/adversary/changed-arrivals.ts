@@ -9,24 +9,24 @@ interface MessageKey {
 }
 
 /**
- * Records the messages that a guided run withheld or delivered late, so that its plan can pin their
- * arrival times.
+ * Records the messages that a guided (adversarial) run withheld or delivered late, so that a plan
+ * can reproduce their arrival times.
  */
 export class ChangedArrivals {
   /** The times of the late arrivals of each message in µs. */
-  private readonly times = new Map<string, Micros[]>()
+  private readonly lateArrivalTimes = new Map<string, Micros[]>()
 
   withhold(message: MessageKey): void {
-    this.times.set(formatKey(message), [])
+    this.lateArrivalTimes.set(formatKey(message), [])
   }
 
   add(message: MessageKey, arrival: Micros): void {
     const key = formatKey(message)
-    this.times.set(key, [...(this.times.get(key) ?? []), arrival])
+    this.lateArrivalTimes.set(key, [...(this.lateArrivalTimes.get(key) ?? []), arrival])
   }
 
   arrivesLate(message: MessageKey): boolean {
-    return (this.times.get(formatKey(message))?.length ?? 0) > 0
+    return (this.lateArrivalTimes.get(formatKey(message))?.length ?? 0) > 0
   }
 
   /**
@@ -35,7 +35,7 @@ export class ChangedArrivals {
   toPins(sent: readonly SentMessage[], nodes: readonly string[]): Pin[] {
     return sent.flatMap((message) => {
       const { from, to, nth, at, arrivals } = message
-      const late = this.times.get(
+      const late = this.lateArrivalTimes.get(
         formatKey({ from: nodes.indexOf(from), to: nodes.indexOf(to), nth }),
       )
       if (late === undefined) return []

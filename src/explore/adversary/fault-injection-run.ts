@@ -26,8 +26,8 @@ import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
 import { HeldMessages } from './held-messages.ts'
 
 /**
- * The run ends once no abstract state has changed for this percentage of the fault period (the part
- * of a run in which faults are injected).
+ * The run ends once no server's abstract state (see `FaultInjectionRun`) has changed for this
+ * percentage of the fault period, the part of a run in which faults are injected.
  */
 const idleLimitPercent = 12
 
@@ -42,8 +42,8 @@ interface OpenEndedFault extends TimedFault {
 
 /**
  * A guided run that injects crashes, pauses and partitions, and delivers held messages, right after
- * a server's abstract state changes. It records its decisions so that they can be replayed as a
- * plan.
+ * a server's abstract state (a coarse summary of its state, such as its role) changes. It records
+ * its decisions so that they can be replayed as a plan.
  */
 export class FaultInjectionRun implements GuidedRun {
   private readonly scenario: Scenario
@@ -85,9 +85,11 @@ export class FaultInjectionRun implements GuidedRun {
     const { basePlan, messages, timers, allowedFaults, strategy, isRecorded } = this
     const simulation = new Simulation(this.scenario, {
       plan: basePlan,
+      // The policy that decides how each message is delivered.
       fates: messages,
       timers,
       watch: (nodes) => this.watch(nodes),
+      // Skips copying messages and checking them for mutation.
       messages: 'trusted',
       recordSent: isRecorded,
       ...options,
@@ -104,14 +106,18 @@ export class FaultInjectionRun implements GuidedRun {
     return simulation.finish()
   }
 
+  /**
+   * Converts the run's decisions into a plan. Pins are fixed delays for individual messages and
+   * timers.
+   */
   toPlan({ endedAt, sent = [] }: Run): Plan {
     const pins = this.messages.toPins(sent, this.nodes)
     const { pins: timers } = this.timers
-    const last =
+    const openFaults =
       this.openFault === null ? [] : [{ at: this.openFault.at, fault: this.openFault.fault }]
     return {
       ...this.basePlan,
-      faults: sortByTime([...this.basePlan.faults, ...this.faults, ...last]),
+      faults: sortByTime([...this.basePlan.faults, ...this.faults, ...openFaults]),
       until: endedAt,
       ...(pins.length > 0 && { pins }),
       ...(timers.length > 0 && { timers }),
@@ -222,6 +228,7 @@ export class FaultInjectionRun implements GuidedRun {
     }
   }
 
+  /** Has the simulation inject a fault at time `at`, in µs. */
   private scheduleFault(at: Micros, fault: Fault): void {
     this.simulation!.strikeLater(at - this.simulation!.now, fault)
   }

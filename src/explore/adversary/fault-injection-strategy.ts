@@ -11,8 +11,12 @@ export interface FaultInjectionStrategy {
   readonly faultKinds: readonly NodeFaultKind[]
   /** Fault duration in µs; `null` if each fault lasts until the next one. */
   readonly durationRange: readonly [min: Micros, max: Micros] | null
-  /** Odds of injecting a fault after an abstract state change, and after any event. */
+  /**
+   * Odds of injecting a fault after a change of abstract state (a coarse summary, such as the
+   * role).
+   */
   readonly injectsAtChangeOneIn: number
+  /** Odds of injecting a fault after any event. */
   readonly injectsAtEventOneIn: number
   /**
    * Percentage of faults that target the server that has sent the most messages since the last
@@ -27,10 +31,10 @@ export interface FaultInjectionStrategy {
   /** Odds that a state change triggers the delivery of a held message. */
   readonly releasesOneIn: number
   /** Number of distinct values that a randomized timer may take; 0 for no restriction. */
-  readonly timerLevels: number
-  /** Odds that a timer keeps its random delay despite `timerLevels`. */
+  readonly distinctTimerDelays: number
+  /** Odds that a timer keeps its random delay despite `distinctTimerDelays`. */
   readonly unalignedTimerOneIn: number
-  /** Run length as a percentage of the fault period. */
+  /** Run length as a percentage of the period in which the scenario injects faults. */
   readonly runLengthPercent: number
 }
 
@@ -57,7 +61,7 @@ function drawRollingFaultStrategy(
     holdsOneIn: 0,
     withholdsPercent: 0,
     releasesOneIn: 0,
-    timerLevels: random.pick([0, 2, 3, 4, 4]),
+    distinctTimerDelays: random.pick([0, 2, 3, 4, 4]),
     unalignedTimerOneIn: 8,
     runLengthPercent: 60,
   }
@@ -89,7 +93,7 @@ function drawBriefFaultStrategy(
         ? random.pick([0, 0, 0, 10, 10, 40])
         : 0,
     releasesOneIn: random.pick([1, 1, 1, 2]),
-    timerLevels: random.chance(1, 8) ? 2 : 1,
+    distinctTimerDelays: random.chance(1, 8) ? 2 : 1,
     unalignedTimerOneIn: random.pick([8, 16]),
     runLengthPercent: 25,
   }

@@ -1,3 +1,6 @@
+// Limits the CPU time of guided runs (adversarial runs that choose faults by observing the nodes)
+// to a fraction of the time spent on ordinary seeds.
+
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { Batch } from '../batch.ts'

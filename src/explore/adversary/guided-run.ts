@@ -2,6 +2,10 @@ import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { SimulationOptions } from '../../simulation/simulation-options.ts'
 
+/**
+ * The end time, progress counters for a watchdog (`vitals`), and whether to track fault coverage
+ * (`perils`).
+ */
 export type GuidedRunOptions = Pick<SimulationOptions, 'until' | 'vitals' | 'perils'>
 
 /** A run that chooses faults and message deliveries on the fly, by observing the nodes. */

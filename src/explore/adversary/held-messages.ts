@@ -13,6 +13,7 @@ import { ChangedArrivals } from './changed-arrivals.ts'
 import type { FaultInjectionStrategy } from './fault-injection-strategy.ts'
 
 interface HeldMessage extends IndexedMessage {
+  /** The message's position among those sent on its link. */
   readonly nth: number
 }
 
@@ -41,6 +42,10 @@ export class HeldMessages implements DeliveryPolicy {
     this.counts = new LinkMessageCounter(isServer.length)
   }
 
+  /**
+   * Decides the delivery of a message that is being sent; `null` leaves it to the network. `call`
+   * is the id of the RPC that the message belongs to.
+   */
   next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null {
     const nth = this.counts.next(from, to)
     if (from === to || !this.isServer[from] || !this.isServer[to]) return null
@@ -75,7 +80,9 @@ export class HeldMessages implements DeliveryPolicy {
     this.sendCounts.fill(0)
   }
 
-  /** Returns the pins that reproduce these arrival times in a plan. */
+  /**
+   * Returns the pins (fixed arrival times for individual messages) that reproduce these deliveries.
+   */
   toPins(sent: readonly SentMessage[], nodes: readonly string[]): Pin[] {
     return this.arrivals.toPins(sent, nodes)
   }

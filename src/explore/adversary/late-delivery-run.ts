@@ -1,12 +1,12 @@
 /**
  * A guided run that looks for stale-message bugs. It archives a sample of the messages between
- * servers, forces role changes by isolating or crashing the busiest server, and delivers archived
- * messages after such changes. It has no protocol knowledge: it sees only message types, traffic,
- * and a coarse signature of each node's state.
+ * servers, forces role changes by isolating or crashing the busiest server, and delivers bursts of
+ * archived messages after such changes. It has no protocol knowledge: it sees only message types,
+ * traffic, and a coarse signature of each node's state.
  *
  * Its partitions drop individual messages instead of cutting links, because the reply to a late
  * message must get through: a stale acknowledgement harms only a leader that receives nothing
- * newer. The plan pins these losses and the late arrivals, so it replays without this class.
+ * newer. The plan lists these losses and the late arrivals, so it replays without this class.
  */
 import type { NodeView } from '../../checkers/property.ts'
 import { crash, type TimedFault, wipe } from '../../faults/fault.ts'
@@ -66,7 +66,7 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
   private readonly serversByIndex: readonly (Server | undefined)[]
   private readonly counts: LinkMessageCounter
   private readonly archive = new MessageArchive()
-  private readonly isArchived = new Map<string, boolean>()
+  private readonly isTypeArchived = new Map<string, boolean>()
   private readonly arrivals = new ChangedArrivals()
   private readonly faults: TimedFault[] = []
   /**
@@ -101,8 +101,10 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     const { timeout } = this.strategy
     const simulation = new Simulation(this.scenario, {
       plan: this.basePlan,
+      // The policy that decides how each message is delivered; see `next`.
       fates: this,
       watch: () => (node) => this.observe(node),
+      // Skips copying messages and checking them for mutation.
       messages: 'trusted',
       recordSent: this.isRecorded,
       ...options,
@@ -142,13 +144,13 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     const sent = { from, to, message, call, nth, sentAt: now }
     sender.sends++
     let isDropped = sender.lateArrivals.has(now)
-      ? this.oneIn(strategy.losesReplyOneIn)
-      : now < cut.until && now >= (cut.links.get(this.linkNumber(from, to)) ?? cut.until)
+      ? this.drawOneIn(strategy.losesReplyOneIn)
+      : now < cut.until && now >= (cut.links.get(this.getLinkIndex(from, to)) ?? cut.until)
 
-    if (!this.isArchived.has(message.type))
-      this.isArchived.set(message.type, this.oneIn(strategy.archivesTypeOneIn))
-    if (this.isArchived.get(message.type)) {
-      isDropped ||= archive.isFirst(sent, sender.epoch) && this.oneIn(strategy.withholdsOneIn)
+    if (!this.isTypeArchived.has(message.type))
+      this.isTypeArchived.set(message.type, this.drawOneIn(strategy.archivesTypeOneIn))
+    if (this.isTypeArchived.get(message.type)) {
+      isDropped ||= archive.isFirst(sent, sender.epoch) && this.drawOneIn(strategy.withholdsOneIn)
       if (isDropped || this.allowedFaults.lateDelivery.repeats) archive.add(sent, sender.epoch)
     }
     if (!isDropped) return null
@@ -167,13 +169,13 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     if (before === null || !up) return
 
     const { random, strategy, servers } = this
-    if (this.oneIn(strategy.burstsAtChangeOneIn)) this.deliverBurst(server)
-    if (this.oneIn(2 * strategy.burstsAtChangeOneIn)) this.deliverBurst(random.pick(servers))
-    if (strategy.crashes && this.oneIn(strategy.disruptsAtChangeOneIn))
+    if (this.drawOneIn(strategy.burstsAtChangeOneIn)) this.deliverBurst(server)
+    if (this.drawOneIn(2 * strategy.burstsAtChangeOneIn)) this.deliverBurst(random.pick(servers))
+    if (strategy.crashes && this.drawOneIn(strategy.disruptsAtChangeOneIn))
       this.schedule(this.drawDuration(0.005, 0.1), () => this.crash(server))
-    else if (this.oneIn(2 * strategy.disruptsAtChangeOneIn))
+    else if (this.drawOneIn(2 * strategy.disruptsAtChangeOneIn))
       this.schedule(this.drawDuration(0.005, 0.5), () =>
-        this.isolate(this.oneIn(2) ? server : random.pick(servers)),
+        this.isolate(this.drawOneIn(2) ? server : random.pick(servers)),
       )
   }
 
@@ -195,12 +197,12 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
   private disrupt(): void {
     const { random, strategy, servers } = this
     const busiest = servers.reduce((a, b) => (b.sends > a.sends ? b : a))
-    const target = this.oneIn(4) ? random.pick(servers) : busiest
+    const target = this.drawOneIn(4) ? random.pick(servers) : busiest
     for (const server of servers) server.sends = 0
-    if (this.oneIn(2)) this.deliverBurst(target)
-    if (strategy.crashes && this.oneIn(2))
+    if (this.drawOneIn(2)) this.deliverBurst(target)
+    if (strategy.crashes && this.drawOneIn(2))
       this.crash(servers.find(({ id }) => id === strategy.wipedNode) ?? target)
-    else if (this.oneIn(2)) this.isolate(target)
+    else if (this.drawOneIn(2)) this.isolate(target)
     else this.schedule(this.drawDuration(0.05, 0.5), () => this.isolate(target))
     this.schedule(
       drawLogUniform(
@@ -212,6 +214,7 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     )
   }
 
+  /** Delivers several archived messages that the server sent or was sent. */
   private deliverBurst({ index }: Server): void {
     const { random, strategy, simulation, arrivals } = this
     const { repeats, delayMax } = this.allowedFaults.lateDelivery
@@ -242,6 +245,7 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     const fault = (isWipe ? wipe : crash)(id, { lasts })
     this.downUntil = simulation.now + lasts + 1
     this.faults.push({ at: simulation.now + 1, fault })
+    // Injects the fault 1 µs from now.
     simulation.strikeLater(1, fault)
   }
 
@@ -252,20 +256,22 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
   private isolate(target: Server): void {
     const { random, strategy, servers } = this
     const { now } = this.simulation
-    const chosen = servers.length > 4 && this.oneIn(2) ? [target, random.pick(servers)] : [target]
+    const chosen =
+      servers.length > 4 && this.drawOneIn(2) ? [target, random.pick(servers)] : [target]
     const side = chosen.filter(({ id }) => this.allowedFaults.targets.cut.includes(id))
     const lasts = this.drawDuration(1, 7.5)
     const cut = { links: new Map<number, Micros>(), until: now + lasts }
     this.cut = cut
     for (const a of side)
       for (const b of servers) {
-        if (side.includes(b) || this.oneIn(strategy.sparesLinkOneIn)) continue
-        const dropsFrom = now + (this.oneIn(2) ? random.int(0, strategy.stagger) : 0)
+        if (side.includes(b) || this.drawOneIn(strategy.sparesLinkOneIn)) continue
+        const dropsFrom =
+          now + (this.drawOneIn(2) ? random.int(0, strategy.linkFailureDelayMax) : 0)
         cut.links
-          .set(this.linkNumber(a.index, b.index), dropsFrom)
-          .set(this.linkNumber(b.index, a.index), dropsFrom)
+          .set(this.getLinkIndex(a.index, b.index), dropsFrom)
+          .set(this.getLinkIndex(b.index, a.index), dropsFrom)
       }
-    for (let burst = 0; burst < strategy.burstsPerCut; burst++)
+    for (let burst = 0; burst < strategy.burstsPerPartition; burst++)
       this.schedule(random.int(0, lasts), () => {
         if (this.cut === cut) this.deliverBurst(target)
       })
@@ -281,11 +287,12 @@ export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
     return drawLogUniform(this.random, Math.ceil(min * timeout), Math.ceil(max * timeout))
   }
 
-  private oneIn(n: number): boolean {
+  /** Returns `true` with probability 1/n; never for 0. */
+  private drawOneIn(n: number): boolean {
     return n > 0 && this.random.chance(1, n)
   }
 
-  private linkNumber(from: number, to: number): number {
+  private getLinkIndex(from: number, to: number): number {
     return from * this.nodes.length + to
   }
 }

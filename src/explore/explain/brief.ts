@@ -6,18 +6,18 @@ import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatEventSummary, formatTimeColumn } from './event-text.ts'
 
 /**
- * A one-screen summary of a causal trace: the events closest to the failure, with repeated events
- * collapsed.
+ * A one-screen summary of a causal trace (the events that lead to a failure): those closest to the
+ * failure, with repeated events collapsed.
  */
 export interface Brief {
   /** One line per event, with its time. */
   readonly story: readonly string[]
-  /** The most relevant lines, without times, each with the journal index of its first event. */
+  /** The most relevant lines, without times, each with the index of its first event in the run. */
   readonly steps: readonly { readonly event: number; readonly text: string }[]
   readonly diagram: readonly string[]
   /** Number of events that the lines cover. */
   readonly events: number
-  /** The script entries that the lines refer to, such as `fault#2`. */
+  /** The entries of the plan's listing (its script) that the lines refer to, such as `fault#2`. */
   readonly parts: readonly string[]
 }
 
@@ -128,8 +128,8 @@ function startsNewPhase({ event: { kind }, changes }: AnnotatedEvent): boolean {
 }
 
 /**
- * Returns a key shared by events that differ only in values. A pinned delivery gets a key of its
- * own.
+ * Returns a key shared by events that differ only in values. A delivery whose time the plan fixes
+ * gets a key of its own.
  */
 function getSimilarityKey({ event, changes, scriptEntry }: AnnotatedEvent): string {
   // Client responses are never grouped, because their order matters to history checkers.

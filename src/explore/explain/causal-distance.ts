@@ -15,9 +15,9 @@ export function computeCausalDistances(
   const distances = new Map<number, number>()
   const predecessors = new Map<number, readonly number[]>()
   const lastWriters = new Map<string, { readonly index: number; readonly change: string }>()
-  const end = causalTrace.at(-1)
-  const last = causalTrace.findLast(
-    ({ event }) => event !== end?.event && event.node === end?.event.node,
+  const violationEntry = causalTrace.at(-1)
+  const failingNodeLastEvent = causalTrace.findLast(
+    ({ event }) => event !== violationEntry?.event && event.node === violationEntry?.event.node,
   )
   for (const { event, changes } of causalTrace) {
     const { index, node, cause, kind } = event
@@ -31,22 +31,27 @@ export function computeCausalDistances(
     predecessors.set(index, earlier)
     if (kind === 'fault' || kind === 'crash') distances.set(index, faultDistance)
   }
-  if (end === undefined) return distances
+  if (violationEntry === undefined) return distances
   const sameValueWriters = [...lastWriters].flatMap(([field, { index, change }]) =>
-    last?.changes.some((other) => other === change && field.endsWith(` ${getChangePath(other)}`))
+    failingNodeLastEvent?.changes.some(
+      (other) => other === change && field.endsWith(` ${getChangePath(other)}`),
+    )
       ? [index]
       : [],
   )
-  // A history violation depends on all client responses.
+  // A violation without a node concerns the history of client operations, so it depends on all
+  // responses.
   const responses =
-    end.event.node === null ? causalTrace.filter(({ event }) => event.kind === 'return') : []
-  predecessors.set(end.event.index, [
-    ...(predecessors.get(end.event.index) ?? []),
+    violationEntry.event.node === null
+      ? causalTrace.filter(({ event }) => event.kind === 'return')
+      : []
+  predecessors.set(violationEntry.event.index, [
+    ...(predecessors.get(violationEntry.event.index) ?? []),
     ...responses.map(({ event }) => event.index),
-    ...(last ? [last.event.index] : []),
+    ...(failingNodeLastEvent ? [failingNodeLastEvent.event.index] : []),
     ...sameValueWriters,
   ])
-  let frontier = new Set([end.event.index])
+  let frontier = new Set([violationEntry.event.index])
   const visited = new Set<number>()
   for (let distance = 0; frontier.size > 0; distance++) {
     for (const index of frontier) {

@@ -24,8 +24,8 @@ const eventBudget = 300_000
 const programStartCost = 100
 
 /**
- * Returns the journal indexes of the events that the violation depends on: it recurs with all other
- * events suppressed, but not with any of these suppressed.
+ * Returns the indexes of the events that the violation depends on: it recurs with all other events
+ * suppressed, but not with any of these suppressed.
  *
  * If the budget runs out, the result is a superset. Returns `undefined` for liveness properties,
  * which also fail with no events at all, and if the violation does not recur when messages are
@@ -46,11 +46,11 @@ export function computeCausalSlice(
     new Set(candidates.map(({ name }) => name)).size === candidates.length,
     'each event of a run has a unique name',
   )
-  const programs = Object.values(scenario.nodes).filter(
+  const nodeJsProgramCount = Object.values(scenario.nodes).filter(
     ({ definition }) => definition.isReal,
   ).length
   const replayer = new EffectReplayer()
-  let handled = 0
+  let eventsSpent = 0
   const failsWith = (subset: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
     const kept = new Set(subset.map(({ name }) => name))
     const isKept = (name: string) => kept.has(name)
@@ -59,7 +59,7 @@ export function computeCausalSlice(
       vitals,
       replayer,
     })
-    handled += count + programs * programStartCost
+    eventsSpent += count + nodeJsProgramCount * programStartCost
     // The original violation's message may end with an extra note naming a node that mutated a
     // shared message.
     return (
@@ -74,10 +74,10 @@ export function computeCausalSlice(
     minimise(
       candidates,
       (candidateSubset) => failsWith(candidateSubset, messages),
-      () => handled > eventBudget,
+      () => eventsSpent > eventBudget,
     )
-  // Sharing messages is faster, but only copying isolates node states, so verify the result with
-  // copies.
+  // Passing messages by reference (`trusted`) is faster, but only copying isolates node states, so
+  // verify the result with copies.
   const found = minimiseWith('trusted')
   const needed = failsWith(found, 'copied') ? found : minimiseWith('copied')
   return new Set(needed.map(({ index }) => index))
@@ -91,8 +91,9 @@ export interface SuppressibleEvent {
 }
 
 /**
- * Lists a run's deliveries, work completions and timeouts. Timeouts of generator nodes are
- * excluded, because the generator needs them to resume.
+ * Lists a run's deliveries, completions of simulated CPU work (`worked`) and timeouts. Timeouts of
+ * generator nodes (those with a `run` coroutine) are excluded, because the generator needs them to
+ * resume.
  */
 export function listSuppressibleEvents(
   scenario: Scenario,
@@ -101,13 +102,13 @@ export function listSuppressibleEvents(
   const names = new EventNames()
   return events.flatMap(({ index, kind, node, peer, at, detail }) => {
     if (kind === 'deliver') {
-      const name = deliveryName(node!, peer!, (detail as AnyMessage).type, at)
+      const name = formatDeliveryName(node!, peer!, (detail as AnyMessage).type, at)
       return { index, name: names.next(name) }
     }
     if (kind === 'worked' && detail !== null)
-      return { index, name: names.next(workName(node!, detail as AnyMessage, at)) }
+      return { index, name: names.next(formatWorkName(node!, detail as AnyMessage, at)) }
     if (kind !== 'timeout' || scenario.nodes[node!]!.definition.run !== null) return []
-    return { index, name: names.next(timeoutName(node!, String(detail), at)) }
+    return { index, name: names.next(formatTimeoutName(node!, String(detail), at)) }
   })
 }
 
@@ -189,25 +190,25 @@ class EventNames {
   nextForEvent({ id, environment: { now } }: NodeInstance, event: InterceptedEvent): string | null {
     switch (event.type) {
       case 'deliver':
-        return this.next(deliveryName(id, event.from, event.name, now))
+        return this.next(formatDeliveryName(id, event.from, event.name, now))
       case 'timeout':
-        return this.next(timeoutName(id, event.name, now))
+        return this.next(formatTimeoutName(id, event.name, now))
       case 'worked':
-        return event.message && this.next(workName(id, event.message, now))
+        return event.message && this.next(formatWorkName(id, event.message, now))
       case 'synced':
         return null
     }
   }
 }
 
-function deliveryName(node: string, peer: string, type: string, at: number): string {
+function formatDeliveryName(node: string, peer: string, type: string, at: number): string {
   return `${node} ← ${peer} ${type} ${at}`
 }
 
-function workName(node: string, { type }: AnyMessage, at: number): string {
+function formatWorkName(node: string, { type }: AnyMessage, at: number): string {
   return `${node} work ${type} ${at}`
 }
 
-function timeoutName(node: string, timer: string, at: number): string {
+function formatTimeoutName(node: string, timer: string, at: number): string {
   return `${node} ${timer} ${at}`
 }

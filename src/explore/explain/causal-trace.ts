@@ -20,8 +20,8 @@ export interface AnnotatedEvent {
    */
   readonly source: string | null
   /**
-   * The script entry that caused or delayed the event, such as `fault#2` or `pin#1`; otherwise
-   * `null`.
+   * The entry of the plan's listing (its script) that caused or delayed the event, such as
+   * `fault#2` or `pin#1` (a message with a fixed delay); otherwise `null`.
    */
   readonly scriptEntry: string | null
 }
@@ -74,7 +74,7 @@ function annotateWithMessageMode(
       const source = instance && locateSource(findHandler(instance.spec.definition, event))
       if (source) sources.set(index, source)
     }
-    for (const node of nodesActiveSince(length)) {
+    for (const node of listNodesActiveSince(length)) {
       const [before, after] = [latest[node], states[node]]
       latest[node] = after
       const eventIndex = before === after ? null : findLastHandledEvent(node, length)
@@ -92,7 +92,7 @@ function annotateWithMessageMode(
   return { run, events }
 
   /** Only the states of these nodes can have changed in this step. */
-  function nodesActiveSince(since: number): Iterable<string> {
+  function listNodesActiveSince(since: number): Iterable<string> {
     const nodes = new Set<string>()
     for (let index = since; index < journal.length; index++) {
       const { kind, node } = journal.at(index)!
@@ -112,6 +112,10 @@ function annotateWithMessageMode(
   }
 }
 
+/**
+ * The kinds of events that can change a node's state. `synced` ends a disk sync, and `worked` ends
+ * simulated CPU work.
+ */
 const handlerKinds: ReadonlySet<string> = new Set([
   'boot',
   'deliver',
@@ -139,7 +143,10 @@ export interface CausalTrace {
  * Selects faults, client operations, the violation, the `needed` events, and the events that sent
  * their messages.
  */
-export function traceFromSlice({ events }: AnnotatedRun, needed: ReadonlySet<number>): CausalTrace {
+export function selectTraceFromSlice(
+  { events }: AnnotatedRun,
+  needed: ReadonlySet<number>,
+): CausalTrace {
   const relevant = new Set<number>()
   for (const annotated of events) {
     const { index, kind, cause } = annotated.event
@@ -176,11 +183,11 @@ function findUndoingEvents(
 }
 
 /**
- * Fallback for when there is no causal slice. Selects faults, client operations, the violation, and
- * the sends and deliveries of `necessary` messages (if unknown, of all messages that changed a
- * state).
+ * Fallback for when there is no causal slice (a minimal set of events that reproduces the failure).
+ * Selects faults, client operations, the violation, and the sends and deliveries of `necessary`
+ * messages (if unknown, of all messages that changed a state).
  */
-export function traceFromMessages(
+export function selectTraceFromMessages(
   { run, events }: AnnotatedRun,
   necessary: ReadonlySet<SentMessage> | undefined,
 ): CausalTrace {

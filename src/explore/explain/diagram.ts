@@ -26,8 +26,8 @@ export function renderDiagram(
     if (lane >= 0 && !isLost) lanes[lane * width] = mark
     if (lane >= 0 && peerLane >= 0 && peerLane !== lane)
       drawArrow(lanes, peerLane * width, lane * width, isLost)
-    const globalPrefix = event.kind === 'violation' ? ' ✗ ' : '  '
-    const label = lane < 0 ? `${globalPrefix}${formatLabel(event)}` : `   ${formatLabel(event)}`
+    const lanelessPrefix = event.kind === 'violation' ? ' ✗ ' : '  '
+    const label = lane < 0 ? `${lanelessPrefix}${formatLabel(event)}` : `   ${formatLabel(event)}`
     return `${times[row]}  ${lanes.join('')}${label}`.trimEnd()
   })
   return [
@@ -62,6 +62,10 @@ function drawArrow(lanes: string[], from: number, to: number, isLost: boolean): 
   lanes[to - step] = isLost ? '✕' : from < to ? '▶' : '◀'
 }
 
+/**
+ * Labels a row. A `worked` event is the completion of simulated CPU work, and `synced` of a disk
+ * sync.
+ */
 function formatLabel({ kind, detail }: AnnotatedEvent['event']): string {
   if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
   if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'

@@ -9,9 +9,10 @@ interface RecordedEffects {
 }
 
 /**
- * Replays the side effects of suppressed events for Node.js programs. A program's state cannot be
- * rolled back, so it never sees a suppressed event. This class repeats the sends and random draws
- * that the program made for that event in the first run.
+ * Replays the side effects of events that are suppressed in reruns, to test whether a failure needs
+ * them. A Node.js program's state cannot be rolled back, so the program never sees a suppressed
+ * event. This class repeats the sends and random draws that it made for that event in the first
+ * run.
  */
 export class EffectReplayer {
   private readonly effectsByEvent = new Map<string, RecordedEffects>()
@@ -29,16 +30,17 @@ export class EffectReplayer {
 
   handle<Result>(
     instance: NodeInstance,
-    event: string,
+    eventName: string,
     isSuppressed: boolean,
     body: () => Result,
   ): Result {
     const streams = [instance.ctx.random, instance.disk.random]
-    const effects = this.effectsByEvent.get(event)
+    const effects = this.effectsByEvent.get(eventName)
     this.currentSends = this.isRecordingDone ? null : []
+    // `unheard` runs `body` without passing the event on to the program.
     const result = isSuppressed ? instance.spec.definition.unheard!(body) : body()
     if (this.currentSends !== null)
-      this.effectsByEvent.set(event, {
+      this.effectsByEvent.set(eventName, {
         sent: this.currentSends,
         streams: streams.map((stream) => ({ ...stream })),
       })

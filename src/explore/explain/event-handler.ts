@@ -2,12 +2,17 @@ import type { NodeDefinition } from '../../node/definition.ts'
 import { unwrapHandler } from '../../node/parts/compose-definition.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 
-/** Returns the user's handler that an event ran, or `null`. */
+/**
+ * Returns the user's handler that an event ran; `null` if there is none, or for a Node.js program
+ * (`isReal`).
+ */
 export function findHandler(definition: NodeDefinition, event: TraceEvent): unknown {
   return definition.isReal ? null : unwrapHandler(lookUpHandler(definition, event))
 }
 
 function lookUpHandler(definition: NodeDefinition, { kind, detail }: TraceEvent): unknown {
+  // A generator node has one coroutine, `run`, which handles all events. `on` holds the handlers of
+  // messages, also those passed on after simulated CPU work (`worked`).
   const { boot, on, timeout, disk, corrupted, run } = definition
   switch (kind) {
     case 'boot':

@@ -23,7 +23,10 @@ export function formatAnnotatedEvent(
   return pieces.join('')
 }
 
-/** Formats an event without its state changes. */
+/**
+ * Formats an event without its state changes. A `worked` event is the completion of simulated CPU
+ * work.
+ */
 export function formatEventSummary(
   { kind, at, node, peer, detail }: TraceEvent,
   payloadLengthMax = 60,

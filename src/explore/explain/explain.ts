@@ -4,10 +4,10 @@ import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { hasOwnMessage } from '../../trace/violation-text.ts'
-import { createSavedTrail } from '../replay/failure-record.ts'
+import { computeSavedPrefixHashes } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
-import { shrink, shrinkShape } from '../shrink/shrink.ts'
+import { shrink, shrinkOptionsSchema } from '../shrink/shrink.ts'
 import type { ShrinkOptions } from '../shrink/shrink-session.ts'
 import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
 import { type Brief, createBrief } from './brief.ts'
@@ -16,8 +16,8 @@ import { computeCausalSlice } from './causal-slice.ts'
 import {
   annotateRun,
   type SourceLocator,
-  traceFromMessages,
-  traceFromSlice,
+  selectTraceFromMessages,
+  selectTraceFromSlice,
 } from './causal-trace.ts'
 import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from './event-text.ts'
@@ -48,13 +48,13 @@ export interface Explanation {
   readonly minimal: boolean
   /** Number of candidate plans that were run. */
   readonly trials: number
-  /** The plan as human-readable lines. */
+  /** The plan as human-readable lines, with numbered entries such as `fault#2`. */
   readonly script: readonly string[]
   /** The script entries without which the property holds, such as `fault#2`. */
   readonly necessary: readonly string[]
   /** The causal trace: one line for each event that contributes to the failure. */
   readonly story: readonly string[]
-  /** The lines of `story` without times, each with its event's journal index. */
+  /** The lines of `story` without times, each with its event's index in the run. */
   readonly sentences: readonly { readonly event: number; readonly text: string }[]
   /** Number of events omitted from `story`. */
   readonly omitted: number
@@ -83,7 +83,10 @@ export function explain(
   property: string,
   options: ExplainOptions = {},
 ): Explanation {
-  is.options<ExplainOptions>({ ...shrinkShape, sourceOf: is.callback() })(options, 'explain()')
+  is.options<ExplainOptions>({ ...shrinkOptionsSchema, sourceOf: is.callback() })(
+    options,
+    'explain()',
+  )
   const { sourceOf: _, ...shrinkOptions } = options
   const stop = options.stop ?? (() => false)
   const shrunk = shrink(scenario, plan, property, shrinkOptions)
@@ -94,16 +97,16 @@ export function explain(
   const trials = new TrialRunner(scenario, property, options.vitals)
   const events = [...annotatedRun.run.trace!.events]
   const necessaryEntries = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
-  const needed = computeCausalSlice(
+  const causalSlice = computeCausalSlice(
     singlePropertyScenario,
     shrunk.plan,
     events,
     violation,
     options.vitals,
   )
-  const { selected: causalTrace, omitted } = needed
-    ? traceFromSlice(annotatedRun, needed)
-    : traceFromMessages(
+  const { selected: causalTrace, omitted } = causalSlice
+    ? selectTraceFromSlice(annotatedRun, causalSlice)
+    : selectTraceFromMessages(
         annotatedRun,
         findNecessaryMessages(shrunk.plan, annotatedRun.run.sent!, trials, stop),
       )
@@ -117,7 +120,7 @@ export function explain(
     instead: shrunk.from === plan ? null : describeOrigin(shrunk.from),
     plan: shrunk.plan,
     hash: annotatedRun.run.hash,
-    trail: createSavedTrail(annotatedRun.run.trace!.events),
+    trail: computeSavedPrefixHashes(annotatedRun.run.trace!.events),
     before: shrunk.before,
     after: shrunk.after,
     minimal: shrunk.minimal,
@@ -135,6 +138,10 @@ export function explain(
   }
 }
 
+/**
+ * Names the run that a plan comes from. Guided (adversarial) runs have seed labels such as
+ * `game 3`.
+ */
 function describeOrigin({ seed }: Plan): string {
   return seed.startsWith('game ') ? seed : `seed ${seed}`
 }

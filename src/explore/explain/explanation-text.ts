@@ -18,7 +18,8 @@ export interface ExplanationTextOptions {
 const screenRows = 45
 
 /**
- * Formats an explanation as text. Unless `full` is set, long output is cut to one screen by keeping
+ * Formats an explanation as text: the violation, the minimized plan (`script`) and the events that
+ * lead to the failure (`story`). Unless `full` is set, long output is cut to one screen by keeping
  * the events closest to the failure and collapsing repetitions.
  */
 export function explanationText(
@@ -27,8 +28,9 @@ export function explanationText(
 ): string {
   const { full } = is.settings({ full: is.boolean(false) })(options, 'explanationText()')
   const { violation, script, necessary, story, diagram, omitted, brief, statesRead } = explanation
-  const badge = (line: string) => (necessary.includes(line.split(':')[0]!) ? '! ' : '  ')
-  const marked = script.map((line) => badge(line) + line)
+  const getNecessityMarker = (line: string) =>
+    necessary.includes(line.split(':')[0]!) ? '! ' : '  '
+  const markedScript = script.map((line) => getNecessityMarker(line) + line)
   const omittedNote =
     omitted === 1
       ? '1 event omitted that does not affect the failure'
@@ -39,20 +41,20 @@ export function explanationText(
   )
   const fullText = [
     formatHeading(violation, statesRead ?? violation.message),
-    formatSection(`Counterexample (${describeShrinking(explanation)}):`, marked),
+    formatSection(`Counterexample (${describeShrinking(explanation)}):`, markedScript),
     formatSection(`What happens (${omittedNote}):`, storyLines),
     diagram.map(indent).join('\n'),
   ].join('\n\n')
   if (full || countRows(fullText) <= screenRows) return fullText
-  const count = `${brief.events} of ${story.length} events; lightcone explain --full shows all; ${omittedNote}`
+  const countsNote = `${brief.events} of ${story.length} events; lightcone explain --full shows all; ${omittedNote}`
   const message = takeFirstLines(violation.message, 6).map((line) => truncateLine(line))
   const short = [
     formatHeading(violation, statesRead ?? message.join('\n')),
     formatSection(
       `Counterexample (${describeShrinking(explanation)}):`,
-      abbreviateScript(marked, brief.parts),
+      abbreviateScript(markedScript, brief.parts),
     ),
-    formatSection(`What happens, in short (${count}):`, brief.story),
+    formatSection(`What happens, in short (${countsNote}):`, brief.story),
   ].join('\n\n')
   const withDiagram = `${short}\n\n${brief.diagram.map(indent).join('\n')}`
   return countRows(withDiagram) <= screenRows ? withDiagram : short
@@ -69,6 +71,7 @@ function formatHeading({ property, node, at }: Violation, message: string): stri
   return `✗ ${property} is violated${node ? ` at ${node}` : ''} after ${formatTime(at)}:\n${indent(message)}`
 }
 
+/** Summarizes the shrinking. `instead` names another seed, if that one gave the smaller plan. */
 function describeShrinking({
   instead,
   before,
@@ -104,6 +107,7 @@ function takeFirstLines(text: string, linesMax: number): string[] {
 const linesPerKindMax = 4
 
 /**
+ * Keeps at most `linesPerKindMax` lines for each kind of entry.
  * @param mentioned Entries that the causal trace refers to. Necessary entries are shown first, then
  *   the most recently mentioned.
  */

@@ -58,6 +58,9 @@ export function findNecessaryEntries(
   return necessary
 }
 
+/**
+ * Whether two pins (fixed arrival times) refer to the same message. `over` names its connection.
+ */
 function isSameMessage(a: Pin, b: Pin): boolean {
   return a.from === b.from && a.to === b.to && a.nth === b.nth && a.over === b.over
 }

@@ -41,12 +41,12 @@ export function listScriptEntries(plan: Plan): ScriptEntries {
 /** Formats a plan as human-readable lines. Removable entries are numbered. */
 export function formatScript(scenario: Scenario, plan: Plan): string[] {
   scenario = selectVariant(scenario, plan)
-  const all = Object.keys(scenario.nodes)
-  const nodes = plan.nodes ?? all
+  const allNodes = Object.keys(scenario.nodes)
+  const nodes = plan.nodes ?? allNodes
   const { network } = plan
   const { operation, condition, fault, pin, timer } = listScriptEntries(plan)
   const lines = [
-    `nodes ${nodes.join(' ')}${nodes.length < all.length ? ` (of ${all.length})` : ''}`,
+    `nodes ${nodes.join(' ')}${nodes.length < allNodes.length ? ` (of ${allNodes.length})` : ''}`,
   ]
   const parameters = Object.entries(plan.parameters ?? {}).map(
     ([name, value]) => `${name}=${value}`,
@@ -76,7 +76,11 @@ export function formatScript(scenario: Scenario, plan: Plan): string[] {
   return lines
 }
 
-/** Describes a pinned message, such as `n2 → n3 #4 dropped` or `n1 → n2 #7 takes 40 ms`. */
+/**
+ * Describes a pinned message, such as `n2 → n3 #4 dropped` or `n1 → n2 #7 takes 40 ms`. `over`
+ * names the message's connection. If `fails` is set, the pin instead fixes when that connection's
+ * failure is detected.
+ */
 export function describePin({ from, to, nth, arrivals, damage, over, fails }: Pin): string {
   if (fails !== undefined)
     return arrivals.length === 0

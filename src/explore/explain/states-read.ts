@@ -1,6 +1,6 @@
 // Shows the states behind a predicate that returned only `false`. The failing plan runs once more
-// with a probe around the property's monitor, so ordinary runs pay nothing, and the violation and
-// its stored forms do not change.
+// with a probe around the property's monitor (the object that evaluates it during a run), so
+// ordinary runs pay nothing, and the violation and its stored forms do not change.
 
 import type { Property, WatchedNodes } from '../../checkers/property.ts'
 import { classify, isObject } from '../../data/kind.ts'
@@ -18,19 +18,20 @@ const stateLengthMax = 80
 /**
  * Describes a violation of a plan: by the property's own message, or else by the states that the
  * property read.
+ * @param vitals Progress counters shared with a watchdog thread.
  */
 export function describeCause(
-  declared: Scenario,
+  declaredScenario: Scenario,
   plan: Plan,
   violation: { readonly property: string; readonly message: string },
   vitals?: Int32Array,
 ): string {
   if (hasOwnMessage(violation)) return violation.message
-  const scenario = restrictToProperty(selectVariant(declared, plan), violation.property)
+  const scenario = restrictToProperty(selectVariant(declaredScenario, plan), violation.property)
   let lines: readonly string[] = []
   const holds = scenario.holds.map((property) =>
-    withProbe(property, (nodes, changed) => {
-      lines = formatStates(property, nodes, changed)
+    withProbe(property, (nodes, changedIndex) => {
+      lines = formatStates(property, nodes, changedIndex)
     }),
   )
   simulate({ ...scenario, holds }, { plan, ...(vitals && { vitals }) })
@@ -39,7 +40,10 @@ export function describeCause(
     : ['The predicate returned false for:', ...lines].join('\n')
 }
 
-/** Calls `onFalse` with the index of the changed node when the monitor reports no message. */
+/**
+ * Calls `onFalse` with the index of the changed node when the monitor reports a violation with an
+ * empty message.
+ */
 function withProbe(
   property: Property,
   onFalse: (nodes: WatchedNodes, changed: number) => void,
@@ -48,6 +52,8 @@ function withProbe(
     ...property,
     monitor(nodes) {
       const monitor = property.monitor(nodes)
+      // `changed` is called when a node's state changes, and `regrouped` when a node joins or
+      // leaves.
       const probes = (['changed', 'regrouped'] as const).flatMap((name) => {
         const notify = monitor[name]?.bind(monitor)
         if (notify === undefined) return []
@@ -63,8 +69,11 @@ function withProbe(
   }
 }
 
-/** Formats one line per node. Of many nodes, it keeps the changed one and the most unusual. */
-function formatStates(property: Property, nodes: WatchedNodes, changed: number): string[] {
+/**
+ * Formats one line per node that is in the cluster (`isThere`). Of many nodes, it keeps the changed
+ * one and the most unusual.
+ */
+function formatStates(property: Property, nodes: WatchedNodes, changedIndex: number): string[] {
   const fields = findFieldsRead(property, nodes)
   const rows = nodes
     .filter(({ kind, isThere }) => isThere !== false && property.kinds.includes(kind))
@@ -76,7 +85,7 @@ function formatStates(property: Property, nodes: WatchedNodes, changed: number):
   const counts = new Map<string, number>()
   for (const { text } of rows) counts.set(text, (counts.get(text) ?? 0) + 1)
   const rank = ({ index, text }: (typeof rows)[number]) =>
-    index === changed ? 0 : counts.get(text)!
+    index === changedIndex ? 0 : counts.get(text)!
   const shown = [...rows]
     .sort((a, b) => rank(a) - rank(b) || a.index - b.index)
     .slice(0, rows.length > nodesMax ? nodesMax - 1 : nodesMax)

@@ -18,7 +18,7 @@ export interface RecordedNode {
   readonly client: boolean
   /** Set if the node is absent at the start: whether it is added later or never. */
   readonly comes?: 'later' | 'never'
-  /** The state fields that the viewer shows on the node's lane. */
+  /** The names of the state fields that the viewer shows on the node's timeline. */
   readonly lane?: readonly [role: string, epoch?: string]
 }
 
@@ -35,7 +35,7 @@ export interface Recording {
   readonly violations: readonly Violation[]
   readonly properties: readonly PropertyReport[]
   readonly hash: string
-  /** How many events were handled; the journal has more entries. */
+  /** How many events were handled. The journal (the run's event log) has more entries. */
   readonly events: number
   /** Virtual time at the end of the run, in µs. */
   readonly endedAt: Micros

@@ -1,6 +1,9 @@
 import type { Plan } from '../../simulation/scenario/plan.ts'
 
-/** A line of a causal trace, with the journal index of its event. */
+/**
+ * A line of a causal trace (the events that lead to a failure). `entry` is its event's index in the
+ * run.
+ */
 export interface CausalTraceLine {
   readonly entry: number
   readonly text: string
@@ -10,6 +13,7 @@ export interface CausalTraceLine {
 export interface ExplainedFailure {
   /** The shrunk plan; `null` if it is the plan that the report shows. */
   readonly plan: Plan | null
+  /** The shrunk plan as human-readable lines. */
   readonly script: readonly string[]
   /** Whether shrinking finished, rather than reaching its time limit. */
   readonly minimal: boolean

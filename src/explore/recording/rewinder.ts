@@ -12,8 +12,9 @@ export interface NodeSnapshot {
   readonly id: NodeId
   readonly up: boolean
   readonly paused: boolean
-  /** Its wall clock and its monotonic clock, in µs. */
+  /** Its wall clock, in µs. */
   readonly now: Micros
+  /** Its monotonic clock, in µs. */
   readonly steadyNow: Micros
   /** A copy that the caller may keep. */
   readonly state: unknown
@@ -36,15 +37,15 @@ export class Rewinder {
   private readonly cache = new Map<number, readonly NodeSnapshot[]>()
   private readonly checkpoints = new Checkpoints<Simulation>(checkpointCount)
   /** The run that has advanced furthest. Only this one takes checkpoints. */
-  private readonly leading: PositionedRun
+  private readonly furthestRun: PositionedRun
   /** The run at the most recently requested step. */
   private cursor: PositionedRun
 
   constructor(scenario: Scenario, plan: Plan) {
     this.scenario = scenario
     this.plan = plan
-    this.leading = this.startRun()
-    this.cursor = this.leading
+    this.furthestRun = this.startRun()
+    this.cursor = this.furthestRun
   }
 
   /** Returns all nodes after `steps` steps; 0 is right after boot. */
@@ -74,22 +75,22 @@ export class Rewinder {
   }
 
   private seek(steps: number): Simulation {
-    if (this.leading.steps <= steps) this.cursor = this.leading
+    if (this.furthestRun.steps <= steps) this.cursor = this.furthestRun
     else {
       const nearest = this.checkpoints.findLatest(({ position }) => position <= steps)
-      const isPast = this.cursor === this.leading || this.cursor.steps > steps
-      if (isPast || (nearest !== null && nearest.position > this.cursor.steps))
+      const isCursorUnusable = this.cursor === this.furthestRun || this.cursor.steps > steps
+      if (isCursorUnusable || (nearest !== null && nearest.position > this.cursor.steps))
         this.cursor =
           nearest === null
             ? this.startRun()
             : { simulation: nearest.resume(), steps: nearest.position }
     }
-    const { cursor, leading } = this
+    const { cursor, furthestRun } = this
     for (;;) {
       const taken = cursor.simulation.steps(Math.min(checkpointCheckInterval, steps - cursor.steps))
       if (taken === 0) return cursor.simulation
       cursor.steps += taken
-      if (cursor === leading) this.checkpoints.takeIfDue(cursor.steps, cursor.simulation)
+      if (cursor === furthestRun) this.checkpoints.takeIfDue(cursor.steps, cursor.simulation)
     }
   }
 

@@ -38,11 +38,11 @@ export function runTo(simulation: Simulation, breakpoint: Breakpoint): void {
     return
   }
   const journal = simulation.journal!
-  let seen = 0
+  let scannedCount = 0
   const isReached = () => {
     if ('event' in breakpoint) return journal.length >= breakpoint.event
-    for (; seen < journal.length; seen++)
-      if (normalizeWhitespace(describeEvent(journal.at(seen)!)).includes(breakpoint.text))
+    for (; scannedCount < journal.length; scannedCount++)
+      if (normalizeWhitespace(describeEvent(journal.at(scannedCount)!)).includes(breakpoint.text))
         return true
     return false
   }
@@ -53,11 +53,11 @@ export function runTo(simulation: Simulation, breakpoint: Breakpoint): void {
   // Some violations are reported only when the run finishes.
   simulation.finish()
   if (isReached()) return
-  const events = `it has ${journal.length} events, and ends after ${formatTime(simulation.now)}`
+  const runSummary = `it has ${journal.length} events, and ends after ${formatTime(simulation.now)}`
   throw new UsageError(
     'event' in breakpoint
-      ? `Expected the run to reach event #${breakpoint.event}, but ${events}.`
-      : `Expected an event of the run to read '${breakpoint.text}', but none does; ${events}.`,
+      ? `Expected the run to reach event #${breakpoint.event}, but ${runSummary}.`
+      : `Expected an event of the run to read '${breakpoint.text}', but none does; ${runSummary}.`,
   )
 }
 

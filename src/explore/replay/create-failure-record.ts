@@ -4,7 +4,7 @@ import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Explanation } from '../explain/explain.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
-import { createSavedTrail, type FailureRecord, failureFormat } from './failure-record.ts'
+import { computeSavedPrefixHashes, type FailureRecord, failureFormat } from './failure-record.ts'
 
 /** Identifies where a failure was found. */
 export interface FailureSource {
@@ -15,7 +15,8 @@ export interface FailureSource {
 }
 
 /**
- * Runs a failing plan and returns a record that can be saved or shared.
+ * Runs a failing plan and returns a record that can be saved or shared. Its `trail` holds hashes of
+ * the run's prefixes, which locate the point where a later replay diverges.
  * @throws UsageError if the plan does not violate the property.
  */
 export function createFailureRecord(
@@ -33,7 +34,7 @@ export function createFailureRecord(
     throw new UsageError(
       `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
     )
-  const trail = createSavedTrail(trace!.events)
+  const trail = computeSavedPrefixHashes(trace!.events)
   return {
     format: failureFormat,
     ...source,
@@ -46,7 +47,7 @@ export function createFailureRecord(
 }
 
 /** Creates a failure record from an explanation, with the shrunk plan. */
-export function recordFromExplanation(
+export function createRecordFromExplanation(
   { violation, plan, hash, trail }: Explanation,
   source: FailureSource,
 ): FailureRecord {

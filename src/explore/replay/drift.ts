@@ -17,17 +17,17 @@ export interface Drift {
 
 /**
  * Finds where a replay first diverges from the saved run; `null` if it does not, or if the record
- * has no prefix hashes.
+ * has no `trail` (hashes of the saved run's prefixes).
  */
 export function findDrift({ trail }: FailureRecord, events: Journal): Drift | null {
   const divergence = trail === undefined ? null : findDivergence(trail, events)
   if (trail === undefined || divergence === null) return null
   const { sharedEvents, rangeLength } = divergence
   const savedLines = trail.told ?? []
-  const now: string[] = []
+  const currentLines: string[] = []
   for (let index = sharedEvents; index < sharedEvents + rangeLength; index++) {
     const event = events.at(index)
-    if (event !== undefined) now.push(formatEventLine(event))
+    if (event !== undefined) currentLines.push(formatEventLine(event))
   }
   const saved = savedLines.slice(sharedEvents, sharedEvents + rangeLength)
   const from = sharedEvents + 1
@@ -39,8 +39,8 @@ export function findDrift({ trail }: FailureRecord, events: Journal): Drift | nu
     from,
     to,
     saved,
-    now,
-    sentence: describeDrift(sharedEvents, to, trail.events, saved, now),
+    now: currentLines,
+    sentence: describeDrift(sharedEvents, to, trail.events, saved, currentLines),
   }
 }
 
@@ -49,7 +49,7 @@ function describeDrift(
   to: number,
   savedLength: number,
   saved: readonly string[],
-  now: readonly string[],
+  currentLines: readonly string[],
 ): string {
   const from = shared + 1
   const location =
@@ -57,7 +57,8 @@ function describeDrift(
       ? `The runs diverge at event #${from}`
       : `The runs diverge within events #${from} to #${to}`
   const savedText = shared >= savedLength ? 'the saved run had ended' : quoteEvents('it was', saved)
-  const currentText = now.length === 0 ? 'now the run ends' : quoteEvents('now it is', now)
+  const currentText =
+    currentLines.length === 0 ? 'now the run ends' : quoteEvents('now it is', currentLines)
   return `${location}: ${[savedText, currentText].filter((part) => part !== null).join(', ')}.`
 }
 

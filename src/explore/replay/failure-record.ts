@@ -34,8 +34,11 @@ export const failureFormat = 'lightcone-failure/1'
  */
 const storedEventsMax = 500
 
-/** Computes the prefix hashes to store in a failure record. */
-export function createSavedTrail(events: Journal): Trail {
+/**
+ * Computes the prefix hashes to store in a failure record, with the event descriptions (`told`) of
+ * a short run.
+ */
+export function computeSavedPrefixHashes(events: Journal): Trail {
   const trail = computeTrail(events)
   return events.length > storedEventsMax
     ? trail
@@ -85,8 +88,9 @@ export function parseFailure(text: string, where: string): FailureRecord {
 }
 
 /**
- * Checks only the plan's shape. Node names in faults and pins are checked later, against the
- * scenario.
+ * Checks only the plan's shape. Node names in faults and pins (fixed message or timer delays) are
+ * checked later, against the scenario. `chances` lists the times at which the random streams are
+ * reseeded.
  */
 function validatePlan(plan: unknown, where: string): void {
   const { seed, faults, conditions, operations, nodes, network, pins, timers, chances } = (plan ??

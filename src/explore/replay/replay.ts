@@ -62,10 +62,10 @@ export function restrictToFailure(
   { property, plan, scenario: name }: FailureRecord,
 ): Scenario {
   scenario = selectVariant(scenario, plan)
-  const all = [...scenario.holds, ...scenario.violates]
-  const found = all.find((other) => other.name === property)
+  const properties = [...scenario.holds, ...scenario.violates]
+  const found = properties.find((other) => other.name === property)
   if (found === undefined && property !== noCrash.name) {
-    const names = all.map((other) => other.name)
+    const names = properties.map((other) => other.name)
     throw new UsageError(
       `Expected ${name} to have the property '${property}' that the failure violates, among ${names.join(', ') || 'none'}.${didYouMean(property, names)}`,
     )

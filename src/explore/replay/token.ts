@@ -13,10 +13,16 @@ export function isToken(text: string): boolean {
   return text.startsWith(prefix)
 }
 
-/** Maximum number of prefix hashes in a token. */
+/**
+ * Maximum number of hashes that a token keeps of a failure's `trail`: hashes of the run's prefixes,
+ * which locate the point where a replay diverges.
+ */
 const trailHashesMax = 32
 
-/** Encodes a failure as a replay token: one URL-safe word with a checksum. */
+/**
+ * Encodes a failure as a replay token: one URL-safe string with a checksum. `engine` is the
+ * lightcone version.
+ */
 export function encodeToken({
   engine,
   scenario,

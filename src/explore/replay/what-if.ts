@@ -11,8 +11,8 @@ import { listScriptEntries, type ScriptEntries } from '../explain/script.ts'
 /** Edits to a plan. */
 export interface WhatIf {
   /**
-   * Node ids and script entries to remove, such as `fault#2`, `operation#3`, `condition#1`, `pin#1`
-   * or `timer#1`.
+   * Node ids and plan entries to remove, such as `fault#2`, `operation#3`, `condition#1` (a
+   * conditional fault), `pin#1` (a fixed message delay) or `timer#1`.
    */
   readonly without: readonly string[]
   /** Faults to add. */
@@ -26,56 +26,59 @@ export interface WhatIf {
 export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }: WhatIf): Plan {
   scenario = selectVariant(scenario, plan)
   const entries = listScriptEntries(plan)
-  const removed: Record<keyof ScriptEntries, Set<number>> = {
+  const removedIndexes: Record<keyof ScriptEntries, Set<number>> = {
     operation: new Set(),
     condition: new Set(),
     fault: new Set(),
     pin: new Set(),
     timer: new Set(),
   }
-  const nodes = new Set<string>()
-  const all = plan.nodes ?? Object.keys(scenario.nodes)
+  const removedNodes = new Set<string>()
+  const allNodes = plan.nodes ?? Object.keys(scenario.nodes)
   for (const name of without) {
     const [, kind, number] = /^(operation|condition|fault|pin|timer)#(\d+)$/.exec(name) ?? []
     if (kind !== undefined)
-      removed[kind as keyof ScriptEntries].add(resolveEntryIndex(entries, kind, Number(number)))
-    else if (all.includes(name)) nodes.add(name)
+      removedIndexes[kind as keyof ScriptEntries].add(
+        resolveEntryIndex(entries, kind, Number(number)),
+      )
+    else if (allNodes.includes(name)) removedNodes.add(name)
     else
       throw new UsageError(
-        `Expected the item to remove to be a script entry, such as fault#1 or operation#2, or a node (${all.join(', ')}), got '${name}'.${didYouMean(name, all)}`,
+        `Expected the item to remove to be a script entry, such as fault#1 or operation#2, or a node (${allNodes.join(', ')}), got '${name}'.${didYouMean(name, allNodes)}`,
       )
   }
-  if (nodes.size === all.length)
+  if (removedNodes.size === allNodes.length)
     throw new UsageError(
-      `Expected at least one node to remain, but all were removed (${all.join(', ')}).`,
+      `Expected at least one node to remain, but all were removed (${allNodes.join(', ')}).`,
     )
   const keepRemaining = <Entry>(kind: keyof ScriptEntries, list: readonly Entry[]) =>
-    list.filter((_, index) => !removed[kind].has(index))
+    list.filter((_, index) => !removedIndexes[kind].has(index))
   const faults = keepRemaining('fault', entries.fault).flatMap(({ at, fault }) => {
-    const remainingFault = withoutNodes(fault, nodes)
+    const remainingFault = withoutNodes(fault, removedNodes)
     return remainingFault === null ? [] : [{ at, fault: remainingFault }]
   })
-  const remaining = all.filter((node) => !nodes.has(node))
+  const remaining = allNodes.filter((node) => !removedNodes.has(node))
   for (const { fault } of inject)
     validateFault(fault, remaining, Object.keys(scenario.versions), 'the fault to inject', () =>
       Object.values(getNodeLocations(scenario)),
     )
   const operations: Record<string, unknown[]> = {}
-  for (const node of Object.keys(plan.operations)) if (!nodes.has(node)) operations[node] = []
+  for (const node of Object.keys(plan.operations))
+    if (!removedNodes.has(node)) operations[node] = []
   for (const { node, operation } of keepRemaining('operation', entries.operation))
     operations[node]?.push(operation)
   const { network } = plan
   const pins = keepRemaining('pin', entries.pin).filter(
-    ({ from, to }) => !nodes.has(from) && !nodes.has(to),
+    ({ from, to }) => !removedNodes.has(from) && !removedNodes.has(to),
   )
   return {
     ...plan,
     operations,
     conditions: keepRemaining('condition', entries.condition),
     faults: [...faults, ...inject].sort((a, b) => a.at - b.at),
-    ...(nodes.size > 0 && { nodes: remaining }),
+    ...(removedNodes.size > 0 && { nodes: remaining }),
     ...(plan.timers && {
-      timers: keepRemaining('timer', entries.timer).filter(({ node }) => !nodes.has(node)),
+      timers: keepRemaining('timer', entries.timer).filter(({ node }) => !removedNodes.has(node)),
     }),
     ...(network ? { network: { ...network, pins } } : plan.pins && { pins }),
   }

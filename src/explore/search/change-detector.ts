@@ -4,14 +4,14 @@ import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { StateAbstraction } from './state-abstraction.ts'
 
 /**
- * Detects changes of abstract state, as defined by the scenario's `abstract` function or else by
- * `StateAbstraction`.
+ * Detects changes of abstract state: a coarse summary of the nodes' states, as defined by the
+ * scenario's `abstract` function or else by `StateAbstraction`.
  */
 export class ChangeDetector {
   private readonly abstraction: StateAbstraction
   /** Maps a node's index in the run to its index in the abstraction. */
   private readonly abstractionIndexes: readonly number[]
-  private readonly describe: (() => string) | null
+  private readonly describeAbstractState: (() => string) | null
   private descriptionHash = 0
 
   /** @param kinds The node kinds to observe. */
@@ -22,16 +22,16 @@ export class ChangeDetector {
     const states = {}
     for (const node of nodes)
       Object.defineProperty(states, node.id, { enumerable: true, get: () => node.state })
-    this.describe = abstract === null ? null : () => abstract(states)
+    this.describeAbstractState = abstract === null ? null : () => abstract(states)
   }
 
   /**
    * Updates the abstraction after a node's event, and returns whether the abstract state changed.
    */
   detectChange({ index }: NodeView): boolean {
-    if (this.describe !== null) {
+    if (this.describeAbstractState !== null) {
       const before = this.descriptionHash
-      this.descriptionHash = hashText(this.describe())
+      this.descriptionHash = hashText(this.describeAbstractState())
       return this.descriptionHash !== before
     }
     const abstractionIndex = this.abstractionIndexes[index]!
@@ -42,7 +42,7 @@ export class ChangeDetector {
 
   /** Returns the hashes of the current abstract state of the node and of the whole cluster. */
   getAbstractStates({ index }: NodeView): readonly number[] {
-    if (this.describe !== null) return [this.descriptionHash]
+    if (this.describeAbstractState !== null) return [this.descriptionHash]
     return [
       this.abstraction.getAbstractState(this.abstractionIndexes[index]!),
       this.abstraction.getClusterShape(),

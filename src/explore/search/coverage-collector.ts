@@ -6,8 +6,9 @@ import { ChangeDetector, listKindsUnderTest } from './change-detector.ts'
 import type { RunCoverage } from './run-coverage.ts'
 
 /**
- * Collects the abstract states that one run reaches: those of each server and of all servers
- * together, or those that the scenario's `abstract` distinguishes.
+ * Collects the abstract states (coarse summaries of state) that one run reaches: those of each
+ * server and of all servers together, or those that the scenario's `abstract` function
+ * distinguishes.
  */
 export class CoverageCollector {
   private readonly reached = new Set<number>()
@@ -24,10 +25,13 @@ export class CoverageCollector {
     }
   }
 
-  /** Returns the finished run's coverage: its abstract states and its note labels. */
-  toRunCoverage(number: number, { stats }: Run): RunCoverage {
+  /**
+   * Returns the finished run's coverage. Its `situations` are the hashes of the abstract states and
+   * of the `ctx.note` labels that the run reached.
+   */
+  toRunCoverage(runNumber: number, { stats }: Run): RunCoverage {
     return {
-      number,
+      number: runNumber,
       situations: [...new Set([...this.reached, ...Object.keys(stats.notes).map(hashText)])],
     }
   }

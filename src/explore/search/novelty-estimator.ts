@@ -13,6 +13,7 @@ export class NoveltyEstimator {
   /** For each run, the number of states that only it has reached. Zero counts are omitted. */
   private readonly uniqueCountByRun = new Map<number, number>()
 
+  /** Adds a run. `situations` are the hashes of the abstract states that it reached. */
   add({ number, situations }: RunCoverage): void {
     this.runs++
     let uniqueCount = 0

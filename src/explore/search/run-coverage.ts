@@ -1,4 +1,4 @@
-/** The abstract states that one run reached, as plain data. */
+/** The abstract states (coarse summaries of node states) that one run reached, as plain data. */
 export interface RunCoverage {
   /** The run's number within its campaign. */
   readonly number: number

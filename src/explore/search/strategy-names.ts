@@ -1,7 +1,10 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 
-/** Search strategies: `random` runs only seeds, and `adversary` adds guided runs. */
+/**
+ * Search strategies: `random` runs only seeds, and `adversary` adds guided runs, which choose
+ * faults by observing the nodes.
+ */
 export const strategyNames = ['adversary', 'random'] as const
 
 export type StrategyName = (typeof strategyNames)[number]

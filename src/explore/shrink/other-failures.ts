@@ -13,7 +13,8 @@ const runOverhead = 1_000
 
 /**
  * Searches the following seeds for more plans that violate the property. If the plan came from a
- * guided run, searches the following guided runs instead.
+ * guided (adversarial) run, whose seed label is `game N`, searches the following guided runs
+ * instead. `vitals` are progress counters shared with a watchdog thread.
  */
 export function findOtherFailures(
   scenario: Scenario,

@@ -23,8 +23,8 @@ export interface Shrunk {
   /** How many plans were tried. */
   readonly trials: number
   /**
-   * Whether every remaining fault, operation, node and pin is necessary; false if shrinking stopped
-   * early.
+   * Whether every remaining fault, operation, node and pin (fixed message delay) is necessary;
+   * false if shrinking stopped early.
    */
   readonly minimal: boolean
 }
@@ -54,9 +54,10 @@ export class ShrinkSession {
   private readonly property: string
   private readonly options: ShrinkOptions
   private readonly trials: TrialRunner
-  /** Runs the fault-free control plans. */
+  /** Runs candidates without their faults, for the `ControlCheck`. */
   private readonly controlTrials: TrialRunner
   private readonly trialLog = new TrialLog()
+  /** Constant message latencies to try instead of the random network, in µs. */
   private readonly fixedLatencies: readonly Micros[]
   /** Number of messages sent in the original plan's run. */
   private readonly messageCount: number

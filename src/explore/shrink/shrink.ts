@@ -3,7 +3,7 @@ import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session.ts'
 
-export const shrinkShape: is.Shape<ShrinkOptions> = {
+export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
   stop: is.callback(),
   vitals: is.anything,
   progress: is.callback(),
@@ -25,22 +25,22 @@ export function shrink(
   property: string,
   options: ShrinkOptions = {},
 ): Shrunk {
-  is.options<ShrinkOptions>(shrinkShape)(options, 'shrink()')
+  is.options<ShrinkOptions>(shrinkOptionsSchema)(options, 'shrink()')
   const { others = () => [], stop = () => false } = options
   const createSession = (candidate: Plan) =>
     new ShrinkSession(scenario, candidate, property, options)
   const primary = createSession(plan)
   primary.resume(firstRoundBudget)
   const sessions =
-    primary.scriptLength <= shortScriptLines
+    primary.scriptLength <= shortPlanLength
       ? [primary]
       : [primary, ...others(stop).map(createSession)]
   const shrunk = selectBest(sessions).getResult()
   return { ...shrunk, trials: sessions.reduce((sum, { trialCount }) => sum + trialCount, 0) }
 }
 
-/** If the script shrinks to this many lines, no other plans are tried. */
-const shortScriptLines = 3
+/** If the plan shrinks to this many entries, no other plans are tried. */
+const shortPlanLength = 3
 
 /** Each plan's shrinking budget in the first round, in events. */
 const firstRoundBudget = 200_000

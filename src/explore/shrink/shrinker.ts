@@ -1,9 +1,9 @@
 // Greedy plan shrinker. It repeats a series of passes until the plan stops changing: shorten the
-// run, remove faults, operations, nodes and pins by delta debugging, and round the remaining times.
-// It then tries further removals under other seeds, and starts over if one succeeds. Invariants:
-// `plan` always violates the property, and a candidate is accepted only if it passes the
-// `ControlCheck`. The passes are deterministic, so an interrupted search can resume from its
-// `TrialLog`.
+// run, remove faults, operations, nodes and pins (fixed delays of individual messages or timers) by
+// delta debugging, and round the remaining times. It then tries further removals under other seeds,
+// and starts over if one succeeds. Invariants: `plan` always violates the property, and a candidate
+// is accepted only if it passes the `ControlCheck` (the removals alone do not cause the failure).
+// The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
 import { serialize } from '../../data/serialize.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
@@ -42,8 +42,8 @@ export class Shrinker {
   /** Whether the violated property is a liveness property. */
   private readonly isLiveness: boolean
   /**
-   * For liveness without `healAt`, shrinking must not extend a fault, or the failure would be
-   * trivial.
+   * For liveness without `healAt` (a time at which all faults end), shrinking must not extend a
+   * fault, or the failure would be trivial.
    */
   private readonly faultsMustEnd: boolean
 
@@ -134,8 +134,10 @@ export class Shrinker {
    * recoveries never fire.
    */
   private listWorstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
-    const armed = conditions.map((index) => (this.scenario.faults[index] as ConditionalFault).fault)
-    const worst = armed.map((fault) => ({
+    const conditionalFaults = conditions.map(
+      (index) => (this.scenario.faults[index] as ConditionalFault).fault,
+    )
+    const worst = conditionalFaults.map((fault) => ({
       at: isRecovery(fault) ? Number.POSITIVE_INFINITY : 0,
       fault,
     }))
@@ -197,7 +199,7 @@ export class Shrinker {
   private removeFaults(): void {
     const { plan } = this
     const timed = plan.faults.map((fault) => ({ fault }))
-    const armed = plan.conditions.map((condition) => ({ condition }))
+    const conditional = plan.conditions.map((condition) => ({ condition }))
     const withFaults = (
       parts: readonly ({ fault: Plan['faults'][number] } | { condition: number })[],
     ) => ({
@@ -205,7 +207,7 @@ export class Shrinker {
       faults: parts.flatMap((part) => ('fault' in part ? [part.fault] : [])),
       conditions: parts.flatMap((part) => ('condition' in part ? [part.condition] : [])),
     })
-    this.accept(withFaults(this.minimiseEntries([...timed, ...armed], withFaults)))
+    this.accept(withFaults(this.minimiseEntries([...timed, ...conditional], withFaults)))
   }
 
   /** Earlier faults give shorter traces. */

@@ -62,6 +62,7 @@ export function listFaultVariants(
   if (fault.type === 'delay')
     for (const by of listSimplerTimes(fault.by))
       if (by > 0) variants.push({ at, fault: { ...fault, by } })
+  // `back` selects the message to replay, counting back from the most recent.
   if (fault.type === 'replay' && fault.back !== undefined) {
     const { back, ...mostRecent } = fault
     variants.push({ at, fault: mostRecent })
@@ -82,7 +83,10 @@ export function listSimplerOperations(operation: unknown): unknown[] {
   return sooner.map((time) => ({ ...(operation as object), after: time }))
 }
 
-/** Returns variants of a pin: without corruption, with one copy fewer, or with a rounder delay. */
+/**
+ * Returns variants of a pin (a message's fixed arrival times): without corruption, with one copy
+ * fewer, or with a rounder delay.
+ */
 export function listSimplerPins(pin: Pin): Pin[] {
   const variants: Pin[] = []
   const { damage, ...undamaged } = pin

@@ -24,16 +24,17 @@ export class TrialRunner {
   /** Limits each run, because a candidate may turn a short failure into a livelock. */
   private eventLimit = Number.POSITIVE_INFINITY
 
-  private readonly vitals: Pick<SimulationOptions, 'vitals'>
+  private readonly watchdogOptions: Pick<SimulationOptions, 'vitals'>
   private readonly isBounded: boolean
 
   /**
+   * @param vitals Progress counters shared with a watchdog thread.
    * @param isBounded Whether to limit each run to a multiple of the event count of the last failing
    *   run.
    */
   constructor(scenario: Scenario, property: string, vitals?: Int32Array, isBounded = true) {
     this.isBounded = isBounded
-    this.vitals = vitals ? { vitals } : {}
+    this.watchdogOptions = vitals ? { vitals } : {}
     this.property = property
     this.scenario = restrictToProperty(scenario, property)
   }
@@ -63,7 +64,7 @@ export class TrialRunner {
     this.cost += runOverhead
     try {
       const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.eventLimit) }
-      const run = simulate(bounded, { ...this.vitals, ...options, plan })
+      const run = simulate(bounded, { ...this.watchdogOptions, ...options, plan })
       this.cost += run.events
       return run.violations.some(
         (violation) =>

@@ -69,18 +69,21 @@ export interface ChaosOptions extends Targets, Partial<Budget>, LocationScope {
    * @defaultValue none
    */
   readonly include?: readonly OptionalFault[]
-  /** Default faults to disable: `crash`, `pause`, `slow`, `partition`, `clog`, `degrade`. */
+  /**
+   * Default faults to disable: `crash`, `pause`, `slow`, `partition`, `clog` (links hold messages
+   * back), `degrade` (lossy or slow links).
+   */
   readonly exclude?: readonly DefaultFault[]
   /** The version, or versions, to which `upgrade` upgrades. */
   readonly upgradeTo?: string | readonly string[]
   /**
    * Typical interval between faults of one kind, in µs.
-   * @defaultValue an eighth of the fault period, at most 10 s
+   * @defaultValue an eighth of the time during which faults are injected, at most 10 s
    */
   readonly every?: Micros
   /**
    * Range of fault durations in µs.
-   * @defaultValue 1 ms to a quarter of the fault period, at most 10 s
+   * @defaultValue 1 ms to a quarter of the time during which faults are injected, at most 10 s
    */
   readonly lastFor?: Span
 }
@@ -112,14 +115,14 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
   const enabled = defaultFaults.filter((kind) => !exclude.includes(kind))
   const kinds: readonly ChaosFault[] = [...new Set([...enabled, ...include])]
   // A placeholder profile with everything enabled, used only to list the fault kinds.
-  const fullProfile: SeedProfile = {
+  const allFaultsProfile: SeedProfile = {
     timing: { every: 1, lastFor: [1, 1] },
     partitions: partitionKinds,
     degradations: defaultDegradations,
     targetNodes: {},
   }
   const applyBudget = createBudgetFilter(options)
-  const generators = kinds.map((kind) => createGenerator(kind, options, fullProfile))
+  const generators = kinds.map((kind) => createGenerator(kind, options, allFaultsProfile))
   return {
     name: 'chaos',
     kinds: [...new Set(generators.flatMap((generator) => generator.kinds))],
@@ -131,13 +134,13 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []
       const { every, lastFor } = resolveTiming(options, context.until)
-      const swarm = deriveSubstream(random, 'swarm')
-      const targetNodes = swarm.chance(1, 2)
+      const swarmRandom = deriveSubstream(random, 'swarm')
+      const targetNodes = swarmRandom.chance(1, 2)
         ? nodes
-        : swarm.sample(nodes, swarm.int(1, nodes.length))
-      const shapes = drawSubset(swarm, partitionKinds)
-      const changes = drawSubset(swarm, defaultDegradations)
-      const selectedKinds = new Set(drawSubset(swarm, kinds))
+        : swarmRandom.sample(nodes, swarmRandom.int(1, nodes.length))
+      const shapes = drawSubset(swarmRandom, partitionKinds)
+      const changes = drawSubset(swarmRandom, defaultDegradations)
+      const selectedKinds = new Set(drawSubset(swarmRandom, kinds))
       const drawn = kinds.flatMap((kind) => {
         const stream = deriveSubstream(random, kind)
         if (!selectedKinds.has(kind)) return []
@@ -222,8 +225,8 @@ function createGenerator(
 }
 
 /**
- * Only some shapes apply between locations. If the seed selected none of those, all of them are
- * used.
+ * Returns the partition shapes to use. With `by`, partitions separate machines, racks or sites,
+ * which only some shapes support. If the seed selected none of those, all of them are used.
  */
 function selectShapes(
   { partitions: shapes }: SeedProfile,
@@ -263,9 +266,9 @@ function clusterInTime(
 ): TimedFault[] {
   const boundaries = schedule.flatMap(({ at, fault }) => [at, at + getDuration(fault)])
   return schedule.map(({ at, fault }) => {
-    const moves = random.chance(1, 4) && movableTypes.has(fault.type)
+    const shouldMove = random.chance(1, 4) && movableTypes.has(fault.type)
     const newTime = random.pick(boundaries) + drawLogUniform(random, 1, gapMax)
-    return { at: moves && newTime + getDuration(fault) < until ? newTime : at, fault }
+    return { at: shouldMove && newTime + getDuration(fault) < until ? newTime : at, fault }
   })
 }
 

@@ -22,8 +22,9 @@ const checkOptions = is.options<ChurnOptions>(
 )
 
 /**
- * Generates membership changes. Nodes declared with `later` join in order, and any present node may
- * be removed along with its disk. Each node joins and leaves at most once.
+ * Generates membership changes. Nodes declared with `later()`, which are absent at the start, join
+ * in order, and any present node may be removed along with its disk. Each node joins and leaves at
+ * most once.
  */
 export function churn(options: ChurnOptions): FaultGenerator {
   checkOptions(options, 'churn()')

@@ -60,6 +60,7 @@ export function crashes(options: CrashOptions): FaultGenerator {
   const timing = { every: options.every, lastFor: options.downFor }
   const wipeProbability = options.wipe ?? 0
   const applyBudget = createBudgetFilter(options)
+  // If set, whole machines, racks or sites crash instead of single nodes.
   const { by } = options
   const kinds = [
     ...(wipeProbability < 1_000_000 ? ['crash' as const] : []),

@@ -7,7 +7,7 @@ export interface FaultWindow {
   readonly at: Micros
   readonly lasts: Micros
   /** Set if this fault starts `during` the previous one, or shortly `after` its end. */
-  readonly follows: 'during' | 'after' | null
+  readonly relativeToPrevious: 'during' | 'after' | null
 }
 
 /** A fault window with its target node. */
@@ -35,16 +35,16 @@ export function drawWindows(
   const drawn: FaultWindow[] = []
   const [shortest, longest] = lastFor
   let at = random.int(0, every)
-  let follows: FaultWindow['follows'] = null
+  let relativeToPrevious: FaultWindow['relativeToPrevious'] = null
   while (at < until - 1) {
     const lasts = Math.min(drawLogUniform(random, shortest, longest), until - at - 1)
-    drawn.push({ at, lasts, follows })
+    drawn.push({ at, lasts, relativeToPrevious })
     const spacing = random.int(0, 7)
     const shortGap = drawLogUniform(random, 1, Math.max(1, Math.floor(every / 4)))
     const normalGap = random.int(Math.ceil(every / 2), Math.ceil(every * 1.5))
-    follows = spacing === 0 ? 'during' : spacing === 1 ? 'after' : null
-    if (follows === null) at += normalGap
-    else at += follows === 'during' ? Math.min(shortGap, lasts) : lasts + shortGap
+    relativeToPrevious = spacing === 0 ? 'during' : spacing === 1 ? 'after' : null
+    if (relativeToPrevious === null) at += normalGap
+    else at += relativeToPrevious === 'during' ? Math.min(shortGap, lasts) : lasts + shortGap
   }
   return drawn
 }
@@ -61,17 +61,19 @@ export function drawNodeWindows(
   until: Micros,
 ): NodeFaultWindow[] {
   const windows: NodeFaultWindow[] = []
-  const freeAfter = new Map<string, Micros>()
-  for (const { at, lasts, follows } of drawWindows(random, timing, until)) {
-    const free = nodes.filter((node) => (freeAfter.get(node) ?? -1) < at)
+  const faultEndByNode = new Map<string, Micros>()
+  for (const { at, lasts, relativeToPrevious } of drawWindows(random, timing, until)) {
+    const availableNodes = nodes.filter((node) => (faultEndByNode.get(node) ?? -1) < at)
     const prefersSameNode = random.chance(1, 3)
-    if (free.length === 0) continue
-    const drawn = random.pick(free)
+    if (availableNodes.length === 0) continue
+    const drawn = random.pick(availableNodes)
     const last = windows.at(-1)?.node
-    const repeats = follows === 'after' || (follows === null && prefersSameNode)
-    const node = repeats && last !== undefined && free.includes(last) ? last : drawn
-    windows.push({ at, lasts, follows, node })
-    freeAfter.set(node, at + lasts)
+    const reusesLastNode =
+      relativeToPrevious === 'after' || (relativeToPrevious === null && prefersSameNode)
+    const node =
+      reusesLastNode && last !== undefined && availableNodes.includes(last) ? last : drawn
+    windows.push({ at, lasts, relativeToPrevious, node })
+    faultEndByNode.set(node, at + lasts)
   }
   return windows
 }

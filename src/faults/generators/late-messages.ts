@@ -27,7 +27,7 @@ const checkOptions = is.options<LateMessageOptions>({
  * Makes a few messages arrive very late, when their sender or receiver may have another role, term
  * or incarnation. Each fault picks a node, and delays the next message of each type that it sends
  * or receives on each link, so rare types are delayed as often as common ones. It also allows
- * guided runs to deliver messages late.
+ * guided runs (in which a search picks faults as the run proceeds) to deliver messages late.
  * @throws UsageError for an unknown option or an invalid value.
  */
 export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {

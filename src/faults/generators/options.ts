@@ -41,6 +41,7 @@ export function listLocations(
   return [...names]
 }
 
+/** Validators for the options that several generators share. */
 export const targetsShape: is.Shape<Targets> = { nodes: is.list(is.name(), { min: 1 }) }
 
 export const timingShape: is.Shape<FaultTiming> = {

@@ -45,7 +45,7 @@ export interface PartitionOptions extends Targets, LocationScope {
   readonly lastFor: Span
   /**
    * The shapes to draw from. Shapes that need more nodes than exist (`bridge` 3, `ring` 4) are
-   * skipped, and those two are not available with `by`.
+   * skipped, and those two are not available with `by` (partitioning by machine, rack or site).
    * @defaultValue all
    */
   readonly shapes?: readonly PartitionKind[]
@@ -88,7 +88,7 @@ export function partitions(options: PartitionOptions): FaultGenerator {
       const possible = listFeasibleShapes(targets)
       if (possible.length === 0) return []
       return mapPacked(drawWindows(random, options, context.until), ({ at, lasts }) => {
-        const drawn = drawCut(random, random.pick(possible), random.shuffle(targets))
+        const drawn = drawPartition(random, random.pick(possible), random.shuffle(targets))
         const cut = by === undefined ? drawn : expandToNodes(drawn, by, nodes, context)
         return timed(at, { type: 'partition', cut, lasts })
       })
@@ -127,7 +127,11 @@ const nodesMinByShape: Readonly<Record<PartitionKind, number>> = {
 }
 
 /** `nodes` must already be shuffled. */
-function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]): PartitionShape {
+function drawPartition(
+  random: Random,
+  kind: PartitionKind,
+  nodes: readonly string[],
+): PartitionShape {
   const [first, ...others] = nodes as [string, ...string[]]
   switch (kind) {
     case 'halves':

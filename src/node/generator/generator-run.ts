@@ -10,11 +10,21 @@ const wakeUpTimer = 'wake-up'
 
 /** One incarnation of a generator node: the generator, its current suspension and its mailbox. */
 export class GeneratorRun {
-  /** The recorded inputs, if the run is rewindable. */
+  /**
+   * The inputs received so far, recorded so that a copy of the simulation can recreate the
+   * generator by replay; `null` unless the run supports checkpoints.
+   */
   readonly tape: GeneratorTape | null
+  /**
+   * Tracks blocking operations that were created but not started, to detect a forgotten `yield*`.
+   */
   readonly waits: UnstartedWaits
   private instance: RunningNode
   private body: Generator<Suspension, void, unknown> | null = null
+  /**
+   * The current suspension. `answer` waits for the reply to `ctx.call`, and `answers` for the
+   * replies to `ctx.gather`.
+   */
   private waitingFor: Suspension | null = null
   private replies: { from: NodeId; message: AnyMessage }[] = []
   private readonly mailbox: { from: NodeId; caller: Caller; message: AnyMessage }[] = []
@@ -63,12 +73,12 @@ export class GeneratorRun {
       // A negative call id marks a reply. Late and duplicate replies are discarded.
       if (waiting.type === 'answer') {
         if (waiting.call !== -call) return false
-        this.finish(message)
+        this.finishWait(message)
         return true
       }
       if (waiting.type !== 'answers' || !waiting.calls.delete(-call)) return false
       this.replies.push({ from, message })
-      if (this.replies.length >= waiting.enough) this.finish(this.replies)
+      if (this.replies.length >= waiting.enough) this.finishWait(this.replies)
       return true
     }
     this.mailbox.push({
@@ -76,7 +86,7 @@ export class GeneratorRun {
       caller: { node: connection === '' ? from : connection, call },
       message,
     })
-    if (waiting.type === 'receive') this.finish(this.mailbox.shift())
+    if (waiting.type === 'receive') this.finishWait(this.mailbox.shift())
     return true
   }
 
@@ -84,14 +94,14 @@ export class GeneratorRun {
     this.tape?.inputs.push({ type: 'timeout', now: this.instance.localNow })
     switch (this.waitingFor?.type) {
       case 'sleep':
-        this.finish(undefined)
+        this.finishWait(undefined)
         break
       case 'answers':
-        this.finish(this.replies)
+        this.finishWait(this.replies)
         break
       case 'answer':
       case 'receive':
-        this.finish(null)
+        this.finishWait(null)
         break
       default:
     }
@@ -99,14 +109,14 @@ export class GeneratorRun {
 
   completeWork(): void {
     this.tape?.inputs.push({ type: 'worked', now: this.instance.localNow })
-    if (this.waitingFor?.type === 'work') this.finish(undefined)
+    if (this.waitingFor?.type === 'work') this.finishWait(undefined)
   }
 
   completeFsync(ok: boolean): void {
-    if (this.waitingFor?.type === 'fsync') this.finish(ok)
+    if (this.waitingFor?.type === 'fsync') this.finishWait(ok)
   }
 
-  private finish(result: unknown): void {
+  private finishWait(result: unknown): void {
     this.waitingFor = null
     this.instance.ctx.cancel(wakeUpTimer)
     this.resume(result)

@@ -3,7 +3,10 @@ import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, Connection, NodeId } from '../context.ts'
 
-/** An input to a generator node. */
+/**
+ * An input to a node that is written as a generator function. `worked` is the completion of
+ * `ctx.work`, and `chance` a switch of the node's random stream to a new seed.
+ */
 export type GeneratorInput =
   | { readonly type: 'start'; readonly now: Micros }
   | { readonly type: 'timeout'; readonly now: Micros }

@@ -10,8 +10,8 @@ import type { MessageHandlers, NodeEnvironment, WorkScheduler } from '../node-en
 import type { GeneratorTape } from './generator-tape.ts'
 
 /**
- * Recreates a node's generator by replaying the first `count` inputs of a tape, without side
- * effects.
+ * Recreates a node's generator by replaying the first `count` of its recorded inputs (its tape),
+ * without side effects. `numbers` are the recorded results of its `ctx` calls, in order.
  */
 export function replayGenerator(
   instance: NodeInstance,
@@ -54,16 +54,19 @@ class ReplayEnvironment implements NodeEnvironment {
   readonly workers: WorkScheduler
   readonly timerOverrides = null
   private readonly environment: NodeEnvironment
-  private readonly numbers: Iterator<number>
+  private readonly recordedResults: Iterator<number>
 
   constructor(environment: NodeEnvironment, numbers: readonly number[]) {
     this.environment = environment
     this.nodes = environment.nodes
     this.storage = environment.storage
-    this.numbers = numbers.values()
+    this.recordedResults = numbers.values()
     this.workers = {
-      submit: () => this.numbers.next().value === 1,
-      load: () => ({ running: this.numbers.next().value!, waiting: this.numbers.next().value! }),
+      submit: () => this.recordedResults.next().value === 1,
+      load: () => ({
+        running: this.recordedResults.next().value!,
+        waiting: this.recordedResults.next().value!,
+      }),
       cancel: () => 0,
     }
   }
@@ -73,11 +76,11 @@ class ReplayEnvironment implements NodeEnvironment {
   }
 
   connect(): number {
-    return this.numbers.next().value!
+    return this.recordedResults.next().value!
   }
 
   steadyNow(): Micros {
-    return this.numbers.next().value!
+    return this.recordedResults.next().value!
   }
 
   locate(from: NodeInstance, node: NodeId): Location {
@@ -93,16 +96,16 @@ class ReplayEnvironment implements NodeEnvironment {
   }
 
   newCall(): number {
-    return this.numbers.next().value!
+    return this.recordedResults.next().value!
   }
 
   invoke(): number {
-    return this.numbers.next().value!
+    return this.recordedResults.next().value!
   }
 
   close(): void {}
   addNode(): number {
-    return this.numbers.next().value!
+    return this.recordedResults.next().value!
   }
 
   removeNode(): void {}

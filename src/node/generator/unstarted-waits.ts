@@ -11,8 +11,11 @@ export const operationIndexes = Object.fromEntries(
   operationNames.map((operation, index) => [operation, index]),
 ) as Record<BlockingOperation, number>
 
-/** A wait may start later than it was created, but not after this many other waits. */
-const startDelayMax = 8
+/**
+ * A wait (a blocking `ctx` operation) may start later than it was created, but within this many
+ * suspensions of the generator.
+ */
+const suspensionsBeforeStartMax = 8
 /**
  * A generator that creates this many waits without starting them is assumed to be in an infinite
  * loop.
@@ -69,7 +72,7 @@ export class UnstartedWaits {
       this.oldest = this.unstarted[0]!
       this.oldestAge = 0
     } else this.oldestAge++
-    if (hasEnded || this.oldestAge >= startDelayMax) this.fail()
+    if (hasEnded || this.oldestAge >= suspensionsBeforeStartMax) this.fail()
   }
 
   private fail(): never {

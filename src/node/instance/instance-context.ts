@@ -26,7 +26,11 @@ import type { Cost, Load, SettledCost } from '../work.ts'
 import { type ClusterView, isOfKind } from './cluster-view.ts'
 import { InstanceDisk } from './instance-disk.ts'
 
-/** The simulator's implementation of `ctx`. Each node has one, reused for every event. */
+/**
+ * The simulator's implementation of `ctx`. Each node has one, reused for every event. For a node
+ * written as a generator function, results are also appended to `generator.tape`, a recording from
+ * which a copy of the run recreates the generator.
+ */
 export class InstanceContext implements Context, ProgramContext, RoutedConnect, SameKindCheck {
   readonly self: NodeId
   /**
@@ -108,6 +112,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     return this.instance.localNow
   }
 
+  /** The monotonic clock in µs. */
   get steadyNow(): Micros {
     const { instance, environment } = this
     const now = environment.steadyNow(instance)
@@ -116,7 +121,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   }
 
   get random(): Random {
-    return this.stream ?? this.openStream()
+    return this.stream ?? this.createRandomStream()
   }
 
   randomPeer(): NodeId {
@@ -181,7 +186,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     const requested =
       typeof delayOrRange === 'number'
         ? delayOrRange
-        : (this.stream ?? this.openStream()).int(delayOrRange[0], delayOrRange[1])
+        : (this.stream ?? this.createRandomStream()).int(delayOrRange[0], delayOrRange[1])
     const { timerOverrides } = environment
     const delay =
       timerOverrides === null
@@ -204,7 +209,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     const { localNow, timers, clock } = instance
     const { now } = environment
     const id = timers.getId(timeout, key)
-    const lateness = timers.firing === id ? now - timers.firingDueAt : 0
+    const lateness = timers.firingId === id ? now - timers.firingDueAt : 0
     const wait = nextArrival(arrivals, Math.max(0, localNow - lateness), this.random) - localNow
     const requested = Math.max(0, wait)
     const delay =
@@ -332,6 +337,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     this.startWait(waitId)
     validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
     return (yield {
+      // Suspend until the reply arrives.
       type: 'answer',
       call: this.sendRequest(to, message),
       timeout,
@@ -412,7 +418,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     return this.cachedPeers
   }
 
-  private openStream(): Random {
+  private createRandomStream(): Random {
     this.stream = this.environment.random(`node/${this.self}`)
     return this.stream
   }

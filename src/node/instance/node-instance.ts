@@ -63,7 +63,10 @@ export class NodeInstance implements RunningNode {
    * instant and cannot fail, in which case the live fields are used.
    */
   durable: Snapshot | null = null
-  /** `null` until durability is tracked for a node that has `logs`. */
+  /**
+   * Tracks writes to the long arrays and records that the definition lists in `logs`, so that
+   * snapshots need not copy them. `null` until durability is tracked for such a node.
+   */
   private logs: LongLogs | null = null
   /** Whether handlers get proxies in place of its long logs. */
   private usesLogProxies = false
@@ -238,13 +241,16 @@ export class NodeInstance implements RunningNode {
     // A generator may keep a log in a local variable and bypass the proxy.
     if (logs.length === 0 || run) return this.snapshot()
     this.logs ??= new LongLogs()
-    const snapshot = this.logs.withVersions(this.state, logs, () => this.snapshot())
+    // While the snapshot is taken, each long log is replaced by an immutable handle to its
+    // contents.
+    const snapshot = this.logs.withLogVersions(this.state, logs, () => this.snapshot())
     this.usesLogProxies = this.logs.hasWatchedLogs
     return snapshot
   }
 
   private snapshot(): Snapshot {
     const { definition, options } = this.spec
+    // `holding.shed` drops the volatile fields of nested protocols.
     const state =
       definition.holding === null ? this.state : definition.holding.shed(this.state, options)
     return snapshotFields(state, this.persistent, definition.entries, this.durable, definition.logs)
@@ -256,10 +262,8 @@ export class NodeInstance implements RunningNode {
    */
   mustWait(): boolean {
     if (this.status === 0) return false
-    this.setStatus(statusBits.perhapsBusy, this.busyUntil > this.environment.now)
-    return (
-      (this.status & (statusBits.paused | statusBits.perhapsBusy | statusBits.backlogged)) !== 0
-    )
+    this.setStatus(statusBits.mayBeBusy, this.busyUntil > this.environment.now)
+    return (this.status & (statusBits.paused | statusBits.mayBeBusy | statusBits.backlogged)) !== 0
   }
 
   pushBacklog(entry: number): void {
@@ -291,6 +295,7 @@ export class NodeInstance implements RunningNode {
   reseed(seed: string): void {
     this.ctx.stream = new Random(`${seed}/node/${this.id}`)
     this.disk.setRandom(new Random(`${seed}/disk/${this.id}`))
+    // Record the switch, so that a replay of the generator's inputs repeats it.
     this.generator?.tape?.inputs.push({ type: 'chance', now: this.localNow, seed })
   }
 
@@ -301,7 +306,7 @@ export class NodeInstance implements RunningNode {
   occupy(time: Micros): void {
     const { now } = this.environment
     this.busyUntil = (this.busyUntil > now ? this.busyUntil : now) + time
-    if (time > 0) this.setStatus(statusBits.perhapsBusy, true)
+    if (time > 0) this.setStatus(statusBits.mayBeBusy, true)
   }
 
   private setStatus(status: number, isSet: boolean): void {
@@ -339,7 +344,7 @@ export class NodeInstance implements RunningNode {
 
   private stop(): void {
     this.setStatus(statusBits.down, true)
-    this.setStatus(statusBits.paused | statusBits.perhapsBusy | statusBits.backlogged, false)
+    this.setStatus(statusBits.paused | statusBits.mayBeBusy | statusBits.backlogged, false)
     this.generator = null
     this.incarnation++
     this.busyUntil = 0

@@ -7,7 +7,7 @@ export const statusBits = {
   paused: 2,
   slow: 4,
   /** Set together with `busyUntil`, and cleared lazily once that time has passed. */
-  perhapsBusy: 8,
+  mayBeBusy: 8,
   backlogged: 16,
   tracksDurability: 32,
 } as const

@@ -20,7 +20,7 @@ class Timer {
   hash: number
   key: string
   /** The name and key combined. */
-  label: string
+  lookupKey: string
   /** When it is due, in the node's own time; `null` when it is not set. */
   deadline: Micros | null = null
   /** The true time of its live entry in the event queue; `null` when it has none. */
@@ -28,26 +28,26 @@ class Timer {
   /** Incremented for each new queue entry, so that older entries are recognized as stale. */
   generation = 0
 
-  constructor(name: string, key: string, label: string) {
+  constructor(name: string, key: string, lookupKey: string) {
     this.name = name
     this.hash = hashText(name)
     this.key = key
-    this.label = label
+    this.lookupKey = lookupKey
   }
 }
 
 /**
  * The timers of one node. Each has at most one live entry in the event queue. Postponing a timer
  * only updates its deadline, and the entry is requeued when it is popped. Advancing a timer adds a
- * new entry and makes the old one stale. Deadlines are in local time, and queue entries in true
- * time.
+ * new entry and makes the old one stale. Deadlines are in the node's local clock time, and queue
+ * entries in true (simulation) time.
  */
 export class Timers {
   /**
    * The id of the timer whose handler is running, or −1. `firingDueAt` is when it was due, in true
    * (simulation) time.
    */
-  firing = -1
+  firingId = -1
   firingDueAt: Micros = 0
   private readonly timers: Timer[] = []
   private readonly ids = new Map<string, number>()
@@ -55,8 +55,8 @@ export class Timers {
 
   /** Returns the id for a name and key (`''` for none), allocating one if needed. */
   getId(name: string, key: string): number {
-    const label = toLabel(name, key)
-    return this.find(label, key) ?? this.allocate(name, key, label)
+    const lookupKey = toLookupKey(name, key)
+    return this.find(lookupKey, key) ?? this.allocate(name, key, lookupKey)
   }
 
   /** Sets the deadline. Returns true if the caller must enqueue a new entry at true time `at`. */
@@ -70,7 +70,7 @@ export class Timers {
   }
 
   cancel(name: string, key: string): void {
-    const id = this.find(toLabel(name, key), key)
+    const id = this.find(toLookupKey(name, key), key)
     if (id !== undefined) this.timers[id]!.deadline = null
   }
 
@@ -102,18 +102,18 @@ export class Timers {
     }
     if (deadline > localNow) return deadline
     timer.deadline = null
-    this.firing = id
+    this.firingId = id
     this.firingDueAt = queuedAt!
     return 'due'
   }
 
   /** Frees a keyed timer's slot, unless the timer is set or queued. */
   release(id: number): void {
-    const { key, label, deadline, queuedAt } = this.timers[id]!
+    const { key, lookupKey, deadline, queuedAt } = this.timers[id]!
     if (key === '' || deadline !== null || queuedAt !== null) return
     // The slot may already be free, with its label now belonging to another timer.
-    if (this.ids.get(label) !== id) return
-    this.ids.delete(label)
+    if (this.ids.get(lookupKey) !== id) return
+    this.ids.delete(lookupKey)
     this.freeIds.push(id)
   }
 
@@ -129,7 +129,7 @@ export class Timers {
    * Shifts the deadlines of monotonic timers by a wall clock jump, so that the jump does not affect
    * them.
    */
-  postpone(by: Micros, isMonotonic: (name: string) => boolean): void {
+  shiftMonotonicDeadlines(by: Micros, isMonotonic: (name: string) => boolean): void {
     for (const timer of this.timers)
       if (timer.deadline !== null && isMonotonic(timer.name)) timer.deadline += by
   }
@@ -143,7 +143,7 @@ export class Timers {
 
   /** Cancels all timers and makes their queue entries stale, as on a crash. */
   clear(): void {
-    this.firing = -1
+    this.firingId = -1
     for (const [id, timer] of this.timers.entries()) {
       timer.deadline = null
       this.unqueue(id)
@@ -151,35 +151,35 @@ export class Timers {
     }
   }
 
-  private find(label: string, key: string): number | undefined {
+  private find(lookupKey: string, key: string): number | undefined {
     // Most nodes have a few unkeyed timers, for which a scan is faster than a map lookup.
     if (key === '') {
       const { timers } = this
       for (let id = 0; id < linearScanLimit && id < timers.length; id++) {
         const timer = timers[id]!
-        if (timer.label === label && timer.key === '') return id
+        if (timer.lookupKey === lookupKey && timer.key === '') return id
       }
     }
-    return this.ids.get(label)
+    return this.ids.get(lookupKey)
   }
 
-  private allocate(name: string, key: string, label: string): number {
+  private allocate(name: string, key: string, lookupKey: string): number {
     const reusedId = this.freeIds.pop()
     const id = reusedId ?? this.timers.length
-    this.ids.set(label, id)
-    if (reusedId === undefined) this.timers.push(new Timer(name, key, label))
+    this.ids.set(lookupKey, id)
+    if (reusedId === undefined) this.timers.push(new Timer(name, key, lookupKey))
     else {
       // Keep the generation, so that entries of the slot's previous timer stay stale.
       const timer = this.timers[reusedId]!
       timer.name = name
       timer.hash = hashText(name)
       timer.key = key
-      timer.label = label
+      timer.lookupKey = lookupKey
     }
     return id
   }
 }
 
-function toLabel(name: string, key: string): string {
+function toLookupKey(name: string, key: string): string {
   return key === '' ? name : `${name}\n${key}`
 }

@@ -18,8 +18,8 @@ export function unwrapHandler(handler: unknown): unknown {
 }
 
 /**
- * Extends a node definition with nested protocols. Their messages, timers and files are prefixed
- * with the protocol's name, and routed by that prefix.
+ * Extends a node definition with nested protocols ("parts"), such as Raft inside a broker. Their
+ * messages, timers and files are prefixed with the protocol's name, and routed by that prefix.
  * @throws UsageError if two protocols, or a protocol and the node, share a name.
  */
 export function composeDefinition(
@@ -63,7 +63,8 @@ export function composeDefinition(
           runWithTaskQueue(ctx, () => part.synced(state, ctx, completion, synced)),
       )
   }
-  // Messages from other node kinds, such as a server's replies to a nested client, have no prefix.
+  // Messages from other node kinds, such as a server's replies to a nested client, have no prefix;
+  // `hear` delivers them.
   for (const [type, part] of listUnambiguousTypes(kinds))
     if (!on.has(type))
       addHandler(
@@ -82,6 +83,7 @@ export function composeDefinition(
         throw new UsageError(
           `Expected the state of the node '${kind}' to leave the field parts to the parts that it holds; rename the node's own field.`,
         )
+      // `unborn` creates an instance in its initial state.
       const createInitial = (part: PartKind) =>
         Object.fromEntries(
           part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]),
@@ -98,6 +100,7 @@ export function composeDefinition(
     ],
     on: on as unknown as NodeDefinition['on'],
     timeout: timeout as unknown as NodeDefinition['timeout'],
+    /** Whether a timer follows the monotonic clock. */
     steady(timer) {
       const part = kinds.find(({ name }) => timer.startsWith(`${name}.`))
       return part === undefined
@@ -121,6 +124,8 @@ export function composeDefinition(
       registerWrapper(corrupted, (state, ctx) =>
         runWithTaskQueue(ctx as Context, () => corrupted(state, ctx)),
       ),
+    // Crash handling for the nested protocols: `shed` drops their volatile fields, `revive` resets
+    // those to initial values, and `inUse` lists the persistent fields that have changed.
     holding: {
       kinds,
       shed: (state, options) => ({

@@ -16,7 +16,10 @@ import type {
 } from '../context.ts'
 import type { Cost, Load } from '../work.ts'
 
-/** The envelope of a message between instances of a nested protocol on different nodes. */
+/**
+ * The envelope of a message between instances of a nested protocol (a "part", such as Raft inside a
+ * broker) on different nodes.
+ */
 export interface PartMessage extends AnyMessage {
   /** The id of the target instance; absent for a singleton. */
   readonly part?: string
@@ -75,45 +78,45 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   readonly operations: readonly unknown[] = []
   readonly caller: PartCaller
   private readonly name: PartName
-  private readonly outer: Context
+  private readonly parentContext: Context
   private readonly parent: ParentCallbacks
 
   constructor(
     name: PartName,
     options: unknown,
     caller: PartCaller,
-    outer: Context,
+    parentContext: Context,
     parent: ParentCallbacks,
   ) {
     this.name = name
     this.options = options
     this.caller = caller
-    this.outer = outer
+    this.parentContext = parentContext
     this.parent = parent
   }
 
   get self(): NodeId {
-    return this.outer.self
+    return this.parentContext.self
   }
 
   get nodes(): readonly NodeId[] {
-    return this.outer.nodes
+    return this.parentContext.nodes
   }
 
   get peers(): readonly NodeId[] {
-    return this.outer.peers
+    return this.parentContext.peers
   }
 
   get now(): Micros {
-    return this.outer.now
+    return this.parentContext.now
   }
 
   get steadyNow(): Micros {
-    return this.outer.steadyNow
+    return this.parentContext.steadyNow
   }
 
   get random(): Random {
-    return this.outer.random
+    return this.parentContext.random
   }
 
   get from(): NodeId {
@@ -127,7 +130,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   get disk(): Disk {
-    const { disk } = this.outer
+    const { disk } = this.parentContext
     const { kind, id } = this.name
     const folder = id === '' ? kind : `${kind}/${id}`
     return {
@@ -139,34 +142,34 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   get load(): Load {
-    return this.outer.load
+    return this.parentContext.load
   }
 
   locate(node: NodeId): Location {
-    return this.outer.locate(node)
+    return this.parentContext.locate(node)
   }
 
   randomPeer(): NodeId {
-    return this.outer.randomPeer()
+    return this.parentContext.randomPeer()
   }
 
   send(to: NodeId | Connection, message: AnyMessage): void {
-    this.outer.send(to, this.runsSameProtocol(to) ? this.wrap(message) : message)
+    this.parentContext.send(to, this.runsSameProtocol(to) ? this.wrap(message) : message)
   }
 
   broadcast(message: AnyMessage, to: readonly (NodeId | Connection)[] = this.peers): void {
     if (to.every((node) => this.runsSameProtocol(node)))
-      this.outer.broadcast(this.wrap(message), to)
+      this.parentContext.broadcast(this.wrap(message), to)
     else for (const node of to) this.send(node, message)
   }
 
   connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
     const remote = this.runsSameProtocol(to) ? this.wrap(remoteNotice) : remoteNotice
-    return (this.outer as RoutedConnect).connect(to, this.wrap(localNotice), remote)
+    return (this.parentContext as RoutedConnect).connect(to, this.wrap(localNotice), remote)
   }
 
   close(connection: Connection): void {
-    this.outer.close(connection)
+    this.parentContext.close(connection)
   }
 
   reply(message: AnyMessage): void {
@@ -176,63 +179,63 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   replyTo(caller: Caller, message: AnyMessage): void {
     const { asker = 'other', about } = caller as Partial<PartCaller>
     if (asker === 'holder') this.parent.onReply(message, about)
-    else this.outer.replyTo(caller, asker === 'part' ? this.wrap(message) : message)
+    else this.parentContext.replyTo(caller, asker === 'part' ? this.wrap(message) : message)
   }
 
   after(delay: Delay | Arrivals, timeout: string, key = ''): void {
     const { kind, id } = this.name
     if (key !== '') this.parent.onKeyedTimer(timeout, key)
-    this.outer.after(delay, `${kind}.${timeout}`, encodeTimerKey(id, key))
+    this.parentContext.after(delay, `${kind}.${timeout}`, encodeTimerKey(id, key))
   }
 
   cancel(timeout: string, key = ''): void {
     const { kind, id } = this.name
-    this.outer.cancel(`${kind}.${timeout}`, encodeTimerKey(id, key))
+    this.parentContext.cancel(`${kind}.${timeout}`, encodeTimerKey(id, key))
   }
 
   work(cost: Cost, message: AnyMessage): boolean {
     const envelope: PartMessage = { ...this.wrap(message), caller: this.caller }
-    return this.outer.work(cost, envelope)
+    return this.parentContext.work(cost, envelope)
   }
 
   cancelWork(isUnwanted: (message: AnyMessage) => boolean): number {
     const { kind, id } = this.name
-    return this.outer.cancelWork((envelope) => {
+    return this.parentContext.cancelWork((envelope) => {
       const { type, part = '', message } = envelope as PartMessage
       return type.startsWith(`${kind}.`) && part === id && isUnwanted(message)
     })
   }
 
   addNode(node: NodeId | NodeKind<unknown>, delay?: Delay): NodeId | null {
-    return this.outer.addNode(node, delay)
+    return this.parentContext.addNode(node, delay)
   }
 
   removeNode(node: NodeId, options?: Removal): void {
-    this.outer.removeNode(node, options)
+    this.parentContext.removeNode(node, options)
   }
 
   note(label: string): void {
-    this.outer.note(label)
+    this.parentContext.note(label)
   }
 
   measure(name: string, value: number, unit?: string): void {
-    this.outer.measure(name, value, unit)
+    this.parentContext.measure(name, value, unit)
   }
 
   invoke(input: unknown): number {
-    return this.outer.invoke(input)
+    return this.parentContext.invoke(input)
   }
 
   complete(operation: number, output?: unknown): void {
-    this.outer.complete(operation, output)
+    this.parentContext.complete(operation, output)
   }
 
   fail(operation: number, reason?: unknown): void {
-    this.outer.fail(operation, reason)
+    this.parentContext.fail(operation, reason)
   }
 
   isSameKind(node: NodeId): boolean {
-    return (this.outer as Context & SameKindCheck).isSameKind(node)
+    return (this.parentContext as Context & SameKindCheck).isSameKind(node)
   }
 
   /**

@@ -31,7 +31,10 @@ export interface ParentHandlers {
   readonly missing: ((state: unknown, id: string, ctx: Context) => void) | null
 }
 
-/** Manages the lifecycle and event dispatch of one nested protocol's instances. */
+/**
+ * Manages the lifecycle and event dispatch of the instances of one nested protocol (a "part", such
+ * as Raft inside a broker).
+ */
 export class PartKind implements PartDescriptor {
   /** The protocol's name within the node. */
   readonly name: string
@@ -68,7 +71,7 @@ export class PartKind implements PartDescriptor {
     return instances
   }
 
-  /** Creates an instance in its initial state. */
+  /** Creates an instance in its initial state. `given` is its creation argument. */
   unborn(id: string, given: unknown, options: unknown, self: string): PartInstance {
     const state = this.definition.initial(this.resolveOptions(id, given, options), self)
     return given === undefined ? { state } : { state, given }
@@ -77,6 +80,7 @@ export class PartKind implements PartDescriptor {
   /** Returns the part of an instance that survives a crash. */
   kept(id: string, { state, given }: PartInstance, options: unknown): PartInstance {
     const fields = this.definition.persistent(this.resolveOptions(id, given, options))
+    // `holding.shed` drops the volatile fields of protocols nested one level further down.
     const withoutVolatile =
       this.definition.holding?.shed(state, this.resolveOptions(id, given, options)) ?? state
     return { state: pickFields(withoutVolatile, fields), ...(given !== undefined && { given }) }
@@ -154,6 +158,7 @@ export class PartKind implements PartDescriptor {
   /** Runs an instance's handler for a timer that has fired. */
   timeout(parentState: unknown, ctx: Context, timeout: string, encodedKey: string): void {
     const [id, key] = decodeTimerKey(encodedKey)
+    // The instance's active keyed timers.
     const keyed = key === '' ? undefined : this.of(parentState)[id]?.keyed
     const index = keyed?.findIndex(([name, other]) => name === timeout && other === key) ?? -1
     if (index >= 0) keyed!.splice(index, 1)
@@ -183,6 +188,7 @@ export class PartKind implements PartDescriptor {
   }
 
   private runLocalEvent(parentState: unknown, ctx: Context, id: string, input: NodeInput): void {
+    // `holder` marks the parent node as the origin.
     this.run(parentState, ctx, id, { node: ctx.self, call: 0, asker: 'holder' }, input)
   }
 

@@ -16,7 +16,11 @@ export interface AnyPart {
   readonly [partKindKey]: PartKind
 }
 
-/** A parent node's configuration and callbacks for a nested protocol. */
+/**
+ * A parent node's configuration and callbacks for a nested protocol (a "part"). `Answer` is the
+ * type of the protocol's replies, `About` of the correlation value, and `Given` of an instance's
+ * creation argument.
+ */
 export interface PartParts<State, Ctx, PartState, PartOptions, Answer, About, Options, Given> {
   /**
    * Computes the protocol's options from the node's, the instance id and the instance's creation
@@ -161,12 +165,14 @@ export function parts<
           `Expected each of the parts '${name}' to have a name of its own, got '${id}' twice.`,
         )
       const { self, options } = toContext(ctx)
+      // `unborn` creates the instance's initial state.
       instances[id] = kind.unborn(id, given, options, self)
       getTaskQueue(toContext(ctx), name).push(() => kind.boot(state, toContext(ctx), id))
     },
     remove(state, ctx, id) {
       const instances = kind.of(state)
       if (instances[id] === undefined) return
+      // Cancel its timers.
       kind.silence(toContext(ctx), id, instances[id])
       delete instances[id]
     },
@@ -224,6 +230,7 @@ function sendRequest(
   about: unknown,
 ): void {
   const parentCtx = toContext(ctx)
+  // `holder` routes the reply to the parent node's `answered` callback.
   const caller = { node: parentCtx.self, call: 0, asker: 'holder', about } as const
   getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
 }

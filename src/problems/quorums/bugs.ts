@@ -8,6 +8,7 @@ export const quorumBugs = {
     brokenRule:
       'The quorum sizes of the two phases add up to exactly the number of servers, instead of exceeding it.',
     violates: 'agreement',
+    // The faulty test of whether quorums of these sizes intersect.
     rules: { sizesMeet: (phase1, phase2, servers) => phase1 + phase2 >= servers },
   },
   'majority-of-those-that-answered': {
@@ -16,6 +17,7 @@ export const quorumBugs = {
       "A group's majority is computed from the servers that responded instead of from its total weight.",
     violates: 'agreement',
     rules: {
+      // The weight that a majority is measured against.
       weightOf: (group, responders) =>
         responders.reduce((weight, server) => weight + (group[server] ?? 0), 0),
     },

@@ -61,6 +61,7 @@ export function findDisjointQuorums(quorums: Quorums, phase: 1 | 2): QuorumPair 
     case 'sizes': {
       const { servers, phase1 } = quorums
       const size = phase === 1 ? phase1 : quorums.phase2
+      // `sizesMeet` tests whether quorums of two sizes always intersect.
       const { sizesMeet } = selectRules(quorums.bug)
       return sizesMeet(phase1, size, servers.length)
         ? null

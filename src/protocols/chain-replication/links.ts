@@ -1,3 +1,12 @@
+// Maintains a chain server's links to its predecessor and successor as the master reconfigures the
+// chain.
+//
+// A predecessor sends `succeed` ("you are my successor"), which admits the successor if the
+// configuration lists it. A successor that lacks updates replies `incomplete`, and is sent a `copy`
+// of the full state. `starts` is a server's incarnation number. `needsConfirmation` marks a server
+// that first started after the master did, and must not serve until the master confirms its
+// membership.
+
 import { clone } from '../../data/clone.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
@@ -35,8 +44,12 @@ function configure(state: ChainServer, configuration: Configuration, ctx: Ctx): 
 function ensureSuccessorLink(state: ChainServer, ctx: Ctx): void {
   const { downstream, configuration } = state
   const successor = getSuccessor(state, ctx.self)
-  const starts = configuration?.starts[successor ?? '']
-  if (downstream !== null && downstream.to === successor && downstream.starts === starts)
+  const successorIncarnation = configuration?.starts[successor ?? '']
+  if (
+    downstream !== null &&
+    downstream.to === successor &&
+    downstream.starts === successorIncarnation
+  )
     sendSucceed(state, ctx)
   else connectToSuccessor(state, ctx)
 }
@@ -50,7 +63,7 @@ function leaveChain(state: ChainServer, ctx: Ctx): void {
     delete state.needsConfirmation
     state.removedIn = state.configuration!.number
     // The predecessor may never learn of the removal. Closing the connection makes it resend its
-    // *Sent* list.
+    // unacknowledged updates.
     if (state.upstream !== null) ctx.close(state.upstream)
   }
   Object.assign(state, {

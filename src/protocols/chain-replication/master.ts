@@ -35,8 +35,8 @@ function reconfigure(state: ChainMaster, changes: Partial<Configuration>, ctx: C
 }
 
 /**
- * Removes failed servers from the chain, and selects a recovered server to join as the new tail
- * (§3.2).
+ * Handles the periodic `look` timer: removes failed servers from the chain, and selects a recovered
+ * server to join as the new tail (§3.2).
  */
 function checkServers(state: ChainMaster, ctx: Ctx): void {
   const { timeout = ms(200), servers } = ctx.options
@@ -96,6 +96,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
     },
   },
   timeout: { look: checkServers },
+  // The timers that follow the monotonic clock (`ctx.steadyNow`).
   steady: ['look'],
 })
 

@@ -5,6 +5,7 @@ import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 
 /** The chain's membership, as decided by the master. */
 export interface Configuration {
+  /** Increases with each reconfiguration. */
   readonly number: number
   /** From head to tail. */
   readonly chain: readonly NodeId[]
@@ -23,8 +24,8 @@ export interface Update {
 }
 
 /**
- * A query that waits for the tail's version. It is carried in the `versionQuery`, so a lost message
- * leaks no state.
+ * In CRAQ, a read of an object with an uncommitted update. It waits for the tail's version, and is
+ * carried in the `versionQuery`, so a lost message leaks no state.
  */
 export interface DirtyRead {
   readonly command: unknown
@@ -39,7 +40,10 @@ export type ChainMessage =
   | Disconnected
   /** Forwards a client request to the head or the tail. */
   | { readonly type: 'forward'; readonly request: LogRequest; readonly caller: Caller }
-  /** A server's heartbeat to the master. With `needsConfirmation`, the reply is `confirm`. */
+  /**
+   * A server's heartbeat to the master, with its incarnation number (`starts`) and its
+   * configuration's `number`. With `needsConfirmation`, the reply is `confirm`.
+   */
   | {
       readonly type: 'alive'
       readonly starts: number

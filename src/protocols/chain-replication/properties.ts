@@ -15,6 +15,7 @@ import { type ChainServer, isTail, isUpToDate } from './state.ts'
 
 /** A server's updates and resulting states since its latest start, indexed by update count. */
 interface ObservedHistory {
+  /** The server's incarnation number. */
   readonly starts: number
   /**
    * The state is sampled every `stride` updates. A power of two, so that the samples of different
@@ -76,7 +77,8 @@ export const updatePropagation: Property = createMemoryProperty(
 
 /**
  * Inprocess Requests Invariant (§3.2): a server's history equals its successor's history plus its
- * own *Sent* list, so it never drops an update that its successor lacks.
+ * own *Sent* list (updates forwarded but not yet acknowledged), so it never drops an update that
+ * its successor lacks.
  */
 export const inprocessRequests: Property = createMemoryProperty(
   'what a successor lacks is in Sent',
@@ -86,13 +88,13 @@ export const inprocessRequests: Property = createMemoryProperty(
     memory: () => ({}) as Record<string, number | null>,
     observer(nodes) {
       const servers = new Map(filterByKind(nodes, chainServer).map((node) => [node.id, node]))
-      return (contiguous, changed, { id }) => {
+      return (gapFreeLengths, changed, { id }) => {
         const { applied, sent, downstream } = changed as ChainServer
-        if (!isUpToDate(changed as ChainServer, id)) contiguous[id] = null
-        else if (applied <= (contiguous[id] ?? applied) + 1) contiguous[id] = applied
+        if (!isUpToDate(changed as ChainServer, id)) gapFreeLengths[id] = null
+        else if (applied <= (gapFreeLengths[id] ?? applied) + 1) gapFreeLengths[id] = applied
         if (downstream === null) return null
         const { to, connection } = downstream
-        const successorApplied = contiguous[to] ?? null
+        const successorApplied = gapFreeLengths[to] ?? null
         if (successorApplied === null || servers.get(to)!.state.upstream !== connection) return null
         if (successorApplied > applied)
           return `${to} has ${successorApplied} updates, and its predecessor ${id} only ${applied}`
@@ -134,6 +136,7 @@ function checkAgainstTails(
     (memory, server, { id }) => {
       if (!isUpToDate(server, id)) return true
       if (isTail(server, id)) memory.committed = Math.max(memory.committed, server.applied)
+      // A server that still awaits the master's confirmation serves no clients, so it passes.
       return server.needsConfirmation ?? check(server, memory.committed, id)
     },
   )

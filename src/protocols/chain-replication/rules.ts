@@ -9,13 +9,14 @@ export const rules = {
   /**
    * Whether a server that is being admitted needs a state copy first. On the connection that has
    * kept it up to date, it has every acknowledged update. On a new connection, some may still be in
-   * the predecessor's *Sent* list.
+   * the predecessor's *Sent* list (forwarded updates whose acknowledgement it has not received).
    */
   needsCopyToBeAdmitted: (isOnSameConnection: boolean): boolean => !isOnSameConnection,
   /** A server that is listed as joining was removed, even if it never saw that configuration. */
   resetsWhenJoining: (): boolean => true,
   /**
-   * A server that first starts after the master does may already have been removed from the chain.
+   * A server that first starts after the master does may already have been removed from the chain,
+   * so the master must confirm its membership before it serves.
    */
   needsConfirmation: (isLateFirstStart: boolean): boolean => isLateFirstStart,
   /**
@@ -23,7 +24,10 @@ export const rules = {
    * incarnation number.
    */
   predatesRemoval: (configuration: number, removedIn = 0): boolean => configuration < removedIn,
-  /** A copy empties *Sent*, so a server with a successor in the chain must not take one. */
+  /**
+   * Whether a server accepts a state copy. A copy empties *Sent*, so a server with a successor in
+   * the chain must not accept one.
+   */
   takesCopy: (isInnerServer: boolean): boolean => !isInnerServer,
 }
 

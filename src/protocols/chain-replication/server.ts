@@ -28,8 +28,8 @@ const checkOptions = is.options<ChainServerOptions>(
 )
 
 /**
- * Simulates an operator's bootstrap flag. The wall clock is unsuitable because it may have an
- * offset.
+ * Returns whether the server is starting at time 0, which substitutes for an operator's bootstrap
+ * flag. It reads the monotonic clock (`steadyNow`), because the wall clock may have an offset.
  */
 function isStartOfRun(ctx: Ctx): boolean {
   // The model checker's clocks start at 0.
@@ -67,7 +67,8 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
     persistent: ['starts'],
     boot(state, ctx) {
       state.starts++
-      // The first chain has no history yet.
+      // `starts` is the incarnation number. The first chain has no history yet, so a first
+      // incarnation lacks no updates and needs no admission by a predecessor.
       const isFirstStart = state.starts === 1
       state.isComplete = isFirstStart
       state.isAdmitted = isFirstStart

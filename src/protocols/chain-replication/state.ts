@@ -44,7 +44,10 @@ export interface ChainServer {
   isComplete: boolean
   /** Whether its predecessor has confirmed that it is in the chain. */
   isAdmitted: boolean
-  /** Set from a late first start until the master confirms or removes the server. */
+  /**
+   * Set if the server first started after the master did, and so may already have been removed. It
+   * serves no clients until the master confirms or removes it.
+   */
   needsConfirmation?: true
   /**
    * After a late first start, the number of the configuration that removed this server. Cleared on
@@ -59,7 +62,10 @@ export interface ChainServer {
     readonly starts: number
     readonly connection: Connection
   } | null
-  /** The paper's *Sent* list: updates forwarded but not yet acknowledged by the tail (§3.2). */
+  /**
+   * The paper's *Sent* list: updates forwarded but not yet acknowledged by the tail (§3.2), each
+   * with its response to the client (`answer`).
+   */
   sent: (Update & { readonly answer: Applied })[]
 }
 

@@ -28,6 +28,7 @@ export function handleRequest(state: ChainServer, message: LogRequest, ctx: Ctx)
 function serve(state: ChainServer, message: LogRequest, caller: Caller, ctx: Ctx): boolean {
   if (state.needsConfirmation) return false
   if (message.type === 'query') {
+    // `clean`, the committed state, exists only in CRAQ mode, where any up-to-date server may read.
     if (!(state.clean === null ? isTail : isUpToDate)(state, ctx.self)) return false
     const { chain, number } = state.configuration!
     const read = { command: message.command, caller, number }
@@ -63,8 +64,8 @@ function respondToRead(
 }
 
 /**
- * Removes the updates up to `upTo`, which the tail has applied, from *Sent* and marks their
- * versions clean.
+ * Removes the updates up to `upTo`, which the tail has applied, from the list of unacknowledged
+ * updates (`sent`), and applies them to the committed state (`clean`).
  */
 function commit({ sent, clean }: ChainServer, upTo: number, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options

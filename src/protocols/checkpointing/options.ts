@@ -10,8 +10,8 @@ export const checkProcess = is.satisfying<Process>(
 /** The interval of a repeating timer: a time, or a range to draw it from. */
 export const checkInterval = is.either(Array.isArray, checkRange, is.time())
 
-function checkRange(value: unknown, where: string) {
-  const range = is.range('[ms(1), ms(20)]', 0)(value, where)
-  is.time()(range[1], `the maximum of ${where}`)
+function checkRange(value: unknown, optionPath: string) {
+  const range = is.range('[ms(1), ms(20)]', 0)(value, optionPath)
+  is.time()(range[1], `the maximum of ${optionPath}`)
   return range
 }

@@ -18,6 +18,7 @@ export interface RandomMembershipChanges {
   readonly others: readonly NodeId[]
   /** The minimum number of members. */
   readonly least: number
+  /** The number of changes to generate. */
   readonly count: number
   /** The range of delays between changes, in µs. */
   readonly every: readonly [min: Micros, max: Micros]

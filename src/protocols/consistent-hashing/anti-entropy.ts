@@ -7,8 +7,8 @@ import { getCell, mergeCell, type StoreContext, type StoreNode } from './store-s
 
 /**
  * Anti-entropy (DeCandia et al. 2007, §4.7): a node periodically compares the keys that it shares
- * with a random peer, and both repair their stale cells. It compares the version of every key;
- * Merkle trees would only save bandwidth.
+ * with a random peer, and both repair their stale cells (versioned values). It compares the version
+ * of every key; Merkle trees would only save bandwidth.
  */
 export function startAntiEntropy(state: StoreNode, ctx: StoreContext): void {
   ctx.after(state.settings.repairEvery, 'repair')
@@ -25,6 +25,7 @@ export function startAntiEntropy(state: StoreNode, ctx: StoreContext): void {
   ctx.send(peer, { type: 'compare', view: view.number, versions })
 }
 
+/** Handles `compare`: replies with the cells that are newer here, and requests the others. */
 export function repairDifferences(
   state: StoreNode,
   {

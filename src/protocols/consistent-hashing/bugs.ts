@@ -22,8 +22,8 @@ export interface ConsistentHashingMutant extends PlantedBug {
 }
 
 /**
- * Every planted bug by name. `membershipService({ bug })` plants `trusts-a-late-hello`, and
- * `storeNode({ bug })` the others.
+ * Every planted bug by name. `membershipService({ bug })` plants `trusts-a-late-hello` (`hello` is
+ * a store node's heartbeat), and `storeNode({ bug })` the others.
  */
 export const consistentHashingBugs: Readonly<
   Record<ConsistentHashingBug, ConsistentHashingMutant>

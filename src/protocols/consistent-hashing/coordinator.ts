@@ -21,7 +21,8 @@ const RETRIES_MAX = 50
 /**
  * Starts coordinating a request, which any node can do (DeCandia et al. 2007, §4.5). There are two
  * phases (Attiya, Bar-Noy & Dolev 1995, §3): query a read quorum for the newest version, then store
- * the value read or written on a write quorum.
+ * the value read or written on a write quorum. A cell is a versioned value, and `holders` are the
+ * replicas known to have the operation's cell.
  */
 export function startOperation(
   state: StoreNode,

@@ -43,10 +43,11 @@ export function install(
   const before = state.view
   if (before !== null && !isNewer(view, before)) return
   // A rebuilt node is admitted by the view that rebuilds it. If this incarnation was admitted
-  // earlier, the rebuild is for a dead one whose `hello` arrived late. This incarnation still has
-  // its keys, and must keep handing them over in case another node really has lost its disk.
-  const isIntact = wasAdmitted && !view.complete && view.rebuilding.includes(state.id)
-  state.view = isIntact ? { ...view, rebuilding: [] } : view
+  // earlier, the rebuild is for a dead one whose heartbeat (`hello`) arrived late. This incarnation
+  // still has its keys, and must keep handing them over in case another node really has lost its
+  // disk.
+  const hasKeptData = wasAdmitted && !view.complete && view.rebuilding.includes(state.id)
+  state.view = hasKeptData ? { ...view, rebuilding: [] } : view
   dropUnownedKeys(state, view)
   if (before?.number === view.number) return
   state.handedOver = []

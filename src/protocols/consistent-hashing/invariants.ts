@@ -11,9 +11,9 @@ import { isMember, type View } from './view.ts'
 type Transfers = Record<NodeId, { readonly incarnation: number; readonly view: number }>
 
 /**
- * An admitted incarnation has finished its transfer in every complete view whose keys it serves.
- * This fails as soon as a node learns that a view was completed without it, whether or not a
- * client then reads one of the keys that it lacks.
+ * An incarnation that the membership service has admitted has received its keys (its transfer) in
+ * every complete view in which it serves them. A violation is reported as soon as a node learns
+ * that a view was completed without it, even if no client reads a key that it lacks.
  */
 export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
   'nodes serve only after their transfer',
@@ -33,7 +33,10 @@ export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
   },
 )
 
-/** The number of the complete view whose keys the node claims to have, or 0 if it claims none. */
+/**
+ * Returns the number of the complete view whose keys the node claims to have, or 0 if it claims
+ * none. `base` is the membership of the previous view.
+ */
 function findServedView(
   { id }: StoreNode,
   { number, members, base, rebuilding, complete }: View,
@@ -42,7 +45,10 @@ function findServedView(
   return isMember(base, id) && !rebuilding.includes(id) ? number - 1 : 0
 }
 
-/** The store's internal invariants. They fail at the faulty step, before a client could notice. */
+/**
+ * The store's internal invariants. A violation is reported at the faulty step, before a client
+ * could notice it.
+ */
 export const storeInvariants: readonly Property[] = [
   noReadQuorumIsStale,
   storesGoForwards,

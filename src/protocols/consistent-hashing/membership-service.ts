@@ -20,6 +20,7 @@ export interface MembershipOptions {
 
 /** A queued view change that admits a node's new incarnation and transfers all its keys to it. */
 interface Rebuild {
+  /** The node to rebuild. */
   readonly rebuild: NodeId
   readonly incarnation: number
   /** Present once every admitted incarnation of the node is known to be dead. */
@@ -44,9 +45,11 @@ export interface MembershipService {
 type Ctx = Context<StoreMessage, MembershipOptions>
 
 /*
- * A node that loses its disk restarts as a new incarnation, with a random number. The numbers have
- * no order, so a `hello` from an unknown incarnation proves nothing: it may be a late message from
- * a dead one. Such a `hello` only queues a rebuild, which is harmless if the node is intact.
+ * A store node announces itself with periodic `hello` messages, and may serve keys once it is
+ * admitted. A node that loses its disk restarts as a new incarnation, with a random number. The
+ * numbers have no order, so a `hello` from an unknown incarnation proves nothing: it may be a late
+ * message from a dead one. Such a `hello` only queues a rebuild, which is harmless if the node is
+ * intact.
  *
  * The only risky step is to complete a view without a member's transfer, which is needed when the
  * member lost its disk during the change. The service first sends the node `confirmLoss`. A reply

@@ -42,7 +42,7 @@ export class Partitioning {
   readonly placement: Placement
   /** A canonical, order-independent string of the members and their weights. */
   readonly members: string
-  private readonly lists = new Map<string, readonly NodeId[]>()
+  private readonly preferenceListCache = new Map<string, readonly NodeId[]>()
   private readonly changes = new WeakMap<Partitioning, Repartitioning>()
 
   constructor(settings: PlacementSettings, placement: Placement, members: string) {
@@ -53,11 +53,12 @@ export class Partitioning {
 
   /** The nodes that hold `key`, the primary first (§4.3). */
   preferenceList(key: string): readonly NodeId[] {
-    let list = this.lists.get(key)
+    let list = this.preferenceListCache.get(key)
     if (list === undefined) {
-      if (this.lists.size >= LISTS_MAX) this.lists.clear()
+      if (this.preferenceListCache.size >= CACHED_PREFERENCE_LISTS_MAX)
+        this.preferenceListCache.clear()
       list = this.placement.place(key, this.settings.replicas)
-      this.lists.set(key, list)
+      this.preferenceListCache.set(key, list)
     }
     return list
   }
@@ -119,8 +120,8 @@ const placementMutants: Readonly<Partial<Record<ConsistentHashingBug, PlacementM
  * when full.
  */
 const partitionings = new Map<string, Partitioning>()
-const PARTITIONINGS_MAX = 500
-const LISTS_MAX = 2_000
+const CACHED_PARTITIONINGS_MAX = 500
+const CACHED_PREFERENCE_LISTS_MAX = 2_000
 /**
  * A faster cache keyed by the identity of the member list, which is immutable once it is in a view.
  */
@@ -138,13 +139,13 @@ export function getPartitioning(
   const { placement, virtualNodes, replicas, bug } = settings
   const names = members.map(({ id, weight = 1 }) => `${id}*${weight}`)
   const sortedNames = names.toSorted().join(' ')
-  const plant = bug === null ? undefined : placementMutants[bug]?.plant
-  const cacheKey = `${placement}/${virtualNodes}/${replicas}/${bug} ${plant ? names.join(' ') : sortedNames}`
+  const buildFaultyPlacement = bug === null ? undefined : placementMutants[bug]?.plant
+  const cacheKey = `${placement}/${virtualNodes}/${replicas}/${bug} ${buildFaultyPlacement ? names.join(' ') : sortedNames}`
   let partitioning = partitionings.get(cacheKey)
   if (partitioning === undefined) {
-    if (partitionings.size >= PARTITIONINGS_MAX) partitionings.clear()
-    const builtPlacement = plant
-      ? plant(members, { virtualNodes })
+    if (partitionings.size >= CACHED_PARTITIONINGS_MAX) partitionings.clear()
+    const builtPlacement = buildFaultyPlacement
+      ? buildFaultyPlacement(members, { virtualNodes })
       : placements[placement](createMembership(members), virtualNodes)
     partitioning = new Partitioning(
       { placement, virtualNodes, replicas, bug },

@@ -20,7 +20,9 @@ export function preferenceList(
   return getPartitioning(settings, members).preferenceList(key)
 }
 
-/** Returns the change in partitioning from a view's base to its members. */
+/**
+ * Returns the change in partitioning from the previous membership (`base`) to the view's members.
+ */
 export function getRepartitioning(
   settings: PlacementSettings,
   { base, members }: View,
@@ -28,7 +30,10 @@ export function getRepartitioning(
   return getPartitioning(settings, members).getChangeFrom(getPartitioning(settings, base))
 }
 
-/** Returns whether `node` must fetch `key` from its previous replicas in an incomplete view. */
+/**
+ * Returns whether `node` must fetch `key` from its previous replicas in an incomplete view, i.e.
+ * one whose keys are still being transferred.
+ */
 export function receivesKey(
   settings: PlacementSettings,
   view: View,

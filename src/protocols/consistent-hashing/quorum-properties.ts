@@ -20,6 +20,7 @@ interface WriteHistory {
  * detects an under-replicated write or a premature handoff long before a client makes a stale read.
  */
 export const noReadQuorumIsStale: Property = {
+  // The change detector, which skips the check after events that change nothing relevant.
   news: () => new StoreChangeDetector(),
   ...createMemoryProperty('no read quorum is stale', [storeNode.kind], {
     memory: (): WriteHistory => ({ latest: {}, seen: {} }),

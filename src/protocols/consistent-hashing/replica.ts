@@ -4,7 +4,7 @@ import { getCell, mergeCell, type StoreContext, type StoreNode, servesKey } from
 
 type Messages = MessagesByType<StoreMessage>
 
-/** Replies with the replica's cell, if it serves the key. */
+/** Replies with the replica's cell (versioned value), if it serves the key. */
 export function handleQuery(state: StoreNode, message: Messages['query'], ctx: StoreContext): void {
   const { operation, view, key } = message
   if (servesKey(state, state.view!, key))

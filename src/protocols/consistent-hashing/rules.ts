@@ -10,7 +10,10 @@ export interface StoreRules {
    * known to have it.
    */
   readonly writesBack: (holders: number, writeQuorum: number) => boolean
-  /** Whether a view completes without the transfer of a member that is queued for a rebuild. */
+  /**
+   * Whether a view completes without waiting for the key transfer of a member that seems to have
+   * lost its disk.
+   */
   readonly skipsMember: (isLossConfirmed: boolean) => boolean
 }
 

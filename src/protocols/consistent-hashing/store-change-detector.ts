@@ -13,8 +13,8 @@ export const dirtyBits = { view: 1, acknowledgements: 2 }
  * read, so that most events need no check.
  */
 export class StoreChangeDetector implements News {
-  private number = -1
-  private complete = false
+  private viewNumber = -1
+  private isViewComplete = false
   private incarnation = -1
   private acknowledged: StoreNode['acknowledged'] = null
 
@@ -28,14 +28,14 @@ export class StoreChangeDetector implements News {
     const number = view === null ? 0 : view.number
     const complete = view?.complete ?? false
     const dirtyMask =
-      (number !== this.number ? dirtyBits.view : 0) |
-      (complete !== this.complete ||
+      (number !== this.viewNumber ? dirtyBits.view : 0) |
+      (complete !== this.isViewComplete ||
       incarnation !== this.incarnation ||
       acknowledged !== this.acknowledged
         ? dirtyBits.acknowledgements
         : 0)
-    this.number = number
-    this.complete = complete
+    this.viewNumber = number
+    this.isViewComplete = complete
     this.incarnation = incarnation
     this.acknowledged = acknowledged
     return dirtyMask

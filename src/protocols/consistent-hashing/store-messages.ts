@@ -8,7 +8,7 @@ export type MembershipChange = { readonly join: Member } | { readonly leave: Nod
 
 /**
  * The messages between replicas, coordinators and the membership service. A numeric `view` is a
- * view number.
+ * view number, and a `Cell` is a versioned value.
  */
 export type StoreMessage =
   | KeyValueRequest
@@ -57,7 +57,8 @@ export type StoreMessage =
       /** The keys for which the sender wants the recipient's newer cells. */
       readonly wanted: readonly string[]
     }
-  // A node and the membership service.
+  // A node and the membership service. `hello` is the node's heartbeat; `number` and `complete`
+  // describe its installed view.
   | {
       readonly type: 'hello'
       readonly incarnation: number

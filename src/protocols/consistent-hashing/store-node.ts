@@ -10,7 +10,8 @@ import type { StoreMessage } from './store-messages.ts'
 import { type StoreNode, type StoreTimeout, sendHello } from './store-state.ts'
 import { inCurrentView } from './view-filter.ts'
 
-const HELLO_EVERY = ms(250)
+/** The interval of `hello`, a node's heartbeat to the membership service. */
+const HELLO_INTERVAL = ms(250)
 
 const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeout>('store-node', {
   initial: (options, self) => ({
@@ -20,6 +21,7 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
     admitted: false,
     boots: 0,
     view: null,
+    // The versioned value of each key.
     cells: {},
     operations: [],
     operationCount: 0,
@@ -35,7 +37,7 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
       state.incarnation = ctx.options.incarnation ?? ctx.random.bits() + 1
     state.boots++
     sendHello(state, ctx)
-    ctx.after(HELLO_EVERY, 'hello')
+    ctx.after(HELLO_INTERVAL, 'hello')
     ctx.after([1, state.settings.repairEvery], 'repair')
     pull(state, ctx)
   },
@@ -67,7 +69,7 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
   timeout: {
     hello(state, ctx) {
       sendHello(state, ctx)
-      ctx.after(HELLO_EVERY, 'hello')
+      ctx.after(HELLO_INTERVAL, 'hello')
     },
     retry,
     pull,

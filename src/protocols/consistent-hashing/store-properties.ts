@@ -24,7 +24,7 @@ import { isNewer, type View } from './view.ts'
 
 /** Sample keys for checking placements: enough to detect a share that is too large. */
 const sampleKeys: readonly string[] = Array.from({ length: 500 }, (_, index) => `sample-${index}`)
-const fewKeys = sampleKeys.slice(0, 100)
+const smallKeySample = sampleKeys.slice(0, 100)
 
 /** Memoizes a pure function of an immutable object. */
 function memoize<Subject extends object, Result>(compute: (subject: Subject) => Result) {
@@ -54,6 +54,7 @@ function createViewProperty<Memory extends object>(
     node.view === null || check(monitorState, node, node.view)
   return {
     ...alwaysWithMemory(name, storeNode, createMemory, observe),
+    // `news` creates the change detector, and `reads` selects the changes that trigger a check.
     news: createChangeDetector,
     reads: dirtyBits.view,
   }
@@ -77,7 +78,7 @@ function createViewChangeProperty(
 }
 
 const checkReplicationFactor = memoize(({ placement, settings }: Partitioning) =>
-  replicationFactor(placement, fewKeys, settings.replicas),
+  replicationFactor(placement, smallKeySample, settings.replicas),
 )
 
 /**
@@ -112,7 +113,7 @@ export const loadSpreadWithinBound: Property = createViewChangeProperty(
 
 /** Formats the replicas of the sample keys as a string, for comparison. */
 const formatSamplePlacement = memoize(({ placement, settings }: Partitioning) =>
-  fewKeys.map((key) => placement.place(key, settings.replicas).join(' ')).join(', '),
+  smallKeySample.map((key) => placement.place(key, settings.replicas).join(' ')).join(', '),
 )
 
 /**
@@ -123,6 +124,7 @@ export const sameMembersPlaceAlike: Property = createViewProperty(
   'same members, same placement',
   () => ({
     seen: {} as Record<string, number>,
+    // For each member set, the first placement seen (`list`), and the node and view that had it.
     places: {} as Record<
       string,
       { readonly list: string; readonly by: string; readonly view: number }
@@ -154,6 +156,7 @@ export const noAcknowledgedStoreWriteLost: Property = {
     // Until a view is complete, the previous replicas are responsible for the keys that move.
     replicas: ({ view: { complete, members, base } }, { settings }, key) =>
       preferenceList(settings, complete ? members : base, key),
+    /** A number that changes whenever the node's incarnation, view or view completeness does. */
     era(state) {
       const { view } = state
       const step = view === null ? 0 : 2 * view.number + (view.complete ? 1 : 0)

@@ -36,12 +36,13 @@ export interface StoreNode {
   admitted: boolean
   boots: number
   view: View | null
+  /** The versioned value of each key. */
   cells: Record<string, Cell>
   operations: Operation[]
   operationCount: number
   /**
-   * The nodes of the view's base whose data has been merged. Includes this node if it kept its
-   * disk.
+   * The nodes of the previous membership (`view.base`) whose data has been merged. Includes this
+   * node if it kept its disk.
    */
   handedOver: NodeId[]
   /** The nodes of the view's base that have installed the view but lost their data. */
@@ -90,6 +91,7 @@ export function cloneCell({ counter, writer, value }: Cell): Cell {
   return { counter, writer, value }
 }
 
+/** Sends a heartbeat to the membership service, which replies if it has a newer view. */
 export function sendHello(state: StoreNode, ctx: StoreContext): void {
   const { incarnation, admitted, view } = state
   ctx.send(ctx.options.membership, {

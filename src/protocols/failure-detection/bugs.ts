@@ -2,7 +2,11 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { overrides } from './member-status.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted SWIM bugs, keyed by the `bug` option of `swim`. */
+/**
+ * Planted SWIM bugs, keyed by the `bug` option of `swim`. `id` is a short catalogue code, and
+ * `rules` overrides the correct rules of rules.ts. A `standing` is a member's status, and a witness
+ * is a member that confirms a suspicion.
+ */
 export const swimBugs = {
   'keeps-a-death-to-itself': {
     id: 'FD2',

@@ -1,3 +1,8 @@
+// Gossip of membership updates (`News`) in SWIM. `state.opinions` holds each member's status
+// (`standing`) and incarnation. `state.untold` is the dissemination queue, in which `told` counts
+// an update's transmissions. A suspicion's `witnesses` are the members that independently confirmed
+// it.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { initialStatus, type News, type Opinion } from './member-status.ts'
@@ -133,8 +138,8 @@ function getSuspicionTimeout(suspect: NodeId, { newcomers, suspicions }: Swim, c
 }
 
 /**
- * Adjusts Lifeguard's local health multiplier, which lengthens a member's timeouts when it may
- * itself be slow.
+ * Adjusts Lifeguard's local health multiplier (`doubt`, 0 to 7), which lengthens a member's
+ * timeouts when it may itself be slow.
  */
 export function adjustLocalHealth(delta: number, state: Swim, ctx: Ctx): void {
   if (ctx.options.lifeguard) state.doubt = Math.min(7, Math.max(0, state.doubt + delta))

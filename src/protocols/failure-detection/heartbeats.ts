@@ -53,7 +53,7 @@ export interface HeartbeatOptions {
 
 /** The state of a heartbeat failure detector. */
 export interface Heartbeats {
-  /** The members considered faulty. Members without an entry are alive. */
+  /** The members whose status (`standing`) is faulty. Members without an entry are alive. */
   opinions: Record<NodeId, { readonly standing: Standing }>
   /** Each member's latest heartbeat time and recent intervals. */
   heard: Record<NodeId, { last: Micros; intervals: Intervals }>
@@ -94,6 +94,7 @@ const definition = defineNode<
       else delete state.opinions[ctx.from]
       history.last = ctx.steadyNow
     },
+    /** A `verdict` reports a failure to the `reportTo` node. Detectors ignore it. */
     verdict() {},
   },
   timeout: {
@@ -101,6 +102,7 @@ const definition = defineNode<
       ctx.after(ctx.options.period ?? seconds(1), 'beat')
       ctx.broadcast({ type: 'heartbeat' })
     },
+    /** The periodic check for silent members. */
     look(state, ctx) {
       const lateness = ctx.steadyNow - state.looksAt
       if (selectHeartbeatRules(ctx.options.bug).hasSlept(lateness, getCheckInterval(ctx)))
@@ -115,6 +117,7 @@ const definition = defineNode<
         }
     },
   },
+  // The timers that follow the monotonic clock (`ctx.steadyNow`).
   steady: ['beat', 'look'],
 })
 

@@ -8,7 +8,9 @@ export interface Intervals {
   differences: number[]
   /** The ring buffer index to overwrite once the window is full. */
   oldest: number
+  /** The sum of `differences`. */
   sum: number
+  /** The sum of their squares. */
   squares: number
 }
 
@@ -38,9 +40,9 @@ export function computeDistribution(
   period: Micros,
 ): { readonly mean: number; readonly deviation: number } {
   const count = differences.length
-  const difference = sum / count
+  const meanDifference = sum / count
   return {
-    mean: period + difference,
-    deviation: Math.sqrt(Math.max(0, squares / count - difference * difference)),
+    mean: period + meanDifference,
+    deviation: Math.sqrt(Math.max(0, squares / count - meanDifference * meanDifference)),
   }
 }

@@ -13,6 +13,7 @@ import { swim } from './swim.ts'
 const statusesNeverRegress: Property = alwaysWithMemory(
   'member statuses never regress',
   swim,
+  // Each node's previously observed member statuses (`opinions`).
   (): Record<NodeId, Record<NodeId, Opinion>> => ({}),
   (memory, { opinions }, { id, up }) => {
     const previous = memory[id] ?? {}

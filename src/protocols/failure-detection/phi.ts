@@ -12,6 +12,6 @@ export function phi(elapsed: number, mean: number, deviation: number): number {
   const y = (elapsed - mean) / deviation
   const x = y * (1.5976 + 0.070566 * y * y)
   // log₁₀(1 + eˣ), dropping the term that is below floating-point precision.
-  const rest = Math.abs(x) > 40 ? 0 : ln(1 + exp(-Math.abs(x)))
-  return (Math.max(0, x) + rest) / LN_10
+  const correction = Math.abs(x) > 40 ? 0 : ln(1 + exp(-Math.abs(x)))
+  return (Math.max(0, x) + correction) / LN_10
 }

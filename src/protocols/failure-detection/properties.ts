@@ -23,6 +23,7 @@ export function everybodyKnowsWhoHasGone(
     'everybody knows who has gone',
     detector,
     each((state, { id }) => {
+      // `standingOf` returns the status that the detector assigns to a member.
       const missed = gone.find((member) => member !== id && standingOf(state, member) !== 'faulty')
       return missed === undefined || `${id} considers ${missed} ${standingOf(state, missed)}`
     }),
@@ -43,7 +44,10 @@ export function everybodyIsTrusted(detector: NodeKind<Opinions>): Property {
   )
 }
 
-/** With Lifeguard, repeated confirmations from one member count only once. */
+/**
+ * With Lifeguard, repeated confirmations of a suspicion from one member (a witness) count only
+ * once.
+ */
 export const witnessesDiffer: Property = always(
   'only different witnesses shorten a suspicion',
   swim,

@@ -22,8 +22,8 @@ export function createMemberList(
 }
 
 /**
- * Merges a peer's member list. A 'faulty' entry may be stale or caused by a partition, so it is
- * downgraded to a refutable suspicion.
+ * Merges a peer's member list, whose `opinions` hold each member's status (`standing`). A 'faulty'
+ * entry may be stale or caused by a partition, so it is downgraded to a refutable suspicion.
  */
 export function mergeMemberList(state: Swim, { members, opinions }: MemberList, ctx: Ctx): void {
   const known = new Set([ctx.self, ...ctx.peers, ...state.newcomers])

@@ -15,7 +15,7 @@ export interface Round {
   turns: number
 }
 
-export function newRound(size: number, random: Random): Round {
+export function createRound(size: number, random: Random): Round {
   let stride = random.int(1, size)
   while (gcd(size, stride) > 1) stride = random.int(1, size)
   return { size, first: random.int(0, size - 1), stride, turns: 0 }

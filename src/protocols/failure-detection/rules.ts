@@ -9,13 +9,13 @@ export const rules = {
   /** Whether an update replaces the current status (§4.2). */
   overrides,
   /**
-   * A member that is considered faulty is notified in the next message to it, so that it can
-   * refute.
+   * Whether a member with this status (`standing`) must be notified of it in the next message. A
+   * member that is considered faulty is, so that it can refute.
    */
   mustHear: ({ standing }: Opinion): boolean => standing === 'faulty',
   /**
-   * A target that has not acked by the end of the period is suspected, even if no indirect probe
-   * was possible.
+   * Whether a target that has not acked by the end of the period is suspected. It always is, even
+   * if no member was available for an indirect probe (`helpers` is 0).
    */
   isSilent: (_helpers: number): boolean => true,
   /**

@@ -39,6 +39,7 @@ export interface MemberList {
 export type SwimMessage =
   | {
       readonly type: 'ping'
+      /** The probe's sequence number, which the ack echoes. */
       readonly number: number
       /** For an indirect probe, the member that requested it. */
       readonly asked: NodeId | null
@@ -75,6 +76,7 @@ export interface Verdict {
   readonly standing: Standing
 }
 
+/** `silence` is the timeout for a direct ack, after which the member probes indirectly. */
 export type Timeout = 'period' | 'silence' | 'suspicion' | 'nack' | 'pushPull'
 
 export type Ctx = Context<SwimMessage, SwimSettings, Timeout>

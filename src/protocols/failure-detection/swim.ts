@@ -1,3 +1,8 @@
+// In this file, `news` are the membership updates piggybacked on a message, `asked` is the member
+// that requested an indirect probe, and helpers are the members that perform one. `opinions` holds
+// each member's status (`standing`), `untold` the dissemination queue, and `doubt` Lifeguard's
+// local health multiplier.
+
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
@@ -12,7 +17,7 @@ import {
 import { initialStatus, type Standing } from './member-status.ts'
 import { resolveSwimOptions, type SwimSettings } from './options.ts'
 import { createMemberList, mergeMemberList, scalePushPullInterval } from './push-pull.ts'
-import { newRound } from './round.ts'
+import { createRound } from './round.ts'
 import { type Ctx, type Swim, type SwimMessage, standingOf, type Timeout } from './state.ts'
 
 const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
@@ -70,6 +75,7 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
       ctx.reply({ type: 'pulled', ...createMemberList(state, ctx) })
     },
     pulled: mergeMemberList,
+    /** A `verdict` reports a failure to the `reportTo` node. Members ignore it. */
     verdict() {},
   },
   timeout: {
@@ -120,6 +126,7 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
       ctx.send(key.slice(space + 1), { type: 'nack', number: Number(key.slice(0, space)) })
     },
   },
+  // The timers that follow the monotonic clock.
   steady: ['period', 'silence', 'suspicion', 'nack', 'pushPull'],
 })
 
@@ -150,7 +157,7 @@ function pickProbeTarget(state: Swim, ctx: Ctx): NodeId | null {
   const size = ctx.peers.length + state.newcomers.length
   if (size === 0) return null
   if (state.round === null || state.round.turns === state.round.size)
-    state.round = newRound(size, ctx.random)
+    state.round = createRound(size, ctx.random)
   const index = ctx.options.rules.target(state.round, ctx.random)
   state.round.turns++
   return getMemberAt(index, state, ctx)

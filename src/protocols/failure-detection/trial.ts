@@ -26,6 +26,7 @@ const definition = defineNode<Trial, Verdict, DetectorTrialOptions, 'strike'>('d
   initial: () => ({ wentAt: 0, victims: {} }),
   boot: (_state, ctx) => ctx.after(ctx.options.after, 'strike'),
   timeout: {
+    /** Removes the members. */
     strike(state, ctx) {
       const { members, victims } = ctx.options
       state.wentAt = ctx.steadyNow
@@ -36,6 +37,7 @@ const definition = defineNode<Trial, Verdict, DetectorTrialOptions, 'strike'>('d
     },
   },
   on: {
+    /** A detector reports that it considers `member` suspect or faulty (its `standing`). */
     verdict(state, { member, standing }, ctx) {
       const previous = state.victims[member]
       if (previous === undefined)
@@ -49,6 +51,7 @@ const definition = defineNode<Trial, Verdict, DetectorTrialOptions, 'strike'>('d
       )
     },
   },
+  // The timers that follow the monotonic clock (`ctx.steadyNow`).
   steady: ['strike'],
 })
 

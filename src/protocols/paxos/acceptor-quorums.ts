@@ -15,34 +15,37 @@ import { validateQuorums } from '../../problems/quorums/validation.ts'
  */
 export type Deciders = number | Quorums
 
-/** @throws UsageError unless the argument, named by `where`, is a count or well-formed quorums. */
-export function checkDeciders(deciders: Deciders, where: string): void {
-  if (is.isObject(deciders))
-    validateQuorums({ ...(deciders as Quorums), isBrokenOnPurpose: true }, { option: where })
-  else is.integer()(deciders, where)
+/** @throws UsageError unless the argument is a count or well-formed quorums. */
+export function checkDeciders(acceptors: Deciders, argumentName: string): void {
+  if (is.isObject(acceptors))
+    validateQuorums(
+      { ...(acceptors as Quorums), isBrokenOnPurpose: true },
+      { option: argumentName },
+    )
+  else is.integer()(acceptors, argumentName)
 }
 
 /** Returns whether `members` form a quorum for `phase`. */
 export function formsQuorum(
-  deciders: Deciders,
+  acceptors: Deciders,
   phase: QuorumPhase,
   members: readonly NodeId[],
 ): boolean {
-  return typeof deciders === 'number'
-    ? 2 * members.length > deciders
-    : isQuorum(deciders, phase, members)
+  return typeof acceptors === 'number'
+    ? 2 * members.length > acceptors
+    : isQuorum(acceptors, phase, members)
 }
 
 /** Like `formsQuorum`, for acceptors given by node index. */
 export function formsQuorumByIndex(
   nodes: WatchedNodes,
-  deciders: Deciders,
+  acceptors: Deciders,
   phase: QuorumPhase,
   nodeIndexes: readonly number[],
 ): boolean {
-  return typeof deciders === 'number'
-    ? 2 * nodeIndexes.length > deciders
-    : isQuorum(deciders, phase, getNodeIds(nodes, nodeIndexes))
+  return typeof acceptors === 'number'
+    ? 2 * nodeIndexes.length > acceptors
+    : isQuorum(acceptors, phase, getNodeIds(nodes, nodeIndexes))
 }
 
 function getNodeIds(nodes: WatchedNodes, nodeIndexes: readonly number[]): NodeId[] {
@@ -52,11 +55,11 @@ function getNodeIds(nodes: WatchedNodes, nodeIndexes: readonly number[]): NodeId
 /** Returns whether a phase 1 quorum exists without the acceptors at `excludedIndexes`. */
 export function hasQuorumWithout(
   nodes: WatchedNodes,
-  deciders: Deciders,
+  acceptors: Deciders,
   excludedIndexes: readonly number[],
 ): boolean {
-  if (typeof deciders === 'number') return 2 * (deciders - excludedIndexes.length) > deciders
+  if (typeof acceptors === 'number') return 2 * (acceptors - excludedIndexes.length) > acceptors
   const excluded = getNodeIds(nodes, excludedIndexes)
-  const remaining = listQuorumServers(deciders).filter((server) => !excluded.includes(server))
-  return isQuorum(deciders, 1, remaining)
+  const remaining = listQuorumServers(acceptors).filter((server) => !excluded.includes(server))
+  return isQuorum(acceptors, 1, remaining)
 }

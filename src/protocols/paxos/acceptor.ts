@@ -21,7 +21,7 @@ export interface Acceptor {
   accepted: Proposal | null
 }
 
-export const newAcceptor = (): Acceptor => ({ promised: null, accepted: null })
+export const createAcceptor = (): Acceptor => ({ promised: null, accepted: null })
 
 export const acceptorHandlers = {
   /** Phase 1b: a promise, unless one for a higher ballot has been made. */
@@ -48,13 +48,14 @@ export const acceptorHandlers = {
     state.accepted = { ballot, value }
     ctx.broadcast({ type: 'accepted', ballot, value }, learners)
   },
+  /** Answers a learner that polls for the accepted proposal. */
   inquire(state: Acceptor, _message: Messages['inquire'], ctx: Ctx): void {
     if (state.accepted !== null) ctx.reply({ type: 'accepted', ...state.accepted })
   },
 }
 
 const definition = defineNode<Acceptor, PaxosMessage, PaxosOptions, Timeout>('acceptor', {
-  initial: newAcceptor,
+  initial: createAcceptor,
   persistent: ({ bug }) => selectRules(bug).acceptorKeeps,
   on: acceptorHandlers,
   timeout: { propose() {}, inquire() {} },

@@ -6,7 +6,10 @@ export interface PaxosMutant extends PlantedBug {
   readonly rules: Partial<Rules>
 }
 
-/** Planted bugs of single-decree Paxos, keyed by the `bug` option. */
+/**
+ * Planted bugs of single-decree Paxos, keyed by the `bug` option. `id` is a short catalogue code.
+ * `acceptorKeeps` and `proposerKeeps` list the persistent fields.
+ */
 export const paxosBugs = {
   'forgets-its-promise': {
     id: 'P1',

@@ -24,7 +24,7 @@ export interface Learner {
   decided: Value | null
 }
 
-export const newLearner = (): Learner => ({ heard: [], inquiries: 0, decided: null })
+export const createLearner = (): Learner => ({ heard: [], inquiries: 0, decided: null })
 
 /**
  * Polls the acceptors until a value is learned. From the second poll on, also requests a new
@@ -42,8 +42,8 @@ export const learnerHandlers = {
   /** A value is chosen once a majority of acceptors has accepted it in one ballot. */
   accepted(state: Learner, { ballot, value }: Messages['accepted'], ctx: Ctx): void {
     const settings = resolvePaxosOptions(ctx)
-    const before = state.heard.find(({ acceptor }) => acceptor === ctx.from)
-    if (before && compareBallots(ballot, before.proposal.ballot) <= 0) return
+    const previous = state.heard.find(({ acceptor }) => acceptor === ctx.from)
+    if (previous && compareBallots(ballot, previous.proposal.ballot) <= 0) return
     state.heard = state.heard.filter(({ acceptor }) => acceptor !== ctx.from)
     state.heard.push({ acceptor: ctx.from, proposal: { ballot, value } })
     const inThisBallot = state.heard.flatMap(({ acceptor, proposal }) =>
@@ -63,7 +63,7 @@ export const learnerHandlers = {
 }
 
 const definition = defineNode<Learner, PaxosMessage, PaxosOptions, Timeout>('learner', {
-  initial: newLearner,
+  initial: createLearner,
   boot: (_state, ctx) => ctx.after(resolvePaxosOptions(ctx).inquireEvery, 'inquire'),
   on: learnerHandlers,
   timeout: { inquire, propose() {} },

@@ -1,7 +1,7 @@
 import { defineNode } from '../../node/define-node.ts'
-import { type Acceptor, acceptorHandlers, newAcceptor } from './acceptor.ts'
+import { type Acceptor, acceptorHandlers, createAcceptor } from './acceptor.ts'
 import { selectRules } from './bugs.ts'
-import { inquire, type Learner, learnerHandlers, newLearner } from './learner.ts'
+import { createLearner, inquire, type Learner, learnerHandlers } from './learner.ts'
 import type { PaxosMessage } from './messages.ts'
 import {
   type PaxosOptions,
@@ -10,7 +10,7 @@ import {
   withCheckedOptions,
 } from './options.ts'
 import {
-  newProposer,
+  createProposer,
   type Proposer,
   propose,
   proposerHandlers,
@@ -21,7 +21,7 @@ import {
 export interface PaxosNode extends Proposer, Acceptor, Learner {}
 
 const definition = defineNode<PaxosNode, PaxosMessage, PaxosOptions, Timeout>('paxos', {
-  initial: () => ({ ...newProposer(), ...newAcceptor(), ...newLearner() }),
+  initial: () => ({ ...createProposer(), ...createAcceptor(), ...createLearner() }),
   persistent({ bug }) {
     const { acceptorKeeps, proposerKeeps } = selectRules(bug)
     return [...acceptorKeeps, ...proposerKeeps]

@@ -21,16 +21,16 @@ export interface ProposalHistory {
   readonly accepted: Record<number, Accepted[]>
 }
 
-export const newProposalHistory = (): ProposalHistory => ({ values: {}, accepted: {} })
+export const createProposalHistory = (): ProposalHistory => ({ values: {}, accepted: {} })
 
 /** Returns whether a phase 1 quorum exists without the acceptors at the given node indexes. */
 type QuorumWithoutCheck = (excluded: readonly number[]) => boolean
 
 export function createQuorumWithoutCheck(
   nodes: WatchedNodes,
-  deciders: Deciders,
+  acceptors: Deciders,
 ): QuorumWithoutCheck {
-  return (excluded) => hasQuorumWithout(nodes, deciders, excluded)
+  return (excluded) => hasQuorumWithout(nodes, acceptors, excluded)
 }
 
 /**

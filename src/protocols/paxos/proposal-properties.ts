@@ -14,8 +14,8 @@ import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
 import {
   checkAcceptedProposal,
+  createProposalHistory,
   createQuorumWithoutCheck,
-  newProposalHistory,
 } from './proposal-history.ts'
 import { type Proposer, proposer } from './proposer.ts'
 
@@ -38,14 +38,14 @@ interface Roles {
 
 function createRuleProperties(
   { proposers, acceptors, learners }: Roles,
-  deciders: Deciders,
+  acceptorQuorums: Deciders,
 ): readonly Property[] {
-  checkDeciders(deciders, 'the acceptors of paxosRules() or paxosRulesOfRoles()')
+  checkDeciders(acceptorQuorums, 'the acceptors of paxosRules() or paxosRulesOfRoles()')
   return [
     ballotsIncrease(proposers),
-    majorityPromisesFirst(proposers, acceptors, deciders),
-    acceptedValuesAreKept(acceptors, deciders),
-    onlyChosenIsLearned(acceptors, learners, deciders),
+    majorityPromisesFirst(proposers, acceptors, acceptorQuorums),
+    acceptedValuesAreKept(acceptors, acceptorQuorums),
+    onlyChosenIsLearned(acceptors, learners, acceptorQuorums),
   ]
 }
 
@@ -70,7 +70,7 @@ function ballotsIncrease(proposers: NodeKind<Proposer>): Property {
 function majorityPromisesFirst(
   proposers: NodeKind<Proposer>,
   acceptors: NodeKind<Acceptor>,
-  deciders: Deciders,
+  acceptorQuorums: Deciders,
 ): Property {
   return createMemoryProperty('a majority promises first', [proposers.kind], {
     memory: () => ({}),
@@ -86,7 +86,7 @@ function majorityPromisesFirst(
         )
         return (
           formsQuorum(
-            deciders,
+            acceptorQuorums,
             1,
             promised.map((node) => node.id),
           ) ||
@@ -98,11 +98,11 @@ function majorityPromisesFirst(
 }
 
 /** A value that may have been chosen is proposed again in higher ballots (P2c, §2.2). */
-function acceptedValuesAreKept(acceptors: NodeKind<Acceptor>, deciders: Deciders): Property {
+function acceptedValuesAreKept(acceptors: NodeKind<Acceptor>, acceptorQuorums: Deciders): Property {
   return createMemoryProperty('accepted values are kept', [acceptors.kind], {
-    memory: newProposalHistory,
+    memory: createProposalHistory,
     observer(nodes) {
-      const quorumExistsWithout = createQuorumWithoutCheck(nodes, deciders)
+      const quorumExistsWithout = createQuorumWithoutCheck(nodes, acceptorQuorums)
       return (proposals, state, { index }) => {
         const { accepted } = state as Acceptor
         return accepted === null
@@ -117,7 +117,7 @@ function acceptedValuesAreKept(acceptors: NodeKind<Acceptor>, deciders: Deciders
 function onlyChosenIsLearned(
   acceptors: NodeKind<Acceptor>,
   learners: NodeKind<Learner>,
-  deciders: Deciders,
+  acceptorQuorums: Deciders,
 ): Property {
   return createMemoryProperty(
     'only what is chosen is learned',
@@ -136,7 +136,7 @@ function onlyChosenIsLearned(
             const value = fingerprint(accepted.value)
             const voters = (memory.voters[`${formatBallot(accepted.ballot)} ${value}`] ??= [])
             if (!voters.includes(index)) voters.push(index)
-            const isChosen = formsQuorumByIndex(nodes, deciders, 2, voters)
+            const isChosen = formsQuorumByIndex(nodes, acceptorQuorums, 2, voters)
             if (isChosen && !memory.chosen.includes(value)) memory.chosen.push(value)
           }
           if (decided === null || decided === undefined) return null

@@ -31,7 +31,12 @@ export interface Proposer {
   isDone: boolean
 }
 
-export const newProposer = (): Proposer => ({ round: 0, own: null, attempt: null, isDone: false })
+export const createProposer = (): Proposer => ({
+  round: 0,
+  own: null,
+  attempt: null,
+  isDone: false,
+})
 
 /** Returns the key of the `propose` timer for the value at this index. */
 const toTimerKey = (valueIndex: number) => (valueIndex === 0 ? '' : String(valueIndex))
@@ -109,7 +114,7 @@ export const proposerHandlers = {
 }
 
 const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('proposer', {
-  initial: newProposer,
+  initial: createProposer,
   persistent: ({ bug }) => selectRules(bug).proposerKeeps,
   boot: startProposing,
   // Unless `learners` is set, acceptors may send `accepted` here too.

@@ -1,7 +1,10 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted primary–backup bugs, keyed by the `bug` option of `primaryBackup`. */
+/**
+ * Planted primary–backup bugs, keyed by the `bug` option of `primaryBackup`. `id` is a short
+ * catalogue code, and `rules` overrides the correct rules of rules.ts.
+ */
 export const primaryBackupBugs = {
   'answers-before-the-backups-have-it': {
     id: 'RP6',

@@ -44,10 +44,14 @@ function sendRoles(
   heartbeatSentAt: Micros,
   ctx: Ctx,
 ): void {
+  // `heard` echoes the heartbeat's send time, from which the primary counts its lease.
   ctx.send(server, { type: 'roles', roles, heard: heartbeatSentAt })
 }
 
-/** Detects failed servers and replaces them (van Renesse & Schneider 2004, §4). */
+/**
+ * Handles the periodic `look` timer: detects failed servers and replaces them (van Renesse &
+ * Schneider 2004, §4).
+ */
 function checkServers(state: PrimaryBackupMaster, ctx: Ctx): void {
   const { timeout = ms(200), heartbeat = ms(50), servers } = ctx.options
   ctx.after(heartbeat, 'look')
@@ -157,6 +161,7 @@ const master = defineNode<
     },
   },
   timeout: { look: checkServers },
+  // The timers that follow the monotonic clock (`ctx.steadyNow`).
   steady: ['look'],
 })
 

@@ -5,6 +5,7 @@ import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 
 /** The assignment of roles to servers, as decided by the master. */
 export interface Roles {
+  /** Increases with each new assignment. */
   readonly number: number
   /** The primary's term: the `number` of the assignment that promoted it. */
   readonly reign: number
@@ -22,6 +23,7 @@ interface WithRolesNumber {
 }
 
 interface WithTerm {
+  /** The term of the primary that the message comes from or is addressed to. */
   readonly reign: number
 }
 

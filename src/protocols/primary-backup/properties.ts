@@ -6,6 +6,7 @@ import type { NodeId } from '../../node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupServer, primaryBackup } from './server.ts'
 
+/** `reign` is a primary's term, and `starts` a server's incarnation number. */
 function isPrimaryOfCurrentTerm(
   { roles, reign, starts }: PrimaryBackupServer,
   id: NodeId,
@@ -37,6 +38,8 @@ export const backupCompleteness: Property = createMemoryProperty(
   'backup completeness',
   [primaryBackup.kind, primaryBackupMaster.kind],
   {
+    // `answered` is the highest update index acknowledged to a client. `inheritedByReign` holds the
+    // number of updates that each term's primary started with.
     memory: () => ({ answered: 0, inheritedByReign: {} as Record<number, number> }),
     observer(nodes) {
       const servers = filterByKind(nodes, primaryBackup)

@@ -3,7 +3,7 @@ export const rules = {
   /** The backups that must have an operation before the primary responds: all of them (§4). */
   waitsFor: (backups: readonly string[]): readonly string[] => backups,
   /** A primary whose lease has expired may have been replaced, so it must not respond. */
-  mayServe: (steadyNow: number, leaseUntil: number): boolean => steadyNow < leaseUntil,
+  mayServe: (monotonicNow: number, leaseUntil: number): boolean => monotonicNow < leaseUntil,
   /**
    * A state copy from a later term proves that this primary is deposed, even before it receives new
    * roles.

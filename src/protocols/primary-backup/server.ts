@@ -91,6 +91,7 @@ const definition = defineNode<
     register: handleRequest,
     command: handleRequest,
     query: handleRequest,
+    /** `heard` is the send time of the heartbeat that the master is answering. */
     roles(state, { roles, heard }, ctx) {
       state.leaseUntil = Math.max(state.leaseUntil, heard + (ctx.options.lease ?? ms(150)))
       if (roles.number > (state.roles?.number ?? 0)) adoptRoles(state, roles, ctx)
@@ -126,6 +127,7 @@ const definition = defineNode<
     },
   },
   timeout: { heartbeat: sendHeartbeat },
+  // The timers that follow the monotonic clock (`ctx.steadyNow`).
   steady: ['heartbeat'],
 })
 

@@ -12,7 +12,10 @@ export interface RaftBug extends PlantedBug {
 const persistentFieldsExcept = (...fields: readonly string[]) =>
   rules.persistent.filter((field) => !fields.includes(field))
 
-/** Planted Raft bugs, keyed by the `bug` option of `raft`. */
+/**
+ * Planted Raft bugs, keyed by the `bug` option of `raft`. `id` is a short catalogue code, and
+ * `rules` overrides the correct rules of rules.ts.
+ */
 export const raftBugs = {
   'commits-older-term-by-count': {
     id: 'R1',

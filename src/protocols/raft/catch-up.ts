@@ -27,8 +27,8 @@ export function trackSnapshotTransfer(
   ctx: Ctx,
 ): void {
   const latest = server.snapshot.lastIndex
-  const wasOvertaken = snapshotIndex < latest && progress.nextIndex <= latest
-  if (!wasOvertaken && progress.catchUpIndex === undefined) return
+  const wasSnapshotReplaced = snapshotIndex < latest && progress.nextIndex <= latest
+  if (!wasSnapshotReplaced && progress.catchUpIndex === undefined) return
   if (progress.catchUpIndex === undefined) ctx.note('compaction waits for a follower')
   progress.catchUpIndex = lastIndex(server)
   trackCatchUp(server, progress, ctx)

@@ -12,7 +12,7 @@ import {
 } from './log.ts'
 import { isVoter, listServers, majoritySatisfies } from './membership/configuration.ts'
 import type { Messages } from './messages.ts'
-import { newProgress } from './progress.ts'
+import { createProgress } from './progress.ts'
 import {
   becomeFollower,
   enterTerm,
@@ -188,7 +188,7 @@ function becomeLeader(server: Server, ctx: Ctx): void {
   const { electionTimeout, checkQuorum } = ctx.options
   const nextIndex = lastIndex(server) + 1
   const progress: Progress[] = []
-  for (const other of listOtherServers(server, ctx)) progress.push(newProgress(other, nextIndex))
+  for (const other of listOtherServers(server, ctx)) progress.push(createProgress(other, nextIndex))
   ctx.note('an election is won')
   ctx.cancel('election')
   server.role = {
@@ -198,6 +198,7 @@ function becomeLeader(server: Server, ctx: Ctx): void {
     round: 0,
     waiting: [],
     reads: [],
+    // No membership change or leadership transfer is pending.
     change: null,
     transfer: null,
     mayUseLease: true,

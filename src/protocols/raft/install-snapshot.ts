@@ -54,12 +54,12 @@ function appendChunk(server: Server, message: Messages['installSnapshot']): stri
   const { incoming } = server
   const isSameSnapshot =
     incoming?.lastIndex === lastIncludedIndex && incoming.lastTerm === lastIncludedTerm
-  const before = isSameSnapshot ? incoming.data : ''
-  if (offset !== before.length) {
+  const receivedData = isSameSnapshot ? incoming.data : ''
+  if (offset !== receivedData.length) {
     if (!isSameSnapshot) server.incoming = null
     return null
   }
-  const data = before + message.data
+  const data = receivedData + message.data
   server.incoming = { lastIndex: lastIncludedIndex, lastTerm: lastIncludedTerm, data }
   return data
 }

@@ -73,7 +73,7 @@ export function compact(server: Server, snapshot: Server['snapshot']): void {
 }
 
 /** Returns the first index after the snapshot that has the same term as the entry at `index`. */
-export function firstIndexOfTerm(server: Log, index: number): number {
+export function findFirstIndexOfTerm(server: Log, index: number): number {
   const term = termAt(server, index)
   let first = index
   while (first - 1 > server.snapshot.lastIndex && termAt(server, first - 1) === term) first--
@@ -81,7 +81,7 @@ export function firstIndexOfTerm(server: Log, index: number): number {
 }
 
 /** Returns the last index of `term` at or below `index`, or `null` if there is none. */
-export function lastIndexOfTerm(server: Log, term: number, index: number): number | null {
+export function findLastIndexOfTerm(server: Log, term: number, index: number): number | null {
   for (let i = index; i >= server.snapshot.lastIndex; i--) {
     const found = termAt(server, i)
     if (found !== undefined && found <= term) return found === term ? i : null

@@ -14,7 +14,7 @@ import { type Rules, rules } from './rules.ts'
 /** The options of a Raft server. Give all servers of a cluster the same ones. */
 export interface RaftOptions {
   /**
-   * The first configuration. Required if servers are added `later`.
+   * The first configuration. Required if servers are added during the run.
    * @defaultValue all Raft servers that exist when this one first starts
    */
   readonly members?: readonly NodeId[]

@@ -4,7 +4,7 @@ import type { Round } from './messages.ts'
 import { findProgress, type Leader, type Progress } from './state.ts'
 
 /** Creates the progress of a server that has been sent nothing yet. It starts as active. */
-export function newProgress(server: NodeId, nextIndex: number): Progress {
+export function createProgress(server: NodeId, nextIndex: number): Progress {
   return {
     server,
     nextIndex,

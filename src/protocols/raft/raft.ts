@@ -25,6 +25,7 @@ import { serverMessageHandlers } from './terms.ts'
 const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
   initial: newServer,
   persistent: ({ rules }) => rules.persistent,
+  // The fields that can grow long, whose writes are tracked entry by entry.
   logs: ['log'],
   boot,
   on: {

@@ -5,9 +5,9 @@ import {
   append,
   deleteFrom,
   entryAt,
-  firstIndexOfTerm,
+  findFirstIndexOfTerm,
+  findLastIndexOfTerm,
   lastIndex,
-  lastIndexOfTerm,
   termAt,
 } from './log.ts'
 import type { AppendEntriesFailure, Entry, Messages } from './messages.ts'
@@ -90,7 +90,7 @@ function findConflict(server: Server, prevLogIndex: number): Conflict {
   const conflictTerm = termAt(server, prevLogIndex)
   return conflictTerm === undefined
     ? { conflictTerm: null, conflictIndex: lastIndex(server) + 1 }
-    : { conflictTerm, conflictIndex: firstIndexOfTerm(server, prevLogIndex) }
+    : { conflictTerm, conflictIndex: findFirstIndexOfTerm(server, prevLogIndex) }
 }
 
 export function handleAppendEntriesResponse(
@@ -101,7 +101,7 @@ export function handleAppendEntriesResponse(
 ): void {
   const progress = recordResponse(leader, message, ctx)
   if (progress === null) return
-  const before = progress.matchIndex
+  const previousMatchIndex = progress.matchIndex
   if (message.success) {
     progress.matchIndex = ctx.options.rules.matchIndex(progress, message)
     progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1)
@@ -115,7 +115,7 @@ export function handleAppendEntriesResponse(
   }
   trackCatchUp(server, progress, ctx)
   // Most responses to heartbeats only confirm the leader.
-  if (progress.matchIndex !== before) advanceCommitIndex(server, leader, ctx)
+  if (progress.matchIndex !== previousMatchIndex) advanceCommitIndex(server, leader, ctx)
   else if (leader.reads.length > 0) serveReads(server, leader, ctx)
 }
 
@@ -124,6 +124,6 @@ function backUpNextIndex(
   { conflictTerm, conflictIndex, prevLogIndex }: AppendEntriesFailure,
 ): number {
   if (conflictTerm === null) return conflictIndex
-  const last = lastIndexOfTerm(server, conflictTerm, prevLogIndex - 1)
+  const last = findLastIndexOfTerm(server, conflictTerm, prevLogIndex - 1)
   return last === null ? conflictIndex : last + 1
 }

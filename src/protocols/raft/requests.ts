@@ -98,6 +98,7 @@ export function handleChangeMembership(
     ctx.reply({ type: 'refused', reason: 'members must be distinct' })
     return
   }
+  // The membership change that the leader will work on.
   const change = { members: [...members], caller: ctx.caller, ...(id && { id }) }
   // Do not refuse the pending change if this request merely duplicates it: both have the same
   // caller.
@@ -112,7 +113,10 @@ function isSuperseded({ node, call }: Caller, { change }: Leader): boolean {
   return change !== null && change.caller.node === node && change.caller.call > call
 }
 
-/** Starts a leadership transfer (dissertation §3.10). */
+/**
+ * Starts a leadership transfer (dissertation §3.10). `isAsked` is set once TimeoutNow has been
+ * sent.
+ */
 export function handleTransferLeadership(
   server: Server,
   { to }: Messages['transferLeadership'],

@@ -12,7 +12,10 @@ export function observeTerm(server: Server, term: number, ctx: Ctx): void {
   if (term > server.currentTerm) becomeFollower(server, term, null, ctx)
 }
 
-/** Moves to a higher term, and clears the vote and partial snapshot of the old one. */
+/**
+ * Moves to a higher term, and clears the vote and the partly received snapshot (`incoming`) of the
+ * old one.
+ */
 export function enterTerm(server: Server, term: number): void {
   server.currentTerm = term
   server.votedFor = null
@@ -34,6 +37,10 @@ export function becomeFollower(
   else server.role = { type: 'follower', leader }
 }
 
+/**
+ * Cancels the leader's timers, and answers its pending commands (`waiting`), reads, membership
+ * change (`change`) and leadership transfer. `isSuperseded` means that it has seen a higher term.
+ */
 function stepDown(
   { waiting, reads, change, transfer }: Leader,
   isSuperseded: boolean,

@@ -41,7 +41,8 @@ export const rules = {
   },
 
   /**
-   * The round to put in the refusal of a request from an older term (dissertation §6.4, step 3).
+   * The heartbeat round to put in the refusal of a request from an older term: none, so that the
+   * refusal cannot confirm a read (dissertation §6.4, step 3).
    */
   staleRound(_round: number): number {
     return noRound

@@ -3,7 +3,7 @@ import type { Ctx } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import { listServers } from './membership/configuration.ts'
 import type { AppendEntries, Entry } from './messages.ts'
-import { newProgress } from './progress.ts'
+import { createProgress } from './progress.ts'
 import { readClockIfNeeded } from './roles.ts'
 import { findProgress, type Leader, type Progress, type Server } from './state.ts'
 
@@ -36,7 +36,7 @@ export function broadcastEntries(server: Server, leader: Leader, ctx: Ctx): void
 
 /** Starts tracking a server that has joined the configuration. */
 function addProgress(server: Server, leader: Leader, other: NodeId): Progress {
-  const progress = newProgress(other, lastIndex(server) + 1)
+  const progress = createProgress(other, lastIndex(server) + 1)
   leader.progress.push(progress)
   return progress
 }

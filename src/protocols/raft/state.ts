@@ -71,6 +71,7 @@ export interface Leader {
   waiting: { readonly index: number; readonly caller: Caller }[]
   /** Reads to be answered, in order of round. */
   reads: PendingRead[]
+  /** The membership change in progress. */
   change: PendingChange | null
   /** The leadership transfer in progress. `isAsked` is set once TimeoutNow has been sent. */
   transfer: { readonly to: NodeId; readonly caller: Caller; isAsked: boolean } | null

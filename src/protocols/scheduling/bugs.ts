@@ -1,7 +1,10 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Planted scheduler bugs, keyed by the `bug` option of `resourceManager`. */
+/**
+ * Planted scheduler bugs, keyed by the `bug` option of `resourceManager`. `id` is a short catalogue
+ * code, and `rules` overrides the correct rules of rules.ts.
+ */
 export const schedulingBugs = {
   'adds-up-shares': {
     id: 'SC1',
@@ -24,6 +27,7 @@ export const schedulingBugs = {
     id: 'SC3',
     brokenRule: 'Delay scheduling waits for a local slot without end.',
     violates: 'no job starves',
+    // The job never relaxes its locality level (node-local, rack-local, off-rack).
     rules: { levelsGivenUp: () => 0 },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>

@@ -7,8 +7,9 @@ import { resourceManager } from './resource-manager.ts'
 import { addResources } from './resources.ts'
 
 /**
- * Every running attempt is charged to exactly one registered worker. A stale report or a stale
- * registration that releases an attempt twice, or never, fails this before a worker is overbooked.
+ * Every running attempt (one execution of a task) is charged to exactly one registered worker. If a
+ * stale report or registration releases an attempt twice, or never, a violation is reported even
+ * before a worker is overbooked.
  */
 const attemptsAreAccountedFor: Property = always(
   'attempts are accounted for',

@@ -24,6 +24,7 @@ export function enqueue({ tasks, queues }: TaskSet, index: number): void {
     const queue = (queues[name] ??= [])
     if (queue.at(-1) !== index) queue.push(index)
   }
+  // `near` lists the locations of the task's data.
   const { near } = tasks[index]!
   if (near.length === 0) push('anywhere')
   for (const location of near)
@@ -38,6 +39,7 @@ function peekIdleTask({ tasks, queues }: TaskSet, name: string): number | undefi
 
 /** Returns the idle task whose data is nearest to `location`. */
 export function findNearestTask(set: TaskSet, location: NodeLocation): TaskChoice | null {
+  // Tasks without a locality preference (`null`) come right after node-local ones.
   for (const level of [0, null, 1, 2]) {
     const index = peekIdleTask(set, level === null ? 'anywhere' : getQueueName(level, location))
     if (index !== undefined) return { index, level }
@@ -61,6 +63,7 @@ export function findTaskWithinLocality(
   if (set.tasks[choice.index]!.near.every(({ machine }) => machines[machine] === 0)) return choice
   const { rules, localityWait } = ctx.options
   set.skippingSince ??= ctx.steadyNow
+  // The longer a set has waited, the more locality levels it relaxes (`levelsGivenUp`).
   if (
     choice.level >
     set.level + rules.levelsGivenUp(ctx.steadyNow - set.skippingSince, localityWait)

@@ -91,10 +91,12 @@ export function createMaster<
       scheduler.isTicking = ranking.length > 0
       if (!scheduler.isTicking) return
       ctx.after(tickInterval, 'tick')
+      // The total time spent with open tasks.
       scheduler.busyFor += tickInterval
       if (ctx.options.speculation) findStragglers(scheduler, ctx)
       if (ctx.options.preemptAfter !== Infinity)
         preempt(scheduler, (attempt) => framework.describe(state, attempt, ctx), ctx)
+      // Offer every worker again in the next scheduling round.
       if (ranking.some((user) => users[user]!.waiting.cpus > 0)) scheduler.toOffer = 'all'
       schedule(state, ctx)
     },

@@ -33,6 +33,7 @@ export interface NodeManagerOptions {
   readonly memory?: number
 }
 
+/** `worked` is the message that a worker receives when a task's simulated work has finished. */
 type Message = SchedulingMessage | { readonly type: 'worked'; readonly attempt: AttemptId }
 
 const node = defineNode<TaskRunner, Message, WorkerSettings, 'register'>('node-manager', {
@@ -52,6 +53,7 @@ const node = defineNode<TaskRunner, Message, WorkerSettings, 'register'>('node-m
     disconnected: (state, _message, ctx) => handleLostMaster(state, ctx),
   },
   timeout: { register },
+  // The timers that follow the monotonic clock.
   steady: ['register'],
 })
 

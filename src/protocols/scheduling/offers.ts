@@ -10,6 +10,10 @@ import { chargeResources, setHeld, setStatus } from './task-sets.ts'
  */
 export type DescribeTask = (attempt: Attempt) => object | null
 
+/**
+ * Returns whether the set is not on hold, its tasks fit the worker, and the worker is not excluded
+ * (`shunned`) after a failure.
+ */
 export function mayRunOn(set: TaskSet, { id, capacity }: RegisteredWorker): boolean {
   return !set.isHeld && fits(set.demand, capacity) && !set.shunned.includes(id)
 }
@@ -32,6 +36,7 @@ export function makeOffers(
     )
 }
 
+/** Offers a worker to the users in ranking order, and returns whether a task was launched on it. */
 function offer(
   scheduler: Scheduler,
   worker: RegisteredWorker,
@@ -57,6 +62,7 @@ function offer(
   return false
 }
 
+/** Starts an attempt of a task on a worker. Returns false if the set is put on hold instead. */
 export function launch(
   scheduler: Scheduler,
   set: TaskSet,

@@ -85,6 +85,7 @@ function createFairnessProperty(
       const set = findNextSet(scheduler, user)
       const unfairness = set && findUnfairness(user, addResources(user.used, set.demand), scheduler)
       if (!unfairness) continue
+      // `busyFor`, the scheduler's total time with open tasks, serves as the clock.
       since[userName] = unfairSince[id]?.[userName] ?? scheduler.busyFor
       if (scheduler.busyFor - since[userName] > within)
         return `${userName} has waited for more than ${formatTime(within)} ${unfairness}`

@@ -26,7 +26,8 @@ function computeRank(
   return computeUsage(used, total, settings) / weight
 }
 
-const compare = (a: User, b: User) => a.rank - b.rank || a.turn - b.turn
+/** Orders users by rank. Ties go to the lower `turn`, i.e. the user that was served longest ago. */
+const compareUsers = (a: User, b: User) => a.rank - b.rank || a.turn - b.turn
 
 /** Binary search: returns the number of leading items for which `isBefore` holds. */
 export function findInsertionIndex<Item>(
@@ -43,7 +44,7 @@ export function findInsertionIndex<Item>(
 }
 
 function findRankingIndex({ ranking, users }: Scheduler, name: string): number {
-  return findInsertionIndex(ranking, (other) => compare(users[other]!, users[name]!) < 0)
+  return findInsertionIndex(ranking, (other) => compareUsers(users[other]!, users[name]!) < 0)
 }
 
 export function insertIntoRanking(
@@ -64,5 +65,5 @@ export function removeFromRanking(scheduler: Scheduler, name: string): void {
 export function rankAll({ ranking, users, total }: Scheduler, settings: SchedulerSettings): void {
   if (settings.policy !== 'drf') return
   for (const user of Object.values(users)) user.rank = computeRank(user, total, settings)
-  ranking.sort((a, b) => compare(users[a]!, users[b]!))
+  ranking.sort((a, b) => compareUsers(users[a]!, users[b]!))
 }

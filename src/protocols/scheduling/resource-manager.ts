@@ -20,11 +20,17 @@ import {
   validateSubmissions,
 } from './options.ts'
 import { rules } from './rules.ts'
-import { newScheduler, type Scheduler, type SchedulerTimeout, schedulerTimeouts } from './state.ts'
+import {
+  createScheduler,
+  type Scheduler,
+  type SchedulerTimeout,
+  schedulerTimeouts,
+} from './state.ts'
 import { closeSet, completeAttempt, openSet } from './task-sets.ts'
 
-/** A synthetic job whose tasks only take time. */
+/** A synthetic job whose tasks compute nothing, and only occupy a worker for a given duration. */
 export interface TimedJob extends Submission {
+  /** The number of tasks. */
   readonly tasks: number
   /** How long a node-local task takes, in µs. A range is sampled for each attempt. */
   readonly duration: Delay
@@ -78,8 +84,9 @@ const master = createMaster<ResourceManager, Context<SchedulingMessage, Settings
 })
 
 const node = defineNode<ResourceManager, SchedulingMessage, Settings, Timeout>('resource-manager', {
-  initial: ({ jobs }) => ({ scheduler: newScheduler(), took: {}, jobsLeft: jobs.length }),
+  initial: ({ jobs }) => ({ scheduler: createScheduler(), took: {}, jobsLeft: jobs.length }),
   persistent: ['took', 'jobsLeft'],
+  // The timers that follow the monotonic clock.
   steady: schedulerTimeouts,
   boot(state, ctx) {
     for (const [index, job] of ctx.options.jobs.entries())

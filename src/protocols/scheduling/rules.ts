@@ -8,10 +8,11 @@ export const rules = {
   dominantShare,
   fairShares,
   /**
-   * The number of locality levels that a job relaxes after skipping free workers for `waited` µs.
+   * The number of locality levels (node-local, rack-local, off-rack) that a job relaxes after
+   * skipping free workers for `waitedTime` µs.
    */
-  levelsGivenUp: (waited: Micros, wait: Micros): number =>
-    wait === 0 ? 2 : Math.floor(waited / wait),
+  levelsGivenUp: (waitedTime: Micros, localityWait: Micros): number =>
+    localityWait === 0 ? 2 : Math.floor(waitedTime / localityWait),
 }
 
 export type Rules = typeof rules

@@ -75,10 +75,10 @@ export function dominantResourceShares(
     satisfiedAt: dominantShare(demand, total) / weight,
     allocation: noResources,
   }))
-  let rising = users.filter(({ satisfiedAt }) => satisfiedAt > 0)
+  let unsatisfiedUsers = users.filter(({ satisfiedAt }) => satisfiedAt > 0)
   let [level, remaining] = [0, total]
-  while (rising.length > 0) {
-    const rate = rising.reduce(
+  while (unsatisfiedUsers.length > 0) {
+    const rate = unsatisfiedUsers.reduce(
       (all, user) => addResources(all, user.demand, 1 / user.satisfiedAt),
       noResources,
     )
@@ -86,14 +86,14 @@ export function dominantResourceShares(
       rate[name] > 0 ? level + remaining[name] / rate[name] : Infinity
     const next = Math.min(
       ...resourceNames.map(exhaustionLevel),
-      ...rising.map((user) => user.satisfiedAt),
+      ...unsatisfiedUsers.map((user) => user.satisfiedAt),
     )
     const exhausted = resourceNames.filter((name) => exhaustionLevel(name) <= next)
-    for (const user of rising)
+    for (const user of unsatisfiedUsers)
       user.allocation = addResources(noResources, user.demand, next / user.satisfiedAt)
     remaining = addResources(remaining, rate, level - next)
     level = next
-    rising = rising.filter(
+    unsatisfiedUsers = unsatisfiedUsers.filter(
       (user) => user.satisfiedAt > next && exhausted.every((name) => user.demand[name] === 0),
     )
   }

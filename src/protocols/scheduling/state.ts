@@ -25,13 +25,17 @@ export interface Task {
   readonly near: readonly NodeLocation[]
 }
 
+/** One execution of a task. */
 export interface Attempt {
   readonly id: AttemptId
+  /** The name of its task set. */
   readonly set: string
   /** The index of its job among the submissions. */
   readonly job: number
+  /** The index of its task in the set. */
   readonly index: number
   readonly worker: NodeId
+  /** When it was launched, in µs on the monotonic clock. */
   readonly since: Micros
   /** Whether a backup attempt has been requested. */
   isStraggler: boolean
@@ -72,6 +76,7 @@ export interface User {
   waiting: Resources
   /** The oldest job first. */
   readonly sets: string[]
+  /** When the user fell below its fair share, in µs on the monotonic clock. */
   starvedSince: Micros | null
   /**
    * Users with a lower rank are served first. Ties go to the lower `turn`, i.e. the longest wait.
@@ -102,8 +107,9 @@ export interface Scheduler {
   toOffer: NodeId[] | 'all'
   /** The total time spent with open tasks, in µs, counted in ticks. */
   busyFor: Micros
+  /** Whether the periodic `tick` timer is running. */
   isTicking: boolean
-  /** The most recent attempt failure. */
+  /** A description of the most recent attempt failure. */
   trouble: string | null
 }
 
@@ -114,7 +120,7 @@ export type SchedulerContext = Omit<
   'cancelWork'
 >
 
-export const newScheduler = (): Scheduler => ({
+export const createScheduler = (): Scheduler => ({
   workers: {},
   machines: {},
   total: noResources,

@@ -81,6 +81,7 @@ export function closeSet(scheduler: Scheduler, name: string, ctx: SchedulerConte
   delete scheduler.users[set.user]
 }
 
+/** Puts the launching of a set's tasks on hold, or resumes it. */
 export function setHeld(scheduler: Scheduler, set: TaskSet, isHeld: boolean): void {
   if (set.isHeld === isHeld) return
   set.isHeld = isHeld
@@ -151,6 +152,7 @@ export function releaseAttempt(
     setStatus(scheduler, set, attempt.index, 'idle')
 }
 
+/** Allocates (`sign` 1) or frees (`sign` -1) an attempt's resources, and re-ranks its user. */
 export function chargeResources(
   scheduler: Scheduler,
   attempt: Attempt,
@@ -167,7 +169,10 @@ export function chargeResources(
   insertIntoRanking(scheduler, set.user, ctx.options)
 }
 
-/** Stops scheduling a set's tasks on a worker where one has failed. */
+/**
+ * Stops scheduling a set's tasks on a worker where one has failed: adds it to the set's excluded
+ * workers (`shunned`), and records the failure message in `trouble`.
+ */
 export function excludeWorker(
   scheduler: Scheduler,
   set: TaskSet,

@@ -10,7 +10,10 @@ export type ThreePhaseCommitBug =
   | 'decides-without-the-last-to-fail'
   | 'counts-everyone-who-recovered'
 
-/** Every planted bug by name, with the rules that it replaces. */
+/**
+ * Every planted bug by name, with the rules that it replaces. `id` is a short catalogue code; AC1
+ * and AC3 are the atomic commitment properties of Bernstein, Hadzilacos & Goodman (1987, §7.3).
+ */
 export const threePhaseCommitBugs: Readonly<
   Record<ThreePhaseCommitBug, Mutant<ThreePhaseCommitRules>>
 > = {

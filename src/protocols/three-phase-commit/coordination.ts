@@ -19,7 +19,10 @@ import {
   type ThreePhaseCommitOptions,
 } from './site.ts'
 
-/** Returns how long the coordinator waits for responses, in µs: one round trip. */
+/**
+ * Returns how long the coordinator waits for responses (its `answers` timer), in µs: one round trip
+ * at the assumed `bound` on message delay.
+ */
 export function getResponseTimeout({ bound = ms(10) }: ThreePhaseCommitOptions): Micros {
   return 2 * bound
 }
@@ -34,6 +37,7 @@ export function beginTransaction(
   client: Caller | null,
   ctx: Ctx,
 ): void {
+  // `lives` is the site's incarnation number, which keeps ids unique across crashes.
   const transaction = `${ctx.self}.${site.lives}.${++site.begun}`
   const participants = Object.keys(work)
   const results: Record<NodeId, unknown> = {}
@@ -55,8 +59,8 @@ export function beginTransaction(
   prepare(site, vote, ctx)
   if (hasWork) results[ctx.self] = readWork(site, ownWork, ctx)
   const missing = participants.filter((id) => id !== ctx.self)
-  const open = getActiveTransaction(site, transaction)!
-  open.round = { awaits: 'votes', missing, results, client }
+  const openTransaction = getActiveTransaction(site, transaction)!
+  openTransaction.round = { awaits: 'votes', missing, results, client }
   for (const id of missing)
     sendToSites(site, [id], { type: 'voteReq', transaction, participants, work: work[id] }, ctx)
   if (missing.length === 0) handleAllVotes(site, transaction, ctx)
@@ -72,14 +76,14 @@ export function countVote(site: Site, transaction: TransactionId, result: unknow
 }
 
 function handleAllVotes(site: Site, transaction: TransactionId, ctx: Ctx): void {
-  const open = getActiveTransaction(site, transaction)!
-  if (open.round?.awaits !== 'votes') return
-  const { results, client } = open.round
-  const missing = open.participants.filter((id) => id !== ctx.self)
+  const openTransaction = getActiveTransaction(site, transaction)!
+  if (openTransaction.round?.awaits !== 'votes') return
+  const { results, client } = openTransaction.round
+  const missing = openTransaction.participants.filter((id) => id !== ctx.self)
   startPreCommit(
     site,
     transaction,
-    open,
+    openTransaction,
     { awaits: 'acks', missing, results: { ...results }, client },
     ctx,
   )
@@ -94,13 +98,13 @@ type AcksRound = Extract<OpenTransaction['round'], { awaits: 'acks' }>
 export function startPreCommit(
   site: Site,
   transaction: TransactionId,
-  open: OpenTransaction,
+  openTransaction: OpenTransaction,
   round: AcksRound,
   ctx: Ctx,
 ): void {
   const to = [...round.missing]
   becomeCommittable(site, transaction)
-  open.round = round
+  openTransaction.round = round
   sendToSites(site, to, { type: 'preCommit', transaction }, ctx)
   ctx.after(getResponseTimeout(ctx.options), 'answers', transaction)
   commitIfAcknowledged(site, transaction, ctx)

@@ -40,6 +40,7 @@ export function prepare(site: Site, vote: Extract<CommitStep, { type: 'yes' }>, 
     coordinator,
     participants,
     work,
+    // The UP set: the sites that this one believes have not failed.
     up: listSites(vote),
     round: null,
     recovered: null,
@@ -56,13 +57,13 @@ export function voteNo(site: Site, transaction: TransactionId): void {
 
 /** Logs and applies a decision. A coordinator also notifies the other sites and the client. */
 export function decide(site: Site, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
-  const open = site.transactions[transaction]
-  if (open === undefined || !isOpen(open)) return
+  const openTransaction = site.transactions[transaction]
+  if (openTransaction === undefined || !isOpen(openTransaction)) return
   site.log.push({ type: decision, transaction })
-  if (decision === 'commit' && open.participants.includes(ctx.self))
-    getResource(ctx.options).apply(site.database, open.work)
-  const { round } = open
-  const others = listSites(open).filter((id) => id !== ctx.self)
+  if (decision === 'commit' && openTransaction.participants.includes(ctx.self))
+    getResource(ctx.options).apply(site.database, openTransaction.work)
+  const { round } = openTransaction
+  const others = listSites(openTransaction).filter((id) => id !== ctx.self)
   applyDecision(site, transaction, decision, ctx)
   if (round === null) return
   sendToSites(site, others, { type: decision, transaction }, ctx)
@@ -82,16 +83,17 @@ export function applyDecision(
   if (entry !== undefined && isOpen(entry) && entry.participants.includes(ctx.self))
     for (const lock of getResource(ctx.options).locks(entry.work)) delete site.locks[lock]
   site.transactions[transaction] = { status: decision }
+  // The timers that wait for responses, for the coordinator, and for other sites' decision.
   for (const timeout of ['answers', 'coordinator', 'others'] as const)
     ctx.cancel(timeout, transaction)
 }
 
 /** Logs a pre-commit, which means that all sites have voted yes. */
 export function becomeCommittable(site: Site, transaction: TransactionId): void {
-  const open = getActiveTransaction(site, transaction)
-  if (open === null || open.status === 'committable') return
+  const openTransaction = getActiveTransaction(site, transaction)
+  if (openTransaction === null || openTransaction.status === 'committable') return
   site.log.push({ type: 'committable', transaction })
-  open.status = 'committable'
+  openTransaction.status = 'committable'
 }
 
 /**

@@ -5,10 +5,10 @@ import { getActiveTransaction, listSites } from './site.ts'
 import { threePhaseCommit } from './three-phase-commit.ts'
 
 /**
- * No site is dropped from another's UP set while it still takes part in the transaction. The
- * protocol relies on this perfect failure detection (Bernstein, Hadzilacos & Goodman 1987, §7.5),
- * so this fails at the first timeout that a slow or lost message causes, before a decision can
- * split.
+ * No site is dropped from another's UP set (the sites that it believes have not failed) while it
+ * still takes part in the transaction. The protocol relies on this perfect failure detection
+ * (Bernstein, Hadzilacos & Goodman 1987, §7.5). A violation is reported at the first timeout that a
+ * slow or lost message causes, before the sites can decide differently.
  */
 export const onlyFailedSitesAreExcluded: Property = always(
   'only failed sites are excluded',
@@ -16,9 +16,11 @@ export const onlyFailedSitesAreExcluded: Property = always(
   (_sites, nodes) => {
     for (const { id, state } of nodes)
       for (const transaction in state.transactions) {
-        const open = getActiveTransaction(state, transaction)
-        if (open === null) continue
-        const excluded = listSites(open).filter((site) => !open.up.includes(site))
+        const openTransaction = getActiveTransaction(state, transaction)
+        if (openTransaction === null) continue
+        const excluded = listSites(openTransaction).filter(
+          (site) => !openTransaction.up.includes(site),
+        )
         const running = nodes.find(
           (node) =>
             node.up &&
@@ -40,6 +42,7 @@ export const threePhaseCommitInvariants: readonly Property[] = [
   threePhaseCommitProperties.noReversal,
   threePhaseCommitProperties.commitOnlyIfAllVotedYes,
   threePhaseCommitProperties.onlyUndecidedHoldLocks,
+  // A site never changes a no vote or forgets a yes vote, even across crashes.
   threePhaseCommitProperties.votesBind,
   threePhaseCommitProperties.requestsBeginOnce,
   threePhaseCommitProperties.nobodyCommitsBeforeOthersCan,

@@ -17,7 +17,10 @@ export type ThreePhaseCommitMessage =
   | { readonly type: 'ack'; readonly transaction: TransactionId }
   | { readonly type: 'commit'; readonly transaction: TransactionId }
   | { readonly type: 'abort'; readonly transaction: TransactionId }
-  /** Tells the first site in the sender's UP set that it is the new coordinator. */
+  /**
+   * Tells the first site in the sender's UP set (`up`: the sites that it believes have not failed)
+   * that it is the new coordinator.
+   */
   | {
       readonly type: 'elected'
       readonly transaction: TransactionId

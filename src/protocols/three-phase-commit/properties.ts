@@ -22,7 +22,9 @@ import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
 export const threePhaseCommitProperties = {
   ...atomicCommitProperties([siteProcess], getBalances),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(threePhaseCommit),
+  // A site never changes a no vote or forgets a yes vote, even across crashes.
   votesBind: votesAreBinding(threePhaseCommit),
+  // A client request begins at most one transaction.
   requestsBeginOnce: requestsBeginOnce(threePhaseCommit),
   nobodyCommitsBeforeOthersCan: nobodyCommitsBeforeOthersCan(),
   sitesGoForwards: sitesGoForwards(),
@@ -61,8 +63,8 @@ function nobodyCommitsBeforeOthersCan(): Property {
 }
 
 /**
- * A committable site never becomes uncertain again, and its UP set never grows, even across
- * crashes. Recovery from total failure depends on both (§7.5).
+ * A committable site never becomes uncertain again, and its UP set (the sites that it believes have
+ * not failed) never grows, even across crashes. Recovery from total failure depends on both (§7.5).
  */
 function sitesGoForwards(): Property {
   return alwaysWithMemory(

@@ -32,14 +32,14 @@ export function recover(site: Site, ctx: Ctx): void {
  * has recovered.
  */
 export function requestDecision(site: Site, transaction: TransactionId, ctx: Ctx): void {
-  const open = getRecoveringTransaction(site, transaction)
-  if (open === null) return
+  const openTransaction = getRecoveringTransaction(site, transaction)
+  if (openTransaction === null) return
   ctx.note('a recovered site asks for the decision')
-  const { status } = open
-  const others = listSites(open).filter((id) => id !== ctx.self)
-  ctx.broadcast({ type: 'recovered', transaction, status, up: [...open.up] }, others)
+  const { status } = openTransaction
+  const others = listSites(openTransaction).filter((id) => id !== ctx.self)
+  ctx.broadcast({ type: 'recovered', transaction, status, up: [...openTransaction.up] }, others)
   ctx.after(getCoordinatorTimeout(ctx.options), 'others', transaction)
-  decideIfLast(site, transaction, open, ctx)
+  decideIfLast(site, transaction, openTransaction, ctx)
 }
 
 /**
@@ -52,10 +52,10 @@ export function recordRecoveredSite(
   report: SiteReport,
   ctx: Ctx,
 ): void {
-  const open = getRecoveringTransaction(site, transaction)
-  if (open?.recovered == null) return
-  open.recovered[ctx.from] = report
-  decideIfLast(site, transaction, open, ctx)
+  const openTransaction = getRecoveringTransaction(site, transaction)
+  if (openTransaction?.recovered == null) return
+  openTransaction.recovered[ctx.from] = report
+  decideIfLast(site, transaction, openTransaction, ctx)
 }
 
 /**
@@ -65,12 +65,12 @@ export function recordRecoveredSite(
 function decideIfLast(
   site: Site,
   transaction: TransactionId,
-  open: OpenTransaction,
+  openTransaction: OpenTransaction,
   ctx: Ctx,
 ): void {
   const { lastToFail, terminate } = selectRules(ctx.options.bug)
-  const recovered = open.recovered ?? {}
-  const last = lastToFail(recovered, listSites(open))
+  const recovered = openTransaction.recovered ?? {}
+  const last = lastToFail(recovered, listSites(openTransaction))
   if (last === null) return
   ctx.note('after a total failure the last to fail decide')
   decide(site, transaction, terminate(last.map((id) => recovered[id]!.status)), ctx)

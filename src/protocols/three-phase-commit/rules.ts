@@ -29,10 +29,11 @@ export const rules: ThreePhaseCommitRules = {
   // Termination rules TR3 and TR4 (Bernstein, Hadzilacos & Goodman 1987, §7.5).
   terminate: (statuses) => (statuses.includes('committable') ? 'commit' : 'abort'),
   /**
-   * Returns a group of recovered sites whose UP sets all equal that group: they were the last to
-   * fail, and the group is unique. Failing that, returns all sites once all have recovered, since
-   * then none has decided. It is unsafe to terminate as soon as the intersection of the known UP
-   * sets has recovered: two sites may have heard from different peers and decide differently.
+   * Returns a group of recovered sites whose UP sets (the sites that each believed had not failed)
+   * all equal that group: they were the last to fail, and the group is unique. Failing that,
+   * returns all sites once all have recovered, since then none has decided. It is unsafe to
+   * terminate as soon as the intersection of the known UP sets has recovered: two sites may have
+   * heard from different peers and decide differently.
    */
   lastToFail(recovered, processes) {
     const isLastGroup = (up: readonly NodeId[]) =>

@@ -31,6 +31,7 @@ export interface ThreePhaseCommitOptions {
    * @defaultValue 0
    */
   readonly sendingTime?: Micros
+  /** A planted bug, by its name in `threePhaseCommitBugs`. */
   readonly bug?: ThreePhaseCommitBug
 }
 

@@ -1,3 +1,7 @@
+// The termination protocol of three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5). A
+// site's UP set (`up`) lists the sites that it believes have not failed. When the coordinator
+// fails, the first site of that set takes over, collects the others' states, and decides.
+
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
@@ -24,16 +28,16 @@ export function getCoordinatorTimeout({ bound = ms(10) }: ThreePhaseCommitOption
 
 /** Drops the failed coordinator from the UP set, and notifies the next site or takes over. */
 export function electNextCoordinator(site: Site, transaction: TransactionId, ctx: Ctx): void {
-  const open = getActiveTransaction(site, transaction)
-  if (open === null) return
+  const openTransaction = getActiveTransaction(site, transaction)
+  if (openTransaction === null) return
   ctx.note('a participant gives up waiting for its coordinator')
-  shrinkUpSet(site, transaction, open, open.up.slice(1))
-  const next = open.up[0]!
+  shrinkUpSet(site, transaction, openTransaction, openTransaction.up.slice(1))
+  const next = openTransaction.up[0]!
   if (next === ctx.self) {
-    requestStates(site, transaction, open, ctx)
+    requestStates(site, transaction, openTransaction, ctx)
     return
   }
-  ctx.send(next, { type: 'elected', transaction, up: [...open.up] })
+  ctx.send(next, { type: 'elected', transaction, up: [...openTransaction.up] })
   ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }
 
@@ -47,25 +51,28 @@ export function handleElected(
   up: readonly NodeId[],
   ctx: Ctx,
 ): void {
-  const open = getActiveTransaction(site, transaction)
-  if (open === null || !up.includes(ctx.self)) return
-  const hasNewFailures = shrinkUpSet(site, transaction, open, up)
-  if (open.round === null || (hasNewFailures && open.round.awaits === 'states'))
-    requestStates(site, transaction, open, ctx)
+  const openTransaction = getActiveTransaction(site, transaction)
+  if (openTransaction === null || !up.includes(ctx.self)) return
+  const hasNewFailures = shrinkUpSet(site, transaction, openTransaction, up)
+  if (
+    openTransaction.round === null ||
+    (hasNewFailures && openTransaction.round.awaits === 'states')
+  )
+    requestStates(site, transaction, openTransaction, ctx)
 }
 
 function requestStates(
   site: Site,
   transaction: TransactionId,
-  open: OpenTransaction,
+  openTransaction: OpenTransaction,
   ctx: Ctx,
 ): void {
   ctx.note('an elected coordinator asks for states')
   ctx.cancel('coordinator', transaction)
-  open.round = { awaits: 'states', reports: {} }
-  const others = open.up.filter((id) => id !== ctx.self)
-  sendToSites(site, others, { type: 'stateReq', transaction, up: [...open.up] }, ctx)
-  if (others.length === 0) applyTerminationRule(site, transaction, open, {}, ctx)
+  openTransaction.round = { awaits: 'states', reports: {} }
+  const others = openTransaction.up.filter((id) => id !== ctx.self)
+  sendToSites(site, others, { type: 'stateReq', transaction, up: [...openTransaction.up] }, ctx)
+  if (others.length === 0) applyTerminationRule(site, transaction, openTransaction, {}, ctx)
   else ctx.after(getResponseTimeout(ctx.options), 'answers', transaction)
 }
 
@@ -75,11 +82,21 @@ export function reportState(
   up: readonly NodeId[],
   ctx: Ctx,
 ): void {
-  const open = getActiveTransaction(site, transaction)
-  if (open === null || open.round !== null || !up.includes(ctx.self) || !open.up.includes(ctx.from))
+  const openTransaction = getActiveTransaction(site, transaction)
+  if (
+    openTransaction === null ||
+    openTransaction.round !== null ||
+    !up.includes(ctx.self) ||
+    !openTransaction.up.includes(ctx.from)
+  )
     return
-  shrinkUpSet(site, transaction, open, up)
-  ctx.reply({ type: 'state', transaction, status: open.status, up: [...open.up] })
+  shrinkUpSet(site, transaction, openTransaction, up)
+  ctx.reply({
+    type: 'state',
+    transaction,
+    status: openTransaction.status,
+    up: [...openTransaction.up],
+  })
   ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }
 
@@ -90,18 +107,18 @@ export function countState(
   up: readonly NodeId[],
   ctx: Ctx,
 ): void {
-  const open = getActiveTransaction(site, transaction)
-  if (open?.round?.awaits !== 'states' || !open.up.includes(ctx.from)) return
-  if (shrinkUpSet(site, transaction, open, up)) {
-    requestStates(site, transaction, open, ctx)
+  const openTransaction = getActiveTransaction(site, transaction)
+  if (openTransaction?.round?.awaits !== 'states' || !openTransaction.up.includes(ctx.from)) return
+  if (shrinkUpSet(site, transaction, openTransaction, up)) {
+    requestStates(site, transaction, openTransaction, ctx)
     return
   }
   // A response to an earlier request: the sender does not yet know of all failures.
-  if (up.length > open.up.length) return
-  const { reports } = open.round
+  if (up.length > openTransaction.up.length) return
+  const { reports } = openTransaction.round
   reports[ctx.from] = status
-  if (open.up.every((id) => id === ctx.self || reports[id] !== undefined))
-    applyTerminationRule(site, transaction, open, { ...reports }, ctx)
+  if (openTransaction.up.every((id) => id === ctx.self || reports[id] !== undefined))
+    applyTerminationRule(site, transaction, openTransaction, { ...reports }, ctx)
 }
 
 /**
@@ -110,41 +127,43 @@ export function countState(
  * decision did not.
  */
 export function retryWithResponders(site: Site, transaction: TransactionId, ctx: Ctx): void {
-  const open = getActiveTransaction(site, transaction)
-  if (open?.round?.awaits !== 'states') return
-  const { reports } = open.round
+  const openTransaction = getActiveTransaction(site, transaction)
+  if (openTransaction?.round?.awaits !== 'states') return
+  const { reports } = openTransaction.round
   shrinkUpSet(
     site,
     transaction,
-    open,
-    open.up.filter((id) => id === ctx.self || reports[id] !== undefined),
+    openTransaction,
+    openTransaction.up.filter((id) => id === ctx.self || reports[id] !== undefined),
   )
-  requestStates(site, transaction, open, ctx)
+  requestStates(site, transaction, openTransaction, ctx)
 }
 
 /**
- * Termination rules TR3 and TR4. TR1 and TR2 apply as soon as any site responds with a decision.
+ * Termination rules TR3 (abort if all are uncertain) and TR4 (pre-commit, then commit, if any is
+ * committable). TR1 and TR2 apply as soon as any site responds with a decision.
  */
 function applyTerminationRule(
   site: Site,
   transaction: TransactionId,
-  open: OpenTransaction,
+  openTransaction: OpenTransaction,
   reports: Readonly<Record<NodeId, UndecidedStatus>>,
   ctx: Ctx,
 ): void {
   if (
-    selectRules(ctx.options.bug).terminate([open.status, ...Object.values(reports)]) === 'abort'
+    selectRules(ctx.options.bug).terminate([openTransaction.status, ...Object.values(reports)]) ===
+    'abort'
   ) {
     ctx.note('all who are up are uncertain, and abort')
     decide(site, transaction, 'abort', ctx)
     return
   }
-  const missing = open.up.filter((id) => reports[id] === 'uncertain')
+  const missing = openTransaction.up.filter((id) => reports[id] === 'uncertain')
   if (missing.length > 0) ctx.note('who is committable makes the uncertain so')
   startPreCommit(
     site,
     transaction,
-    open,
+    openTransaction,
     { awaits: 'acks', missing, results: {}, client: null },
     ctx,
   )
@@ -154,12 +173,12 @@ function applyTerminationRule(
 function shrinkUpSet(
   site: Site,
   transaction: TransactionId,
-  open: OpenTransaction,
+  openTransaction: OpenTransaction,
   up: readonly NodeId[],
 ): boolean {
-  const remaining = open.up.filter((id) => up.includes(id))
-  if (remaining.length === open.up.length) return false
+  const remaining = openTransaction.up.filter((id) => up.includes(id))
+  if (remaining.length === openTransaction.up.length) return false
   site.log.push({ type: 'up', transaction, up: [...remaining] })
-  open.up = remaining
+  openTransaction.up = remaining
   return true
 }

@@ -44,6 +44,7 @@ const definition = defineNode<
   initial: (options) => ({
     log: [],
     database: getResource(options).initial(),
+    // The incarnation number.
     lives: 0,
     requests: {},
     begun: 0,
@@ -53,6 +54,7 @@ const definition = defineNode<
     isSending: false,
   }),
   persistent: ['log', 'database', 'lives', 'requests'],
+  // The fields that can grow long, whose writes are tracked entry by entry.
   logs: ['log'],
   boot(site, ctx) {
     site.lives++
@@ -81,9 +83,9 @@ const definition = defineNode<
         decide(site, transaction, 'abort', ctx)
     },
     preCommit(site, { transaction }, ctx) {
-      const open = getActiveTransaction(site, transaction)
-      // Ignore a sender that is not the current coordinator.
-      if (open === null || open.up[0] !== ctx.from) return
+      const openTransaction = getActiveTransaction(site, transaction)
+      // Ignore a sender that is not the current coordinator: the first site that has not failed.
+      if (openTransaction === null || openTransaction.up[0] !== ctx.from) return
       becomeCommittable(site, transaction)
       ctx.reply({ type: 'ack', transaction })
       ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
@@ -114,6 +116,7 @@ const definition = defineNode<
     },
   },
   timeout: {
+    /** The coordinator's wait for responses has timed out. */
     answers(site, ctx, transaction) {
       const awaits = getActiveTransaction(site, transaction)?.round?.awaits
       if (awaits === 'votes') decide(site, transaction, 'abort', ctx)
@@ -122,12 +125,13 @@ const definition = defineNode<
       else if (awaits === 'states') retryWithResponders(site, transaction, ctx)
     },
     coordinator(site, ctx, transaction) {
-      const open = getActiveTransaction(site, transaction)
-      if (open === null) return
-      if (selectRules(ctx.options.bug).mayAbortAlone(open.status))
+      const openTransaction = getActiveTransaction(site, transaction)
+      if (openTransaction === null) return
+      if (selectRules(ctx.options.bug).mayAbortAlone(openTransaction.status))
         decide(site, transaction, 'abort', ctx)
       else electNextCoordinator(site, transaction, ctx)
     },
+    /** A recovered site asks the other sites for the decision again. */
     others(site, ctx, transaction) {
       requestDecision(site, transaction, ctx)
     },

@@ -9,7 +9,10 @@ export type TwoPhaseCommitBug =
   | 'votes-before-logging'
   | 'aborts-when-uncertain'
 
-/** Every planted bug by name, with the rules that it replaces. */
+/**
+ * Every planted bug by name, with the rules that it replaces. `id` is a short catalogue code.
+ * `write` appends a log record without forcing it to disk.
+ */
 export const twoPhaseCommitBugs: Readonly<
   Record<TwoPhaseCommitBug, PlantedBug & { readonly rules: Partial<TwoPhaseCommitRules> }>
 > = {

@@ -21,6 +21,7 @@ export interface CoordinatorOptions {
    * @defaultValue 200 ms
    */
   readonly timeout?: Micros
+  /** A planted bug, by its name in `twoPhaseCommitBugs`. */
   readonly bug?: TwoPhaseCommitBug
 }
 
@@ -57,6 +58,7 @@ const definition = defineNode<
 >('coordinator', {
   initial: () => ({
     log: [],
+    // The log records not yet forced to disk.
     tail: [],
     lives: 0,
     requests: {},
@@ -65,6 +67,7 @@ const definition = defineNode<
     committed: {},
   }),
   persistent: ['log', 'lives', 'requests'],
+  // The fields that can grow long, whose writes are tracked entry by entry.
   logs: ['log'],
   boot(state, ctx) {
     state.lives++

@@ -16,7 +16,7 @@ function hasRecord(log: Log, type: string, transaction: TransactionId): boolean 
 
 /**
  * A yes vote and a decision to commit are on stable storage by the time they are sent (Bernstein,
- * Hadzilacos & Goodman 1987, §7.4). This fails without the crash that would lose the record.
+ * Hadzilacos & Goodman 1987, §7.4). A violation is reported even if no crash occurs.
  */
 export const promisesAreLogged: Property = always(
   'promises are logged',
@@ -72,6 +72,7 @@ export const twoPhaseCommitInvariants: readonly Property[] = [
   twoPhaseCommitProperties.noReversal,
   twoPhaseCommitProperties.commitOnlyIfAllVotedYes,
   twoPhaseCommitProperties.onlyUndecidedHoldLocks,
+  // A participant never changes a no vote or forgets a yes vote, even across crashes.
   twoPhaseCommitProperties.votesBind,
   twoPhaseCommitProperties.requestsBeginOnce,
   twoPhaseCommitProperties.commitsAreRemembered,

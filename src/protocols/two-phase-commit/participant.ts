@@ -33,6 +33,7 @@ export interface ParticipantOptions {
    * @defaultValue 200 ms
    */
   readonly timeout?: Micros
+  /** A planted bug, by its name in `twoPhaseCommitBugs`. */
   readonly bug?: TwoPhaseCommitBug
 }
 
@@ -64,12 +65,14 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
   {
     initial: (options) => ({
       log: [],
+      // The log records not yet forced to disk.
       tail: [],
       database: getResource(options).initial(),
       transactions: {},
       locks: {},
     }),
     persistent: ['log', 'database'],
+    // The fields that can grow long, whose writes are tracked entry by entry.
     logs: ['log'],
     boot: recover,
     on: {
@@ -148,6 +151,10 @@ function recover(state: Participant, ctx: Ctx): void {
     requestDecision(state, transaction, ctx)
 }
 
+/**
+ * Returns whether the participant can vote yes: the locks are free and the work is certain to
+ * succeed.
+ */
 function canPromise({ locks, database }: Participant, work: unknown, ctx: Ctx): boolean {
   const resource = getResource(ctx.options)
   return (

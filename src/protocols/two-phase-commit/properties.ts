@@ -22,7 +22,9 @@ import { type Participant, participant, participantProcess } from './participant
 export const twoPhaseCommitProperties = {
   ...atomicCommitProperties([coordinatorProcess, participantProcess], getBalances),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(participant),
+  // A participant never changes a no vote or forgets a yes vote, even across crashes.
   votesBind: votesAreBinding(participant),
+  // A client request begins at most one transaction.
   requestsBeginOnce: requestsBeginOnce(coordinator),
   commitsAreRemembered: commitsAreRemembered(),
   /**

@@ -14,9 +14,9 @@ export type CoordinatorRecord =
 
 /** The rules of two-phase commit that planted bugs override. */
 export interface TwoPhaseCommitRules {
-  /** The decision to commit is on stable storage before it is sent. */
+  /** Logs the decision to commit, which must be on stable storage before it is sent. */
   readonly logCommit: (site: DtLog<CoordinatorRecord>, record: CoordinatorRecord) => void
-  /** A yes vote is on stable storage before it is sent. */
+  /** Logs a yes vote, which must be on stable storage before it is sent. */
   readonly logYes: (site: DtLog<CommitStep>, record: CommitStep) => void
   /** Whether a participant that has voted yes may abort unilaterally. */
   readonly mayAbortAlone: () => boolean

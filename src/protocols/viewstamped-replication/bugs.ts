@@ -1,7 +1,10 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted bugs, keyed by the `bug` option of `viewstampedReplication`. */
+/**
+ * Planted bugs, keyed by the `bug` option of `viewstampedReplication`. `id` is a short catalogue
+ * code, and `rules` overrides the correct rules of rules.ts.
+ */
 export const viewstampedReplicationBugs = {
   'takes-part-without-its-log': {
     id: 'V1',

@@ -19,6 +19,7 @@ export function resetPrimaryTimer(ctx: Ctx): void {
 
 /** Becomes the primary of the current view. */
 export function serveAsPrimary(state: ViewstampedReplica, ctx: Ctx): void {
+  // Earlier views committed nothing above this op-number.
   const barrier = getOpNumber(state)
   state.status = {
     type: 'primary',
@@ -26,6 +27,7 @@ export function serveAsPrimary(state: ViewstampedReplica, ctx: Ctx): void {
     waiting: [],
     barrier,
     round: 0,
+    // The latest round of Commit messages that each backup has acknowledged.
     heard: {},
     reads: [],
   }

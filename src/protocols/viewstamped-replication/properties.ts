@@ -40,11 +40,15 @@ export const oneLogPerView = alwaysWithMemory(
     seen[index] = { view, opNumber }
     const viewLog = (logs[view] ??= [])
     const first = before?.view === view ? Math.min(before.opNumber, opNumber) : 0
-    for (let op = Math.max(first, checkpoint.opNumber) + 1; op <= opNumber; op++) {
-      const entry = log[op - checkpoint.opNumber - 1]
-      viewLog[op] ??= entry
-      if (!isSameEntry(viewLog[op], entry))
-        return `in view ${view} ${id} has ${formatValue(entry)} as operation ${op}, where another has ${formatValue(viewLog[op])}`
+    for (
+      let entryNumber = Math.max(first, checkpoint.opNumber) + 1;
+      entryNumber <= opNumber;
+      entryNumber++
+    ) {
+      const entry = log[entryNumber - checkpoint.opNumber - 1]
+      viewLog[entryNumber] ??= entry
+      if (!isSameEntry(viewLog[entryNumber], entry))
+        return `in view ${view} ${id} has ${formatValue(entry)} as operation ${entryNumber}, where another has ${formatValue(viewLog[entryNumber])}`
     }
     return true
   },

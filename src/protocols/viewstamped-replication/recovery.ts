@@ -8,6 +8,7 @@ import { changeView, enterView } from './view-change.ts'
 export function recover(state: ViewstampedReplica, ctx: Ctx): void {
   if (state.status.type !== 'recovering') return
   const viewNumber = selectRules(ctx.options.bug).earliestView(state.viewNumber)
+  // The incarnation count (`starts`) serves as the nonce.
   ctx.broadcast({ type: 'recovery', viewNumber, nonce: state.starts })
   ctx.after(getHeartbeatInterval(ctx.options), 'recovery')
 }

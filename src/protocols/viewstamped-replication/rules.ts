@@ -12,7 +12,7 @@ export const rules = {
       ? a.opNumber > b.opNumber
       : a.lastNormalView > b.lastNormalView,
   /** A restarted replica has lost its log, and must recover it before taking part (§4.3). */
-  mustRecover: (starts: number): boolean => starts > 1,
+  mustRecover: (incarnation: number): boolean => incarnation > 1,
   /** The earliest view that a replica may recover into, given the view that it had reached. */
   earliestView: (viewNumber: number): number => viewNumber,
   /** Sequence numbers identify a command only within a session; `''` means that there is none. */

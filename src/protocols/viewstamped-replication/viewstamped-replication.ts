@@ -33,6 +33,7 @@ const replica = defineNode<
 >('viewstamped-replication', {
   initial({ machine = keyValueStore }) {
     return {
+      // The incarnation count.
       starts: 0,
       viewNumber: 0,
       lastNormalView: 0,

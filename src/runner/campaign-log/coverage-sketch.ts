@@ -14,9 +14,12 @@ export class CoverageSketch {
     for (const { situations } of entries) this.add(situations)
   }
 
-  /** Returns the points that changed the sketch. Adding only those rebuilds the same sketch. */
-  add(situations: readonly number[]): number[] {
-    return situations.filter((point) => this.insert(mix(point) >>> 0))
+  /**
+   * Adds coverage points, which are hashes of abstract states. Returns the points that changed the
+   * sketch: adding only those rebuilds the same sketch.
+   */
+  add(points: readonly number[]): number[] {
+    return points.filter((point) => this.insert(mix(point) >>> 0))
   }
 
   get size(): number {

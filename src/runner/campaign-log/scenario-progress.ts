@@ -15,7 +15,10 @@ import { ALL_SEEDS, type LogEntry, type LoggedFailure } from './log-file.ts'
 /** The fields shared by all of a scenario's entries in one run. */
 type EntryHeader = Pick<LogEntry, 'run' | 'scenario' | 'code' | 'engine' | 'strategy' | 'until'>
 
-/** Kept small so that even a short run reaches every scenario. */
+/**
+ * The number of seeds in the first generation (a range of seeds, followed by adversary-guided
+ * runs). Kept small so that even a short run reaches every scenario.
+ */
 export const FIRST_GENERATION_SIZE = 100
 
 /** The pseudo-properties under which run errors are logged. */
@@ -50,7 +53,11 @@ export class ScenarioLog {
     return createLaterGeneration({ first, last: this.nextSeed - 1 })
   }
 
-  /** @param batch the results of these seeds and their guided runs that the campaign counted */
+  /**
+   * Adds a generation's results. `done` holds the seed ranges that ran, and `discoveries` the
+   * coverage points (`situations`) of each sampled run.
+   * @param batch the counted results of these seeds and their adversary-guided runs (`games`)
+   */
   add({ done, discoveries }: RangeFindings, batch: Batch, runError: RunError | null): void {
     const { pending, coverage } = this
     pending.seeds.push(...done)

@@ -60,7 +60,9 @@ export interface ScenarioOutcome extends LoadedScenario {
   readonly novelty: NoveltyEstimator | null
 }
 
-/** The serializable result of one generation. */
+/**
+ * The serializable result of one generation: a range of seeds, followed by adversary-guided runs.
+ */
 export interface GenerationResult {
   readonly seeds: RangeFindings
   /** Results of the adversary's guided runs; `null` if none were requested. */
@@ -111,6 +113,7 @@ export class Campaign {
     return { seeds, games: await this.runGuided(generation, seeds) }
   }
 
+  /** Runs a range of seeds or, if `areGames` is set, of adversary-guided run indices. */
   runRange(seeds: SeedRange, areGames = false): Promise<RangeFindings> {
     const { file, scenario } = this.loaded
     const { until, checkDeterminism, stall, progress, watchEvery = 0 } = this.options

@@ -11,7 +11,10 @@ export interface Workers {
   readonly isSingleThreaded?: boolean
   /** Target duration of one task. */
   readonly targetTaskMs: number
-  /** Number of generations that may start before the oldest one finishes. */
+  /**
+   * Number of generations (seed ranges with their guided runs) that may start before the oldest one
+   * finishes.
+   */
   readonly maxGenerationsAhead: number
   /** Rejects once the signal is aborted. */
   run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult>
@@ -22,7 +25,7 @@ export interface Workers {
   splitIntoSingleWorkers?(): Workers[]
 }
 
-/** The results of a range of seeds or guided runs. */
+/** The results of a range of seeds or adversary-guided runs. `trouble` is the run error, if any. */
 export interface RangeFindings extends Findings {
   /** The subranges that ran: all of them, unless the range hit an error or was aborted. */
   readonly done: readonly SeedRange[]
@@ -35,9 +38,10 @@ const INITIAL_TASK_SIZE = 5
 export class Dispatcher {
   readonly workers: Workers
   private inFlight = 0
-  private onSlotFree: (() => void) | null = null
+  private onWorkerFree: (() => void) | null = null
   /** Resolves when all ranges submitted so far have been dispatched. */
   private dispatchQueue: Promise<void> = Promise.resolve()
+  /** For each scenario, how many seeds or adversary-guided runs (`games`) fill one task. */
   private readonly taskSizes = new WeakMap<Scenario, { seeds: number; games: number }>()
 
   constructor(workers: Workers) {
@@ -46,7 +50,7 @@ export class Dispatcher {
 
   /** Resolves when all submitted work has been dispatched and a worker is free. */
   waitForCapacity(): Promise<void> {
-    this.dispatchQueue = this.dispatchQueue.then(() => this.waitForSlot())
+    this.dispatchQueue = this.dispatchQueue.then(() => this.waitForFreeWorker())
     return this.dispatchQueue
   }
 
@@ -99,13 +103,13 @@ export class Dispatcher {
       } finally {
         controllers.delete(seeds.first)
         this.inFlight--
-        this.onSlotFree?.()
+        this.onWorkerFree?.()
       }
     }
     signal.addEventListener('abort', abortAll)
     this.dispatchQueue = this.dispatchQueue.then(async () => {
       for (let first = workItem.seeds.first; first <= last; ) {
-        await this.waitForSlot()
+        await this.waitForFreeWorker()
         if (first > last) break
         const count = Math.min(taskSizes[kind], this.maxTaskSize(last - first + 1))
         tasks.push(runTask({ first, last: first + count - 1 }))
@@ -130,10 +134,10 @@ export class Dispatcher {
       : Math.ceil(remaining / (2 * jobs))
   }
 
-  private async waitForSlot(): Promise<void> {
+  private async waitForFreeWorker(): Promise<void> {
     while (this.inFlight >= this.workers.jobs)
       await new Promise<void>((resolve) => {
-        this.onSlotFree = resolve
+        this.onWorkerFree = resolve
       })
   }
 }

@@ -50,8 +50,8 @@ export async function replaySavedFailures(
 }
 
 /**
- * Saves the first failing seed of each unexpected violation, unless the corpus already reproduces
- * it. Returns the lines to print.
+ * Saves the first failing seed of each unexpected violation, unless a saved failure already
+ * reproduces it. Returns the lines to print.
  */
 export function saveFailures(
   outcomes: readonly ScenarioOutcome[],
@@ -76,7 +76,7 @@ export function isKnown(
   )
 }
 
-/** Saves a failure unless the corpus already reproduces it. Returns the lines to print. */
+/** Saves a failure unless a saved one already reproduces it. Returns the lines to print. */
 export function saveIfNew(
   { file, scenario }: LoadedScenario,
   { seed, property, plan }: Failure,
@@ -84,9 +84,9 @@ export function saveIfNew(
   folder: string,
 ): string[] {
   if (isKnown(replayed, file.name, property)) return []
-  const names = { engine: version, scenario: file.name }
+  const origin = { engine: version, scenario: file.name }
   try {
-    const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, names)
+    const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, origin)
     const { path, isNew } = saveFailure(folder, failure)
     const commands = plan
       ? ['replay', 'explain'].map((name) => `  ${formatCommand(name, path)}`)

@@ -14,7 +14,9 @@ export interface RunOptions extends CampaignOptions {
   readonly seeds: SeedRange
 }
 
-/** A generation and the campaign that it belongs to. */
+/**
+ * A generation (a range of seeds, followed by adversary-guided runs) and its scenario's campaign.
+ */
 export interface ScheduledGeneration {
   readonly campaign: Campaign
   readonly generation: Generation

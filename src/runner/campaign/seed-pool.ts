@@ -55,26 +55,26 @@ export class LocalWorkers implements Workers {
     const controller = new AbortController()
     const onAbort = () => controller.abort()
     signal.addEventListener('abort', onAbort)
-    let stuck: RunError | undefined
+    let stallError: RunError | undefined
     const stopWatching = startWatchdog(watchdogBuffer, stall, nodes, ({ runs, message }) => {
-      stuck = { type: 'stuck', seed: seeds.first + runs - 1, areGames, sentence: message }
+      stallError = { type: 'stuck', seed: seeds.first + runs - 1, areGames, sentence: message }
       controller.abort()
     })
     try {
       return await this.dispatch({ ...workItem, watchdogBuffer }, controller.signal)
     } catch (error) {
-      if (stuck === undefined) throw restoreUsageError(error)
+      if (stallError === undefined) throw restoreUsageError(error)
     } finally {
       stopWatching()
       signal.removeEventListener('abort', onAbort)
     }
     // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
     // not depend on task boundaries.
-    const before = await this.run(
-      { ...workItem, seeds: { first: seeds.first, last: stuck.seed - 1 } },
+    const earlierResult = await this.run(
+      { ...workItem, seeds: { first: seeds.first, last: stallError.seed - 1 } },
       signal,
     )
-    return { ...before, trouble: before.trouble ?? stuck }
+    return { ...earlierResult, trouble: earlierResult.trouble ?? stallError }
   }
 
   private async dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {
@@ -113,13 +113,18 @@ export class LocalWorkers implements Workers {
   /** Records a task's duration and returns whether to switch to worker threads. */
   private recordAndCheckHandoff({ file, seeds, areGames }: RunTask, { took }: WorkResult): boolean {
     this.mainThreadMs += took
-    const scenarios = this.mainThreadFiles.add(file).size
+    const scenarioCount = this.mainThreadFiles.add(file).size
+    // Adversary-guided runs (`areGames`) give no estimate of the remaining work.
     const remainingMs = areGames ? 0 : ((this.lastSeed - seeds.last) * took) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
     return (
       this.jobs > 1 &&
       !isDebugging() &&
-      shouldUseWorkerThreads({ elapsedMs: this.mainThreadMs, remainingMs, scenarios })
+      shouldUseWorkerThreads({
+        elapsedMs: this.mainThreadMs,
+        remainingMs,
+        scenarios: scenarioCount,
+      })
     )
   }
 }

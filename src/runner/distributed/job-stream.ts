@@ -16,6 +16,7 @@ export interface ShrinkResult {
   readonly text: string
 }
 
+/** A range of seeds to run, or a failure to shrink. */
 export type Work = { readonly run: Omit<WorkItem, 'file'> } | { readonly shrink: ShrinkRequest }
 
 /** `scenario` is an index into the run's scenarios, so no paths or code pass through the queue. */
@@ -79,13 +80,13 @@ export class JobStream {
   // Coordinator side
 
   /** Replaces the run's jobs, regardless of what Redis currently holds. */
-  async publish(code: CodeVersion, jobs: readonly Job[]): Promise<void> {
+  async publish(codeVersion: CodeVersion, jobs: readonly Job[]): Promise<void> {
     const transaction = this.redis
       .multi()
       .del(this.jobsKey)
       .xgroup('CREATE', this.jobsKey, CONSUMER_GROUP, '0', 'MKSTREAM')
     for (const job of jobs) transaction.xadd(this.jobsKey, '*', 'job', toJson(job))
-    await execute(this.withExpiry(transaction.set(this.codeKey, toJson(code))))
+    await execute(this.withExpiry(transaction.set(this.codeKey, toJson(codeVersion))))
   }
 
   async add(job: Job): Promise<void> {

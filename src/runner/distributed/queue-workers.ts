@@ -36,6 +36,7 @@ interface QueueOptions {
 interface OpenJob {
   readonly job: Job
   readonly resolve: (result: WorkResult | ShrinkResult) => void
+  /** How often a worker has claimed the job after another worker's lease expired. */
   takeovers: number
 }
 
@@ -53,7 +54,7 @@ export class QueueWorkers implements Workers {
   /** Long enough to amortize Redis round trips, short enough to report failures promptly. */
   readonly targetTaskMs = 500
   private readonly options: QueueOptions
-  private readonly code: CodeVersion
+  private readonly codeVersion: CodeVersion
   private readonly connections: readonly Redis[]
   private readonly stream: JobStream
   private readonly loops: readonly Promise<void>[]
@@ -61,8 +62,8 @@ export class QueueWorkers implements Workers {
   private readonly reportError: (error: Error) => void
   private readonly openJobs = new Map<number, OpenJob>()
   /**
-   * Times count the coordinator's heartbeats, so workers do not time out while this process is busy
-   * or suspended.
+   * The live workers, by name. Times are in ticks of the logical clock `now`, so workers do not
+   * time out while this process is busy or suspended.
    */
   private readonly workers = new Map<
     string,
@@ -80,14 +81,20 @@ export class QueueWorkers implements Workers {
 
   /** @throws UsageError if Redis is unreachable or rejects the run. */
   static async open(options: QueueOptions): Promise<QueueWorkers> {
-    const code = await computeCodeVersion(options.files)
+    const codeVersion = await computeCodeVersion(options.files)
     const redis = await connectToRedis(options.url)
     const stream = new JobStream(redis, randomBytes(6).toString('hex'))
     try {
       const major = /redis_version:(\d+)/.exec(await redis.info('server'))?.[1]
       if (Number(major) < 7) throw new Error(`version ${major}`)
-      await stream.publish(code, [])
-      return new QueueWorkers(options, code, stream, redis, await connectToRedis(options.url))
+      await stream.publish(codeVersion, [])
+      return new QueueWorkers(
+        options,
+        codeVersion,
+        stream,
+        redis,
+        await connectToRedis(options.url),
+      )
     } catch (error) {
       redis.disconnect()
       throw new UsageError(
@@ -98,13 +105,13 @@ export class QueueWorkers implements Workers {
 
   private constructor(
     options: QueueOptions,
-    code: CodeVersion,
+    codeVersion: CodeVersion,
     stream: JobStream,
     redis: Redis,
     blockingConnection: Redis,
   ) {
     this.options = options
-    this.code = code
+    this.codeVersion = codeVersion
     this.stream = stream
     this.connections = [redis, blockingConnection]
     this.reportError = createErrorReporter(options.url, (text) => options.session.warn(text))
@@ -227,7 +234,7 @@ export class QueueWorkers implements Workers {
     if (!isLost || this.ended.signal.aborted) return
     this.mayHaveLostJobs = false
     const jobs = [...this.openJobs.values()].map(({ job }) => job)
-    await this.stream.publish(this.code, jobs)
+    await this.stream.publish(this.codeVersion, jobs)
     this.options.session.warn(`Republished ${jobs.length} open jobs to the queue.`)
   }
 

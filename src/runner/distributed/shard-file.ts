@@ -1,3 +1,6 @@
+// Reads and writes the result files of `run --shard`, which messages call "parts". Each is a header
+// line followed by one line per slice of seeds.
+
 import { createHash } from 'node:crypto'
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { StrategyName } from '../../explore/search/strategy-names.ts'

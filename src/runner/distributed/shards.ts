@@ -7,12 +7,16 @@ import { countSeeds, type SeedRange } from '../campaign/seed-range.ts'
 
 /** The work to divide and the number of shards. */
 export interface ShardingPlan {
+  /** The number of scenarios. */
   readonly scenarios: number
   readonly seeds: SeedRange
   readonly shards: number
 }
 
-/** A generation and the assignment of its seeds to shards. */
+/**
+ * A generation (a range of seeds, followed by adversary-guided runs) and the assignment of its
+ * seeds to shards.
+ */
 export interface AssignedGeneration extends Generation {
   readonly slices: readonly { readonly shard: number; readonly seeds: SeedRange }[]
 }
@@ -24,23 +28,23 @@ export interface AssignedGeneration extends Generation {
  */
 export function* assignGenerations(
   { scenarios, seeds, shards }: ShardingPlan,
-  scenario: number,
+  scenarioIndex: number,
 ): Generator<AssignedGeneration> {
   const fullGenerations = Math.floor(countSeeds(seeds) / SEEDS_PER_GENERATION)
   const slicesPerGeneration = scenarios * Math.max(1, fullGenerations) < shards ? shards : 1
   // A short final generation does not advance the rotation, or some shards would get only short
   // ones.
-  let turn = scenario * Math.max(1, fullGenerations)
+  let rotationIndex = scenarioIndex * Math.max(1, fullGenerations)
   for (const generation of splitIntoGenerations(seeds)) {
     const length = countSeeds(generation.seeds)
     const count = Math.min(slicesPerGeneration, length)
     const getSliceStart = (slice: number) =>
       generation.seeds.first + Math.floor((slice * length) / count)
     const slices = Array.from({ length: count }, (_, slice) => ({
-      shard: ((turn * count + slice) % shards) + 1,
+      shard: ((rotationIndex * count + slice) % shards) + 1,
       seeds: { first: getSliceStart(slice), last: getSliceStart(slice + 1) - 1 },
     }))
-    turn++
+    rotationIndex++
     yield { ...generation, slices }
   }
 }

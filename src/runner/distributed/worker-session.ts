@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import type { Redis } from 'ioredis'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { recordFromExplanation } from '../../explore/replay/create-failure-record.ts'
+import { createRecordFromExplanation } from '../../explore/replay/create-failure-record.ts'
 import { LocalWorkers } from '../campaign/seed-pool.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { runInWorker } from '../threads/thread-task.ts'
@@ -37,7 +37,7 @@ interface Worker {
 export class WorkerSession {
   private readonly worker: Worker
   private readonly stream: JobStream
-  private readonly code: CodeVersion
+  private readonly codeVersion: CodeVersion
   private readonly blockingConnection: Redis
   private readonly threads: LocalWorkers
   private readonly controller = new AbortController()
@@ -54,10 +54,15 @@ export class WorkerSession {
   /**
    * @param blockingConnection a connection for blocking reads, which the session owns and closes
    */
-  constructor(worker: Worker, stream: JobStream, code: CodeVersion, blockingConnection: Redis) {
+  constructor(
+    worker: Worker,
+    stream: JobStream,
+    codeVersion: CodeVersion,
+    blockingConnection: Redis,
+  ) {
     this.worker = worker
     this.stream = stream
-    this.code = code
+    this.codeVersion = codeVersion
     this.blockingConnection = blockingConnection
     this.threads = new LocalWorkers(worker.threads, null)
     setMaxListeners(0, this.controller.signal)
@@ -92,7 +97,7 @@ export class WorkerSession {
   private async work(): Promise<void> {
     const { stream, activeJobs } = this
     const { name, threads, reportError, scanScenarios } = this.worker
-    this.files = await findMatchingFiles(this.code, scanScenarios())
+    this.files = await findMatchingFiles(this.codeVersion, scanScenarios())
     this.worker.log(`Run ${stream.id}: the code is the same; working.`)
     const sendHeartbeat = async () => {
       await Promise.all([
@@ -110,12 +115,12 @@ export class WorkerSession {
   private async takeJobs(): Promise<void> {
     const { activeJobs, stream, worker } = this
     // Hold one job more than there are threads, so that no thread waits for the network.
-    const freeSlots = worker.threads + 1 - activeJobs.size
-    if (freeSlots <= 0) return await Promise.race(activeJobs.values())
-    const abandoned = await this.claimAbandoned(freeSlots)
+    const freeCapacity = worker.threads + 1 - activeJobs.size
+    if (freeCapacity <= 0) return await Promise.race(activeJobs.values())
+    const abandoned = await this.claimAbandoned(freeCapacity)
     for (const claimed of abandoned.length > 0
       ? abandoned
-      : await stream.claimNew(this.blockingConnection, worker.name, freeSlots))
+      : await stream.claimNew(this.blockingConnection, worker.name, freeCapacity))
       if (!activeJobs.has(claimed.entry))
         activeJobs.set(
           claimed.entry,
@@ -155,8 +160,11 @@ export class WorkerSession {
       : shrinkFailure(file, job.shrink, signal))
     // Threads load a scenario lazily, and the checkout may have changed since the session started.
     if ('text' in result || result.hasLoaded) {
-      const code = { ...this.code, scenarios: [this.code.scenarios[job.scenario]!] }
-      this.verified = this.verified.then(() => findMatchingFiles(code, () => [file]))
+      const codeVersion = {
+        ...this.codeVersion,
+        scenarios: [this.codeVersion.scenarios[job.scenario]!],
+      }
+      this.verified = this.verified.then(() => findMatchingFiles(codeVersion, () => [file]))
     }
     await this.verified
     return result
@@ -182,7 +190,7 @@ async function shrinkFailure(
       },
     )
     return {
-      failure: recordFromExplanation(explanation, { engine, scenario }),
+      failure: createRecordFromExplanation(explanation, { engine, scenario }),
       text: explanationText(explanation, { full: false }),
     }
   } catch (error) {

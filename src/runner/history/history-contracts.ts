@@ -1,4 +1,7 @@
-import type { ReadOperation } from '../../checkers/formats/drains.ts'
+// Checks externally recorded histories against the guarantees of specific systems. A
+// `ReadOperation` is any operation parsed from a history file, not only a read.
+
+import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
 import { LOG_ANOMALIES, type LogAnomalyName } from '../../checkers/logs/anomalies.ts'
@@ -21,7 +24,7 @@ export interface Contract {
   /** @throws UsageError for an unknown assumption. */
   createChecker(
     options: ContractOptions,
-  ): (history: History<ReadOperation, unknown>) => HistoryVerdict
+  ): (history: History<ParsedInput, unknown>) => HistoryVerdict
 }
 
 /** The client-visible guarantees of specific systems, keyed by `--model` name. */
@@ -29,6 +32,8 @@ export const contracts: Readonly<Record<string, Contract>> = {
   kafka: {
     supportedOptions: ['assume'],
     createChecker({ assume }) {
+      // `drained` asserts that consumers polled every partition to its end before the history
+      // ended.
       const known = ['drained', ...Object.keys(LOG_ANOMALIES)]
       for (const name of assume)
         if (!known.includes(name))

@@ -1,4 +1,4 @@
-import type { ReadOperation } from '../../checkers/formats/drains.ts'
+import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
 import {
@@ -32,6 +32,7 @@ import { normalizeHistory, type Vocabulary } from './history-vocabulary.ts'
 export interface HistoryCheckOptions {
   readonly model?: string
   readonly initial?: string
+  /** Whether a failed operation reveals the state: `ignored` or `observed`. */
   readonly failures: string
   readonly consistency?: string
   readonly assume?: string
@@ -44,13 +45,19 @@ export interface CheckerHooks {
   readonly onEarlyVerdict: (result: HistoryVerdict) => void
 }
 
+/**
+ * Checks a history. A `ReadOperation` is any operation parsed from a history file, not only a read.
+ */
 export type HistoryChecker = (
-  history: History<ReadOperation, unknown>,
+  history: History<ParsedInput, unknown>,
   hooks: CheckerHooks,
 ) => HistoryVerdict
 
 interface ModelEntry extends Vocabulary {
-  readonly make: (initial: unknown, failures: 'ignored' | 'observed') => Model<never, never, never>
+  readonly createModel: (
+    initial: unknown,
+    failures: 'ignored' | 'observed',
+  ) => Model<never, never, never>
 }
 
 /**
@@ -59,12 +66,12 @@ interface ModelEntry extends Vocabulary {
  */
 function defineModelEntry<State, Input, Output>(
   functions: readonly string[],
-  make: (initial: unknown, failures: 'ignored' | 'observed') => Model<State, Input, Output>,
+  createModel: (initial: unknown, failures: 'ignored' | 'observed') => Model<State, Input, Output>,
   microOperations?: readonly string[],
 ): ModelEntry {
   return {
     functions,
-    make: make as unknown as ModelEntry['make'],
+    createModel: createModel as unknown as ModelEntry['createModel'],
     ...(microOperations && { microOperations }),
   }
 }
@@ -194,8 +201,8 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
         linearizable,
       })
   }
-  const { make, ...vocabulary } = models[name]!
-  const model = make(parseInitial(initial), failures)
+  const { createModel, ...vocabulary } = models[name]!
+  const model = createModel(parseInitial(initial), failures)
   return (history, hooks) =>
     checkLinearizable(normalizeHistory(name, vocabulary, history), model, hooks)
 }
@@ -218,7 +225,7 @@ function createContractChecker(
 }
 
 function checkLinearizable(
-  history: History<ReadOperation, unknown>,
+  history: History<ParsedInput, unknown>,
   model: Model<never, never, never>,
   { stop, onEarlyVerdict }: CheckerHooks,
 ): HistoryVerdict {
@@ -245,6 +252,8 @@ function checkLinearizable(
       }
     case 'not-linearizable': {
       if (result.violation === undefined) return { ...unexplained, details: { steps } }
+      // `stuck` is the operation that cannot be linearized; `minimal` is a minimal failing
+      // subhistory.
       const { stuck, minimal, explanation } = result.violation
       return { verdict: 'invalid', explanation, details: { steps, stuck, minimal, explanation } }
     }

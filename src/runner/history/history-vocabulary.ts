@@ -1,4 +1,4 @@
-import type { ReadOperation } from '../../checkers/formats/drains.ts'
+import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import { quoteValue } from '../../checkers/formats/form.ts'
 import type { History } from '../../checkers/history.ts'
 import { UsageError } from '../../kernel/errors.ts'
@@ -32,14 +32,15 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Translates a history's operation names to the model's.
+ * Translates the names (`f`) of a parsed history's operations to the model's. A `ReadOperation` is
+ * any operation parsed from a file, not only a read.
  * @throws UsageError for an operation that the model does not have.
  */
 export function normalizeHistory(
   model: string,
   { functions, microOperations, argumentRules }: Vocabulary,
-  history: History<ReadOperation, unknown>,
-): History<ReadOperation, unknown> {
+  history: History<ParsedInput, unknown>,
+): History<ParsedInput, unknown> {
   const normalizeName = (f: string, allowed: readonly string[], process: string): string => {
     if (allowed.includes(f)) return f
     const lowerCase = f.toLowerCase()

@@ -29,12 +29,13 @@ export function importLightcone(
   if (!Object.hasOwn(publicModules, specifier)) return undefined
   if (specifier === 'lightcone' && names !== null) {
     if (names.every((name) => name in essentials)) return { ...essentials }
-    if (names.every((name) => name in load('index'))) return { ...load('index') }
+    if (names.every((name) => name in loadLibraryModule('index')))
+      return { ...loadLibraryModule('index') }
   }
-  return { ...load(publicModules[specifier]!) }
+  return { ...loadLibraryModule(publicModules[specifier]!) }
 }
 
-function load(name: string): Exports {
+function loadLibraryModule(name: string): Exports {
   return (
     sources?.[name] ?? withoutDeterminismGuard(() => libraryRequire(resolveLibraryModule(name)))
   )

@@ -197,6 +197,9 @@ export class ModuleLoader {
       resolve: (specifier: string) =>
         Module.isBuiltin(specifier) ? specifier : pathToFileURL(resolve(specifier, 'import')).href,
     }
+    // The compiler's output refers to the `$` variables: `$lcImport` replaces `import()`, `$meta()`
+    // replaces `import.meta`, and `$lcExports` and `$lcObject` are aliases that user code cannot
+    // shadow.
     const variables = {
       exports,
       module,

@@ -67,7 +67,10 @@ async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Prom
   }
 }
 
-/** Hashes a scenario's Node.js programs, for every value of every swarm parameter. */
+/**
+ * Hashes a scenario's Node.js programs, for every value of every swarm parameter (one that each
+ * seed picks at random).
+ */
 function hashPrograms(scenario: Scenario): string[] {
   const variants = Object.entries(scenario.swarm ?? {}).flatMap(([name, values]) =>
     values.map((value) => withParameters(scenario, { [name]: value })),

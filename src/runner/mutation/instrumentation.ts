@@ -96,6 +96,7 @@ export class Instrumenter {
           this.mutants.push({ path: file.path, start, original, changed, declaration })
       }
       const isFunction = isInFunction || /Function/.test(node.type)
+      // Skip an `if` that only adds notes to the trace.
       if (isNoteOnlyIf(node)) return
       for (const { child, field } of getChildren(node))
         visit(child, { parent: node, field, parentPath: path }, isFunction)

@@ -15,8 +15,8 @@ export class MutantSwitch {
   activeMutant = 0
   private isInHandler = false
 
-  constructor(mutants: number) {
-    this.reached = new Uint8Array(mutants + 1)
+  constructor(mutantCount: number) {
+    this.reached = new Uint8Array(mutantCount + 1)
     const globals = globalThis as { [MUTANT_SWITCH_NAME]?: (mutant: number) => boolean }
     globals[MUTANT_SWITCH_NAME] = (mutant) => {
       if (!this.isInHandler) return false
@@ -35,6 +35,7 @@ export class MutantSwitch {
       Object.fromEntries(Object.entries(nodes).map(([id, spec]) => [id, wrapNode(spec)]))
     const { nodes, versions, variable } = scenario
     const wrapped = { nodes: wrapNodes(nodes), versions: wrapNodes(versions) }
+    // A parameterized scenario (`variable`) builds variants on demand, so wrap those too.
     if (variable === null) return { ...scenario, ...wrapped }
     const build: Variable['build'] = (parameters) => this.wrapScenario(variable.build(parameters))
     const original = { ...variable.original, ...wrapped }

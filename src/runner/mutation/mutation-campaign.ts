@@ -17,7 +17,7 @@ export interface MutationOptions {
   readonly signal: AbortSignal
 }
 
-/** Runs the baselines and the mutants on a thread pool. */
+/** Runs the baselines (the scenarios without mutations) and the mutants on a thread pool. */
 export class MutationCampaign {
   private readonly instrumented: InstrumentedCode
   private readonly options: MutationOptions
@@ -32,9 +32,9 @@ export class MutationCampaign {
   }
 
   /** Runs a scenario without mutations. */
-  async runBaseline(scenario: number): Promise<Baseline> {
+  async runBaseline(scenarioIndex: number): Promise<Baseline> {
     const { seeds, useAdversary } = this.options
-    const task = { scenario, seeds, useAdversary }
+    const task = { scenario: scenarioIndex, seeds, useAdversary }
     const baseline = await this.run<Omit<BaselineTask, keyof CommonTaskFields>, Baseline>(task)
     if (!('abortReason' in baseline)) return baseline
     const { abortReason, runsStarted } = baseline
@@ -42,17 +42,19 @@ export class MutationCampaign {
     return {
       runs: [],
       failure:
-        abortReason === null ? null : { scenario, type: 'seed', number, reason: abortReason },
+        abortReason === null
+          ? null
+          : { scenario: scenarioIndex, type: 'seed', number, reason: abortReason },
     }
   }
 
   /** Runs the mutants concurrently and reports each result as it arrives. */
   async runMutants(
-    mutants: readonly number[],
+    mutantIds: readonly number[],
     baselineRuns: readonly BaselineRun[],
     onResult: (mutant: number, result: MutantResult) => void,
   ): Promise<void> {
-    const remaining = mutants.values()
+    const remaining = mutantIds.values()
     const work = async () => {
       for (const mutant of remaining) {
         if (this.options.signal.aborted) return
@@ -74,6 +76,8 @@ export class MutationCampaign {
     const notCovering = baselineRuns.filter(({ reached }) => reached[mutant] === 0)
     const covering = baselineRuns.filter(({ reached }) => reached[mutant] === 1)
     if (covering.length === 0) return { type: 'never ran' }
+    // An expected violation or `sometimes` property that only the covering runs reach must still be
+    // reached with the mutant enabled.
     const reachedElsewhere = new Set(
       notCovering.flatMap(({ scenario, reachedProperties }) =>
         reachedProperties.map((name) => `${scenario} ${name}`),
@@ -120,7 +124,10 @@ export class MutationCampaign {
       if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY')
         abortReason = 'it runs out of memory'
       else if (!controller.signal.aborted) throw error
-      return { abortReason, runsStarted: new Int32Array(watchdogBuffer)[watchdogLayout.runsAt]! }
+      return {
+        abortReason,
+        runsStarted: new Int32Array(watchdogBuffer)[watchdogLayout.runsOffset]!,
+      }
     } finally {
       stopWatching()
       signal.removeEventListener('abort', onAbort)

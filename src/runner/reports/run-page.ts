@@ -53,8 +53,15 @@ export async function runAndRenderReport(
     (recording.verdict === 'violated' && violated !== undefined
       ? explainWithinBudget(budget, scenario, plan, violated, vitals)
       : null)
-  const told = explanation && toViewerExplanation(explanation, plan)
-  const origin = { engine: version, scenario: file.name, commands, notLive: problem, told }
+  const viewerExplanation = explanation && toViewerExplanation(explanation, plan)
+  // `notLive` is why the viewer cannot rerun the scenario; `told` is the explanation it shows.
+  const origin = {
+    engine: version,
+    scenario: file.name,
+    commands,
+    notLive: problem,
+    told: viewerExplanation,
+  }
   return { html: renderReportHtml(recording, origin, code, isServed), problem }
 }
 

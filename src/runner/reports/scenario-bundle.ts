@@ -28,7 +28,8 @@ export function produce() {
 `
 
 /**
- * Bundles a scenario file for the browser. The module sets the global `lightconeLive`.
+ * Bundles a scenario file for the browser. The module sets the global `lightconeLive`, through
+ * which the viewer reruns the scenario.
  * @param property the only property that the viewer checks, or `null` for all
  */
 export async function bundleScenario(

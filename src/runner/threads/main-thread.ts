@@ -26,9 +26,9 @@ export const MAIN_THREAD_TIMEOUT_MS = 1_000
 let timeoutContext: Context | undefined
 
 /**
- * Runs the synchronous part of `work` on this thread, with a timeout of {@link
- * MAIN_THREAD_TIMEOUT_MS} unless a debugger is attached.
- * @returns `null` on timeout
+ * Runs the synchronous part of `work` on this thread, with a timeout of `MAIN_THREAD_TIMEOUT_MS`
+ * unless a debugger is attached.
+ * @returns the work's result as `answer`, or `null` on timeout
  */
 export function runWithTimeout<Result>(work: () => Result): { readonly answer: Result } | null {
   if (isDebugging()) return { answer: work() }
@@ -67,8 +67,8 @@ export async function runInlineOrInWorker<Task extends ScenarioTask, Progress, R
   task: Task,
   options: ThreadOptions<Progress>,
 ): Promise<Result> {
-  const done = await tryRunInline<Task, Progress, Result>(module, task, options.onProgress)
-  return done === null ? await runInWorker(module, task, options) : done.answer
+  const inlineResult = await tryRunInline<Task, Progress, Result>(module, task, options.onProgress)
+  return inlineResult === null ? await runInWorker(module, task, options) : inlineResult.answer
 }
 
 /**
@@ -88,12 +88,12 @@ export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
   }
   const { port1, port2 } = new MessageChannel()
   try {
-    const done = runWithTimeout(() =>
+    const inlineResult = runWithTimeout(() =>
       work.here(scenario, { ...task, watchdogBuffer: createWatchdogBuffer(), port: port2 }),
     )
     // Yield to the event loop so that a pending Ctrl-C is handled.
-    if (done === null) return await setImmediate(null)
-    const answer = await done.answer
+    if (inlineResult === null) return await setImmediate(null)
+    const answer = await inlineResult.answer
     for (const progress of drainMessages<Progress>(port1)) onProgress?.(progress)
     return { answer }
   } finally {

@@ -6,8 +6,8 @@ const JIT_WARM_UP_MS = 2_000
  */
 const MIN_PARALLEL_WORK_MS = 3_000
 /**
- * Upper limit for the main thread, needed because the number of guided runs is not known in
- * advance.
+ * Upper limit for the main thread, needed because the number of adversary-guided runs that follow
+ * the seeds is not known in advance.
  */
 const MAX_MAIN_THREAD_MS = 4_000
 /** The lower limit used once several scenarios have run, since any number may follow. */
@@ -18,6 +18,7 @@ export interface MainThreadUsage {
   readonly elapsedMs: number
   /** Estimated time for the scenario's remaining seeds, at the latest task's rate. */
   readonly remainingMs: number
+  /** The number of scenarios that have run on it. */
   readonly scenarios: number
 }
 

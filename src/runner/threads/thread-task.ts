@@ -105,7 +105,7 @@ export async function runInPool<Task, Progress, Result>(
   const progressCounters = new Int32Array(watchdogBuffer)
   const { port1, port2 } = new MessageChannel()
   port1.on('message', (progress: Progress) => onProgress?.(progress))
-  const onStop = () => Atomics.store(progressCounters, watchdogLayout.stopAt, 1)
+  const onStop = () => Atomics.store(progressCounters, watchdogLayout.stopOffset, 1)
   if (signal?.aborted) onStop()
   signal?.addEventListener('abort', onStop)
   const killController = new AbortController()

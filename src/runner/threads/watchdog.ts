@@ -8,8 +8,13 @@ import { activities, activityLayout, publishActivity } from '../../kernel/activi
  * of runs started, and a stop-request flag. The first two are a simulation's progress counters (its
  * `vitals` option).
  */
-export const watchdogLayout = { eventsAt: 0, nodeAt: 1, runsAt: 2, stopAt: 3 } as const
-const { eventsAt, nodeAt, runsAt } = watchdogLayout
+export const watchdogLayout = {
+  eventsOffset: 0,
+  nodeOffset: 1,
+  runsOffset: 2,
+  stopOffset: 3,
+} as const
+const { eventsOffset, nodeOffset, runsOffset } = watchdogLayout
 const activityOffset = Object.keys(watchdogLayout).length
 
 const SAMPLE_INTERVAL_MS = 250
@@ -20,7 +25,10 @@ export function createWatchdogBuffer(): SharedArrayBuffer {
   )
 }
 
-/** Makes this thread report its activity in the given watchdog buffer. */
+/**
+ * Makes this thread report its activity (planning, events, final checks or internal work) in the
+ * given watchdog buffer.
+ */
 export function connectWatchdog(watchdogBuffer: SharedArrayBuffer): void {
   publishActivity(new Int32Array(watchdogBuffer).subarray(activityOffset))
 }
@@ -53,18 +61,18 @@ export function startWatchdog(
   const status = counters.subarray(activityOffset)
   let previous = ''
   // Samples are counted, not timed: the clock also advances while the process is suspended.
-  let stalledFor = 0
+  let stalledForMs = 0
   const timer = setInterval(() => {
-    const activity = status[activityLayout.activityAt]!
-    const progress = `${counters[eventsAt]} ${status[activityLayout.progressAt]}`
+    const activity = status[activityLayout.activityIndex]!
+    const progress = `${counters[eventsOffset]} ${status[activityLayout.progressIndex]}`
     const isStalled = progress === previous && activity !== activities.internal && !isDebugging()
     previous = progress
-    stalledFor = isStalled ? stalledFor + SAMPLE_INTERVAL_MS : 0
-    if (stalledFor <= timeout) return
+    stalledForMs = isStalled ? stalledForMs + SAMPLE_INTERVAL_MS : 0
+    if (stalledForMs <= timeout) return
     clearInterval(timer)
     onStall({
-      runs: counters[runsAt]!,
-      message: describeStall(activity, nodes[counters[nodeAt]!], timeout),
+      runs: counters[runsOffset]!,
+      message: describeStall(activity, nodes[counters[nodeOffset]!], timeout),
     })
   }, SAMPLE_INTERVAL_MS)
   return () => clearInterval(timer)

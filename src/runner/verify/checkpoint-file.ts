@@ -41,6 +41,7 @@ interface Layout {
 
 /** The file's contents other than the integer arrays. */
 interface SerializedValues {
+  /** The progress of the breadth-first search, by depth. */
   readonly levels: SavedLevels
   /** Per-thread search state. Its arrays are stored after the values. */
   readonly parts: readonly SnapshotWithArrays<ArrayRef>[]
@@ -149,20 +150,20 @@ class CheckpointReader {
       if (fstatSync(file).size !== text.length + size + DIGEST_BYTES)
         throw this.corruptionError('it is truncated')
       let offset = text.length
-      const next = (length: number) => {
+      const readNextBytes = (length: number) => {
         const bytes = new Uint8Array(length)
         readAll(file, bytes, offset)
         offset += length
         return bytes
       }
-      const bytes = next(layout.values)
+      const bytes = readNextBytes(layout.values)
       digest.update(bytes)
       const arrays = layout.arrays.map((length) => {
-        const part = next(4 * length)
+        const part = readNextBytes(4 * length)
         digest.update(part)
         return new Int32Array(part.buffer)
       })
-      if (!digest.digest().equals(next(DIGEST_BYTES)))
+      if (!digest.digest().equals(readNextBytes(DIGEST_BYTES)))
         throw this.corruptionError('its checksum does not match')
       const { levels, parts } = deserialize(bytes) as SerializedValues
       const arrayAt = ({ array }: ArrayRef) => arrays[array]!

@@ -10,8 +10,8 @@ const JIT_SPEEDUP = 3
 export class SearchAbandonedError extends Error {}
 
 /**
- * Predicts from the progress so far whether a search will exceed `limitMs`. Returns false if it is
- * too early to estimate.
+ * Predicts from the progress so far (`levels` holds the state count at each depth) whether a search
+ * will exceed `limitMs`. Returns false if it is too early to estimate.
  */
 export function willExceedLimit(
   { states, levels }: Pick<VerifyProgress, 'states' | 'levels'>,

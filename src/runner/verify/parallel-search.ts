@@ -14,7 +14,9 @@ import { sharedMemory } from './shared-memory.ts'
 
 /** The complete state of a search. It can be resumed with any number of threads. */
 export interface SearchState {
+  /** The coordinator's record of the breadth-first levels. */
   readonly levels: SavedLevels
+  /** Snapshots of the visited states and the frontier. */
   readonly parts: readonly SearchSnapshot[]
 }
 
@@ -46,8 +48,8 @@ const CHECKPOINT_INTERVAL_MS = 60_000
 
 /**
  * A breadth-first search that starts on one thread and spreads to worker threads once it is large.
- * It proceeds in rounds: every shard gets one command, and the next round starts when all have
- * replied.
+ * Each thread holds one shard of the search, and `search.levels` coordinates them. It proceeds in
+ * rounds: every shard gets one command, and the next round starts when all have replied.
  */
 export class ParallelModelChecker {
   private readonly options: ShardedOptions
@@ -70,6 +72,7 @@ export class ParallelModelChecker {
       if (this.areWorkersReady) this.attachWorkers()
     }
     const { levels, conclude } = this.search
+    // A search can be resumed if a bound stopped it (`exhausted`) and no reduction proved unsound.
     const isResumable = levels.exhausted !== null && levels.unsound === null
     if (isResumable && this.options.save !== null) await this.save()
     return conclude()

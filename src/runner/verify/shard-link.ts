@@ -29,11 +29,13 @@ export class ShardLink {
   /** Executes a command on the remote shard. The command's buffers are transferred, not copied. */
   async execute(command: ShardCommand): Promise<ShardReply> {
     const reply = once(this.port, 'message')
+    // `take` is a batch of states that the shard receives from another one.
     this.port.postMessage(command, getTransferList(command.take?.records))
     return ((await reply) as [ShardReply])[0]
   }
 }
 
+/** Sends a shard's reply, transferring the buffers of its state batch and snapshot (`part`). */
 export function postReply(port: MessagePort, reply: ShardReply): void {
   const { batch, part } = reply
   port.postMessage(reply, getTransferList(batch?.records, part?.current, part?.next))

@@ -62,6 +62,7 @@ export async function runModelChecker(
     }
   }
   const handleMessage = (message: VerifyMessage) => {
+    // 'share' asks for the shard workers to be started.
     if (message === 'share') startWorkers()
     else if ('checkpointError' in message) onCheckpointError(message.checkpointError)
     else onProgress(message)

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
-import type { ReadOperation } from '../../checkers/formats/drains.ts'
+import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import { type HistoryFormat, HistoryReader } from '../../checkers/formats/history-reader.ts'
 import { AmbiguousOrderError } from '../../checkers/formats/operation-pairing.ts'
 import type { History } from '../../checkers/history.ts'
@@ -38,7 +38,7 @@ export default defineWorker(
     const checker = createHistoryChecker(task)
     const stop = () => Date.now() > end
     const check = (
-      history: History<ReadOperation, unknown>,
+      history: History<ParsedInput, unknown>,
       reportsEarly: boolean,
     ): HistoryCheckResult => {
       const operations = history.length
@@ -68,7 +68,7 @@ export default defineWorker(
 /** Streams the file, so that the whole text is never in memory. */
 async function readHistoryFile(
   task: CheckHistoryTask,
-): Promise<History<ReadOperation, unknown> | AmbiguousOrderError> {
+): Promise<History<ParsedInput, unknown> | AmbiguousOrderError> {
   const { path, input } = task
   const format =
     task.format && parseChoice('--format', task.format, ['edn', 'json', 'log'] as const)

@@ -10,7 +10,7 @@ export interface CorpusTask {
 
 /**
  * Replays a scenario's saved failures. Posts each outcome immediately, in case a later replay
- * hangs.
+ * hangs. The `vitals` option receives the watchdog's progress counters.
  */
 export default defineScenarioWorker(
   (scenario, task: CorpusTask & ThreadTask): readonly SavedOutcome[] => {

@@ -11,7 +11,8 @@ export interface DifferenceTask {
 
 /**
  * Describes how two runs of a plan differ. Needs a fresh thread, because module-level state such as
- * a cache is empty only in the first run.
+ * a cache is empty only in the first run. The `vitals` option receives the watchdog's progress
+ * counters.
  */
 export default defineWorker(
   async ({ file, plan, watchdogBuffer }: DifferenceTask & ThreadTask): Promise<string> =>

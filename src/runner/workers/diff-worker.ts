@@ -32,7 +32,10 @@ export interface DiffResult {
   /** Script lines that appear in only one of the runs. */
   readonly onlyA: readonly string[]
   readonly onlyB: readonly string[]
-  /** `null` when they are the same run. */
+  /**
+   * The first divergence, with the transcript lines around it (`parting`); `null` if the runs are
+   * identical.
+   */
   readonly difference: (Difference & { readonly parting: Parting }) | null
 }
 

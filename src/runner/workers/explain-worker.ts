@@ -29,6 +29,7 @@ export interface ExplainTask {
 
 export interface ShrinkProgress {
   readonly size: PlanSize
+  /** The number of candidate plans tried so far. */
   readonly trials: number
 }
 
@@ -55,12 +56,13 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
   let lastReportTime = startTime
   const locator = new SourceLocator()
   const stop = () =>
-    Date.now() - startTime > budget || Atomics.load(progressCounters, watchdogLayout.stopAt) === 1
+    Date.now() - startTime > budget ||
+    Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1
   const fails = (other: Plan) =>
     simulate(checkedScenario, { plan: other, vitals: progressCounters }).violations.some(
       (violation) => violation.property === property,
     )
-  const others = () =>
+  const findOtherFailingPlans = () =>
     also.length === 0
       ? findOtherFailures(scenario, plan, property, { stop, vitals: progressCounters })
       : also.map((other) => planOf(scenario, other)).filter(fails)
@@ -70,7 +72,7 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     stop,
     // A plan with pinned network decisions is already shrunk, so the user wants exactly this
     // failure.
-    ...(!alone && !plan.network && { others }),
+    ...(!alone && !plan.network && { others: findOtherFailingPlans }),
     progress: (size, trials) => {
       if (Date.now() - lastReportTime < 100) return
       lastReportTime = Date.now()

@@ -14,6 +14,7 @@ import { watchdogLayout } from '../threads/watchdog.ts'
 interface CodeTask {
   /** Bundled code that contains the scenarios and all mutants. */
   readonly code: string
+  /** The number of mutants in the code. */
   readonly mutants: number
   /** Progress counters shared with the watchdog. */
   readonly watchdogBuffer: SharedArrayBuffer
@@ -82,6 +83,7 @@ class MutantRunner {
     progressCounters: Int32Array,
   ): Baseline {
     const baselineRuns: BaselineRun[] = []
+    // `games` counts adversary-guided runs, and `eventsOfGames` their events.
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       this.mutantSwitch.reached.fill(0)
@@ -94,11 +96,11 @@ class MutantRunner {
         tally.games++
         tally.eventsOfGames += outcome.events
       }
-      const { hash, shows } = outcome
+      const { hash, reachedNames } = outcome
       baselineRuns.push({
         ...trial,
         hash,
-        reachedProperties: shows,
+        reachedProperties: reachedNames,
         reached: this.mutantSwitch.reached.slice(),
       })
       return null
@@ -129,7 +131,7 @@ class MutantRunner {
       const { reason, ...outcome } = this.runTrial(trial, progressCounters)
       if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
       if (outcome.hash !== hash) differed = true
-      for (const name of outcome.shows) reachedKeys.add(`${trial.scenario} ${name}`)
+      for (const name of outcome.reachedNames) reachedKeys.add(`${trial.scenario} ${name}`)
     }
     const missing = expectedProperties.find(
       ({ scenario, name }) => !reachedKeys.has(`${scenario} ${name}`),
@@ -143,7 +145,7 @@ class MutantRunner {
     { scenario: index, type, number }: Trial,
     progressCounters: Int32Array,
   ): TrialOutcome {
-    progressCounters[watchdogLayout.runsAt]!++
+    progressCounters[watchdogLayout.runsOffset]!++
     const scenario = this.scenarios[index]!
     try {
       if (type === 'game') {
@@ -152,7 +154,7 @@ class MutantRunner {
           vitals: progressCounters,
         })
         return failingRun === null
-          ? { events, hash: `${events}`, shows: [], reason: null }
+          ? { events, hash: `${events}`, reachedNames: [], reason: null }
           : summarizeRun(scenario, failingRun)
       }
       const plan = planOf(scenario, number)
@@ -161,6 +163,7 @@ class MutantRunner {
         simulate(scenario, {
           plan,
           vitals: progressCounters,
+          // Skip the check for mutated messages, and include payloads and states in the hash.
           messages: 'trusted',
           deepHash: 'exact',
         }),
@@ -169,7 +172,7 @@ class MutantRunner {
       // The run cannot continue: for example, virtual time does not advance or a node sends to an
       // unknown node.
       const reason = error instanceof Error ? error.message : String(error)
-      return { events: 0, hash: '', shows: [], reason }
+      return { events: 0, hash: '', reachedNames: [], reason }
     }
   }
 }
@@ -178,7 +181,7 @@ interface TrialOutcome {
   readonly events: number
   readonly hash: string
   /** The violated properties and the `sometimes` properties that the run reached. */
-  readonly shows: readonly string[]
+  readonly reachedNames: readonly string[]
   /** The violated property or error that fails the trial; `null` if it passes. */
   readonly reason: string | null
 }
@@ -190,6 +193,9 @@ function summarizeRun({ violates }: Scenario, run: Run): TrialOutcome {
   const reason =
     unexpected?.property ?? (verdict === 'undecided' ? 'it is not decided within its limits' : null)
   const reached = properties.filter(({ type, exercised }) => type === 'sometimes' && exercised > 0)
-  const shows = [...violations.map(({ property }) => property), ...reached.map(({ name }) => name)]
-  return { events, hash, shows, reason }
+  const reachedNames = [
+    ...violations.map(({ property }) => property),
+    ...reached.map(({ name }) => name),
+  ]
+  return { events, hash, reachedNames, reason }
 }

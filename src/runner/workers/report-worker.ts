@@ -13,7 +13,7 @@ export interface ReportTask extends RenderTask {
 export type ReportResult = string | null
 
 /** Shrinking budget for a report, in wall-clock ms. */
-const budget = 5_000
+const SHRINK_BUDGET_MS = 5_000
 
 /** Runs a plan and writes its HTML report. */
 export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
@@ -21,7 +21,7 @@ export default defineWorker(async (task: ReportTask & ThreadTask): Promise<Repor
   const progressCounters = new Int32Array(watchdogBuffer)
   const { html, problem } = await runAndRenderReport(await loadScenario(file), task, {
     vitals: progressCounters,
-    budget,
+    budget: SHRINK_BUDGET_MS,
   })
   try {
     writeFileSync(target, html)

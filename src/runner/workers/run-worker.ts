@@ -105,11 +105,11 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
   let runError: RunError | null = null
   for (let seed = seeds.first; seed <= seeds.last && runError === null; seed++) {
     if (batches.length === MERGE_INTERVAL) partialSums.push(mergeBatches(...batches.splice(0)))
-    runner.vitals[watchdogLayout.runsAt] = seed - seeds.first + 1
+    runner.vitals[watchdogLayout.runsOffset] = seed - seeds.first + 1
     try {
       if (areGames) batches.push(runner.runGuided(seed))
       else {
-        const { batch, divergentPlan } = runner.seed(seed)
+        const { batch, divergentPlan } = runner.runSeed(seed)
         batches.push(batch)
         if (divergentPlan !== null) runError = { type: 'difference', seed, plan: divergentPlan }
       }
@@ -149,14 +149,15 @@ class TaskRunner {
   }
 
   /** Runs one seed. With `checkDeterminism`, also returns the plan if two runs of it diverged. */
-  seed(seed: number): { readonly batch: Batch; readonly divergentPlan: Plan | null } {
+  runSeed(seed: number): { readonly batch: Batch; readonly divergentPlan: Plan | null } {
     const { scenario, vitals, expected, seenExpected, discoveries } = this
     const { watchEvery, until, checkDeterminism } = this.task
     const plan = { ...planOf(scenario, seed), ...(until !== undefined && { until }) }
     const coverage = watchEvery > 0 && seed % watchEvery === 0 ? new CoverageCollector() : null
     const options: SimulationOptions = { plan, vitals }
     // The deep hash also covers payloads and states. Compute it before the normal run, while
-    // module-level caches are still empty.
+    // module-level caches are still empty. `messages: 'trusted'` skips the check for mutated
+    // messages.
     const computeDeepHash = () =>
       simulate(scenario, { ...options, messages: 'trusted', deepHash: 'exact' }).hash
     const firstHash = checkDeterminism ? computeDeepHash() : null
@@ -164,6 +165,7 @@ class TaskRunner {
       ...options,
       ...(coverage && { watch: coverage.watch(scenario) }),
       messages: 'trusted',
+      // Collect fault coverage points.
       perils: true,
     })
     if (coverage !== null) discoveries.push(coverage.toRunCoverage(seed, result))

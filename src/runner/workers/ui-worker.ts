@@ -25,7 +25,7 @@ export interface UiResult {
 }
 
 /** Shrinking budget, in wall-clock ms. It is short because the user is waiting. */
-const budget = 2_000
+const SHRINK_BUDGET_MS = 2_000
 
 /** Runs seeds until one fails and renders its report. */
 export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult> => {
@@ -45,7 +45,7 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
       explanation: null,
       commands,
     },
-    { vitals: progressCounters, budget, isServed: true },
+    { vitals: progressCounters, budget: SHRINK_BUDGET_MS, isServed: true },
   )
   const count = seeds.last - seeds.first + 1
   const summary = failing

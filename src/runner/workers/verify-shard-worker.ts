@@ -35,9 +35,9 @@ export default defineWorker(async (task: ShardTask & ThreadTask): Promise<never>
     reductions,
     vitals: progressCounters,
   })
-  const first = nextMessage()
+  const joinRequest = nextMessage()
   link.postMessage('ready')
-  shard.join((await first) as JoinRequest, sharedMemory)
+  shard.join((await joinRequest) as JoinRequest, sharedMemory)
   for (;;) {
     const command = (await nextMessage()) as ShardCommand
     postReply(

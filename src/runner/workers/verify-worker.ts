@@ -79,7 +79,7 @@ export default defineScenarioWorker(
     const progressCounters = new Int32Array(watchdogBuffer)
     const startTime = Date.now()
     let lastReportTime = startTime
-    const isStopped = () => Atomics.load(progressCounters, watchdogLayout.stopAt) === 1
+    const isStopped = () => Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1
     const hooks = {
       vitals: progressCounters,
       stop: () =>

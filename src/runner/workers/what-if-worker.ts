@@ -30,7 +30,10 @@ export interface WhatIfResult {
   readonly script: readonly string[]
   /** Number of planned faults that were scheduled before the run ended. */
   readonly dueFaults: number
-  /** The first divergence from the original run; `null` if the runs are identical. */
+  /**
+   * The first divergence from the original run: its description (`sentence`) and the transcript
+   * lines around it (`parting`). `null` if the runs are identical.
+   */
   readonly difference: { readonly sentence: string; readonly parting: Parting } | null
   /** The replay token of the modified plan, if it fails. */
   readonly token: string | null
@@ -51,7 +54,7 @@ export default defineScenarioWorker((scenario, task: WhatIfTask & ThreadTask): W
   ])
   const { verdict, violations, events, endedAt, hash, stats } = modifiedRun
   const property = violations[0]?.property
-  const names = { engine: version, scenario: file.name }
+  const origin = { engine: version, scenario: file.name }
   return {
     previousViolations: originalRun.violations.map((violation) => violation.property),
     run: { verdict, violations, events, endedAt, hash, stats },
@@ -64,6 +67,6 @@ export default defineScenarioWorker((scenario, task: WhatIfTask & ThreadTask): W
     token:
       property === undefined
         ? null
-        : encodeToken(createFailureRecord(scenario, changed, property, names)),
+        : encodeToken(createFailureRecord(scenario, changed, property, origin)),
   }
 })

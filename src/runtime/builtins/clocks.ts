@@ -1,3 +1,7 @@
+// The clocks that a Node.js program sees. All derive from virtual time: `steadyNow` is the
+// process's monotonic clock, and `blockedTime` the time it has spent in synchronous calls during
+// this event.
+
 import { currentProcess, isInProcess, perProcess, unsupported } from '../emulated-process.ts'
 
 const NodeDate = Date

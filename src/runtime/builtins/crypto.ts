@@ -14,6 +14,7 @@ function randomFillSync<Target extends ArrayBufferView | ArrayBuffer>(
   const bytes = ArrayBuffer.isView(target) ? toBuffer(target) : Buffer.from(target)
   const width = (target as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1
   const end = size === undefined ? bytes.length : (offset + size) * width
+  // `word()` returns 32 random bits; keep the top 8.
   for (let index = offset * width; index < end; index++) bytes[index] = random.word() >>> 24
   return target
 }

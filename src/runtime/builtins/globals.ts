@@ -28,7 +28,7 @@ const math = withOverrides(Math, {
     (Number.MAX_SAFE_INTEGER + 1),
 })
 
-function timeout(delay: number): AbortSignal {
+function createTimeoutSignal(delay: number): AbortSignal {
   const controller = new AbortController()
   new Timeout(
     () =>
@@ -133,7 +133,7 @@ const sharedGlobals = {
   WeakRef: StrongRef,
   FinalizationRegistry: NoopFinalizationRegistry,
   AbortSignal: new Proxy(AbortSignal, {
-    get: (target, name) => (name === 'timeout' ? timeout : Reflect.get(target, name)),
+    get: (target, name) => (name === 'timeout' ? createTimeoutSignal : Reflect.get(target, name)),
   }),
   Intl: intl,
   structuredClone: withUtcDates(structuredClone),
@@ -164,10 +164,10 @@ const lazyGlobals: Record<string, () => unknown> = {
   Headers: getNativeHeaders,
 }
 
-for (const [name, make] of Object.entries(lazyGlobals))
+for (const [name, create] of Object.entries(lazyGlobals))
   Object.defineProperty(sharedGlobals, name, {
     get() {
-      this[name] = make()
+      this[name] = create()
       return this[name]
     },
     set(value) {
@@ -175,7 +175,8 @@ for (const [name, make] of Object.entries(lazyGlobals))
     },
   })
 
-// Also register the intrinsic prototypes that are not reachable from any global.
+// Register these as shared by all processes, so that a program's changes to them can be reverted.
+// The last entries reach intrinsic prototypes that no global exposes.
 share([
   sharedGlobals,
   math,

@@ -46,7 +46,7 @@ type Exports = Record<string, unknown>
  * its pure functions. All other functions throw.
  */
 interface BuiltinSpec {
-  readonly overrides?: (node: Exports) => object
+  readonly overrides?: (realModule: Exports) => object
   /** Matches the real functions that are deterministic and can be passed through. */
   readonly pure?: RegExp
   /** The advice in the error message of unsupported functions. */
@@ -198,6 +198,7 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   },
 }
 
+/** The exports of each emulated module, from which every process gets a copy. */
 const templates = new Map<string, Exports>()
 
 function createTemplate(name: string): Exports {
@@ -207,13 +208,13 @@ function createTemplate(name: string): Exports {
     advice = 'skip it when isSimulated from lightcone/probe is true',
   } = BUILTIN_SPECS[name] ?? {}
   // Loading these changes the real process, or prints warnings.
-  const node: Exports = /^(domain|repl|test|wasi|trace_events)$/.test(name)
+  const realModule: Exports = /^(domain|repl|test|wasi|trace_events)$/.test(name)
     ? { create() {}, start() {}, test() {}, WASI() {}, createTracing() {} }
     : libraryRequire(`node:${name}`)
-  const exports: Exports = { ...overrides?.(node) }
-  for (const key of Object.keys(node)) {
+  const exports: Exports = { ...overrides?.(realModule) }
+  for (const key of Object.keys(realModule)) {
     if (key in exports || (key.startsWith('_') && !pure?.test(key))) continue
-    const value = node[key]
+    const value = realModule[key]
     if (typeof value === 'function')
       exports[key] = pure?.test(key) ? value : unsupported(`${name}.${key}`, advice)
     else if (typeof value !== 'object' || /^([A-Z_]+|constants|codes|builtinModules)$/.test(key))
@@ -232,7 +233,7 @@ function instantiate(name: string, extraExports?: object): Exports {
   return Object.assign({ ...templates.get(name) }, extraExports)
 }
 
-function createAssert(node: typeof assert.strict): object {
+function createAssert(realAssert: typeof assert.strict): object {
   const makeAsync =
     (check: (body: () => void, ...rest: never[]) => void) =>
     (awaited: unknown, ...rest: never[]) =>
@@ -252,11 +253,11 @@ function createAssert(node: typeof assert.strict): object {
   // shifted.
   const ok = (value: unknown, message = 'The expression evaluated to a falsy value') =>
     assert.ok(value, message)
-  return Object.assign(ok, node, {
+  return Object.assign(ok, realAssert, {
     ok,
     strict: ok,
-    rejects: makeAsync(node.throws),
-    doesNotReject: makeAsync(node.doesNotThrow),
+    rejects: makeAsync(realAssert.throws),
+    doesNotReject: makeAsync(realAssert.doesNotThrow),
   })
 }
 
@@ -283,6 +284,7 @@ const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
   timers: withPromises,
 }
 
+// These objects are shared by all processes, so a program's changes to them must be tracked.
 share([assert, EventEmitter, stream, probe, util.inspect.defaultOptions])
 
 const getLoadedBuiltins = perProcess(() => new Map<string, unknown>())

@@ -69,6 +69,7 @@ const processPrototype = {
   exit: (code?: number) =>
     currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
   reallyExit: (code = 0) => currentProcess().exit(code),
+  // 134 is 128 + SIGABRT.
   abort: () => currentProcess().exit(134),
   emitWarning(
     warningOrMessage: unknown,

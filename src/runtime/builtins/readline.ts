@@ -14,14 +14,15 @@ export class Interface extends EventEmitter {
   readonly output: Options['output']
   closed = false
   #prompt: string
-  #begun = ''
-  #endedInReturn = false
-  #answer: ((line: string) => void) | null = null
+  #partialLine = ''
+  #endedInCarriageReturn = false
+  #questionCallback: ((line: string) => void) | null = null
   readonly #decoder = new StringDecoder()
 
-  constructor(given: Options | Options['input'], output?: Options['output']) {
+  constructor(optionsOrInput: Options | Options['input'], output?: Options['output']) {
     super()
-    const options: Options = 'input' in given ? given : { input: given, output }
+    const options: Options =
+      'input' in optionsOrInput ? optionsOrInput : { input: optionsOrInput, output }
     this.input = options.input
     this.output = options.output
     this.#prompt = options.prompt ?? '> '
@@ -29,7 +30,7 @@ export class Interface extends EventEmitter {
       data: (chunk: Buffer) => this.write(chunk),
       error: (error: unknown) => this.emit('error', error),
       end: () => {
-        if (this.#begun !== '') this.emit('line', this.#begun)
+        if (this.#partialLine !== '') this.emit('line', this.#partialLine)
         this.close()
       },
     })
@@ -43,13 +44,13 @@ export class Interface extends EventEmitter {
   write(chunk: Buffer | string): void {
     const text = this.#decoder.write(chunk)
     const lines = text.split(text.includes('\r') ? /\r\n?|\n/ : '\n')
-    if (this.#endedInReturn && text.startsWith('\n')) lines.shift()
-    this.#endedInReturn = text.endsWith('\r')
-    lines[0] = this.#begun + lines[0]
-    this.#begun = lines.pop()!
+    if (this.#endedInCarriageReturn && text.startsWith('\n')) lines.shift()
+    this.#endedInCarriageReturn = text.endsWith('\r')
+    lines[0] = this.#partialLine + lines[0]
+    this.#partialLine = lines.pop()!
     for (const line of lines) {
-      const answer = this.#answer
-      this.#answer = null
+      const answer = this.#questionCallback
+      this.#questionCallback = null
       if (answer === null) this.emit('line', line)
       else answer(line)
     }
@@ -59,7 +60,8 @@ export class Interface extends EventEmitter {
   question(query: string, ...rest: unknown[]): Promise<string> {
     this.output?.write(query)
     return new ProgramPromise((resolve) => {
-      this.#answer = (rest.find((each) => typeof each === 'function') as typeof resolve) ?? resolve
+      this.#questionCallback =
+        (rest.find((each) => typeof each === 'function') as typeof resolve) ?? resolve
     })
   }
 

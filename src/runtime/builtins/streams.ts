@@ -42,6 +42,8 @@ function loadSharedLibrary(name: string): unknown {
   const modules = new ProgramModules(
     Object.assign(global, { globalThis: global }),
     (specifier) => provided[specifier.replace(/\/$/, '')],
+    // The library is trusted not to modify shared objects, so replace the write-tracking helpers
+    // with the identity function (`same`).
     { ...runtime, changing: runtime.same, reflecting: runtime.same },
   )
   const path = libraryRequire.resolve(name)
@@ -93,6 +95,7 @@ Object.assign(stream, {
 function collectBytes(source: unknown): Promise<Buffer> {
   return spawn(function* (): Coroutine<Buffer> {
     const chunks: Buffer[] = []
+    // The equivalent of `for await`, on emulated promises.
     const iteration = new Iteration(source)
     while (iteration.accept(yield iteration.next()))
       chunks.push(toBuffer(iteration.value as string))

@@ -28,13 +28,13 @@ function createCodecStream(codec: SyncCodec, options?: object): object {
 }
 
 /** Builds the synchronous, callback and stream forms of each `node:zlib` codec. */
-export function createZlib(node: Record<string, unknown>): object {
+export function createZlib(realZlib: Record<string, unknown>): object {
   const exports: Record<string, AnyFunction> = {}
-  for (const name of Object.keys(node).filter((key) => `${key}Sync` in node)) {
+  for (const name of Object.keys(realZlib).filter((key) => `${key}Sync` in realZlib)) {
     const codec: SyncCodec = (bytes, options) => {
       if (/^(gzip|deflate)|Compress/.test(name))
         currentProcess().warnVersionDependent('compressed bytes')
-      return (node[`${name}Sync`] as SyncCodec)(bytes, options)
+      return (realZlib[`${name}Sync`] as SyncCodec)(bytes, options)
     }
     exports[`${name}Sync`] = codec
     exports[name] = withOptionalCallback(codec)

@@ -29,6 +29,9 @@ export const fsOperations = {
   ...contentOperations,
 } as unknown as Record<string, FsOperation>
 
+/**
+ * Returns the scenario's latency for this kind of I/O, or else draws one from the program's range.
+ */
 function sampleLatency(ioKind: 'read' | 'write' | 'fsync'): Micros {
   const { host, launch } = currentProcess()
   return host.environment.storage[ioKind] || host.disk.random.int(...launch.diskLatency)
@@ -47,7 +50,7 @@ export function callSync(name: string, args: unknown[]): unknown {
 }
 
 /** The field names of the byte count and the buffer in these functions' promise results. */
-const resultNames: Record<string, readonly [string, string]> = {
+const RESULT_FIELD_NAMES: Record<string, readonly [string, string]> = {
   read: ['bytesRead', 'buffer'],
   readv: ['bytesRead', 'buffers'],
   write: ['bytesWritten', 'buffer'],
@@ -68,7 +71,11 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
       return
     }
     const results =
-      step?.value === undefined ? [] : name in resultNames ? [step.value, args[1]] : [step.value]
+      step?.value === undefined
+        ? []
+        : name in RESULT_FIELD_NAMES
+          ? [step.value, args[1]]
+          : [step.value]
     if (isFirst) currentProcess().scheduleRequest('disk', 1, () => callback(error, ...results))
     else callback(error, ...results)
   }
@@ -76,7 +83,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
 }
 
 export function callWithPromise(name: string, args: unknown[]): Promise<unknown> {
-  const names = resultNames[name]
+  const names = RESULT_FIELD_NAMES[name]
   return new ProgramPromise((resolve, reject) =>
     callWithCallback(name, args, (error, result, buffer) =>
       error ? reject(error) : resolve(names ? { [names[0]]: result, [names[1]]: buffer } : result),

@@ -30,6 +30,7 @@ export class GrowableBuffer {
  */
 export class Inode {
   readonly kind: 'file' | 'directory' | 'link'
+  /** The inode number. */
   readonly number: number
   readonly contents = new GrowableBuffer()
   readonly durableContents = new GrowableBuffer()
@@ -41,6 +42,7 @@ export class Inode {
   /** The real project path from which to load this inode on first access; `null` once loaded. */
   sourcePath: string | null = null
   mode: number
+  /** The number of hard links. */
   links = 0
   /** Unix timestamps, in ms. */
   readonly createdAt: number

@@ -31,11 +31,11 @@ export class UnsyncedChanges {
     this.changes.push({ at, durableAt: at + writeBackDelay, apply })
   }
 
-  /** Marks the changes made up to `madeUntil` as durable from time `at`. */
-  sync(madeUntil: Micros, at: Micros): void {
+  /** Marks the changes made up to time `changedUpTo` as durable from time `at`. */
+  sync(changedUpTo: Micros, at: Micros): void {
     const { changes } = this
     for (let index = changes.length - 1; index >= 0 && changes[index]!.durableAt > at; index--)
-      if (changes[index]!.at <= madeUntil) changes[index]!.durableAt = at
+      if (changes[index]!.at <= changedUpTo) changes[index]!.durableAt = at
   }
 
   /** Discards the changes that are not durable at time `at`. */
@@ -44,19 +44,19 @@ export class UnsyncedChanges {
   }
 
   /**
-   * Keeps a random prefix of the pending changes. With `tears`, also keeps part of the next one.
-   * Returns true if a write was torn.
+   * Keeps a random prefix of the pending changes. With `tearsWrite`, also keeps part of the next
+   * one. Returns true if a write was torn.
    */
-  crash(now: Micros, random: Random, tears: boolean): boolean {
+  crash(now: Micros, random: Random, tearsWrite: boolean): boolean {
     this.applyDurable(now)
     const pending = this.changes.slice(this.appliedCount).filter(({ at }) => at <= now)
     this.changes = []
     this.appliedCount = 0
     if (pending.length === 0) return false
-    const survivors = random.int(0, tears ? pending.length - 1 : pending.length)
+    const survivors = random.int(0, tearsWrite ? pending.length - 1 : pending.length)
     for (const { apply } of pending.slice(0, survivors)) apply()
-    if (tears) pending[survivors]!.apply(random)
-    return tears
+    if (tearsWrite) pending[survivors]!.apply(random)
+    return tearsWrite
   }
 
   applyDurable(now: Micros): void {

@@ -68,7 +68,7 @@ export class Volume implements MountedFileSystem {
   }
 
   create(entry: Entry, kind: Inode['kind'], syscall: string): Inode {
-    if (this.injectsFault('full')) throw createFileError('ENOSPC', syscall, entry.path)
+    if (this.recordFaultIfActive('full')) throw createFileError('ENOSPC', syscall, entry.path)
     const inode = new Inode(kind, ++this.inodeCount, now())
     this.updateEntries({ ...entry, inode })
     return inode
@@ -94,7 +94,7 @@ export class Volume implements MountedFileSystem {
   /** Returns a view of part of a file. */
   read({ contents, durableContents }: Inode, offset: number, length: number): Buffer {
     const bytes = contents.bytes.subarray(offset, offset + length)
-    if (bytes.length > 0 && this.injectsFault('bit-rot')) {
+    if (bytes.length > 0 && this.recordFaultIfActive('bit-rot')) {
       const bit = this.host.disk.random.int(0, bytes.length * 8 - 1)
       for (const copy of [contents, durableContents])
         copy.bytes[offset + (bit >> 3)]! ^= 1 << (bit & 7)
@@ -104,7 +104,7 @@ export class Volume implements MountedFileSystem {
 
   write(inode: Inode, offset: number, data: Uint8Array): void {
     if (data.length === 0) return
-    if (this.injectsFault('full')) throw createFileError('ENOSPC', 'write')
+    if (this.recordFaultIfActive('full')) throw createFileError('ENOSPC', 'write')
     const bytes = Buffer.from(data)
     inode.contents.write(offset, bytes)
     inode.modifiedAt = now()
@@ -123,11 +123,12 @@ export class Volume implements MountedFileSystem {
 
   /** Completes an fsync. It does not cover data written after `startedAt`. */
   sync({ unsynced }: Inode, startedAt: Micros): void {
-    if (this.injectsFault('fsync-fails')) {
+    if (this.recordFaultIfActive('fsync-fails')) {
       unsynced.drop(this.time)
       throw createFileError('EIO', 'fsync')
     }
-    if (this.injectsFault('fsync-lies')) return
+    // 'fsync-lies': the fsync reports success without making anything durable.
+    if (this.recordFaultIfActive('fsync-lies')) return
     unsynced.sync(startedAt, this.time)
     this.journal.sync(startedAt, this.time)
   }
@@ -171,7 +172,8 @@ export class Volume implements MountedFileSystem {
     return this.host.environment.now + currentProcess().blockedTime
   }
 
-  private injectsFault(fault: DiskFaultKind): boolean {
+  /** Returns whether a disk fault is active, and if so records that it took effect. */
+  private recordFaultIfActive(fault: DiskFaultKind): boolean {
     const { disk, environment } = this.host
     if (disk.faults.has(fault)) environment.recordDiskFault(fault)
     return disk.faults.has(fault)

@@ -26,7 +26,7 @@ export type SocketCallback = (error: Error | null, socket?: Socket) => void
  * Calls a factory that either returns a socket or passes it to a callback. Invokes `callback` once.
  */
 export function obtainSocket(
-  make: (callback: SocketCallback) => Socket | undefined,
+  createSocket: (callback: SocketCallback) => Socket | undefined,
   callback: SocketCallback,
 ): void {
   let isDone = false
@@ -35,7 +35,7 @@ export function obtainSocket(
     isDone = true
     callback(error, socket)
   }
-  const socket = make(once)
+  const socket = createSocket(once)
   if (socket) once(null, socket)
 }
 

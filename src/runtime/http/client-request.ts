@@ -67,6 +67,7 @@ export class ClientRequest extends OutgoingMessage {
   timeout: number | undefined
   readonly #parser: HttpParser
   #hasFailed = false
+  /** True until the request has emitted `timeout`, which it does only once. */
   #awaitsTimeout = true
 
   constructor(first?: unknown, second?: unknown, third?: unknown) {

@@ -21,6 +21,10 @@ type HeadersInit = ConstructorParameters<typeof Headers>[0]
 export const isBuffered = (content: Content) =>
   typeof content === 'string' || Buffer.isBuffer(content)
 
+/**
+ * Accessors for private fields. The classes assign them in static blocks, so programs cannot see
+ * them.
+ */
 export let getHeaderPairs: (body: Body) => Iterable<HeaderPair>
 export let getRequestInternals: (request: Request) => {
   readonly url: URL

@@ -5,6 +5,7 @@ export type HeadersByName = Record<string, string | string[] | undefined>
  * Immutable.
  */
 export interface HeaderFields {
+  /** Alternating names and values, as received. */
   readonly raw: readonly string[]
   readonly headers: Readonly<HeadersByName>
   readonly length: number | null
@@ -12,9 +13,11 @@ export interface HeaderFields {
   readonly connection: 'close' | 'keep-alive' | null
   /** The sender's keep-alive timeout for idle connections. */
   readonly keepAliveMs: number
+  /** Whether the message asks for a protocol upgrade. */
   readonly upgrades: boolean
 }
 
+/** Matches a valid method or header name (RFC 9110 §5.6.2). */
 export const token = /^[\w!#$%&'*+.^`|~-]+$/
 
 /** Node.js keeps only the first occurrence of these headers. */

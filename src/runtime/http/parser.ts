@@ -70,6 +70,9 @@ export function hasNoBody(status: number): boolean {
  */
 export class HttpParser {
   private buffered = ''
+  /**
+   * What the parser expects next. 'nothing' means that it stopped, after an error or an upgrade.
+   */
   private state: 'head' | 'body' | 'chunk size' | 'chunk' | 'trailers' | 'nothing' = 'head'
   /** Bytes remaining in the body or the current chunk. */
   private remainingBytes = 0

@@ -33,20 +33,21 @@ export class HttpServer extends Server {
   headersTimeout: number
   requestTimeout: number
   readonly _options: ServerOptions
-  readonly #served = new Set<ServerConnection>()
-  readonly #madeAt = currentProcess().steadyNow
+  readonly #serverConnections = new Set<ServerConnection>()
+  /** The creation time on the process's monotonic clock, in µs. */
+  readonly #createdAt = currentProcess().steadyNow
 
-  constructor(given?: ServerOptions | Listener, listener?: Listener) {
-    super({ ...given, allowHalfOpen: true })
-    const options: ServerOptions = { ...given }
+  constructor(optionsOrListener?: ServerOptions | Listener, listener?: Listener) {
+    super({ ...optionsOrListener, allowHalfOpen: true })
+    const options: ServerOptions = { ...optionsOrListener }
     this._options = options
     this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000
     this.requestTimeout = options.requestTimeout ?? 300_000
     this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout)
-    for (const target of [given, listener])
+    for (const target of [optionsOrListener, listener])
       if (typeof target === 'function') this.on('request', target)
     this.on('connection', (socket) =>
-      this.#served.add(new ServerConnection(this, socket, this.#served)),
+      this.#serverConnections.add(new ServerConnection(this, socket, this.#serverConnections)),
     )
   }
 
@@ -56,11 +57,11 @@ export class HttpServer extends Server {
   }
 
   closeAllConnections(): void {
-    for (const { socket } of this.#served) socket.destroy()
+    for (const { socket } of this.#serverConnections) socket.destroy()
   }
 
   closeIdleConnections(): void {
-    for (const { socket, isIdle } of this.#served) if (isIdle) socket.destroy()
+    for (const { socket, isIdle } of this.#serverConnections) if (isIdle) socket.destroy()
   }
 
   override close(callback?: (error?: Error) => void): this {
@@ -73,7 +74,7 @@ export class HttpServer extends Server {
    */
   _checkAfter(time: Micros): Micros {
     const interval = (this._options.connectionsCheckingInterval || 30_000) * 1_000
-    return time + interval - ((time - this.#madeAt) % interval)
+    return time + interval - ((time - this.#createdAt) % interval)
   }
 }
 

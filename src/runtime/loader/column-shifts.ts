@@ -1,6 +1,6 @@
-// Lowering preserves line numbers but shifts columns, and the compiler may merge several source
-// lines into one. A position's shift must be undone before it is looked up in the compiler's source
-// map.
+// Lowering (the rewrite of a program's code to run on its emulated process) preserves line numbers
+// but shifts columns, and the compiler may merge several source lines into one. A position's shift
+// must be undone before it is looked up in the compiler's source map.
 import type { Position } from '../../compiler/source-map.ts'
 
 /**

@@ -43,13 +43,13 @@ const loweringVersion = isSource
   : import.meta.url
 
 /**
- * @param forcesModule compile as an ES module even if the configuration says CommonJS
+ * @param forceModule compile as an ES module even if the configuration says CommonJS
  * @throws UsageError for a syntax error in the file or its tsconfig.json.
  */
-export function compileProgramFile(path: string, forcesModule = false): Compiled {
+export function compileProgramFile(path: string, forceModule = false): Compiled {
   try {
-    const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forcesModule}`, (read) =>
-      translate(path, read, forcesModule),
+    const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forceModule}`, (read) =>
+      translate(path, read, forceModule),
     )
     const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
     const findSource = (position: Position) =>
@@ -94,7 +94,7 @@ export function compileFunction(texts: readonly string[]): Compiled['run'] {
   return functionCache.get(key)!
 }
 
-function translate(path: string, inputs: InputTracker, forcesModule: boolean): Translated {
+function translate(path: string, inputs: InputTracker, forceModule: boolean): Translated {
   const source = readSource(path, inputs).replace(/^#!/, '//')
   if (path.endsWith('.json')) {
     const { code } = compile(path, source, 'await', inputs)
@@ -105,7 +105,7 @@ function translate(path: string, inputs: InputTracker, forcesModule: boolean): T
     if (script.error === undefined && !script.hasModuleSyntax)
       return lower(source, script.program, { isStrict: false })
   }
-  const compiled = compile(path, source, 'await', inputs, forcesModule)
+  const compiled = compile(path, source, 'await', inputs, forceModule)
   const { program, error } = parse(compiled.code, compiled.isModule ? 'module' : 'commonjs')
   if (error === undefined)
     return {

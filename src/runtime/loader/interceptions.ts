@@ -1,6 +1,6 @@
 import type { SyntaxNode } from './syntax.ts'
 
-/** Returns the lowered code for a range of the source. */
+/** Returns the lowered (rewritten for the emulated process) code for a range of the source. */
 type LowerRange = (from: number, to: number) => string
 
 const MUTATING_REFLECTION_METHODS =
@@ -19,9 +19,12 @@ const getPropertyName = (node: SyntaxNode): string =>
     : String(node.computed ? node.property.value : node.property.name)
 
 /**
- * Rewrites an expression to go through a `$lc` helper if it could break isolation or determinism:
- * it modifies a possibly shared object, or depends on the machine's floating-point library or
- * locale. Returns `null` for other expressions.
+ * Rewrites an expression to go through a runtime helper (`$lc`) if it could break isolation or
+ * determinism: it modifies a possibly shared object, or depends on the machine's floating-point
+ * library or locale. Returns `null` for other expressions.
+ *
+ * The helper `changing` tracks a write, `raising` does the same for `**=`, and `reflecting` tracks
+ * the mutating functions of `Object` and `Reflect`.
  */
 export function interceptExpression(
   node: SyntaxNode,

@@ -1,8 +1,9 @@
 // Lowering rewrites a program's code so that it runs on its emulated process. Free variables are
-// read from the process's global object (`$global`, `$declared`). Async functions become generators
-// that the runtime (`$lc`) drives, so `await` uses the emulated microtask queue. Writes to possibly
-// shared objects are intercepted. The rewrite splices source text and never moves code to another
-// line, so stack traces keep their line numbers.
+// read from the process's global object: `$global`, or `$declared`, a proxy of it that throws for
+// undefined names. Async functions become generators that the runtime (`$lc`) drives, so `await`
+// uses the emulated microtask queue. Writes to possibly shared objects are intercepted. The rewrite
+// splices source text and never moves code to another line, so stack traces keep their line
+// numbers.
 
 import type { ImportKind } from '../../compiler/resolve.ts'
 import { type ColumnShift, findShifts, markOffset, removeMarks } from './column-shifts.ts'
@@ -41,6 +42,7 @@ export interface Lowered {
   readonly dependencies: readonly (readonly [specifier: string, how: ImportKind])[]
   /** Whether it also loads modules by specifiers that are known only at run time. */
   readonly hasComputedDependencies: boolean
+  /** How far the rewrite moved columns, for stack traces. */
   readonly shifts: readonly ColumnShift[]
 }
 
@@ -104,16 +106,18 @@ class Lowering {
    */
   lowerBlock(node: SyntaxNode, from = node.start, to = node.end): string {
     const children = getChildren(node)
-    const wraps = children
+    const wrapStatements = children
       .filter((child) => child.type === 'FunctionDeclaration' && child.async)
       .map(({ id, generator }) => `;${id!.name}=$lc.wrap(${id!.name},${generator});`)
-    if (wraps.length === 0) return this.lowerSpan(node, from, to, children)
+    if (wrapStatements.length === 0) return this.lowerSpan(node, from, to, children)
     const first = children.findIndex(
       ({ type, directive }) => !directive && /(Statement|Declaration)$/.test(type),
     )
     const { start } = children[first]!
     const directives = this.lowerSpan(node, from, start, children.slice(0, first))
-    return directives + wraps.join('') + this.lowerSpan(node, start, to, children.slice(first))
+    return (
+      directives + wrapStatements.join('') + this.lowerSpan(node, start, to, children.slice(first))
+    )
   }
 
   private lowerNode(node: SyntaxNode, parent: SyntaxNode): string {
@@ -131,6 +135,7 @@ class Lowering {
       case 'SwitchCase':
         return this.lowerBlock(node)
       case 'AwaitExpression':
+        // `$lc.same` is the identity function. Bare parentheses could continue the previous line.
         return ` $lc.same(yield(${this.lowerOperand(node)}))`
       case 'YieldExpression':
         if (!this.isInAsyncGenerator) break
@@ -260,15 +265,15 @@ class Lowering {
   }
 
   private lowerClassBody(node: SyntaxNode): string {
-    const wraps = getChildren(node)
+    const wrapStatements = getChildren(node)
       .filter(isWrappedByClass)
       .map(
         (method) =>
           `$lc.method(this${method.static ? '' : '.prototype'},"${method.key.name}",${method.value.generator});`,
       )
-    return wraps.length === 0
+    return wrapStatements.length === 0
       ? this.lowerSpan(node)
-      : `{static{${[...new Set(wraps)].join('')}}${this.lowerSpan(node, node.start + 1)}`
+      : `{static{${[...new Set(wrapStatements)].join('')}}${this.lowerSpan(node, node.start + 1)}`
   }
 
   private lowerMember(node: SyntaxNode): string {

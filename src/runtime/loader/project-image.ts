@@ -23,7 +23,7 @@ export class SourceFile {
   }
   private cachedCompiled: Compiled | null = null
   /** The file's size and ctime when it was compiled. */
-  private stamp = ''
+  private compiledFileStamp = ''
 
   constructor(image: ProjectImage, path: string) {
     const relativePath = relative(image.root, path).replaceAll('\\', '/')
@@ -39,7 +39,7 @@ export class SourceFile {
   get compiled(): Compiled {
     watchFile(this.path)
     this.cachedCompiled ??= withoutDeterminismGuard(() => {
-      this.stamp = readStamp(this.path)
+      this.compiledFileStamp = readStamp(this.path)
       return compileProgramFile(this.path)
     })
     return this.cachedCompiled
@@ -54,7 +54,7 @@ export class SourceFile {
   get isStale(): boolean {
     // Packages have thousands of files that rarely change, so compare stamps instead of contents.
     if (isInstalled(this.path))
-      return this.cachedCompiled !== null && this.stamp !== readStamp(this.path)
+      return this.cachedCompiled !== null && this.compiledFileStamp !== readStamp(this.path)
     if (this.cachedCompiled !== null && !areUnchanged(this.cachedCompiled.inputs)) return true
     return (['require', 'import'] as const).some((kind) =>
       [...this.resolvedImports[kind]].some(

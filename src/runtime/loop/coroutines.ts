@@ -6,7 +6,10 @@ import {
   whenSettled,
 } from './promise.ts'
 
-/** The lowered body of an async function: a generator that yields each awaited value. */
+/**
+ * The body of an async function after the loader has lowered (rewritten) it: a generator that
+ * yields each awaited value.
+ */
 export type Coroutine<Result = unknown> = Generator<unknown, Result, unknown>
 type Body = (...args: never[]) => Coroutine
 type IteratorMethod = 'next' | 'throw' | 'return'
@@ -173,6 +176,7 @@ export class Iteration {
     return this.iterator.next!()
   }
 
+  /** Takes the awaited result of `next()`. Returns false when the iterator is done. */
   accept(step: unknown): boolean {
     this.value = (step as Step).value
     this.isOpen = !(step as Step).done

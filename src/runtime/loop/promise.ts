@@ -11,6 +11,7 @@ export let whenSettled: (awaited: unknown, fulfilled: Handler, rejected: Handler
 export let resolveWith: (promise: EmulatedPromise, value: unknown) => void
 export let rejectWith: (promise: EmulatedPromise, reason: unknown) => void
 
+/** A sentinel executor for promises that are settled from outside. */
 const EXTERNAL_EXECUTOR: Executor = () => {}
 
 /** Creates a promise to be settled with `resolveWith` or `rejectWith`. */

@@ -8,9 +8,14 @@ export interface Task {
   readonly kind: (typeof taskKinds)[number]
   readonly context: AsyncContext
   readonly run: () => void
-  /** For an interval, the delay before it recurs if its event is suppressed; otherwise 0. */
+  /**
+   * For an interval, the delay before it recurs if its event is suppressed (withheld from the
+   * program while a failure is explained); otherwise 0.
+   */
   period: Micros
+  /** The due time on the process's monotonic clock. */
   at: Micros
+  /** Breaks ties in scheduling order. */
   sequence: number
   /** Position in the heap, or -1 if the task is not scheduled. */
   heapIndex: number

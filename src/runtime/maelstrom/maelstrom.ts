@@ -67,8 +67,8 @@ export interface MaelstromParts {
    */
   readonly nodes: Readonly<Record<string, NodeSpec>>
   /**
-   * Three properties: the workload's guarantee, that nodes respond after recovery, and that every
-   * kind of operation succeeds.
+   * Three properties, in order: the workload's guarantee, that nodes respond after recovery, and
+   * that every kind of operation succeeds.
    */
   readonly holds: readonly [promise: Property, answers: Property, successes: Property]
   /** The time at which all faults end, in µs. */

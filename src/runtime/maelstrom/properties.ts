@@ -7,6 +7,7 @@ import { shortJson } from '../../trace/short-json.ts'
 
 /** A client operation. */
 export interface Input {
+  /** The operation's name, as in Jepsen. */
   readonly f: string
   readonly key?: number | string
   readonly value?: unknown
@@ -106,8 +107,8 @@ export const countersAddUp = defineHistoryProperty(
 )
 
 /**
- * Like `intactLogs()`, but once the logs have been drained, a message that was never polled is also
- * an error.
+ * Like `intactLogs()`, but once clients have polled the logs to their end (drained them), a message
+ * that was never polled is also an error.
  */
 export const logsAreIntact = createHistoryProperty('intact logs', (history, isCutShort) => {
   const drained = !isCutShort && isDrained(history as History<Input>)

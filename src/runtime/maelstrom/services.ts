@@ -11,6 +11,7 @@ interface Version {
 }
 
 interface Store {
+  /** The number of writes so far, which numbers the versions. */
   changes: number
   /** By JSON key. `seq-kv` keeps every version; `lww-kv` keeps one per replica. */
   versions: Record<string, (Version | null)[]>
@@ -22,7 +23,7 @@ interface Store {
 function applyRequest(
   request: Body,
   current: Version | null | undefined,
-): [answer: Body, json?: string] {
+): [response: Body, json?: string] {
   const { type, value = null, from = null, to = null } = request
   if (type === 'write') return [{ type: 'write_ok' }, fingerprint(value)]
   if (!current && !request.create_if_not_exists)

@@ -25,7 +25,8 @@ export const everyKindSucceeds = createHistoryProperty(
   (history) => {
     const operations = history as History<Input>
     const tallies = [...countByKind(operations)]
-    // The final operations run after the faults, so they say nothing about the failure rate.
+    // The final operations (`atLast`) run after the faults, so they say nothing about the failure
+    // rate.
     const duringFaults = [...countByKind(operations.filter(({ input }) => !input.atLast)).values()]
     // Laplace's rule of succession, so that a few successes do not give a rate of zero.
     const rates = duringFaults.map(

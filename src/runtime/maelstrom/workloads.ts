@@ -20,8 +20,8 @@ import { everyKindSucceeds } from './success.ts'
 /** A field that a response must have, and its validator. */
 export type ExpectedField = readonly [
   field: string,
-  words: string,
-  fits: (value: unknown) => boolean,
+  description: string,
+  isValid: (value: unknown) => boolean,
 ]
 
 /** A client's session with its node. */
@@ -73,6 +73,7 @@ const read = { f: 'read' }
 function createSetWorkload(type: string, element: string, elements: string): Workload {
   return {
     next: (random, nextUniqueValue) =>
+      // `chance(1, 2)` is true with probability 1/2.
       random.chance(1, 2) ? { f: 'add', value: nextUniqueValue() } : read,
     last: read,
     perform: ({ f, value }, { request }) =>

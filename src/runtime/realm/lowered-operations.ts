@@ -4,7 +4,10 @@ import { inLocale } from './locale.ts'
 import { power } from './math.ts'
 import { changing, reflecting } from './patches.ts'
 
-/** The helpers that lowered code calls through `$lc`. */
+/**
+ * The helpers that a program's lowered (rewritten) code calls through `$lc`. `changing` and
+ * `reflecting` track writes to objects that all processes share.
+ */
 export const runtime = {
   ...coroutines,
   changing,

@@ -36,8 +36,8 @@ export function share<Value>(value: Value): Value {
 }
 
 /**
- * The write barrier: lowered code calls this with each object that it is about to modify. Snapshots
- * the object if it is shared.
+ * The write barrier: the loader rewrites programs to call this with each object that they are about
+ * to modify. Snapshots the object if it is shared.
  */
 export function changing<Target>(target: Target): Target {
   if (sharedObjects.has(target) && !originals.has(target as object))
@@ -46,9 +46,9 @@ export function changing<Target>(target: Target): Target {
 }
 
 /**
- * One process's modifications to shared objects such as `Array.prototype`. They are applied when
- * its turn starts and reverted when it ends. A separate realm per process would take a millisecond
- * to create and start with unoptimized code in every run.
+ * One process's modifications to shared objects such as `Array.prototype`. They are applied while
+ * it handles an event and reverted afterwards. A separate realm per process would take a
+ * millisecond to create, and would start with unoptimized code in every run.
  */
 export class SharedObjectPatches {
   private readonly snapshots = new Map<object, ObjectSnapshot>()

@@ -35,14 +35,17 @@ const queries = {
   }),
   resolve4,
   resolve: (hostname: string, ...rest: unknown[]) =>
-    rest.length > 1 && rest[0] !== 'A' ? otherRecords() : resolve4(hostname, ...rest),
+    rest.length > 1 && rest[0] !== 'A' ? rejectUnsupportedRecord() : resolve4(hostname, ...rest),
   resolve6: defineQuery('queryAaaa', () => null),
   reverse: defineQuery('getHostByAddr', (address) =>
     findNodeByAddress(address) === undefined ? null : [findNodeByAddress(address)],
   ),
 }
 
-const otherRecords = unsupported('a DNS record other than an address', 'use node IDs as host names')
+const rejectUnsupportedRecord = unsupported(
+  'a DNS record other than an address',
+  'use node IDs as host names',
+)
 
 export const dnsPromises = Object.fromEntries(
   Object.entries(queries).map(([name, query]) => [name, promisify(query)]),

@@ -25,6 +25,7 @@ export class Endpoint {
   listener!: EndpointListener
   isEstablished = false
   private readonly owner = currentProcess()
+  /** The async context in which the connection was opened. Its callbacks run in it. */
   readonly context = this.owner.jobs.context
   private readonly wire: Wire
   private outbox = ''
@@ -37,11 +38,11 @@ export class Endpoint {
   private isReading = true
   /** Bytes that were read but not yet reported to the peer in a window update. */
   private unacknowledgedBytes = 0
-  private hasEnded = false
+  private hasReceivedEnd = false
   /** Becomes `reset` after the first write to a closed peer, which would respond with RST. */
   private peer: 'open' | 'closed' | 'reset' = 'open'
   private isClosed = false
-  private probe: Task | null = null
+  private probeTask: Task | null = null
   private probeInterval: Micros | null = null
   private hasProbed = false
 
@@ -121,11 +122,11 @@ export class Endpoint {
   /** Sets the keep-alive interval in µs; `null` disables it. */
   keepAlive(interval: Micros | null): void {
     this.probeInterval = interval
-    this.owner.tasks.cancel(this.probe)
+    this.owner.tasks.cancel(this.probeTask)
     // A connecting endpoint always probes, because the peer may have given up sending its ACCEPT.
     const delay = this.isEstablished ? interval : CONNECT_PROBE_INTERVAL
     if (delay === null || this.peer !== 'open' || this.isClosed) return
-    this.probe = this.owner.schedule('system', delay, () => {
+    this.probeTask = this.owner.schedule('system', delay, () => {
       this.hasProbed = true
       this.wire.send({ type: 'KEEPALIVE' })
       this.keepAlive(interval)
@@ -133,13 +134,13 @@ export class Endpoint {
   }
 
   /** Closing with unread data resets the connection. */
-  close(resets = typeof this.inbox[0] === 'string'): void {
+  close(sendsReset = typeof this.inbox[0] === 'string'): void {
     if (this.isClosed) return
     this.flush()
     this.isClosed = true
     this.writeHandleRef.setActive(false)
     this.keepAlive(null)
-    if (resets && this.peer === 'open') this.wire.send({ type: 'RST' })
+    if (sendsReset && this.peer === 'open') this.wire.send({ type: 'RST' })
     this.wire.close()
     if (!this.owner.hasExited) this.onWritten?.(createSocketError('ECANCELED', 'write'))
   }
@@ -150,8 +151,8 @@ export class Endpoint {
     this.outbox += bytes
   }
 
-  private extendWindow(read: number): void {
-    this.credit += read
+  private extendWindow(bytesRead: number): void {
+    this.credit += bytesRead
     this.flush()
     const { onWritten } = this
     if (this.outbox !== '') return
@@ -161,8 +162,8 @@ export class Endpoint {
   }
 
   private receiveData(bytes: string | null): void {
-    if (this.hasEnded) return
-    this.hasEnded = bytes === null
+    if (this.hasReceivedEnd) return
+    this.hasReceivedEnd = bytes === null
     if (this.isReading && this.inbox.length === 0) this.deliver(bytes)
     else {
       this.inbox.push(bytes)

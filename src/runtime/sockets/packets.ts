@@ -1,7 +1,10 @@
 import type { Disconnected } from '../../node/connection.ts'
 import type { Sizes } from '../../node/sizes.ts'
 
-/** The messages that emulated sockets exchange. Bytes are encoded as Latin-1 strings. */
+/**
+ * The messages that emulated sockets exchange. Bytes are encoded as Latin-1 strings. `from` is the
+ * source port, and `read` the number of bytes consumed, by which the sender's window grows.
+ */
 export type Packet =
   | { readonly type: 'SYN'; readonly port: number | string; readonly from: number }
   | { readonly type: 'ACCEPT' }

@@ -14,39 +14,38 @@ type Listener = (socket: Socket) => void
 export class Server extends EventEmitter {
   maxConnections: number | undefined
   readonly #options: SocketOptions & { readonly pauseOnConnect?: boolean }
-  readonly #hold = new HandleRef()
-  #place: SocketAddress | null = null
+  readonly #handleRef = new HandleRef()
+  #boundAddress: SocketAddress | null = null
   #connections = 0
 
   constructor(options?: SocketOptions | Listener, listener?: Listener) {
     super()
     this.#options = (typeof options === 'object' && options) || {}
-    for (const each of [options, listener])
-      if (typeof each === 'function') this.on('connection', each)
+    for (const arg of [options, listener]) if (typeof arg === 'function') this.on('connection', arg)
   }
 
   get listening(): boolean {
-    return this.#place !== null
+    return this.#boundAddress !== null
   }
 
-  listen(...given: unknown[]): this {
-    const [{ port, host, path, signal }, callback] = parseSocketArgs(given)
+  listen(...args: unknown[]): this {
+    const [{ port, host, path, signal }, callback] = parseSocketArgs(args)
     if (this.listening)
       throw createCodedError(
         'ERR_SERVER_ALREADY_LISTEN',
         'Listen method has been called more than once without closing.',
       )
-    const place = getPorts().tcp.bind(
+    const bound = getPorts().tcp.bind(
       'listen',
       host || '0.0.0.0',
       path ?? parsePort(port ?? 0),
       (endpoint, from) => this.#accept(endpoint, from),
     )
     if (callback) this.once('listening', callback)
-    if (place instanceof Error) nextTick(() => this.emit('error', place))
+    if (bound instanceof Error) nextTick(() => this.emit('error', bound))
     else {
-      this.#place = place
-      this.#hold.setActive(true)
+      this.#boundAddress = bound
+      this.#handleRef.setActive(true)
       if (signal?.aborted) nextTick(() => this.close())
       signal?.addEventListener('abort', () => this.close())
       nextTick(() => this.listening && this.emit('listening'))
@@ -55,8 +54,8 @@ export class Server extends EventEmitter {
   }
 
   address(): object | string | null {
-    if (this.#place === null) return null
-    const { address, port } = this.#place
+    if (this.#boundAddress === null) return null
+    const { address, port } = this.#boundAddress
     return typeof port === 'string'
       ? port
       : { address, family: address.includes(':') ? 'IPv6' : 'IPv4', port }
@@ -67,9 +66,9 @@ export class Server extends EventEmitter {
       ? undefined
       : createCodedError('ERR_SERVER_NOT_RUNNING', 'Server is not running.')
     if (typeof callback === 'function') this.once('close', () => callback(error))
-    if (this.#place !== null) getPorts().tcp.release(this.#place)
-    this.#place = null
-    this.#hold.setActive(false)
+    if (this.#boundAddress !== null) getPorts().tcp.release(this.#boundAddress)
+    this.#boundAddress = null
+    this.#handleRef.setActive(false)
     this.#closeIfDrained()
     return this
   }
@@ -80,12 +79,12 @@ export class Server extends EventEmitter {
   }
 
   ref(): this {
-    this.#hold.setRef(true)
+    this.#handleRef.setRef(true)
     return this
   }
 
   unref(): this {
-    this.#hold.setRef(false)
+    this.#handleRef.setRef(false)
     return this
   }
 
@@ -96,7 +95,7 @@ export class Server extends EventEmitter {
       return
     }
     const socket = Object.assign(
-      Socket.accepted(this.#options, endpoint, this.#place!.port, from),
+      Socket.accepted(this.#options, endpoint, this.#boundAddress!.port, from),
       {
         server: this,
       },

@@ -45,6 +45,7 @@ export class Socket extends stream.Duplex {
   readonly #owner = currentProcess()
   #endpoint: Endpoint | null = null
   #idleTask: Task | null = null
+  /** The keep-alive interval in µs; `null` if disabled. */
   #keepAlive: number | null = null
   readonly #handleRef = new HandleRef()
 
@@ -57,6 +58,7 @@ export class Socket extends stream.Duplex {
     if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay)
   }
 
+  /** Creates the server's side of an accepted connection. */
   static accepted(
     options: SocketOptions,
     endpoint: Endpoint,

@@ -25,6 +25,7 @@ export type FaultCoverageKind =
 
 /**
  * A fault coverage point: how often it was hit (`met`), out of how many opportunities (`chances`).
+ * `danger` is the kind of situation.
  */
 export interface FaultCoveragePoint {
   readonly danger: FaultCoverageKind
@@ -125,7 +126,10 @@ export class FaultCoverageTracker {
     if (this.isAnyInFlight(instance, inbound)) stats.staleDeliveries++
   }
 
-  /** Called when a guided run delivers a held message. */
+  /**
+   * Called when a guided run (one whose faults a search picks as it proceeds) delivers a message
+   * that it held back.
+   */
   onLateDelivery(instance: NodeInstance): void {
     // If the node has ever crashed, assume that the message predates the crash.
     if (instance.incarnation === 0) return
@@ -232,6 +236,7 @@ function findUsedFields(
   for (const instance of instances) {
     if (instance.spec.kind !== kind) continue
     const { definition, options } = instance.spec
+    // `holding` is set if the node has nested protocols, which have persistent fields of their own.
     if (
       definition.holding === null &&
       definition.persistent(options).every((field) => used.has(field))

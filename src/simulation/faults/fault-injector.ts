@@ -139,10 +139,11 @@ export class FaultInjector {
         return true
       }
       case 'clockJump': {
-        const machine = target.colocation.getColocated(target.getInstance(fault.node))
-        getSharedClock(machine).jump(fault.by)
-        for (const instance of machine) {
-          instance.timers.postpone(fault.by, instance.spec.definition.steady)
+        const machineNodes = target.colocation.getColocated(target.getInstance(fault.node))
+        getSharedClock(machineNodes).jump(fault.by)
+        for (const instance of machineNodes) {
+          // Timers on the monotonic (`steady`) clock are unaffected by the jump.
+          instance.timers.shiftMonotonicDeadlines(fault.by, instance.spec.definition.steady)
           target.rescheduleTimers(instance)
         }
         return true
@@ -169,10 +170,10 @@ export class FaultInjector {
    */
   private applyOngoing(instance: NodeInstance): void {
     const { target } = this
-    const machine = target.colocation.getColocated(instance)
-    const names = new Set(machine.map(({ id }) => id))
+    const machineNodes = target.colocation.getColocated(instance)
+    const names = new Set(machineNodes.map(({ id }) => id))
     let slowdown = 1
-    let drift = machine.map(({ id }) => target.scenario.clocks[id]?.drift).find(Number) ?? 0
+    let drift = machineNodes.map(({ id }) => target.scenario.clocks[id]?.drift).find(Number) ?? 0
     const diskFaults = new Set<DiskFaultKind>()
     for (const { fault } of this.ongoing) {
       if (!names.has(fault.node)) continue
@@ -182,22 +183,22 @@ export class FaultInjector {
     }
     instance.slowdown = slowdown
     target.updateSpeed(instance)
-    for (const { disk } of machine) {
+    for (const { disk } of machineNodes) {
       for (const kind of disk.faults) if (!diskFaults.has(kind)) disk.faults.delete(kind)
       for (const kind of diskFaults) disk.faults.add(kind)
     }
-    if (diskFaults.size > 0) for (const colocated of machine) colocated.trackDurability()
+    if (diskFaults.size > 0) for (const colocated of machineNodes) colocated.trackDurability()
     if (drift === (instance.clock?.drift ?? 0)) return
-    getSharedClock(machine).setDrift(drift, target.now)
-    for (const colocated of machine) target.rescheduleTimers(colocated)
+    getSharedClock(machineNodes).setDrift(drift, target.now)
+    for (const colocated of machineNodes) target.rescheduleTimers(colocated)
   }
 }
 
 type OngoingFault = Extract<Fault, { type: 'slow' | 'clockDrift' | 'disk' }>
 
 /** Returns the clock shared by a machine's nodes, creating it if needed. */
-function getSharedClock(machine: readonly NodeInstance[]): NodeClock {
-  const clock = machine[0]!.clock ?? new NodeClock({})
-  for (const instance of machine) instance.clock = clock
+function getSharedClock(machineNodes: readonly NodeInstance[]): NodeClock {
+  const clock = machineNodes[0]!.clock ?? new NodeClock({})
+  for (const instance of machineNodes) instance.clock = clock
   return clock
 }

@@ -18,8 +18,11 @@ export interface FaultTarget {
   locate(node: string): Location
   getInstance(id: string): NodeInstance
   readonly instances: readonly NodeInstance[]
+  /** Maps each node to the nodes on the same machine. */
   readonly colocation: Colocation
+  /** The active faults that delay selected messages. */
   readonly delays: MessageDelays
+  /** The send path, which decides each message's latency, loss and duplication. */
   readonly transmission: Transmission
   inject(fault: Fault): void
   crash(instance: NodeInstance, wiped: boolean): void
@@ -37,7 +40,10 @@ export interface FaultTarget {
   rescheduleTimers(instance: NodeInstance): void
   /** Drops the in-flight messages on links that are now cut. */
   cutInFlight(): void
-  /** Delivers the messages held on links that are no longer clogged. */
+  /**
+   * Delivers the messages held on links that are no longer clogged (blocked without dropping
+   * messages).
+   */
   releaseClogged(): void
   scheduleEnd(delay: Micros, end: ActiveFault): void
   /** Applies a man-in-the-middle attack. Returns false if it had no effect, or none yet. */

@@ -65,6 +65,7 @@ export class Intruder {
     this.transmission.enableIntruder(this)
     switch (intrusion.type) {
       case 'replay': {
+        // `back` is the number of messages before the most recent one.
         const matching = this.observed.filter((candidate) => this.matches(intrusion, candidate))
         const replayed = matching.at(-1 - (intrusion.back ?? 0))
         return replayed !== undefined && this.injectMessage(replayed)
@@ -82,12 +83,13 @@ export class Intruder {
     }
   }
 
-  cancelAlterations(): void {
+  cancelPendingTampering(): void {
     this.alterations = []
   }
 
   private forge(intrusion: Extract<Intrusion, { type: 'forge' }>): ObservedMessage | null {
     const { message } = intrusion
+    // A number is a seed: it selects an observed message and how to tamper with it.
     if (typeof message !== 'number') {
       const [from, to] = [this.nodes.indexOf(intrusion.from!), this.nodes.indexOf(intrusion.to!)]
       return {

@@ -20,7 +20,7 @@ interface ActiveDelay {
 /** A delayed message. It waits outside the network, so partitions do not affect it. */
 export interface HeldMessage extends IndexedMessage {
   readonly type: MessageType
-  /** The journal entry in which it was sent. */
+  /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
 }
 
@@ -110,12 +110,12 @@ export class MessageDelays {
     const held = { ...sent, type, cause: this.recorder.currentEntry }
     this.held.add(held)
     this.recorder.recordHold(sent.from, sent.to, sent.message, held.cause)
-    this.eventList.schedule(this.capAtHeal(arrival, delay), entryKinds.release, -1, held)
+    this.eventList.schedule(this.capAtHeal(arrival, delay), entryKinds.releaseHeldMessage, -1, held)
   }
 
   /**
-   * Adds the delay, capped at `healAt`: no fault may outlast it, because liveness properties are
-   * measured from then.
+   * Adds the delay, capped at `healAt`, the time at which all faults end. No fault may outlast it,
+   * because liveness properties are measured from then.
    */
   private capAtHeal(arrival: Micros, delay: Micros): Micros {
     return Math.max(

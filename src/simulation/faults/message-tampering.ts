@@ -31,7 +31,7 @@ export function tamperWith(
   return leaf.replace(other ? other.value : corruptValue(value, deriveDraw(seed, 33) >>> 0))
 }
 
-/** Lists a message's leaves, excluding `type` fields at any depth. */
+/** Lists a message's primitive values, excluding `type` fields at any depth. */
 function listPayloadLeaves(message: AnyMessage): Leaf[] {
   return listLeaves(message).filter(({ key }) => key !== 'type')
 }

@@ -36,11 +36,14 @@ export interface ClusterEventsDependencies {
   readonly indexes: ReadonlyMap<string, number>
   readonly inFlight: InFlight
   readonly connections: Connections
+  /** The man-in-the-middle attacker. */
   readonly intruder: Intruder
   readonly delays: MessageDelays
+  /** The send path, which decides each message's latency, loss and duplication. */
   readonly transmission: Transmission
   readonly nodeEvents: NodeEvents
   readonly workScheduler: MachineScheduler
+  /** Models shared bandwidth; `null` if the scenario sets no limits. */
   readonly traffic: Traffic | null
   readonly observer: Observer
   /** `null` unless fault coverage was requested. */
@@ -71,7 +74,8 @@ export class ClusterEvents implements FaultTarget {
   private readonly membership: Membership
   private readonly injector: FaultInjector
   /**
-   * The journal index of the latest fault, fault end or heal; recorded as the cause of restarts.
+   * The index, in the recorded trace, of the latest fault, fault end or heal; recorded as the cause
+   * of restarts.
    */
   private latestFaultEntry = -1
   private hasHealed = false
@@ -103,7 +107,10 @@ export class ClusterEvents implements FaultTarget {
     return this.eventList.now
   }
 
-  /** Handles an event list entry of kind `fault` or higher. */
+  /**
+   * Handles a popped event list entry. The event loop passes every kind numbered `entryKinds.fault`
+   * or above: faults, membership changes, work completions and transport events.
+   */
   process(kind: number, entry: number): void {
     const { eventList } = this
     if (kind === entryKinds.workDone || kind === entryKinds.connectionDelivery) {
@@ -129,7 +136,7 @@ export class ClusterEvents implements FaultTarget {
       this.connections.transport.process(payload)
       return
     }
-    if (kind === entryKinds.release) {
+    if (kind === entryKinds.releaseHeldMessage) {
       this.delays.release(payload as HeldMessage)
       return
     }
@@ -169,6 +176,7 @@ export class ClusterEvents implements FaultTarget {
   upgrade(instance: NodeInstance, spec: NodeSpec): void {
     this.nodeEvents.crash(instance, false)
     instance.upgrade(spec)
+    // Properties see the new state now, but are not evaluated until the node's next event.
     this.observer.onUncheckedChange(instance)
   }
 
@@ -192,7 +200,7 @@ export class ClusterEvents implements FaultTarget {
   resume(instance: NodeInstance): void {
     instance.paused = false
     this.workScheduler.updateSpeed(instance)
-    this.nodeEvents.drain(instance)
+    this.nodeEvents.drainBacklog(instance)
   }
 
   updateSpeed(instance: NodeInstance): void {
@@ -229,14 +237,16 @@ export class ClusterEvents implements FaultTarget {
   private changeMembership(kind: number, entry: number): void {
     const { eventList, membership } = this
     const instance = this.instances[eventList.getNode(entry)]!
-    const word = eventList.getWord(entry)
+    // For an addition, the id of the request; for a removal, 1 if the disk is kept.
+    const requestIdOrKeepsDisk = eventList.getArgument(entry)
     const requester = eventList.getPeer(entry)
     const cause = eventList.getCause(entry)
     eventList.release(entry)
     if (kind === entryKinds.addNode) {
-      if (membership.isJoinPending(instance.index, word))
+      if (membership.isJoinPending(instance.index, requestIdOrKeepsDisk))
         this.nodeEvents.add(instance, requester, cause)
-    } else if (instance.isMember) this.nodeEvents.remove(instance, word === 1, requester, cause)
+    } else if (instance.isMember)
+      this.nodeEvents.remove(instance, requestIdOrKeepsDisk === 1, requester, cause)
     else membership.leave(instance, false)
   }
 
@@ -251,14 +261,14 @@ export class ClusterEvents implements FaultTarget {
     this.beginEvent(kindNumbers.heal, 0, null)
     this.hasHealed = true
     this.faultCoverage?.onHeal()
-    this.observer.dropConditions()
+    this.observer.cancelConditionalFaults()
     this.injector.heal()
-    this.intruder.cancelAlterations()
+    this.intruder.cancelPendingTampering()
     this.observer.onHeal()
   }
 
-  private beginEvent(kind: number, word: number, detail: unknown): void {
-    this.recorder.beginEvent(kind, -1, -1, word, -1, detail)
+  private beginEvent(kind: number, hashInput: number, detail: unknown): void {
+    this.recorder.beginEvent(kind, -1, -1, hashInput, -1, detail)
     this.latestFaultEntry = this.recorder.currentEntry
   }
 }

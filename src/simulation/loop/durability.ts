@@ -19,7 +19,7 @@ export class Durability {
    */
   persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
     const snapshot = instance.snapshotPersistent()
-    let immediate = true
+    let isDurableNow = true
     if (snapshot === instance.durable || !needsWrite(snapshot, instance.durable!))
       instance.durable = snapshot
     else {
@@ -41,11 +41,11 @@ export class Durability {
           snapshot,
           instance.incarnation,
         )
-        immediate = false
+        isDurableNow = false
       }
     }
     this.departures.releaseOutbox(instance)
-    return immediate ? 'durable' : 'pending'
+    return isDurableNow ? 'durable' : 'pending'
   }
 
   /** Called when a pending write completes. */

@@ -33,29 +33,30 @@ export const entryKinds = {
   removeNode: 18,
   sampleGauges: 19,
   // A message held by a `delay` fault is due.
-  release: 20,
+  releaseHeldMessage: 20,
 } as const
 
 /**
- * Word offsets within an entry. The first word holds the kind in its low bits, and the message type
- * number above them.
+ * Offsets of an entry's fields, in 32-bit words. The first holds the kind in its low bits, and the
+ * message type number above them.
  */
 export const entryLayout = {
-  kindAt: headerWords,
-  nodeAt: headerWords + 1,
-  peerAt: headerWords + 2,
-  wordAt: headerWords + 3,
-  causeAt: headerWords + 4,
+  kindOffset: headerWords,
+  nodeOffset: headerWords + 1,
+  peerOffset: headerWords + 2,
+  argumentOffset: headerWords + 3,
+  causeOffset: headerWords + 4,
   kindBits: 5,
   kindMask: 31,
 } as const
-const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLayout
+const { kindOffset, nodeOffset, peerOffset, argumentOffset, causeOffset, kindBits, kindMask } =
+  entryLayout
 
 /**
- * A run's virtual clock and pending events. An entry is a few words in the `EventQueue` plus a
- * payload reference: 36 bytes and no allocation. `node` is the index of the affected node, `peer`
- * the other endpoint, `word` a call id, timer generation or incarnation depending on the kind, and
- * `cause` a journal index.
+ * A run's virtual clock and pending events. An entry is a few 32-bit words in the `EventQueue` plus
+ * a payload reference: 36 bytes and no allocation. `node` is the index of the affected node, `peer`
+ * the other endpoint, `argument` a call id, timer generation or incarnation depending on the kind,
+ * and `cause` the index of the causing event in the recorded trace.
  */
 export class EventList {
   /** The current simulation time in µs. */
@@ -74,8 +75,15 @@ export class EventList {
   }
 
   /** Schedules an event without a peer or message type. */
-  schedule(at: Micros, kind: number, node: number, payload: unknown, word = 0, cause = -1): void {
-    this.add(at, kind, node, -1, word, cause, payload)
+  schedule(
+    at: Micros,
+    kind: number,
+    node: number,
+    payload: unknown,
+    argument = 0,
+    cause = -1,
+  ): void {
+    this.add(at, kind, node, -1, argument, cause, payload)
   }
 
   /** Schedules an event. */
@@ -84,7 +92,7 @@ export class EventList {
     kind: number,
     node: number,
     peer: number,
-    word: number,
+    argument: number,
     cause: number,
     payload: unknown,
     type = 0,
@@ -93,12 +101,12 @@ export class EventList {
     const entry = queue.allocate()
     const { words } = queue
     // The `| 0` casts let V8 skip number type checks on the stores.
-    words[entry + kindAt] = kind | (type << kindBits)
-    words[entry + nodeAt] = node | 0
-    words[entry + peerAt] = peer | 0
-    words[entry + wordAt] = word | 0
-    words[entry + causeAt] = cause | 0
-    const entryNumber = queue.entryNumber(entry)
+    words[entry + kindOffset] = kind | (type << kindBits)
+    words[entry + nodeOffset] = node | 0
+    words[entry + peerOffset] = peer | 0
+    words[entry + argumentOffset] = argument | 0
+    words[entry + causeOffset] = cause | 0
+    const entryNumber = queue.toEntryNumber(entry)
     if (entryNumber < payloads.length) payloads[entryNumber] = payload
     else this.append(payload)
     queue.push(at, entry)
@@ -117,39 +125,39 @@ export class EventList {
   }
 
   getKind(entry: number): number {
-    return this.queue.words[entry + kindAt]! & kindMask
+    return this.queue.words[entry + kindOffset]! & kindMask
   }
 
   /** The number of the message's type. */
   getType(entry: number): number {
-    return this.queue.words[entry + kindAt]! >> kindBits
+    return this.queue.words[entry + kindOffset]! >> kindBits
   }
 
   getNode(entry: number): number {
-    return this.queue.words[entry + nodeAt]!
+    return this.queue.words[entry + nodeOffset]!
   }
 
   getPeer(entry: number): number {
-    return this.queue.words[entry + peerAt]!
+    return this.queue.words[entry + peerOffset]!
   }
 
-  getWord(entry: number): number {
-    return this.queue.words[entry + wordAt]!
+  getArgument(entry: number): number {
+    return this.queue.words[entry + argumentOffset]!
   }
 
   getCause(entry: number): number {
-    return this.queue.words[entry + causeAt]!
+    return this.queue.words[entry + causeOffset]!
   }
 
   getPayload(entry: number): unknown {
-    return this.payloads[this.queue.entryNumber(entry)]
+    return this.payloads[this.queue.toEntryNumber(entry)]
   }
 
   /** Frees an entry that has been popped. */
   release(entry: number): void {
     const { queue } = this
-    queue.words[entry + kindAt] = entryKinds.free
-    this.payloads[queue.entryNumber(entry)] = undefined
+    queue.words[entry + kindOffset] = entryKinds.free
+    this.payloads[queue.toEntryNumber(entry)] = undefined
     queue.release(entry)
   }
 
@@ -165,7 +173,7 @@ export class EventList {
       this.getKind(entry),
       this.getNode(entry),
       this.getPeer(entry),
-      this.getWord(entry),
+      this.getArgument(entry),
       this.getCause(entry),
       this.getPayload(entry),
       this.getType(entry),
@@ -176,8 +184,8 @@ export class EventList {
   /** Turns a pending entry into a no-op. */
   cancel(entry: number): void {
     const { queue } = this
-    queue.words[entry + kindAt] = entryKinds.cancelled
-    this.payloads[queue.entryNumber(entry)] = undefined
+    queue.words[entry + kindOffset] = entryKinds.cancelled
+    this.payloads[queue.toEntryNumber(entry)] = undefined
   }
 
   /** Lists the pending entries in order. Too slow for the hot path. */
@@ -191,7 +199,7 @@ export class EventList {
   }
 
   listLiveOfKind(kind: number): number[] {
-    return this.queue.findAllocated(kindAt, kindMask, kind)
+    return this.queue.findAllocated(kindOffset, kindMask, kind)
   }
 }
 
@@ -200,5 +208,5 @@ export interface PendingSync {
   readonly file: string
   readonly completion: string
   /** The number of writes made before it started, which it makes durable. */
-  readonly covered: number
+  readonly coveredWrites: number
 }

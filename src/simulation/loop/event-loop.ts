@@ -11,7 +11,8 @@ import type { ClusterEvents } from './cluster-events.ts'
 import { type EventList, entryKinds, entryLayout } from './event-list.ts'
 import type { NodeEvents } from './node-events.ts'
 
-const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLayout
+const { kindOffset, nodeOffset, peerOffset, argumentOffset, causeOffset, kindBits, kindMask } =
+  entryLayout
 
 /** The components that the event loop uses. */
 export interface LoopComponents {
@@ -35,9 +36,10 @@ export interface LoopComponents {
  * dispatches it by kind. It stops after time `limit`, at `eventsMax` events in total, or at a fatal
  * violation. Each handler runs to completion, and properties are checked before the next event.
  *
- * The common case is inlined as a fast path: delivering a message to a node that has no status bits
- * set and has a handler for it. That path must behave exactly like {@link NodeEvents.receive},
- * which handles all other deliveries.
+ * The common case is inlined as a fast path: delivering a message to a node that has a handler for
+ * it and no status bits set (not down, paused, busy and so on), while no link is clogged (holding
+ * messages back). That path must behave exactly like {@link NodeEvents.receive}, which handles all
+ * other deliveries.
  */
 export function runEventLoop(
   components: LoopComponents,
@@ -63,10 +65,10 @@ export function runEventLoop(
     if (entry < 0) break
     eventList.now = queue.time
     const { words } = queue
-    const kindAndType = words[entry + kindAt]!
+    const kindAndType = words[entry + kindOffset]!
     const kind = kindAndType & kindMask
     if (kind === entryKinds.deliver) {
-      const node = words[entry + nodeAt]!
+      const node = words[entry + nodeOffset]!
       const instance = instances[node]!
       const handler = instance.handlers[kindAndType >> kindBits]
       if (
@@ -78,14 +80,14 @@ export function runEventLoop(
         nodeEvents.receive(entry)
       else {
         const type = types[kindAndType >> kindBits]!
-        const from = words[entry + peerAt]!
-        const cause = words[entry + causeAt]!
+        const from = words[entry + peerOffset]!
+        const cause = words[entry + causeOffset]!
         const { ctx } = instance
-        ctx.beginEvent(from, words[entry + wordAt]!)
-        const entryNumber = queue.entryNumber(entry)
+        ctx.beginEvent(from, words[entry + argumentOffset]!)
+        const entryNumber = queue.toEntryNumber(entry)
         const message = payloads[entryNumber] as AnyMessage
         payloads[entryNumber] = undefined
-        words[entry + kindAt] = entryKinds.free
+        words[entry + kindOffset] = entryKinds.free
         queue.release(entry)
         type.delivered++
         recorder.beginEvent(kindNumbers.deliver, node, from, type.hash, cause, message)

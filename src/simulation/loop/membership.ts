@@ -66,7 +66,8 @@ export class Membership {
 
   /**
    * Returns the first node of a kind that has never joined; `null` if none is left.
-   * @throws UsageError if the scenario declares no `later` node of that kind.
+   * @throws UsageError if the scenario declares no node of that kind with `later()`, which makes it
+   *   absent at the start.
    */
   findUnused(from: NodeInstance, { kind }: NodeKind<unknown>): NodeInstance | null {
     const { nodes } = this.scenario
@@ -76,7 +77,7 @@ export class Membership {
       if (!isMember && !this.removed.has(index) && !this.pendingJoins.has(index) && isJoinable(id))
         return instance
     }
-    // The plan may have omitted them, which is not an error.
+    // A minimized run may have omitted them, which is not an error.
     if (!Object.keys(nodes).some(isJoinable))
       throw new UsageError(
         `Expected the scenario to declare nodes of the kind '${kind}' that can join, as ${from.id} calls ctx.addNode(${kind}); write nodes: { …, ...cluster(9, later(${kind}()), 'w') }.`,

@@ -30,11 +30,14 @@ export interface NodeEventsDependencies {
   readonly instances: readonly NodeInstance[]
   readonly environment: SimulatedEnvironment
   readonly network: Network
+  /** Applies partitions and clogs (links that hold messages back) to messages in flight. */
   readonly inFlight: InFlight
   readonly connections: Connections
+  /** Holds outgoing messages until the sender's writes are durable. */
   readonly departures: Departures
   readonly durability: Durability
   readonly workScheduler: MachineScheduler
+  /** Models shared bandwidth; `null` if the scenario sets no limits. */
   readonly traffic: Traffic | null
   readonly observer: Observer
   readonly checker: PropertyChecker
@@ -106,13 +109,13 @@ export class NodeEvents {
       }
     } else if (kind === entryKinds.wake) {
       eventList.release(entry)
-      this.drain(instance)
+      this.drainBacklog(instance)
       return
     } else if (kind === entryKinds.depart || kind === entryKinds.durable) {
       this.processAfterStorage(kind, instance, entry)
       return
     } else if (
-      (kind === entryKinds.synced && eventList.getWord(entry) !== instance.incarnation) ||
+      (kind === entryKinds.synced && eventList.getArgument(entry) !== instance.incarnation) ||
       (kind === entryKinds.workDone &&
         !this.workScheduler.tryComplete(eventList.getPayload(entry) as Job))
     ) {
@@ -172,7 +175,7 @@ export class NodeEvents {
   }
 
   /** Handles a node's backlog for as long as it is ready. */
-  drain(instance: NodeInstance): void {
+  drainBacklog(instance: NodeInstance): void {
     while (
       instance.backlog !== null &&
       !instance.paused &&
@@ -216,11 +219,11 @@ export class NodeEvents {
     const { eventList } = this
     const peer = eventList.getPeer(entry)
     const payload = eventList.getPayload(entry)
-    const word = eventList.getWord(entry)
+    const timerGeneration = eventList.getArgument(entry)
     const cause = eventList.getCause(entry)
     const type = eventList.getType(entry)
     eventList.release(entry)
-    if (kind === entryKinds.timer) this.handleTimerEntry(instance, peer, word, cause)
+    if (kind === entryKinds.timer) this.handleTimerEntry(instance, peer, timerGeneration, cause)
     else if (kind === entryKinds.corrupted)
       this.deliverCorrupted(
         instance,
@@ -239,7 +242,7 @@ export class NodeEvents {
     const { eventList } = this
     const from = eventList.getPeer(entry)
     const message = eventList.getPayload(entry) as AnyMessage
-    const call = eventList.getWord(entry)
+    const call = eventList.getArgument(entry)
     const cause = eventList.getCause(entry)
     const type = this.recorder.types.all[eventList.getType(entry)]!
     eventList.release(entry)
@@ -332,18 +335,21 @@ export class NodeEvents {
       this.onHandlerError(instance, error)
       return
     }
-    instance.timers.firing = -1
+    instance.timers.firingId = -1
     this.finishEvent(instance)
   }
 
   private completeSync(
     instance: NodeInstance,
-    { file, completion, covered }: PendingSync,
+    { file, completion, coveredWrites }: PendingSync,
     cause: number,
   ): void {
     this.beginEvent(kindNumbers.synced, instance, -1, 0, cause, file)
     this.runHandler(instance, () =>
-      instance.completeFsync(completion, { file, ok: instance.disk.completeFsync(file, covered) }),
+      instance.completeFsync(completion, {
+        file,
+        ok: instance.disk.completeFsync(file, coveredWrites),
+      }),
     )
   }
 
@@ -363,7 +369,7 @@ export class NodeEvents {
 
   private processAfterStorage(kind: number, instance: NodeInstance, entry: number): void {
     const { eventList } = this
-    const isSameIncarnation = eventList.getWord(entry) === instance.incarnation
+    const isSameIncarnation = eventList.getArgument(entry) === instance.incarnation
     const payload = eventList.getPayload(entry)
     const cause = eventList.getCause(entry)
     eventList.release(entry)
@@ -406,16 +412,19 @@ export class NodeEvents {
     this.finishEvent(instance)
   }
 
-  /** Records the start of an event, and charges its processing time to the node. */
+  /**
+   * Records the start of an event, and charges its processing time to the node. `hashInput`
+   * distinguishes the event in the trace hash, such as the hash of a message type.
+   */
   private beginEvent(
     kind: number,
     instance: NodeInstance,
     peer: number,
-    word: number,
+    hashInput: number,
     cause: number,
     detail: unknown,
   ): void {
-    this.recorder.beginEvent(kind, instance.index, peer, word, cause, detail)
+    this.recorder.beginEvent(kind, instance.index, peer, hashInput, cause, detail)
     if (this.processingTime > 0 || instance.slowdown > 1) this.chargeProcessingTime(instance)
   }
 

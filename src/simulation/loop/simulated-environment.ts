@@ -29,7 +29,9 @@ export interface EnvironmentOptions {
   /** Node locations, if the scenario declares machines. */
   readonly locations: readonly Location[] | null
   readonly topology: Topology | null
+  /** Whether the inputs of generator nodes are recorded, so that the run can be checkpointed. */
   readonly rewindable: boolean
+  /** Whether blocking `ctx` calls capture a stack trace, to locate a forgotten `yield*`. */
   readonly tracksWaitLocations: boolean
   readonly storage: StorageLatencies
   readonly workers: MachineScheduler
@@ -119,6 +121,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return index
   }
 
+  /** Reads the node's monotonic clock in µs. */
   steadyNow(instance: NodeInstance): Micros {
     const { now } = this
     const origin = getMonotonicOrigin(this.locate(instance, instance.id).machine)
@@ -189,14 +192,14 @@ export class SimulatedEnvironment implements NodeEnvironment {
 
   fsync(instance: NodeInstance, file: string, completion: string): void {
     const covered = instance.disk.countWrites(file)
-    const sync: PendingSync = { file, completion, covered }
-    const pinned = this.timerOverrides?.sync?.(instance.id, file) ?? null
+    const sync: PendingSync = { file, completion, coveredWrites: covered }
+    const overriddenDuration = this.timerOverrides?.sync?.(instance.id, file) ?? null
     if (
-      pinned === null &&
+      overriddenDuration === null &&
       this.workers.write(instance, instance.disk.countUnsyncedBytes(file), sync)
     )
       return
-    const at = this.eventList.now + (pinned ?? this.storage.fsync)
+    const at = this.eventList.now + (overriddenDuration ?? this.storage.fsync)
     this.eventList.schedule(
       at,
       entryKinds.synced,

@@ -13,7 +13,7 @@ import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 export class Job {
   readonly queue: NodeQueue
   readonly item: WorkItem
-  /** Journal index of the event that submitted it. */
+  /** The index, in the recorded trace, of the event that submitted it. */
   readonly cause: number
   /** Its position in the run's submission order. */
   readonly sequence: number
@@ -93,7 +93,8 @@ interface Resource {
 
 /**
  * Schedules the nodes' work on their machines' cores and disks. Jobs start in submission order,
- * except that a node without a free slot is skipped.
+ * except that a node is skipped while all its slots (the concurrent jobs its pool allows) are
+ * taken.
  */
 export class MachineScheduler implements WorkScheduler {
   private readonly eventList: EventList

@@ -24,7 +24,7 @@ export interface RerunResult extends RunOutcome {
   readonly thrownIn?: TraceEvent | null
 }
 
-/** Reruns the same plan with another message mode. */
+/** Reruns the same simulation with another message mode. */
 export type Rerun = (messages: 'copied' | 'frozen') => RerunResult
 
 /**

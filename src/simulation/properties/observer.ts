@@ -19,7 +19,7 @@ export class Observer {
   private readonly indexes: ReadonlyMap<string, number>
   /** The conditional faults that have not been triggered yet. */
   private conditions: readonly ConditionalFault[]
-  /** Number of violations already written to the journal. */
+  /** Number of violations already written to the recorded trace. */
   private recordedCount = 0
   private readonly listener: ReturnType<NodeWatcher> | null
 
@@ -61,7 +61,10 @@ export class Observer {
       this.recordViolations()
   }
 
-  /** Reports a change that will be checked later. */
+  /**
+   * Reports a change for which properties are not evaluated now, such as one that is not yet
+   * durable.
+   */
   onUncheckedChange(instance: NodeInstance): void {
     this.checker.onUncheckedChange(instance)
   }
@@ -77,7 +80,7 @@ export class Observer {
   }
 
   /** Disables all remaining conditional faults. */
-  dropConditions(): void {
+  cancelConditionalFaults(): void {
     this.conditions = []
   }
 

@@ -10,7 +10,8 @@ import { isFrozenWriteError } from './message-mutation.ts'
 import { type Violation, withLazyMessage } from './violation.ts'
 
 /**
- * The property that no handler throws. It is always checked, and may be listed under `violates`.
+ * The property that no handler throws. It is always checked, and may be listed among a scenario's
+ * expected violations (`violates`).
  */
 export const noCrash: Property = {
   name: 'no-crash',
@@ -34,13 +35,20 @@ export interface PropertyReport {
 
 interface TrackedProperty {
   readonly property: Property
+  /** The property's per-run checker. */
   readonly monitor: Monitor
   /** Whether a violation is expected, and so does not stop the run. */
   readonly expected: boolean
-  /** The dirty bits that it depends on. Evaluation is skipped if none of them is set. */
+  /**
+   * A bitmask of the parts of a node's state that it reads. Evaluation is skipped if none of them
+   * has changed.
+   */
   readonly readMask: number
-  /** 1 if a skipped evaluation counts as exercising the property, otherwise 0. */
-  readonly skipCredit: 0 | 1
+  /**
+   * 1 if a skipped evaluation counts towards `exercised` (checks that could have failed), otherwise
+   * 0.
+   */
+  readonly exercisedPerSkip: 0 | 1
   /** Number of skipped evaluations that count as exercising the property. */
   skipped: number
   violated: boolean
@@ -50,7 +58,10 @@ interface TrackedProperty {
   mayDeactivate: boolean
 }
 
-/** Properties that share a node kind and a dirty tracker. */
+/**
+ * Properties that share a node kind and a dirty tracker (`News`), whose `of(state)` returns a
+ * bitmask of the parts that changed since its last call.
+ */
 interface SubscriberGroup {
   readonly properties: readonly TrackedProperty[]
   /** Creates the dirty tracker for a node; `null` if every event counts as a change. */
@@ -90,14 +101,16 @@ export class PropertyChecker {
     const track = (property: Property, expected: boolean): TrackedProperty => {
       const monitor = property.monitor(nodes)
       const { reads: readMask = allDirty } = property
-      const skipCredit = property.unread === 'nothing at risk' ? 0 : 1
+      // `unread` says whether the property is at risk from a change to parts that it does not read.
+      const exercisedPerSkip = property.unread === 'nothing at risk' ? 0 : 1
+      // `isAttentive` reports whether the monitor still needs state changes.
       const mayDeactivate = monitor.isAttentive !== undefined
       return {
         property,
         monitor,
         expected,
         readMask,
-        skipCredit,
+        exercisedPerSkip,
         skipped: 0,
         violated: false,
         isActive: true,
@@ -164,7 +177,7 @@ export class PropertyChecker {
       for (const tracked of group.properties) {
         if (tracked.isActive === false) continue
         if ((groupMask & tracked.readMask) === 0) {
-          tracked.skipped += tracked.skipCredit
+          tracked.skipped += tracked.exercisedPerSkip
           continue
         }
         const message = notifyMonitor(view, tracked, now)
@@ -196,6 +209,7 @@ export class PropertyChecker {
     if (view === undefined) return false
     for (const tracked of this.properties) {
       if (tracked.violated || !tracked.property.kinds.includes(view.kind)) continue
+      // `regrouped` is the monitor's callback for membership changes.
       const message = callMonitor(tracked, () => tracked.monitor.regrouped?.(view, now) ?? null)
       if (message !== null) this.addViolation(tracked, instance.id, now, event, message)
     }
@@ -306,6 +320,7 @@ function groupSubscribers(kind: string, properties: readonly TrackedProperty[]):
     ({ property, monitor }) => monitor.changed && property.kinds.includes(kind),
   )
   return mapPacked(
+    // `property.news` is the factory of its dirty tracker.
     [...new Set(mapPacked(interested, ({ property }) => property.news))],
     (createTracker) => ({
       properties: interested.filter(({ property }) => property.news === createTracker),
@@ -377,6 +392,7 @@ class InstanceView {
     return this.instance.up
   }
 
+  /** Whether the node is currently a member of the cluster. */
   get isThere(): boolean {
     return this.instance.isMember
   }

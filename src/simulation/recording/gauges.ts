@@ -10,7 +10,7 @@ import type { RunRecorder } from './run-recorder.ts'
 export const builtInMetrics = {
   /** Mean number of queued work items over the interval. */
   queue: '',
-  /** Fraction of time that a node's slots are busy, from 0 to 1. */
+  /** Fraction of time that a node's CPU work slots are busy, from 0 to 1. */
   utilisation: '',
   /** Messages received per second. */
   throughput: '/s',

@@ -7,6 +7,7 @@ interface RecordedOperation {
   input: unknown
   outcome: Outcome
   output?: unknown
+  /** The positions of the invocation and the response in the history's total order. */
   invoked: number
   returned: number | null
   invokedAt: Micros

@@ -6,10 +6,14 @@ import type { Plan } from '../scenario/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type Run, Simulation, type SimulationOptions, type Trace } from '../simulation.ts'
 
-/** A trace that is produced on first access, by rerunning the plan with recording enabled. */
+/**
+ * A trace that is produced on first access, by rerunning the run's plan (its inputs) with recording
+ * enabled.
+ */
 export class LazyTrace implements Trace {
   readonly scenario: Scenario
   readonly plan: Plan
+  /** The number of events that the run handled. */
   readonly handled: number
   private readonly run: Run
   private readonly options: SimulationOptions
@@ -62,7 +66,7 @@ export class LazyTrace implements Trace {
 
 /**
  * The fields that a rerun must reproduce. Statistics are included because the hash covers neither
- * losses nor notes.
+ * lost messages nor `ctx.note` labels.
  */
 function getOutcome({ hash, events, stats }: Run): unknown {
   return { hash, events, stats }

@@ -20,11 +20,21 @@ import { Counters, type LossReason, type Statistics } from './statistics.ts'
 
 /** What to record in addition to the hash, the statistics and the history. */
 export interface RecordOptions {
+  /** Keep a journal: the ordered log of all events. */
   readonly record?: boolean
+  /** Freeze a sample of the sent messages, to catch later mutation. */
   readonly freeze?: boolean
   readonly messages?: MessageMode
+  /** Log every sent message with its delivery decision. */
   readonly recordSent?: boolean
+  /**
+   * Also hash payloads and final states: their JSON values or, with `'exact'`, also maps, sets,
+   * dates, bigints and non-finite numbers.
+   */
   readonly deepHash?: boolean | 'exact'
+  /**
+   * Progress counters shared with a watchdog thread: the event count and the current node's index.
+   */
   readonly vitals?: Int32Array
 }
 
@@ -63,7 +73,7 @@ export class RunRecorder {
   private readonly valueHasher: ValueHash | null
   /** Every sent message, if `recordSent` is set. */
   readonly sent: SentMessageLog | null
-  private readonly vitals: Int32Array | null
+  private readonly watchdogCounters: Int32Array | null
   private hasObservers: boolean
   /** Samples the built-in metrics, if the scenario enables them. */
   gauges: GaugeSampler | null = null
@@ -85,28 +95,31 @@ export class RunRecorder {
     this.sent = options.recordSent ? new SentMessageLog(nodes) : null
     this.valueHasher = options.deepHash ? new ValueHash(options.deepHash === 'exact') : null
     this.deepHash = this.valueHasher !== null
-    this.vitals = options.vitals ?? null
-    this.hasObservers = this.journal !== null || this.vitals !== null
+    this.watchdogCounters = options.vitals ?? null
+    this.hasObservers = this.journal !== null || this.watchdogCounters !== null
     this.nodes = nodes
   }
 
   /** The outputs that do not influence the run, and that a copy of it can drop. */
   get sinks(): readonly (object | null)[] {
-    return [this.journal, this.sent, this.vitals, this.metricRecorder]
+    return [this.journal, this.sent, this.watchdogCounters, this.metricRecorder]
   }
 
-  /** Records the start of an event. `node` is a node index, or −1 for a cluster-wide event. */
+  /**
+   * Records the start of an event. `node` is a node index, or −1 for a cluster-wide event.
+   * `hashInput` distinguishes the event in the trace hash, such as the hash of a message type.
+   */
   beginEvent(
     kind: number,
     node: number,
     peer: number,
-    word: number,
+    hashInput: number,
     cause: number,
     detail: unknown,
   ): void {
     const { now } = this.eventList
     const before = this.events++
-    this.hash.add(now, node, peer, word)
+    this.hash.add(now, node, peer, hashInput)
     if (this.hasObservers === true) this.notifyObservers(kind, node, peer, cause, detail)
     if (now !== this.instant) {
       this.instant = now
@@ -123,9 +136,9 @@ export class RunRecorder {
     cause: number,
     detail: unknown,
   ): void {
-    if (this.vitals !== null) {
-      this.vitals[0] = this.events
-      this.vitals[1] = node
+    if (this.watchdogCounters !== null) {
+      this.watchdogCounters[0] = this.events
+      this.watchdogCounters[1] = node
     }
     if (this.gauges !== null && kind === kindNumbers.deliver)
       this.gauges.recordArrival(peer, node, detail as AnyMessage)
@@ -160,9 +173,9 @@ export class RunRecorder {
     to: number,
     message: AnyMessage,
     arrivals: readonly Micros[],
-    damage?: Pin['damage'],
+    corruption?: Pin['damage'],
   ): void {
-    this.sent?.add(this.eventList.now, from, to, message, arrivals, damage)
+    this.sent?.add(this.eventList.now, from, to, message, arrivals, corruption)
   }
 
   recordLoss(

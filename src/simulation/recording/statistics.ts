@@ -33,7 +33,7 @@ export interface Statistics {
   readonly timeouts: number
   /** Injection counts by fault kind, including the network's loss, duplication and corruption. */
   readonly faults: Readonly<Record<string, number>>
-  /** How often each label was noted. */
+  /** How often each label was recorded with `ctx.note`. */
   readonly notes: Readonly<Record<string, number>>
   /** How many nodes were added and removed, by faults or by other nodes; absent if none were. */
   readonly nodes?: { readonly added: number; readonly removed: number }

@@ -62,8 +62,8 @@ export function scenario<const N extends Nodes>(
 }
 
 /**
- * Drops `variable` and the `null` fields of a built `Scenario`, so that it can be spread into the
- * definition of another.
+ * Drops `variable` (the parameters and builder) and the `null` fields of a built `Scenario`, so
+ * that it can be spread into the definition of another.
  */
 function omitUnset<Parts extends object>(given: Parts): Parts {
   if (!is.isObject(given)) return given
@@ -99,6 +99,8 @@ function buildScenario<const N extends Nodes>(
     until: parts.until,
     events: parts.events ?? Number.POSITIVE_INFINITY,
     abstract: (parts.abstract as ((states: States) => string) | undefined) ?? null,
+    // A property of a nested protocol's node kind is adapted to read that protocol inside its
+    // parent nodes.
     holds: (parts.holds ?? []).map((property) => liftToParts(property, parts.nodes)),
     violates: (parts.violates ?? []).map((property) => liftToParts(property, parts.nodes)),
     reaches: (parts.reaches ?? []).map((property) => liftToParts(property, parts.nodes)),

@@ -3,8 +3,8 @@ import { didYouMean } from '../../kernel/nearest.ts'
 import type { Parameters, Scenario, Variable } from './scenario.ts'
 
 /**
- * Rebuilds the scenario with some parameters fixed to other values. Seeds no longer draw these from
- * `swarm`.
+ * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
+ * the candidate values from which each seed draws its parameters.
  * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
  */
 export function withParameters(scenario: Scenario, values: Parameters): Scenario {
@@ -26,7 +26,10 @@ export function pinParameters(scenario: Scenario, values: Parameters): Scenario 
   return { ...variant, swarm: { ...variant.swarm, ...Object.fromEntries(pinned) } }
 }
 
-/** @throws UsageError for an unknown parameter, or a value of another type than its default. */
+/**
+ * Checks values against `variable`, the scenario's declared parameters.
+ * @throws UsageError for an unknown parameter, or a value of another type than its default.
+ */
 export function checkParameters(
   {
     title,

@@ -27,7 +27,10 @@ export interface RandomSource {
  */
 export interface Plan {
   readonly seed: string
-  /** The values that the seed drew from the scenario's `swarm`. */
+  /**
+   * The scenario parameters that the seed drew from `swarm`, the scenario's lists of candidate
+   * values.
+   */
   readonly parameters?: Parameters
   /** The timed faults, sorted by time. */
   readonly faults: readonly TimedFault[]

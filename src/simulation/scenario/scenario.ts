@@ -79,7 +79,7 @@ export interface ScenarioParts<N extends Nodes> {
   readonly events?: number
   /**
    * The state abstraction for guided search and coverage: maps the states to one of a small set of
-   * strings. The default keeps booleans, short words, nulls and the order of counters.
+   * strings. The default keeps booleans, short strings, nulls and the relative order of counters.
    */
   readonly abstract?: (states: StatesOfNodes<N>) => string
   /** Safety and liveness properties that every run must satisfy. */

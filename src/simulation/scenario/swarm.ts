@@ -1,7 +1,9 @@
 /**
  * Swarm testing (Groce et al., ISSTA 2012): each seed draws its own values for a scenario's
- * parameters, so that one scenario covers many configurations. The values are part of the plan, and
- * `selectVariant` gives the scenario that a plan runs in.
+ * parameters, so that one scenario covers many configurations. `scenario.swarm` lists the candidate
+ * values, and `scenario.variable` holds the current values and the function that builds the
+ * scenario. The drawn values are part of the plan (a run's inputs), and `selectVariant` gives the
+ * scenario that a plan runs in.
  */
 import type { Property } from '../../checkers/property.ts'
 import { Random } from '../../kernel/random.ts'

@@ -2,7 +2,10 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
 
-/** The reserved timer name for pinning fsync durations. The key is the file name. */
+/**
+ * The reserved timer name under which a pin (a fixed delay that a run's plan prescribes) sets an
+ * fsync's duration. The key is the file name.
+ */
 export const fsyncTimer = 'fsync()'
 
 /** Overrides the delay of one timer. */

@@ -16,16 +16,16 @@ export interface PlacementSettings {
 export function validatePlacement(
   { machines = {}, network = {}, clocks = {} }: PlacementSettings,
   nodes: readonly NodeId[],
-  pathTo: (where: string) => string,
+  formatPath: (where: string) => string,
 ): void {
-  validateMachines(machines, nodes, pathTo('machines'))
+  validateMachines(machines, nodes, formatPath('machines'))
   const { topology, links = {} } = network
   const machineEntries = Object.entries(machines)
   const siteOfRack = new Map<string, string>()
   for (const [name, { nodes: machineNodes, rack, site }] of machineEntries) {
     if (topology && site !== undefined && !topology.regions.includes(site))
       throw invalid(
-        `Expected ${pathTo(`machines.${name}`)} to be at a site of network.topology (${topology.regions.join(', ')}), got '${site}'.`,
+        `Expected ${formatPath(`machines.${name}`)} to be at a site of network.topology (${topology.regions.join(', ')}), got '${site}'.`,
       )
     const sites = new Set(machineNodes.flatMap((node) => topology?.placement[node] ?? []))
     if (site !== undefined) sites.add(site)
@@ -44,7 +44,7 @@ export function validatePlacement(
     const withClocks = machineNodes.filter((node) => clocks[node] !== undefined)
     if (withClocks.length > 1)
       throw invalid(
-        `Expected ${pathTo('clocks')} to name one of ${withClocks.join(', ')}, as they share the clock of the machine '${name}'.`,
+        `Expected ${formatPath('clocks')} to name one of ${withClocks.join(', ')}, as they share the clock of the machine '${name}'.`,
       )
   }
   for (const link of Object.keys(links)) {

@@ -32,33 +32,33 @@ export function validateParameters(parameters: unknown, define: unknown): void {
  * because their scenario has already been validated.
  * @throws UsageError for an unknown key, an invalid value or inconsistent settings.
  */
-export function validateParts(given: unknown): void {
-  const title = is.isObject(given) ? given.title : undefined
+export function validateParts(value: unknown): void {
+  const title = is.isObject(value) ? value.title : undefined
   const where = typeof title === 'string' && title !== '' ? `the scenario '${title}'` : 'scenario()'
-  const parts = checkFields(given, where)
+  const parts = checkFields(value, where)
   const ids = validateNodes(parts.nodes)
-  const pathTo = (key: string) => locate(where, key)
+  const formatPath = (key: string) => locate(where, key)
   validateNetwork(parts.network ?? {}, ids)
-  is.record(is.optional(checkClock), is.node(ids))(parts.clocks, pathTo('clocks'))
-  validatePlacement(parts, ids, pathTo)
+  is.record(is.optional(checkClock), is.node(ids))(parts.clocks, formatPath('clocks'))
+  validatePlacement(parts, ids, formatPath)
   const { until, healAt = 0, measures: { warmUp = 0 } = {} } = parts
   if (healAt > until)
     throw invalid(
-      `Expected ${pathTo('healAt')} to be before its end (until is ${formatTime(until)}), got ${formatTime(healAt)}.`,
+      `Expected ${formatPath('healAt')} to be before its end (until is ${formatTime(until)}), got ${formatTime(healAt)}.`,
     )
   if (warmUp > 0 && warmUp >= until)
     throw invalidValue(
-      pathTo('measures.warmUp'),
+      formatPath('measures.warmUp'),
       `before the end (until is ${formatTime(until)})`,
       warmUp,
     )
-  validateFaults(parts, ids, pathTo)
+  validateFaults(parts, ids, formatPath)
   validateProperties(parts, ids)
-  if (parts.verify) validateVerifyBounds(parts.verify, ids, pathTo('verify'))
+  if (parts.verify) validateVerifyBounds(parts.verify, ids, formatPath('verify'))
 }
 
 /** Checks the keys and the values that do not depend on the scenario's nodes. */
-function checkFields(given: unknown, where: string): Parts {
+function checkFields(value: unknown, where: string): Parts {
   const time = is.time(undefined, 0)
   const object = is.satisfying('an object', is.isObject)
   const properties = is.list(
@@ -99,6 +99,7 @@ function checkFields(given: unknown, where: string): Parts {
       swarm: object,
     },
     ['title', 'nodes', 'until'],
+    // Names that other tools use, each with the option to suggest instead.
     {
       invariants: 'holds',
       properties: 'holds',
@@ -108,28 +109,28 @@ function checkFields(given: unknown, where: string): Parts {
       duration: 'until',
       nemesis: 'faults',
     },
-  )(given, where)
+  )(value, where)
 }
 
-function checkFaultSource(given: unknown, where: string): unknown {
-  if (!is.isObject(given) || 'type' in given)
+function checkFaultSource(value: unknown, where: string): unknown {
+  if (!is.isObject(value) || 'type' in value)
     throw invalidValue(
       where,
       'at(time, fault), { when, fault } or a generator such as chaos()',
-      given,
+      value,
     )
-  if ('generate' in given) return is.callback()(given.generate, locate(where, 'generate'))
+  if ('generate' in value) return is.callback()(value.generate, locate(where, 'generate'))
   const time = is.time(undefined, 0)
   const fault = is.anything
-  return 'at' in given
-    ? is.options({ at: time, fault }, ['at', 'fault'])(given, where)
-    : is.options({ when: is.callback(), fault, delay: time }, ['when', 'fault'])(given, where)
+  return 'at' in value
+    ? is.options({ at: time, fault }, ['at', 'fault'])(value, where)
+    : is.options({ when: is.callback(), fault, delay: time }, ['when', 'fault'])(value, where)
 }
 
 function validateFaults(
   parts: Parts,
   ids: readonly string[],
-  pathTo: (key: string) => string,
+  formatPath: (key: string) => string,
 ): void {
   const { healAt } = parts
   const versions = Object.keys(parts.versions ?? {})
@@ -137,7 +138,7 @@ function validateFaults(
     resolveLocations(ids, parts.machines ?? {}, parts.network?.topology ?? null)
   for (const [index, source] of (parts.faults ?? []).entries()) {
     if ('generate' in source) continue
-    const where = pathTo(`faults[${index}]`)
+    const where = formatPath(`faults[${index}]`)
     validateFault(source.fault, ids, versions, where, locations)
     if ('at' in source && healAt !== undefined && source.at >= healAt)
       throw invalid(
@@ -171,6 +172,7 @@ function validateProperties(parts: Parts, ids: readonly string[]): void {
   const kinds = new Set(
     ids.flatMap((id) => {
       const { kind, definition } = parts.nodes[id]!
+      // `holding.kinds` are the protocols nested in the node.
       return [kind, ...(definition.holding?.kinds ?? []).map((part) => part.definition.kind)]
     }),
   )

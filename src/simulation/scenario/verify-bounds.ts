@@ -171,7 +171,7 @@ export function validateVerifyBounds(
 
 function validateCombination(
   bounds: VerifyBounds,
-  pathTo: (key: keyof VerifyBounds) => string,
+  formatPath: (key: keyof VerifyBounds) => string,
 ): void {
   const {
     network = 'unordered',
@@ -184,27 +184,27 @@ function validateCombination(
   const redelivers = network === 'set' || network === 'duplicating'
   if (synchronous && redelivers)
     throw invalid(
-      `Expected no ${pathTo('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
+      `Expected no ${formatPath('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
     )
   if (clock && clock.until < clock.tick)
     throw invalidValue(
-      pathTo('clock'),
+      formatPath('clock'),
       'at least one tick long, such as { tick: ms(50), until: ms(500) }',
       clock,
     )
   if (clock && synchronous)
     throw invalid(
-      `Expected no ${pathTo('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`,
+      `Expected no ${formatPath('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`,
     )
   if (network === 'set' && drops > 0)
     throw invalid(
-      `Expected no ${pathTo('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
+      `Expected no ${formatPath('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
     )
   if (redelivers && duplicates > 0)
     throw invalid(
-      `Expected no ${pathTo('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
+      `Expected no ${formatPath('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
     )
   const symmetric = symmetry.flat()
   if (new Set(symmetric).size < symmetric.length)
-    throw invalidValue(pathTo('symmetry'), 'groups of nodes, each named once', symmetry)
+    throw invalidValue(formatPath('symmetry'), 'groups of nodes, each named once', symmetry)
 }

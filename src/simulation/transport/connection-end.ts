@@ -19,8 +19,9 @@ export interface Segment {
 export interface SegmentPayload {
   readonly type: MessageType
   readonly message: AnyMessage
+  /** A request's id, its negation for the reply, or 0. */
   readonly call: number
-  /** Journal index of the event that sent it. */
+  /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
 }
 
@@ -34,12 +35,15 @@ export class ConnectionEnd {
   /** The message that its node receives on disconnect, before the reason is added. */
   readonly disconnectNotice: AnyMessage
   random: Random
-  /** `null` unless the plan has pins for the connection. */
+  /**
+   * Fixed arrival times that replace random ones; `null` unless the run's plan prescribes them for
+   * this connection.
+   */
   pinned: PinnedStream | null = null
   /** The node incarnation that owns this end; −1 until the handshake arrives. */
   incarnation = -1
   /** Whether it has stopped sending and receiving. */
-  isOver = false
+  isTerminated = false
   /** Whether its node has closed it, and so receives nothing more. */
   isClosed = false
   /** Journal index of the event that closed it. */
@@ -74,8 +78,8 @@ export class ConnectionEnd {
   }
 
   /**
-   * Whether either end is a Node.js program. Such connections are independent of each other, and
-   * can be refused.
+   * Whether either end is a Node.js program (`isReal`). Such connections are independent of each
+   * other, and can be refused.
    */
   get isSocket(): boolean {
     return (
@@ -86,7 +90,7 @@ export class ConnectionEnd {
 
   /** Whether it still sends and acknowledges. */
   get isAlive(): boolean {
-    return !this.isOver && this.incarnation === this.instance.incarnation
+    return !this.isTerminated && this.incarnation === this.instance.incarnation
   }
 
   /** Whether arriving messages are still delivered to its node. */

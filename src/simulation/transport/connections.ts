@@ -37,6 +37,7 @@ export class Connections {
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private readonly nodes: readonly NodeId[]
+  /** Fixed latencies and arrival times that replace random ones; `null` for a random network. */
   private readonly pinned: PinnedNetwork | null
   private seed: string
 
@@ -70,8 +71,8 @@ export class Connections {
   }
 
   /**
-   * Opens a connection with the given disconnect notices. Returns its sequence number between the
-   * two nodes.
+   * Opens a connection. The notices are the messages that each end receives when it disconnects.
+   * Returns its sequence number between the two nodes.
    */
   connect(
     from: NodeInstance,

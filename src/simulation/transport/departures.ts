@@ -10,8 +10,9 @@ interface Departure {
   readonly to: number
   readonly type: MessageType
   readonly message: AnyMessage
+  /** A request's id, its negation for the reply, or 0. */
   readonly call: number
-  /** Journal index of the event that sent it. */
+  /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
 }
 

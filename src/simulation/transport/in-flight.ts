@@ -5,7 +5,10 @@ import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { LossReason } from '../recording/statistics.ts'
 import type { MessageType } from './message-types.ts'
 
-/** Applies partitions and clogs to messages that are already in flight. */
+/**
+ * Applies partitions (links that drop messages) and clogs (links that hold them back) to messages
+ * that are already in flight. A message is identified by its entry in the event list.
+ */
 export class InFlight {
   /** Messages waiting at the end of a clogged link, in order. */
   private held: { readonly entry: number; readonly from: number; readonly to: number }[] = []

@@ -8,7 +8,7 @@ import type { Departures } from './departures.ts'
 import type { MessageType } from './message-types.ts'
 import type { Transmission } from './transmission.ts'
 
-const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits } = entryLayout
+const { kindOffset, nodeOffset, peerOffset, argumentOffset, causeOffset, kindBits } = entryLayout
 
 /** The entry point of the send path. */
 export class MessageSender {
@@ -37,6 +37,7 @@ export class MessageSender {
    * latency, writes directly into the event list. All others go to {@link Departures} or {@link
    * Transmission}. It is deliberately one long function: V8 would inline short ones into every
    * handler that sends.
+   * @param call A request's id, its negation for the reply, or 0.
    */
   send(sender: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
     const { eventList, recorder, network, transmission } = this
@@ -60,12 +61,13 @@ export class MessageSender {
       network.isUniform === true && from !== to
         ? network.defaultBehaviour
         : network.getBehaviour(from, to)
-    const isOpen = network.isUniform === true || !network.isBlocked(from, to)
+    const isLinkUp = network.isUniform === true || !network.isBlocked(from, to)
     let latency = behaviour.latencyMin
-    if (isOpen && behaviour.isDeterministic === true) network.draws.skip(from, to)
+    if (isLinkUp && behaviour.isDeterministic === true) network.draws.skip(from, to)
     else {
+      // One random integer per message determines its latency, loss and duplication.
       const draw = network.draws.draw(from, to)
-      latency = isOpen ? behaviour.fastPathLatency(draw) : -1
+      latency = isLinkUp ? behaviour.fastPathLatency(draw) : -1
       if (latency < 0) {
         transmission.transmitWithDraw(draw, type, from, to, message, call)
         return
@@ -75,12 +77,12 @@ export class MessageSender {
     const { queue, payloads } = eventList
     const entry = queue.allocate()
     const { words } = queue
-    words[entry + kindAt] = entryKinds.deliver | (type.number << kindBits)
-    words[entry + nodeAt] = to | 0
-    words[entry + peerAt] = from
-    words[entry + wordAt] = call | 0
-    words[entry + causeAt] = recorder.currentEntry
-    const entryNumber = queue.entryNumber(entry)
+    words[entry + kindOffset] = entryKinds.deliver | (type.number << kindBits)
+    words[entry + nodeOffset] = to | 0
+    words[entry + peerOffset] = from
+    words[entry + argumentOffset] = call | 0
+    words[entry + causeOffset] = recorder.currentEntry
+    const entryNumber = queue.toEntryNumber(entry)
     if (entryNumber < payloads.length) payloads[entryNumber] = message
     else eventList.append(message)
     queue.push(eventList.now + latency, entry)

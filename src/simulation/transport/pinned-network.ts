@@ -38,6 +38,7 @@ export interface IndexedMessage {
   readonly from: number
   readonly to: number
   readonly message: AnyMessage
+  /** A request's id, its negation for the reply, or 0. */
   readonly call: number
 }
 

@@ -1,7 +1,10 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Pin } from './pinned-network.ts'
 
-/** The arrival times of one direction of a connection that has pins. */
+/**
+ * The arrival times of one direction of a connection that has pins: delays and failures that the
+ * run's plan fixes in place of random ones.
+ */
 export class PinnedStream {
   /** When and how this end detects a failure. If absent, normal detection applies. */
   readonly failure: Pin | undefined

@@ -17,8 +17,9 @@ interface Transfer {
   readonly size: number
   readonly type: MessageType
   readonly message: AnyMessage
+  /** A request's id, its negation for the reply, or 0. */
   readonly call: number
-  /** Journal index of the event that sent it. */
+  /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
 }
 
@@ -94,7 +95,7 @@ export class Traffic {
     )
   }
 
-  /** Whether a scenario limits interface or uplink bandwidth. */
+  /** Whether a scenario limits the bandwidth of network interfaces (`card`) or rack uplinks. */
   static isEnabled({ hardware, machines }: Scenario): boolean {
     const { card, uplink } = hardware
     return (

@@ -23,7 +23,11 @@ interface Wiretap {
   ): AnyMessage
 }
 
-/** Decides the delivery of each message that leaves its sender, and schedules its arrivals. */
+/**
+ * Decides the delivery of each message that leaves its sender, and schedules its arrivals. Latency,
+ * loss, duplication and corruption all derive from the message's draw (one random integer), unless
+ * the message is pinned: its delivery is fixed by the delivery policy.
+ */
 export class Transmission {
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
@@ -207,7 +211,9 @@ export class Transmission {
     if (behaviour.duplicates(draw)) link.computeDuplicateArrival(behaviour, now, draw, size)
   }
 
-  /** Applies a pinned decision. Partitions and clogs still take effect. */
+  /**
+   * Applies a pinned decision. Partitions, and clogs that hold messages back, still take effect.
+   */
   private transmitPinned(
     { arrivals, damage }: DeliveryDecision,
     type: MessageType,
@@ -223,13 +229,13 @@ export class Transmission {
       recorder.recordLoss(type, isBlocked ? 'partition' : 'loss', from, to, message)
       return
     }
-    for (const [copy, after] of arrivals.entries()) {
-      const delivered = copy > 0 ? recorder.recordDuplicate(type, from, to, message) : message
-      const damaged = copy === 0 && damage !== undefined
-      if (damaged) recorder.counters.corruptions++
-      const kind = damaged && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
+    for (const [copyIndex, after] of arrivals.entries()) {
+      const delivered = copyIndex > 0 ? recorder.recordDuplicate(type, from, to, message) : message
+      const isCorrupted = copyIndex === 0 && damage !== undefined
+      if (isCorrupted) recorder.counters.corruptions++
+      const kind = isCorrupted && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
       const sent =
-        damaged && damage !== 'detected' ? createCorruptedCopy(message, damage) : delivered
+        isCorrupted && damage !== 'detected' ? createCorruptedCopy(message, damage) : delivered
       this.schedule(this.eventList.now + after, kind, type, from, to, sent, call)
     }
   }

@@ -12,6 +12,7 @@ import type { Traffic } from './traffic.ts'
 
 /** The payload of a `segment` entry: a transport-level event at one end of a connection. */
 interface TransportEvent {
+  /** `waited` ends a retransmission timeout, or the wait for the handshake reply. */
   readonly kind: 'arrival' | 'waited' | 'reset' | 'keep-alive' | 'pinned failure'
   readonly end: ConnectionEnd
   /**
@@ -29,7 +30,8 @@ export interface ConnectionDelivery {
 /**
  * A simplified TCP (RFC 9293). Segments arrive in order, lost ones are retransmitted with
  * exponential backoff, and a sender that gets no acknowledgement within the timeout disconnects.
- * Acknowledgements are not separate events, and windows are unlimited.
+ * Acknowledgements are not separate events, and windows are unlimited. A pinned connection has
+ * arrival times and failures that the run's plan fixes, in place of random ones.
  */
 export class Transport {
   /** Both ends of each open connection, the initiator first. */
@@ -204,7 +206,7 @@ export class Transport {
     }
     if (!segment.hasArrived) this.receive(peer, segment)
     // Receiving a close may have terminated both ends, if the sender has crashed since.
-    if (end.isOver) return
+    if (end.isTerminated) return
     segment.hasArrived = true
     if (this.isCut(peer.instance.index, end.instance.index)) this.retransmit(end)
     else this.acknowledge(end)
@@ -293,7 +295,7 @@ export class Transport {
   private keepAlive(end: ConnectionEnd): void {
     const ends = [end, end.peer]
     if (!ends.some(({ isAlive }) => isAlive)) {
-      if (!end.isOver) this.terminate(end)
+      if (!end.isTerminated) this.terminate(end)
       return
     }
     for (const connectionEnd of ends)
@@ -321,7 +323,7 @@ export class Transport {
 
   /** Stops an end from sending, and drops its undelivered segments. */
   private terminate(end: ConnectionEnd): void {
-    end.isOver = true
+    end.isTerminated = true
     end.lossCount++
     end.inFlightCount = 0
     for (const { payload, hasArrived } of end.segments.splice(0))
@@ -329,7 +331,7 @@ export class Transport {
     const { peer } = end
     if (peer.isAlive) return
     this.endsByConnection.delete(end.connection)
-    if (!peer.isOver) this.terminate(peer)
+    if (!peer.isTerminated) this.terminate(peer)
   }
 
   /** Schedules the delivery of a message to an end's node. */
@@ -354,7 +356,7 @@ export class Transport {
     this.eventList.schedule(this.eventList.now + delay, entryKinds.segment, -1, event)
   }
 
-  /** Whether the link is partitioned or clogged. */
+  /** Whether the link is partitioned, or clogged (holding messages back). */
   private isCut(from: number, to: number): boolean {
     return this.network.isBlocked(from, to) || this.network.isClogged(from, to)
   }

@@ -1,12 +1,16 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Planted bugs, each breaking one rule. Pass a key as the `bug` option of `correspondent`. */
+/**
+ * Planted bugs, each breaking one rule. Pass a key as the `bug` option of `correspondent`. `rules`
+ * overrides entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const authenticationBugs = {
   'leaves-out-the-receiver': {
     id: 'AU1',
     brokenRule: 'Neither the key nor the MAC depends on the receiver.',
     violates: 'authenticity',
+    // `ends` returns the node ids that the key and the MAC are bound to.
     rules: { ends: (from) => [from] },
   },
   'moves-the-window-first': {

@@ -26,7 +26,10 @@ export interface CorrespondentOptions extends EndpointOptions {
    * @defaultValue `evenly(50)`
    */
   readonly arrivals?: Arrivals
-  /** A relay for its messages, such as a `meddler`. By default they are sent directly. */
+  /**
+   * A relay for its messages, such as a `meddler` (a man in the middle). By default they are sent
+   * directly.
+   */
   readonly via?: NodeId
   /**
    * Rotates to the next secret, if there is one, after this many messages.

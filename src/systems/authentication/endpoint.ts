@@ -105,8 +105,12 @@ function computeTag(
   { secrets }: Endpoint,
   { from, to, keyId, number, content }: Omit<Sealed, 'tag'>,
 ): string {
-  const ends = activeRules.ends(from, to)
-  return hmac(hmac(secrets[keyId]!, ends), [ends, activeRules.signedNumber(number), content])
+  const boundNodeIds = activeRules.ends(from, to)
+  return hmac(hmac(secrets[keyId]!, boundNodeIds), [
+    boundNodeIds,
+    activeRules.signedNumber(number),
+    content,
+  ])
 }
 
 export function sealWithRules<Content extends AnyMessage>(

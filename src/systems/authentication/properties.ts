@@ -6,8 +6,10 @@ import type { Endpoint, Sealed } from './endpoint.ts'
 type Entry = Correspondent['log'][number]
 
 /**
- * A property that checks each entry of the correspondents' logs once. `check` gets a record that
- * persists between calls.
+ * A property that checks each entry of the correspondents' logs once. An entry is a message with
+ * its MAC (`sealed`) and its `fate`: `'sent'`, or the result of verifying it. `check` gets a record
+ * that persists between calls, and returns `true`, a violation message, or `null` if the entry is
+ * irrelevant.
  */
 function defineLogProperty(
   name: string,
@@ -46,9 +48,9 @@ export const noReplay: Property = defineLogProperty(
   'no replay',
   (acceptCounts, { fate, sealed }, { self }) => {
     if (fate !== 'accepted') return null
-    const letter = describeMessage(sealed, self)
-    acceptCounts[letter] = (acceptCounts[letter] ?? 0) + 1
-    return acceptCounts[letter] === 1 || `${letter} is accepted twice`
+    const messageKey = describeMessage(sealed, self)
+    acceptCounts[messageKey] = (acceptCounts[messageKey] ?? 0) + 1
+    return acceptCounts[messageKey] === 1 || `${messageKey} is accepted twice`
   },
 )
 
@@ -60,14 +62,14 @@ export const honestMessagesGetThrough: Property = defineLogProperty(
   'honest messages get through',
   (monitorState, { fate, sealed }, { self, windowSize }) => {
     const { from, number, keyId, tag } = sealed
-    const letter = describeMessage(sealed, fate === 'sent' ? sealed.to : self)
-    const pendingKey = `${letter} ${number} ${keyId} ${tag}`
+    const messageKey = describeMessage(sealed, fate === 'sent' ? sealed.to : self)
+    const pendingKey = `${messageKey} ${number} ${keyId} ${tag}`
     if (fate === 'sent') monitorState[pendingKey] = 1
     if (fate === 'sent' || !(pendingKey in monitorState)) return null
     const channel = `${from} ${self}`
     const highest = monitorState[channel] ?? 0
     if (fate !== 'accepted')
-      return number <= highest - windowSize || `${letter} is refused as ${fate}`
+      return number <= highest - windowSize || `${messageKey} is refused as ${fate}`
     delete monitorState[pendingKey]
     monitorState[channel] = Math.max(highest, number)
     return true

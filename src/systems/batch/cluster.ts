@@ -86,6 +86,7 @@ export type BatchSettings = SchedulerSettings &
     readonly workers: number
   }
 
+/** Validators for the options that both frameworks share. */
 export const clusterValidators = {
   ...schedulerOptionChecks,
   racks: is.integer(),

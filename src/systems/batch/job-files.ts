@@ -13,6 +13,10 @@ import { computeSplits } from './splits.ts'
  * final rename publishes that directory as the output.
  */
 
+/**
+ * Identifies a request within a search for a job's input splits. `search` is the search's id,
+ * `input` the index of the input path, and `file` the index of the file under it.
+ */
 type SplitSearch = {
   readonly job: number
   readonly search: number
@@ -35,6 +39,10 @@ type RequestContext =
 
 const stagingRoot = '/_temporary'
 
+/**
+ * The HDFS client nested in the master. `answered` receives its responses, with the context that
+ * was passed to `ask`.
+ */
 export const masterDfs: Part<unknown> = part('dfs', hdfsClient, {
   options: ({ hdfs }: BatchSettings) => hdfs,
   answered(state: BatchMaster, response: HdfsAnswer, ctx: MasterContext, context: RequestContext) {
@@ -60,6 +68,7 @@ export function findSplits(
   paths: readonly string[],
   ctx: MasterContext,
 ): void {
+  // `serial` is a counter that generates unique ids.
   const search = ++state.serial
   if (paths.length === 0) ctx.work(0, { type: 'splitsFound', job, splits: [] })
   else state.searches[job] = { id: search, splits: paths.map(() => []), unanswered: paths.length }

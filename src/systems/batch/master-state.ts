@@ -3,7 +3,7 @@ import type { Context } from '../../node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import { getSubmitTime } from '../../protocols/scheduling/options.ts'
 import {
-  newScheduler,
+  createScheduler,
   type Scheduler,
   type SchedulerTimeout,
 } from '../../protocols/scheduling/state.ts'
@@ -42,8 +42,8 @@ export interface BatchMaster<Result = unknown> {
   /** Whether the master has booted before; distinguishes a restart from the first start. */
   hasRun: boolean
   /**
-   * Pending split look-ups by job: splits by input and file, and the number of outstanding
-   * responses.
+   * Pending searches for input splits, by job: the splits by input and file, and the number of
+   * outstanding responses.
    */
   readonly searches: Record<
     number,
@@ -59,7 +59,7 @@ export type MasterContext = Context<BatchMessage, BatchSettings, MasterTimeout>
 
 export function createBatchMaster<Result>({ jobs }: BatchSettings): BatchMaster<Result> {
   return {
-    scheduler: newScheduler(),
+    scheduler: createScheduler(),
     outcomes: [],
     jobCount: jobs.length,
     hasRun: false,

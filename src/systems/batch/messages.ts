@@ -2,10 +2,7 @@ import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from '../../protocols/scheduling/messages.ts'
 import type { Chunk } from './records.ts'
 
-/**
- * Data stored at a worker: a region of map output on disk or, if `region` is `null`, a cached
- * partition.
- */
+/** The index of the task input that this data fills. */
 export interface StoredInput {
   readonly slot: number
   readonly worker: NodeId

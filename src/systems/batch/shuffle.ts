@@ -31,6 +31,10 @@ export function fetchInputs(
   }
 }
 
+/**
+ * Reads inputs from this worker's cache or disk, for another worker (`served`) or for itself
+ * (`readLocally`).
+ */
 export function readStored(
   state: BatchWorker,
   { request, inputs }: Omit<Messages['fetch'], 'type'>,
@@ -49,6 +53,7 @@ export function readStored(
   else ctx.work(diskBytes === 0 ? 0 : { disk: diskBytes }, { type, request, chunks })
 }
 
+/** Stores a fetched chunk as the attempt's input number `slot`. */
 export function fillSlot(
   { attempts }: BatchWorker,
   id: AttemptId,

@@ -11,6 +11,7 @@ import type { Chunk, Records } from './records.ts'
 export interface RunningAttempt {
   readonly demand: Resources
   readonly task: BatchTask
+  /** `hindered` means that an HDFS request failed. */
   phase: 'reading' | 'computing' | 'writing' | 'asking to commit' | 'committing' | 'hindered'
   /** Input chunks by slot while reading; afterwards, output chunks by region. */
   chunks: (Chunk | null)[]
@@ -36,12 +37,16 @@ export interface BatchWorker extends TaskRunner {
   readonly mapOutputs: Record<string, readonly Chunk[]>
   cache: Cache
   readonly sources: Record<NodeId, Source>
-  /** Whether the timer that pings fetch sources is running. */
+  /** Number of fetch requests made so far; generates their ids. */
   fetchCount: number
+  /** Whether the timer that pings fetch sources is running. */
   isProbing: boolean
 }
 
-/** The result of running a task's user code. `cost` is its compute time, on top of moving bytes. */
+/**
+ * The result of running a task's user code. `regions` holds its output by partition, `facts`
+ * framework-specific details such as counters, and `cost` its compute time on top of moving bytes.
+ */
 export type Computation<Facts> =
   | {
       readonly type: 'succeeded'

@@ -47,7 +47,7 @@ export interface WorkerRuntime<State, Settings, Task> {
 interface RequestContext {
   readonly attempt: AttemptId
   readonly path: string
-  /** The input slot of a read; `null` for other requests. */
+  /** For a read, the index of the task input that it fills; `null` for other requests. */
   readonly slot: number | null
 }
 
@@ -72,6 +72,7 @@ export function defineBatchWorker<
 >(kind: string, runtime: WorkerRuntime<State, Settings, Task>): NodeFactory<State, Settings> {
   type Ctx = WorkerContext<Settings>
 
+  // The HDFS client nested in the worker. `answered` receives its responses.
   const dfs: Part<unknown> = part('dfs', hdfsClient, {
     options: ({ hdfs }: Settings) => hdfs,
     answered: onHdfsResponse,
@@ -161,6 +162,7 @@ export function defineBatchWorker<
     const running = state.attempts[attempt]
     if (running === undefined || running.phase === 'hindered') return
     if (response.type === 'refused') {
+      // `hindered` marks a failure of HDFS rather than of the task's code.
       running.phase = 'hindered'
       running.report = { type: 'hindered', error: `HDFS refuses ${path}: ${response.why}` }
       // Report after a delay, since an immediate retry would hit the same HDFS failure.

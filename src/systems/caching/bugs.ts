@@ -3,7 +3,7 @@ import { type Rules, rules } from './rules.ts'
 
 /**
  * Planted bugs, each breaking one rule of memcache. Pass a key as the `bug` option of the affected
- * node.
+ * node. `rules` overrides entries of rules.ts, and `violates` names the property that then fails.
  */
 export const cachingBugs = {
   'stores-without-a-token': {

@@ -92,6 +92,7 @@ export const database: NodeFactory<Database, DatabaseOptions> = withParsedOption
     },
     on: {
       read: (_state, { id, key }, ctx) => ctx.work(ctx.options.work, { type: 'looked', id, key }),
+      // The node's own message when a read's service time has elapsed.
       looked: ({ versions }, { id, key }, ctx) =>
         ctx.reply({ type: 'row', id, version: versions[key] ?? 0 }),
       write(state, { id, key, marker }, ctx) {

@@ -16,7 +16,8 @@ export interface MemcachedOptions {
    */
   readonly capacity?: number
   /**
-   * Lifetime of an item. A Gutter server needs a short one, since it receives no invalidations.
+   * Lifetime of an item. A Gutter (fallback) server needs a short one, since it receives no
+   * invalidations.
    * @defaultValue unlimited
    */
   readonly ttl?: Micros
@@ -36,7 +37,8 @@ export interface MemcachedOptions {
    */
   readonly holdOff?: Micros
   /**
-   * Lifetime of a remote marker whose write never arrives through the log.
+   * Lifetime of a remote marker, which sends a key's reads to the master database, if its write
+   * never arrives through the log.
    * @defaultValue 10 s
    */
   readonly markerFor?: Micros

@@ -4,7 +4,10 @@
  */
 export interface LoggedWrite {
   readonly key: string
-  /** The remote marker that its invalidation removes. */
+  /**
+   * The remote marker (a flag that sends the key's reads to the master database) that its
+   * invalidation removes.
+   */
   readonly marker: string | null
 }
 

@@ -37,6 +37,8 @@ export const noStaleSet: Property = createMemoryProperty(
       (writes, rawState, { id }) => {
         const state = rawState as Database | Memcached
         if ('log' in state) return recordNewWrites(writes, state)
+        // `lastKey` is the key most recently stored, and `position` how much of the log the cache
+        // has applied.
         const { lastKey, items, position } = state
         const item = items.byKey[lastKey]
         if (item === undefined || item.isDeleted || position === 0) return null
@@ -50,7 +52,10 @@ export const noStaleSet: Property = createMemoryProperty(
   },
 )
 
-/** Until a key is filled or deleted, a cache issues at most one token for it per `leaseFor`. */
+/**
+ * Until a key is filled or deleted, a cache issues at most one lease token for it per lease
+ * duration (`leaseFor`).
+ */
 export const oneFillAtATime: Property = createMemoryProperty(
   'one fill at a time',
   [memcached.kind],
@@ -94,8 +99,8 @@ export const writersReadTheirWrites: Property = createMemoryProperty(
 )
 
 /**
- * A read that starts more than `within` µs after both a write and `healAt` returns that version or
- * a newer one.
+ * A read that starts more than `within` µs after both a write and the end of all faults (`healAt`)
+ * returns that version or a newer one.
  */
 export function readersSeeTheLastWrite(within: Micros): Property {
   is.time()(within, 'within of readersSeeTheLastWrite(within)')
@@ -108,7 +113,7 @@ export function readersSeeTheLastWrite(within: Micros): Property {
       const writtenAt: Micros[] = []
       const lastCheckedRead: number[] = []
       let healedAt = Number.POSITIVE_INFINITY
-      let exercised = 0
+      let checkedCount = 0
       const checkRead = (
         reader: string,
         { key, version, took }: NonNullable<WebServer['lastRead']>,
@@ -116,7 +121,7 @@ export function readersSeeTheLastWrite(within: Micros): Property {
       ) => {
         const startedAt = now - took
         if (startedAt - healedAt <= within || !(key in writes.latest)) return null
-        exercised++
+        checkedCount++
         const next = writes.next[`${key}@${version}`]
         const age = next === undefined ? 0 : startedAt - writtenAt[next - 1]!
         return age <= within
@@ -138,7 +143,7 @@ export function readersSeeTheLastWrite(within: Micros): Property {
           healedAt = now
           return null
         },
-        exercised: () => exercised,
+        exercised: () => checkedCount,
       }
     },
   }

@@ -20,6 +20,7 @@ export interface CachedRead {
   readonly ownVersion: number
   step: 'get' | 'wait' | 'warm' | 'database'
   cache: NodeId
+  /** The cache's lease token, which permits filling the key. */
   token: number | null
   /** Number of retries so far while another client held the lease. */
   waits: number
@@ -28,6 +29,10 @@ export interface CachedRead {
 /** A write in progress. */
 export interface CachedWrite {
   readonly key: string
+  /**
+   * The name of the remote marker that sends the key's reads to the master until the write is
+   * replicated.
+   */
   readonly marker: string | null
   /** The remaining steps. */
   steps: ('mark' | 'write' | 'delete')[]
@@ -214,6 +219,7 @@ function onReadTimeout(state: WebServer, ctx: Ctx, id: string): void {
     ctx.note('a read fails')
     recordMetrics(read, ctx)
   } else if (read.step === 'get' && gutterServer !== read.cache) {
+    // The Gutter pool holds fallback cache servers.
     ctx.note('Gutter stands in')
     read.cache = gutterServer
     sendGet(state, read, ctx)

@@ -3,13 +3,15 @@ import { type Rules, rules } from './rules.ts'
 
 /**
  * Planted bugs, each of which breaks one rule. Select one with the `bug` option of nodes and
- * clients.
+ * clients. `rules` overrides entries of rules.ts, and `violates` names the property that then
+ * fails.
  */
 export const cassandraBugs = {
   'leaves-old-proposals-behind': {
     id: 'CA1',
     brokenRule: 'A serial read, or a compare-and-set that fails, ends without proposing anything.',
     violates: 'what was missed never appears',
+    // `proposesNothing`: whether a transaction that writes nothing still proposes a no-op.
     rules: { proposesNothing: () => false },
   },
   'overlooks-accepted-proposals': {
@@ -48,6 +50,7 @@ export const cassandraBugs = {
     id: 'CA8',
     brokenRule: 'A stored hint counts as an acknowledgement from the replica.',
     violates: 'quorum reads see quorum writes',
+    // `whoHas`: the nodes that count as having acknowledged a write.
     rules: { whoHas: (replicas, hinted) => [...replicas, ...hinted] },
   },
   'coordinators-use-their-own-ring': {
@@ -55,6 +58,7 @@ export const cassandraBugs = {
     brokenRule:
       'While a node joins, each coordinator picks replicas from its own version of the ring.',
     violates: 'linearizability',
+    // `mayGoOn`: whether a ring change may take its next step.
     rules: { isSameRing: () => true, mayGoOn: () => true },
   },
   'repeats-a-compare-and-set': {

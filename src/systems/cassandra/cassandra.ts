@@ -75,6 +75,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     repaired: {},
     repair: null,
     hasLeft: false,
+    // The progress of this node's join or leave.
     moving: createRingChangeProgress(),
     requests: {},
     requestCount: 0,
@@ -211,6 +212,7 @@ function installRing(state: CassandraNode, ring: Ring, ctx: Ctx): void {
   if (state.ring?.members.includes(ctx.self) && !ring.members.includes(ctx.self))
     state.hasLeft = true
   state.ring = ring
+  // The new ring needs fresh acknowledgements and streaming.
   state.moving.knownTo = []
   state.moving.streamed = []
   trackRingMembers(state, ring, ctx)

@@ -65,7 +65,10 @@ export interface CassandraClientOptions extends PaceOptions {
   readonly bug?: CassandraBug
 }
 
-/** State of a Cassandra client. */
+/**
+ * State of a Cassandra client. From `ClientProgress`: `favourite` is the current coordinator,
+ * `over` the number of finished operations, and `planned` their total.
+ */
 export interface CassandraClient extends ClientProgress {
   connection: Connection | null
   /** Timestamp of the client's latest write, for last-write-wins ordering. */

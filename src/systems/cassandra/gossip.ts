@@ -13,6 +13,10 @@ const LN_10 = 2.302585092994046
 /** Number of heartbeat intervals that the failure detector remembers. */
 const INTERVAL_WINDOW_SIZE = 1_000
 
+/**
+ * `heard` holds the failure detector's state by peer, `due` the time of the next round, and
+ * `awakeSince` the end of this node's last pause.
+ */
 export const createGossipState = (): Gossip => ({
   heartbeats: {},
   heard: {},
@@ -45,7 +49,10 @@ function trackPeer(gossip: Gossip, node: NodeId, ctx: Ctx): void {
   }
 }
 
-/** Starts tracking the members of a new ring and forgets all other nodes. */
+/**
+ * Starts tracking the members of a new ring, and forgets all other nodes except one that is joining
+ * or leaving (`moving`).
+ */
 export function trackRingMembers(
   { gossip }: CassandraNode,
   { members, moving }: Ring,
@@ -109,6 +116,7 @@ export function handleDigestSyn(
   const wanted = Object.keys(digests).filter((node) => isNewer(digests[node]!, heartbeats[node]))
   const newer = Object.keys(heartbeats).filter((node) => isNewer(heartbeats[node]!, digests[node]))
   const updates = Object.fromEntries(newer.map((node) => [node, heartbeats[node]!]))
+  // `news` holds the heartbeats that are newer than the sender's.
   ctx.reply({ type: 'gossipDigestAck', news: updates, wanted, epoch: state.ring?.epoch ?? 0 })
   requestRingIfNewer(state, epoch, ctx)
 }

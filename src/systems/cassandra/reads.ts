@@ -30,6 +30,7 @@ export function coordinateRead(
     key,
     consistency,
     caller: ctx.caller,
+    // The responses that the consistency level requires; set by `sendRead`.
     needs: [],
     sentTo: [],
     responses: {},
@@ -144,12 +145,12 @@ function reconcileRows(
     emptyRow,
   )
   const digest = digestRow(row)
-  const by = Object.keys(responses).filter((node) => responses[node]!.digest === digest)
-  const stale = Object.keys(responses).filter((node) => !by.includes(node))
-  readRequest.repaired = { row, by }
+  const upToDate = Object.keys(responses).filter((node) => responses[node]!.digest === digest)
+  const stale = Object.keys(responses).filter((node) => !upToDate.includes(node))
+  readRequest.repaired = { row, by: upToDate }
   ctx.note('a read repairs a replica')
   ctx.broadcast({ type: 'readRepair', request: requestId, epoch, key, row }, stale)
-  if (isMet(needs, by, createNodeLocator(ctx)) || !ctx.options.rules.waitsForRepair())
+  if (isMet(needs, upToDate, createNodeLocator(ctx)) || !ctx.options.rules.waitsForRepair())
     endRead(state, requestId, row, ctx)
 }
 

@@ -20,6 +20,7 @@ function beginRound(
   ctx: Ctx,
 ): void {
   const { ring } = state
+  // No repair runs while a node is joining or leaving.
   if (ring === null || ring.moving !== null) return
   const name = `${state.generation}.${++state.requestCount}`
   const digests = digestPrimaryRange(state, ctx.self, ctx)
@@ -123,6 +124,7 @@ const findRepair = ({ repair }: CassandraNode, name: string) =>
 function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
   repair.waitsFor = repair.waitsFor.filter((node) => node !== ctx.from)
   if (repair.waitsFor.length > 0) return
+  // If round 1 brought this node new data (`hasLearned`), round 2 distributes it.
   if (repair.round === 1 && repair.hasLearned) {
     beginRound(state, { ...repair, round: 2 }, ctx)
     return

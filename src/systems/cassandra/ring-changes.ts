@@ -21,6 +21,8 @@ export const createRingChangeProgress = (): RingChangeProgress => ({
  * coordinators are one epoch apart.
  */
 export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
+  // `state.moving` is this node's progress; `ring.moving` is the join or leave that the ring
+  // records.
   const { ring, moving } = state
   if (ring === null) {
     if (ctx.peers.length > 0) ctx.send(ctx.randomPeer(), { type: 'ringWanted' })
@@ -84,6 +86,7 @@ function computeNextRing(ring: Ring): Ring {
  * the step must wait for any.
  */
 function requestOutstandingAcks(state: CassandraNode, ring: Ring, ctx: Ctx): boolean {
+  // The members that have acknowledged the ring, and those that have finished streaming.
   const { knownTo, streamed } = state.moving
   const others = ring.members.filter((member) => member !== ctx.self)
   const unaware = others.filter((member) => !knownTo.includes(member))

@@ -10,6 +10,7 @@ export interface Ring {
   readonly members: readonly NodeId[]
   /** The nodes that run Paxos to agree on the next ring. They never leave. */
   readonly keepers: readonly NodeId[]
+  /** The join or leave in progress. */
   readonly moving: Movement | null
 }
 
@@ -171,14 +172,14 @@ export class ReplicaLayout {
   replicasOf(key: string): Replicas {
     let replicas = this.replicaCache.get(key)
     if (replicas === undefined) {
-      replicas = this.find(key)
+      replicas = this.computeReplicas(key)
       if (this.replicaCache.size >= 2_000) this.replicaCache.clear()
       this.replicaCache.set(key, replicas)
     }
     return replicas
   }
 
-  private find(key: string): Replicas {
+  private computeReplicas(key: string): Replicas {
     const old = this.old.replicas(key)
     const { moving } = this.ring
     if (moving === null) return { natural: old, pending: noNodes }

@@ -33,6 +33,7 @@ export interface CassandraNode {
   repaired: Record<string, number>
   /** The node has been decommissioned. */
   hasLeft: boolean
+  /** Progress of this node's own join or leave. */
   moving: RingChangeProgress
   /** The repair that this node is coordinating. */
   repair: Repair | null
@@ -55,7 +56,7 @@ export interface Hint {
 export interface RingChangeProgress {
   /** Decommission commands awaiting a reply. */
   commands: readonly { readonly command: number; readonly caller: Caller }[]
-  /** The ring currently proposed to the keepers. */
+  /** The ring currently proposed to the keepers, the fixed set of nodes that agree on each ring. */
   proposed: Ring | null
   /**
    * Members that have acknowledged the current ring (`knownTo`) and finished streaming for it

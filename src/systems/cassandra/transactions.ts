@@ -67,6 +67,7 @@ function prepare(
   const { key } = transaction.statement
   const locate = createNodeLocator(ctx)
   const { site } = locate(ctx.self)
+  // The keepers are the fixed replicas of the system key that stores the ring.
   const { keepers } = state.ring!
   const layout = getLayout(state.ring!, ctx)
   const { natural, pending } = isSystemKey(key)
@@ -181,6 +182,7 @@ function handlePromiseQuorum(
       statement.type === 'select'
         ? { type: 'selected', columns }
         : { type: 'compared', isApplied: false, columns }
+    // The correct rule proposes a no-op, so that no older proposal can be chosen later.
     if (rules.proposesNothing()) propose(state, requestId, transaction, null, result, ctx)
     else finish(state, requestId, transaction, result, ctx)
   }

@@ -71,6 +71,7 @@ export function sendWrite(
   writeRequest.acknowledgedBy = []
   if (
     writeRequest.caller !== null &&
+    // `whoHas` lists the nodes that count as acknowledgements; hints count only at level ANY.
     !isMet(writeRequest.needs, ctx.options.rules.whoHas(up, down, consistency), locate)
   ) {
     respond(writeRequest.caller, { type: 'unavailable' }, ctx)

@@ -1,7 +1,10 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Planted bugs, each of which breaks one rule. Select one with the `bug` option. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option. `rules` overrides
+ * entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const checkpointLeaseBugs = {
   'hands-its-own-lease-on': {
     id: 'CK8',

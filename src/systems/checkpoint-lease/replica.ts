@@ -32,6 +32,7 @@ export interface CheckpointingReplicaOptions
 }
 
 interface Settings {
+  /** Duration of a checkpoint in µs. */
   readonly takes: Micros
   readonly lease: Micros
   readonly raft: RaftOptions
@@ -53,6 +54,10 @@ type Ctx = Context<Message, Settings, 'grant' | 'finish'>
 
 const grantInterval = ms(100)
 
+/**
+ * The Raft instance nested in the replica. `changed` runs after each of its events, and
+ * `log.at(state)` returns its state.
+ */
 const log = part('log', raft, {
   options: ({ raft }: Settings) => raft,
   changed: executeLeases,

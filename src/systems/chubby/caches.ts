@@ -9,7 +9,10 @@ export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
   return master.files[path]
 }
 
-/** A read is cacheable only while no change to the file is pending (§2.7). */
+/**
+ * A read is cacheable only while no change to the file is queued (`changes`) or proposed but
+ * uncommitted (`underWay`); see §2.7 of the Chubby paper.
+ */
 export function mayCache({ changes, underWay }: FileUsage): boolean {
   return changes.length === 0 && underWay === 0
 }

@@ -35,6 +35,10 @@ interface ProposalId {
  */
 const proposalRetryInterval = seconds(1)
 
+/**
+ * The replicated log: a nested Multi-Paxos node. `changed` runs when its state changes, and
+ * `answered` when it responds to a request sent with `log.ask`.
+ */
 const log = part('log', multiPaxos, {
   options: ({ masterLease, driftBound }: CellSettings) => ({
     machine: chubbyDatabase,
@@ -49,11 +53,11 @@ const log = part('log', multiPaxos, {
     ] as const,
   }),
   changed(state: ChubbyReplica, replica: MultiPaxosNode, ctx: Ctx) {
-    const until = masterUntil(replica)
-    const epoch = until > 0 ? ballotToEpoch(replica.promised!.round, ctx) : null
+    const masterLeaseEnd = masterUntil(replica)
+    const epoch = masterLeaseEnd > 0 ? ballotToEpoch(replica.promised!.round, ctx) : null
     if (epoch === (state.master?.epoch ?? null)) return
     state.master = null
-    if (epoch === null || until <= ctx.steadyNow) return
+    if (epoch === null || masterLeaseEnd <= ctx.steadyNow) return
     state.master = createMaster(epoch)
     log.ask(state, ctx, { type: 'register' }, { epoch, number: 0 })
     ctx.after(proposalRetryInterval, 'proposeAgain')
@@ -65,8 +69,8 @@ const log = part('log', multiPaxos, {
     const { master } = cell
     if (response.type === 'registered' && master.log === null) {
       master.log = { session: response.session, sequence: 0 }
-      for (const waiting of Object.keys(master.proposals))
-        submitToLog(state, master, Number(waiting), ctx)
+      for (const proposalNumber of Object.keys(master.proposals))
+        submitToLog(state, master, Number(proposalNumber), ctx)
     }
     const proposal = master.proposals[number]
     if (response.type !== 'result' || proposal === undefined) return
@@ -158,6 +162,7 @@ const replica = defineNode<ChubbyReplica, ChubbyMessage, CellSettings, Timeout>(
     sweep: asMaster('sweep', sweepEphemeralFiles),
     proposeAgain: asMaster('proposeAgain', (cell, _key, state) => retryProposals(cell, state)),
   },
+  // These timers run on the monotonic clock (`ctx.steadyNow`).
   steady: ['keepAlive', 'lease', 'lockDelay', 'sweep', 'proposeAgain'],
 })
 
@@ -199,5 +204,6 @@ function getMasterContext(state: ChubbyReplica, ctx: Ctx): MasterContext | null 
     master.proposals[number] = { change, purpose, proposed: ctx.steadyNow }
     submitToLog(state, master, number, ctx)
   }
+  // `replica.replica` is the Multi-Paxos node's copy of the replicated state machine.
   return { master, database: replica.replica.machine as Database, ctx, propose }
 }

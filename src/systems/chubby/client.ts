@@ -41,8 +41,9 @@ export interface ChubbyClient {
   epoch: number
   /** Conservative end of the session lease, on the client's monotonic clock. */
   leaseEnd: Micros
-  /** Number of the last notice received from this master. */
+  /** Number of the last notice (invalidation or event) received from this master. */
   heard: number
+  /** Sequence number of the last call started in this session. */
   lastNumber: number
   /** Calls awaiting a response, by number. */
   calls: Record<number, PendingCall>
@@ -57,6 +58,7 @@ export interface ChubbyClient {
 interface PendingCall {
   /** `null` for the library's own calls. */
   readonly caller: Caller | null
+  /** Instance number of the file that the handle refers to; 0 for `open`. */
   readonly instance: number
   readonly request: FileRequest
   readonly sequencer?: Sequencer
@@ -65,6 +67,9 @@ interface PendingCall {
 }
 
 interface Handle {
+  /**
+   * Instance number of the opened file, which distinguishes it from other files with the same path.
+   */
   readonly instance: number
   readonly request: RequestOf<'open'>
   readonly caller: Caller
@@ -125,6 +130,7 @@ const client = defineNode<
     returned: handleCallResult,
   },
   timeout: { retry, lease: checkLease, grace: endSession },
+  // These timers run on the monotonic clock (`ctx.steadyNow`).
   steady: ['retry', 'lease', 'grace'],
 })
 
@@ -181,6 +187,7 @@ function sendCall({ session, master, epoch, calls }: ChubbyClient, number: numbe
   if (session === null || master === null) return
   const { instance, request, sequencer } = calls[number]!
   if (isBlockedByEarlierCall(request, number, calls)) return
+  // The lowest call number that still awaits a response.
   const waiting = Math.min(...Object.keys(calls).map(Number))
   ctx.send(master, {
     type: 'call',

@@ -20,7 +20,7 @@ export const aclDirectory = '/ls/local/acl'
 
 /** A file or directory, which is a reader–writer lock as well (§2.3–2.4). */
 export interface FileNode {
-  /** Greater than that of any earlier file. */
+  /** Distinguishes files that reuse a path: greater than that of any earlier file. */
   readonly instance: number
   contents: string
   contentGeneration: number
@@ -41,11 +41,9 @@ export interface FileNode {
 
 export interface SessionRecord {
   readonly client: NodeId
-  /**
-   * `waiting` is the lowest request number that the client still awaits; `answers` caches the
-   * results from that number on.
-   */
+  /** The lowest request number that the client still awaits. */
   waiting: number
+  /** Cached results of requests numbered `waiting` or higher, for deduplicating retries. */
   answers: Record<number, Outcome>
   /** Locks that the session has requested and not released. */
   locks: Record<Path, true>
@@ -59,7 +57,7 @@ export interface Database {
   files: Record<Path, FileNode>
 }
 
-/** A command of the replicated database. */
+/** A command of the replicated database. `f` names the operation. */
 export type Change =
   | { readonly f: 'openSession'; readonly client: NodeId }
   /** A session's lease has ended (§2.8). */
@@ -70,7 +68,9 @@ export type Change =
   | {
       readonly f: 'call'
       readonly session: SessionId
+      /** The client's sequence number for this call. */
       readonly number: number
+      /** The lowest sequence number that the client still awaits. */
       readonly waiting: number
       readonly instance: number
       readonly request: FileRequest

@@ -25,6 +25,10 @@ export interface ChubbyFileClientOptions extends ChubbyClientOptions, RegisterCl
 
 type Ctx = Context<never, ChubbyFileClientOptions, 'next'>
 
+/**
+ * The nested Chubby client library. `session.ask` sends it a request, and `answered` handles the
+ * response.
+ */
 const session = part('session', chubbyClient, {
   options: ({ workload, operations, thinkTime, rate, ...options }: ChubbyFileClientOptions) =>
     options,

@@ -20,9 +20,12 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
     ctx.reply({ type: 'sessionEnded', session })
     return
   }
+  // `waiting` is the lowest call number that the client still awaits; lower numbers are late
+  // duplicates.
   lease.waiting = Math.max(lease.waiting, waiting)
   if (number < lease.waiting) return
-  // Drop the call during failover; the client retries (§2.9, step 4).
+  // Drop the call while any session has yet to acknowledge the failover; the client retries (§2.9,
+  // step 4).
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
   lease.used[request.path] = true
   const localOutcome = tryServeLocally(cell, message)
@@ -120,6 +123,7 @@ export function handleCommitted(cell: MasterContext, outcome: Outcome, purpose: 
     const granted = { sent, held: ctx.steadyNow - since, lease }
     ctx.replyTo(caller, { type: 'sessionOpened', session, epoch: master.epoch, granted })
   }
+  // `underWay` counts the file's proposed but uncommitted changes.
   if (purpose.type === 'discard') getFileUsage(cell, purpose.path).underWay--
   if (purpose.type === 'call') respondToCall(cell, outcome, purpose.call)
   if (purpose.type === 'endSession') beginLockDelays(cell, purpose.locks)
@@ -175,12 +179,12 @@ export function beginLockDelays(
 
 /** Offers each available lock to its longest waiter. */
 function grantWaitingLocks({ master, database, propose }: MasterContext): void {
-  const seen = new Set<Path>()
+  const visitedPaths = new Set<Path>()
   for (const waiter of master.waiting) {
     const { caller, change, isProposed } = waiter
     const { path, mode } = change.request as RequestOf<'acquire' | 'tryAcquire'>
-    if (seen.has(path)) continue
-    seen.add(path)
+    if (visitedPaths.has(path)) continue
+    visitedPaths.add(path)
     const file = database.files[path]
     const isUnavailable =
       file?.instance === change.instance &&
@@ -212,6 +216,10 @@ export function closeFile(cell: MasterContext, path: Path, session: SessionId): 
   discardIfUnopened(cell, path)
 }
 
+/**
+ * Deletes an ephemeral file that no session has open. Files from before the last failover
+ * (`inherited`) are spared until clients have had time to reopen them.
+ */
 export function discardIfUnopened(cell: MasterContext, path: Path): void {
   const file = cell.database.files[path]
   if (

@@ -22,11 +22,16 @@ export interface ChubbyLockOptions extends ChubbyClientOptions {
 
 /** State of `chubbyLock`: the requested locks, by name. */
 export interface ChubbyLocks {
+  /** Locks that the application has requested, whether pending or held. */
   asked: Record<string, { readonly caller: Caller; isHeld: boolean }>
 }
 
 type Ctx = Context<LockRequest | LockAnswer, ChubbyLockOptions>
 
+/**
+ * The nested Chubby client library. `session.ask` sends it a request, `answered` handles the
+ * response, and `changed` runs when its state changes.
+ */
 const session = part('session', chubbyClient, {
   options: ({ lockDelay: _, ...options }: ChubbyLockOptions) => options,
   answered(state: ChubbyLocks, response: ChubbyAnswer, ctx: Ctx) {

@@ -39,8 +39,10 @@ export function takeOver(cell: MasterContext): void {
   const { master, database, ctx } = cell
   const { rules, lease, longLease, sweepAfter } = ctx.options
   ctx.note('a cell has a new master')
+  // Files up to this instance number may have handles that this master does not know about.
   master.inherited = database.lastInstance
   for (const session of Object.keys(database.sessions)) {
+    // `unaware` holds the sessions that have not yet acknowledged the failover.
     master.unaware[session] = true
     master.unawareCount++
     registerSession(cell, session, rules.inheritedLease(lease, longLease))

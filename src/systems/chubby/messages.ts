@@ -99,11 +99,9 @@ export type Notice =
 export interface LeaseGrant {
   /** When the client sent the request, on the client's clock. */
   readonly sent: Micros
-  /**
-   * On the master's clock: how long it held the request (`held`), and the lease duration from then
-   * on (`lease`).
-   */
+  /** How long the master held the request before replying, on the master's clock. */
   readonly held: Micros
+  /** Lease duration, counted from the reply, on the master's clock. */
   readonly lease: Micros
 }
 
@@ -130,6 +128,7 @@ export type ClientMessage =
       readonly number: number
       /** The lowest sequence number that still awaits a response. */
       readonly waiting: number
+      /** Instance number of the file that the handle refers to; 0 for `open`. */
       readonly instance: number
       readonly request: FileRequest
       /** The handle's sequencer, if set. */

@@ -13,11 +13,12 @@ export const oneMasterAtATime: Property = alwaysWithMemory(
   (memory, { master }, { id }) => {
     if (master === null) return true
     const { epoch, reads } = master
-    const known = (memory.masters[epoch] ??= { id, reads })
-    if (known.id !== id) return `${known.id} and ${id} are both the master of epoch ${epoch}`
-    if (epoch < memory.latest && reads > known.reads)
+    const recordedMaster = (memory.masters[epoch] ??= { id, reads })
+    if (recordedMaster.id !== id)
+      return `${recordedMaster.id} and ${id} are both the master of epoch ${epoch}`
+    if (epoch < memory.latest && reads > recordedMaster.reads)
       return `${id} answers a read, though ${memory.masters[memory.latest]!.id} has become the master after it`
-    known.reads = reads
+    recordedMaster.reads = reads
     memory.latest = Math.max(memory.latest, epoch)
     return true
   },
@@ -37,6 +38,8 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
   }),
   ({ promised, seen }, { master }, { id }) => {
     if (master === null) return true
+    // `grants` counts this master's lease grants; `granted` lists the sessions of the most recent
+    // ones.
     const { epoch, sessions, grants, granted } = master
     const uncheckedGrants = grants - (seen[epoch] ?? 0)
     if (uncheckedGrants === 0) return true
@@ -46,14 +49,17 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
       : Object.keys(sessions)) {
       if (sessions[session] === undefined) continue
       const { until, longest } = sessions[session]
-      const known = (promised[session] ??= { epoch, until, longest })
-      if (epoch < known.epoch) continue
-      const shortenedBy = epoch === known.epoch ? known.until - until : known.longest - longest
+      const promisedLease = (promised[session] ??= { epoch, until, longest })
+      if (epoch < promisedLease.epoch) continue
+      const shortenedBy =
+        epoch === promisedLease.epoch
+          ? promisedLease.until - until
+          : promisedLease.longest - longest
       if (shortenedBy > 0)
         return `${id} gives ${session} ${formatTime(shortenedBy)} less than it was promised`
-      known.epoch = epoch
-      known.until = until
-      known.longest = longest
+      promisedLease.epoch = epoch
+      promisedLease.until = until
+      promisedLease.longest = longest
     }
     return true
   },

@@ -20,12 +20,12 @@ export const rules = {
   /** A master serves only while its lease rules out another master (§2.2). */
   mayAnswer: (isUnderLease: boolean): boolean => isUnderLease,
   /** A change waits until no client caches the file (§2.7). */
-  mayChange: (caches: number): boolean => caches === 0,
+  mayChange: (cachingSessionCount: number): boolean => cachingSessionCount === 0,
   /**
    * A new master serves once every session has acknowledged the failover or expired (§2.9, steps
    * 5–7).
    */
-  mayServe: (unaware: number): boolean => unaware === 0,
+  mayServe: (unacknowledgedSessionCount: number): boolean => unacknowledgedSessionCount === 0,
   /**
    * An inherited session gets the longest lease that the old master may have granted (§2.9, step
    * 3).

@@ -31,6 +31,10 @@ export function registerSession(
   return record
 }
 
+/**
+ * Sets the lease's expiry time, and logs the grant in `granted` and `grants` so that properties can
+ * check leases incrementally.
+ */
 function setLeaseEnd(master: Master, session: SessionId, until: Micros): void {
   master.sessions[session]!.until = until
   if (master.granted.length >= master.sessionCount) master.granted = []
@@ -40,7 +44,7 @@ function setLeaseEnd(master: Master, session: SessionId, until: Micros): void {
 
 /**
  * Holds a KeepAlive until there is a notice to deliver or the lease is about to expire (§2.8).
- * Returns the notices that it acknowledges.
+ * Returns the notices that it acknowledges: those numbered up to `heard`.
  */
 export function holdKeepAlive(
   { ctx }: MasterContext,

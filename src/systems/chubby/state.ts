@@ -26,11 +26,9 @@ export interface Master {
   unawareCount: number
   readonly sessions: Record<SessionId, SessionLease>
   sessionCount: number
-  /**
-   * The number of lease grants, and the sessions of the most recent ones, so that properties can
-   * check incrementally.
-   */
+  /** Total number of lease grants, so that properties can check incrementally. */
   grants: number
+  /** The sessions that received the most recent grants, oldest first. */
   granted: SessionId[]
   /** Number of reads served. */
   reads: number
@@ -40,11 +38,9 @@ export interface Master {
    * failover; 0 after the sweep.
    */
   inherited: number
-  /**
-   * `waiting` is the queue of blocked acquires; `delayed` has the locks whose lock-delay timer is
-   * running.
-   */
+  /** Queue of `acquire` calls that are blocked on a lock. */
   waiting: (Call & { isProposed: boolean })[]
+  /** Locks whose lock-delay timer is running. */
   readonly delayed: Record<Path, true>
 }
 
@@ -71,7 +67,10 @@ export interface SessionLease {
   lastNotice: number
   /** The lowest request number that the client still awaits. Lower numbers are late duplicates. */
   waiting: number
-  /** The KeepAlive being held. */
+  /**
+   * The KeepAlive being held. `sent` is its send time on the client's clock, `since` its arrival
+   * time on the master's.
+   */
   keepAlive: { readonly caller: Caller; readonly sent: Micros; readonly since: Micros } | null
 }
 
@@ -85,11 +84,9 @@ export interface FileUsage {
    * second event.
    */
   announced: string
-  /**
-   * `changes` wait for cache invalidation; `underWay` counts the changes that are proposed but not
-   * yet committed.
-   */
+  /** Changes that wait for cached copies to be invalidated. */
   changes: (readonly [Change, Purpose])[]
+  /** Number of changes that are proposed but not yet committed. */
   underWay: number
 }
 

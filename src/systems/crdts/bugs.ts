@@ -2,7 +2,10 @@ import { identical } from '../../data/equal.ts'
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted bugs, each breaking one rule of the CRDTs. Pass a key as the `bug` option. */
+/**
+ * Planted bugs, each breaking one rule of the CRDTs. Pass a key as the `bug` option. `rules`
+ * overrides entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const crdtBugs = {
   'merge-adds-counts': {
     id: 'D1',
@@ -14,6 +17,7 @@ export const crdtBugs = {
     id: 'D2',
     brokenRule: 'A replica that restarts counts from nothing, under its old name.',
     violates: 'every acknowledged addition counts',
+    // `keeps` lists the persistent fields.
     rules: { keeps: [] },
   },
   'keeps-what-both-have': {

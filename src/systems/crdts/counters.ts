@@ -57,6 +57,7 @@ function sumCounts(counts: Counts): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0)
 }
 
+/** The specification, evaluated incrementally: the sum of all updates so far. */
 function createSumTally(): Tally<Addition, number> {
   let sum = 0
   return (newUpdates) => {

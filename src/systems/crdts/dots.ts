@@ -76,6 +76,7 @@ function containsDot({ upTo, beyond }: Dotted, dot: Dot): boolean {
   return number <= (upTo[replica] ?? 0) || beyond.includes(dot)
 }
 
+/** Moves the dots that no longer follow a gap from `beyond` into `upTo`. */
 function compact({ dots, upTo, beyond }: Dotted): Dotted {
   const contiguous: Record<NodeId, number> = { ...upTo }
   const remaining: Dot[] = []

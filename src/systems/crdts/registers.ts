@@ -42,7 +42,10 @@ export function lwwRegister(
   }
 }
 
-/** Recomputes each write's timestamp from its version vector. */
+/**
+ * The specification, evaluated incrementally. It recomputes each write's timestamp from its version
+ * vector (`saw`).
+ */
 function createLastWriterTally(): Tally<Write, string | null> {
   const stamps: Record<NodeId, number[]> = {}
   const countSeen = ({ saw }: KnownUpdate) =>
@@ -82,6 +85,7 @@ export function mvRegister(
   }
 }
 
+/** The specification, evaluated incrementally: the values of the causally maximal writes. */
 function createConcurrentWritesTally(): Tally<Write, readonly string[]> {
   let frontier: readonly KnownUpdate<Write>[] = []
   return (newUpdates) => {

@@ -114,9 +114,9 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
     },
     gossip(state, { data, known, knows, since, upTo }, ctx) {
       state.othersKnow[ctx.from] = knows
-      const heard = state.heard[ctx.from] ?? -1
-      if (since !== null && heard < since) return
-      state.heard[ctx.from] = Math.max(heard, upTo)
+      const lastReceivedDelta = state.heard[ctx.from] ?? -1
+      if (since !== null && lastReceivedDelta < since) return
+      state.heard[ctx.from] = Math.max(lastReceivedDelta, upTo)
       mergeUpdates(state, data, known, ctx)
     },
   },
@@ -253,6 +253,8 @@ export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
 function createIncrementalSpec(
   type: AnyReplicatedType,
 ): (state: CrdtReplica, id: NodeId) => unknown {
+  // Per replica: the incremental specification (`tally`), and the update ids by author that it has
+  // been given (`told`).
   const replicas = new Map<NodeId, { tally: Tally<unknown, unknown>; told: CrdtReplica['made'] }>()
   return ({ made, known }, id) => {
     const isRetained = ([author, ids]: [NodeId, string[]]) =>

@@ -9,7 +9,10 @@ export const rules = {
   staysInMerge: ({ dot, other, isKnown }: Entry): boolean => dot in other.dots || !isKnown,
   /** Breaks timestamp ties by writer, identically at every replica. */
   winsTie: (other: NodeId, own: NodeId): boolean => other < own,
-  /** Persistent fields: updates made under a replica's id must survive its crash. */
+  /**
+   * The persistent fields: the data, the known updates, their ids by author, and the last delta
+   * number. Updates made under a replica's id must survive its crash.
+   */
   keeps: ['data', 'known', 'made', 'told'] as readonly ('data' | 'known' | 'made' | 'told')[],
 }
 

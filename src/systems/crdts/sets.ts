@@ -52,7 +52,10 @@ export function orSet(
   }
 }
 
-/** An element is present if one of its causally maximal updates is an addition. */
+/**
+ * The specification, evaluated incrementally: an element is present if one of its causally maximal
+ * updates is an addition.
+ */
 function createAddWinsTally(): Tally<SetUpdate, readonly string[]> {
   const frontiers = new Map<string, readonly KnownUpdate<SetUpdate>[]>()
   const members = new Set<string>()

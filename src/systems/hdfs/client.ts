@@ -74,6 +74,8 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
       const output = openOutputStream(state, { ...file, type: 'create' }, ctx)
       if (output === null) return
       write(output, request)
+      // Setting `closer` makes the stream close once its records are written, and then reply to
+      // this caller.
       output.closer = ctx.caller
     },
     write: handleStreamRequest,
@@ -88,6 +90,7 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
     },
   },
   timeout: { retry: retryCall, postponed: resumePostponedCall, watch: checkTimeouts },
+  // These timers run on the monotonic clock (`ctx.steadyNow`).
   steady: ['retry', 'postponed', 'watch'],
 })
 
@@ -168,6 +171,7 @@ function handleStreamRequest(
     write(output, request)
     ctx.reply(done)
   } else if (request.type === 'hflush') {
+    // Readers may now depend on the last block, so a failed pipeline node must be replaced.
     output.isReliedOn = true
     output.flushes.push({ caller: ctx.caller, records: output.written })
   } else output.closer = ctx.caller
@@ -177,6 +181,7 @@ function handleStreamRequest(
 function handleNameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply'], ctx: Ctx): void {
   const pending = takeCompletedCall(state, reply, ctx)
   if (!pending?.asker) return
+  // `asker` identifies the recipient of the result: the application, a read, or an output stream.
   const { call, asker } = pending
   if ('caller' in asker) ctx.replyTo(asker.caller, reply.result as HdfsAnswer)
   else if ('input' in asker) handleLocations(state, asker.input, reply.result!, ctx)

@@ -59,6 +59,7 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
       for (const node of chooseTargets(placement, settings, random))
         blocksByNode.get(node)!.push(existing)
     }
+  // The initial blocks of each DataNode.
   const layout = Object.fromEntries(
     [...blocksByNode].map(([node, blocks]) => [node, blocks.map(({ block }) => block)]),
   )

@@ -82,6 +82,7 @@ function sendReply(
   })
 }
 
+/** Index of the first segment that starts at or after transaction id `first`. */
 const findSegmentIndex = ({ segments }: JournalNode, first: number): number =>
   segments.findLastIndex((segment) => segment.first < first) + 1
 
@@ -89,8 +90,9 @@ const getSegmentsFrom = (state: JournalNode, first: number): Segment[] =>
   state.segments.slice(findSegmentIndex(state, first))
 
 /**
- * A writer sends all edits that this node has not acknowledged, so its first request replaces an
- * earlier writer's unfinished segment.
+ * Stores edits in the segment that starts at transaction id `first`. A writer sends all edits that
+ * this node has not acknowledged, so its first request replaces an earlier writer's unfinished
+ * segment.
  */
 function writeSegment(
   state: JournalNode,

@@ -10,6 +10,7 @@ import type { NamespaceRequest, NewFile } from './requests.ts'
 export type WriterCall = { readonly file: FileId } & (
   | {
       readonly type: 'addBlock'
+      /** The file's last fully written block, or `null` if there is none. */
       readonly previous: Block | null
       readonly excluded: readonly NodeId[]
     }
@@ -181,6 +182,7 @@ export type HdfsMessage =
       readonly type: 'replicaRecoveryInfo'
       readonly id: BlockId
       readonly recoveryId: number
+      /** Whether this answers `updateReplicaUnderRecovery` rather than `initReplicaRecovery`. */
       readonly isUpdated: boolean
       readonly replica: ReplicaReport | null
     }

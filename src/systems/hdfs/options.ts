@@ -20,7 +20,8 @@ export interface HdfsTimes {
    */
   readonly heartbeat: Micros
   /**
-   * A DataNode is declared dead after 2 × `recheck` + 10 heartbeats.
+   * The NameNode's interval for detecting dead DataNodes: one is declared dead after 2 × `recheck`
+   * + 10 heartbeats.
    * @defaultValue 100 heartbeats
    */
   readonly recheck: Micros
@@ -135,6 +136,7 @@ export interface Settings extends HdfsTimes {
   readonly journalNodes: readonly NodeId[]
   readonly dataNodes: readonly NodeId[]
   readonly racks: Readonly<Record<string, readonly NodeId[]>>
+  /** The rack of each DataNode. */
   readonly rackOf: Readonly<Record<NodeId, string>>
   readonly rackCount: number
   readonly copysets: readonly (readonly NodeId[])[]

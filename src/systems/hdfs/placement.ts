@@ -56,10 +56,11 @@ function chooseByDefaultPolicy(
   const total = existing.length + count
   const replicasOnSameRack = (node: NodeId) =>
     chosen.filter((other) => rackOf[other] === rackOf[node]).length
-  const pickCandidate = (candidates: readonly NodeId[], perRack: number) =>
+  const pickCandidate = (candidates: readonly NodeId[], replicasPerRackMax: number) =>
     pickRandomMatching(
       candidates,
-      (node) => isEligible(node) && !chosen.includes(node) && replicasOnSameRack(node) < perRack,
+      (node) =>
+        isEligible(node) && !chosen.includes(node) && replicasOnSameRack(node) < replicasPerRackMax,
       random,
     )
   const pickPreferred = () => {

@@ -7,8 +7,8 @@ export const rules = {
    */
   stampOfRecovery: (_current: number, next: number): number => next,
   /**
-   * A holder that has not reported since a failover may have obeyed the old Active, and deleted its
-   * replica.
+   * Surplus replicas are deleted only after all holders have reported since the last failover,
+   * because the old Active may have ordered a holder to delete its replica.
    */
   mayDelete: (haveAllReported: boolean): boolean => haveAllReported,
   /** A JournalNode refuses epochs below the promised one. */

@@ -30,7 +30,9 @@ export interface HdfsUserOptions {
 
 /** Progress of an `hdfsUser`. After a crash it continues with the next step. */
 export interface HdfsUser {
+  /** Index of the current operation, which is a group of steps. */
   operation: number
+  /** Index of the next step within that operation. */
   step: number
   /** The request in flight. */
   asked: HdfsRequest | null
@@ -41,11 +43,17 @@ export interface HdfsUser {
 
 type Ctx = Context<never, HdfsUserOptions, 'next'>
 
+/** The nested HDFS client. `dfs.ask` sends it a request, and `answered` handles the response. */
 const dfs = part('dfs', hdfsClient, {
   options: ({ hdfs }: HdfsUserOptions) => hdfs,
-  answered(state: HdfsUser, answer: HdfsAnswer, ctx: Ctx, [operation, since]: [number, Micros]) {
+  answered(
+    state: HdfsUser,
+    answer: HdfsAnswer,
+    ctx: Ctx,
+    [operation, startTime]: [number, Micros],
+  ) {
     ctx.complete(operation, answer)
-    if (answer.type === 'records') ctx.measure('read', ctx.steadyNow - since, 'µs')
+    if (answer.type === 'records') ctx.measure('read', ctx.steadyNow - startTime, 'µs')
     state.asked = null
     state.answer = answer
     ctx.after(0, 'next')

@@ -28,6 +28,7 @@ export function computeRangeAssignment(members: Members, counts: PartitionCounts
 
 /** Balances partitions among the members with the same subscriptions, moving as few as possible. */
 export function computeStickyAssignment(members: Members, counts: PartitionCounts): Assignment {
+  // Partitions grouped by their subscribers; the key is the space-separated member ids.
   const pools = new Map<string, string[]>()
   for (const [topic, count] of Object.entries(counts)) {
     const ids = findSubscribers(members, topic).join(' ')
@@ -82,10 +83,12 @@ export function computeCooperativeAssignment(
   if (!rules.movesInTwoRounds) return target
   return Object.fromEntries(
     validClaims.map(([id, { owned }]) => {
-      const own = new Set(owned)
+      const ownedPartitions = new Set(owned)
       return [
         id,
-        target[id]!.filter((partition) => own.has(partition) || !latestGenerations.has(partition)),
+        target[id]!.filter(
+          (partition) => ownedPartitions.has(partition) || !latestGenerations.has(partition),
+        ),
       ]
     }),
   )

@@ -4,7 +4,8 @@ import { type ReplicationVariant, type Rules, replicationVariants, rules } from 
 
 /**
  * Planted bugs, each of which breaks one rule. Pass K17 and K18 to the `bug` option of consumers,
- * and the others to that of the cluster.
+ * and the others to that of the cluster. ISR is the set of in-sync replicas; ELR is the set of
+ * eligible leader replicas (KIP-966).
  */
 export const kafkaBugs = {
   'truncates-to-its-watermark': {

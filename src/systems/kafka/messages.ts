@@ -25,6 +25,7 @@ type QuorumMessage =
   | {
       readonly type: 'quorumFetch'
       readonly epoch: number
+      /** Request number that the response echoes, so that stale responses can be ignored. */
       readonly serial: number
       readonly end: Position
     }
@@ -32,6 +33,7 @@ type QuorumMessage =
       readonly type: 'quorumFetched'
       readonly epoch: number
       readonly serial: number
+      /** Where the leader's log diverges from the fetcher's, or `null` if it does not. */
       readonly diverging: Position | null
       readonly entries: readonly Entry[]
       readonly highWatermark: number
@@ -57,6 +59,7 @@ type ControlMessage =
       readonly partition: string
       readonly partitionEpoch: number
       readonly isr: readonly NodeId[]
+      /** The broker being added to the ISR, or `null` if the ISR shrinks. */
       readonly joining: { readonly broker: NodeId; readonly brokerEpoch: number } | null
     }
   | {
@@ -76,7 +79,10 @@ type ControlMessage =
   | { readonly type: 'confirmCommand'; readonly command: number; readonly epoch: number }
   | { readonly type: 'administered'; readonly command: number }
 
-/** Identifies a follower's request. Requests are ordered by broker epoch, then by serial. */
+/**
+ * Identifies a follower's request. Requests are ordered by broker epoch, then by `serial`, a
+ * per-broker request counter.
+ */
 export interface FetchId {
   readonly partition: string
   readonly leaderEpoch: number

@@ -8,8 +8,8 @@ export interface PartitionState {
   readonly leader: NodeId | null
   readonly isr: readonly NodeId[]
   /**
-   * Eligible leader replicas: replicas that left the ISR while it was below `minIsr`. Nothing has
-   * been committed since, so they can still lead (KIP-966).
+   * Eligible leader replicas: replicas that left the in-sync replica set (ISR) while it was below
+   * `minIsr`. Nothing has been committed since, so they can still lead (KIP-966).
    */
   readonly elr: readonly NodeId[]
   /** The last leader, while the partition has none. */
@@ -26,6 +26,7 @@ export interface PartitionState {
 
 /** The registration of one broker incarnation. */
 export interface Registration {
+  /** A random id that the broker picks each time it starts. */
   readonly incarnation: number
   readonly brokerEpoch: number
   readonly isFenced: boolean

@@ -9,7 +9,8 @@ export interface DelayedMessage {
 }
 
 /**
- * Removes and returns the messages whose offsets are committed. The purgatory is sorted by offset.
+ * Removes and returns the messages whose offsets are committed. The purgatory (Kafka's term for a
+ * queue of delayed responses) is sorted by offset.
  */
 export function takeCommitted(
   purgatory: DelayedMessage[],

@@ -63,6 +63,7 @@ export type Request =
       readonly type: 'produce'
       readonly acks: Acks
       readonly records: readonly KafkaRecord[]
+      /** Producer id, epoch and sequence number for deduplication; `null` without idempotence. */
       readonly stamp: ProducerStamp | null
     }
   | {
@@ -140,7 +141,9 @@ export type Response =
     }
   | { readonly type: 'producerId'; readonly producer: ProducerIdentity }
   | { readonly type: 'produced'; readonly baseOffset: number }
-  /** `changed` is set if the leader epoch changed while the fetch waited. */
+  /**
+   * `changed` is the partition's new metadata if the leader epoch changed while the fetch waited.
+   */
   | {
       readonly type: 'fetched'
       readonly records: readonly ConsumedRecord[]
@@ -171,7 +174,10 @@ export type Response =
 export interface Header {
   readonly partition: string
   readonly leaderEpoch: number
-  /** The client-side name of the call; a partition has at most one call per slot. */
+  /**
+   * The client-side name of the call, such as `'read'`. A client has at most one pending call per
+   * partition and slot.
+   */
   readonly slot: string
   readonly correlation: number
 }

@@ -43,7 +43,8 @@ export const rules = {
   hasEligibleLeaders: true,
   /**
    * A late registration may come from a dead incarnation, so the controller waits for a heartbeat
-   * before it treats the broker as restarted.
+   * before it treats the broker as restarted. Until then the broker is "displaced": only
+   * provisionally removed from the eligible leader replicas.
    */
   awaitsDisplaced: true,
   // Checks a batch's producer epoch and sequence number, to reject duplicates and gaps.

@@ -5,7 +5,8 @@ const violates = 'mutual exclusion at the store'
 
 /**
  * Planted bugs, each of which breaks one rule. Select one with the `bug` option of servers and
- * clients.
+ * clients. `rules` overrides entries of rules.ts, and `violates` names the property that then
+ * fails.
  */
 export const leaseLockBugs = {
   'takes-it-without-a-lease': {

@@ -107,6 +107,7 @@ const client = defineNode<
   },
   timeout: {
     renew: (state, ctx, name) => renew(state, ctx, name),
+    /** The lease has expired. */
     over(state, ctx, name) {
       const { caller } = state.wanted[name]!
       delete state.wanted[name]

@@ -8,6 +8,7 @@ export interface Queue {
   token: number
 }
 
+/** A command of the replicated log; `f` names the operation. */
 export type QueueCommand =
   | { readonly f: 'enter' | 'leave' | 'find'; readonly name: string; readonly owner: string }
   /** A no-op for a newly elected leader. */

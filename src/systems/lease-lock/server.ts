@@ -68,6 +68,10 @@ interface RequestContext {
 
 type Ctx = Context<LeaseMessage, Settings, 'look'>
 
+/**
+ * The Raft instance nested in the server. `changed` runs after each of its events, and `answered`
+ * receives its responses to `log.ask`.
+ */
 const log = part('log', raft, {
   options: ({ raft }: Settings) => raft,
   changed(state: LeaseServer, { role, currentTerm }: Server, ctx: Ctx) {
@@ -101,6 +105,7 @@ const server = defineNode<LeaseServer, LeaseMessage, Settings, 'look'>('lease-se
       if (state.reign !== null) propose(state, state.reign, { f: 'leave', name, owner }, ctx)
     },
   },
+  // `look` is the periodic check for expired leases.
   timeout: { look: expireLeases },
   steady: ['look'],
 })

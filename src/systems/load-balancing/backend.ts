@@ -122,6 +122,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
       usage: { round: 0, since: 0, until: 0, busy: 0 },
     }),
     persistent: ['boots'],
+    // Timers that follow the monotonic clock.
     steady: ['deadline'],
     pool: ({ slots }) => ({ slots }),
     boot(state, ctx) {

@@ -27,6 +27,7 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
   defineNode<Balancer, ServingMessage, BalancerSettings, Timeout>('balancer', {
     initial: createInitialState,
     persistent: ['boots', 'servers', 'version'],
+    // Timers that follow the monotonic clock.
     steady: timeouts,
     boot(state, ctx) {
       const { healthChecks, outliers, throttling } = ctx.options
@@ -121,6 +122,7 @@ function endAttempt(state: Balancer, id: number, isSuccess: boolean, ctx: Ctx): 
   ctx.cancel('attempt', `${id}`)
   const upstream = state.upstreams[request.server!]!
   state.inFlight--
+  // The correct rule always releases the in-flight count.
   if (ctx.options.rules.releases(isSuccess)) upstream.inFlight--
   if (isSuccess) {
     upstream.succeeded++
@@ -164,6 +166,7 @@ function scaleTo(state: Balancer, { version, servers }: Messages['scaleTo'], ctx
     addNewUpstreams(state, ctx)
   }
   const current = new Set(state.servers)
+  // Removed servers that still have requests in flight.
   const awaited = Object.keys(state.upstreams).filter(
     (server) => !current.has(server) && state.upstreams[server]!.inFlight > 0,
   )

@@ -11,6 +11,7 @@ const maxEjectionMultiplier = 10
 export function checkHealth(state: Balancer, ctx: Ctx): void {
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
+    // `owesCheck`: the previous health check is still unanswered.
     if (upstream.owesCheck) recordCheck(state, upstream, false, ctx)
     upstream.owesCheck = true
   }
@@ -29,10 +30,12 @@ export function onHealthy(state: Balancer, { round, load }: Messages['healthy'],
 
 function recordCheck(state: Balancer, upstream: Upstream, hasPassed: boolean, ctx: Ctx): void {
   const { rise, fall } = ctx.options.healthChecks!
+  // Counts consecutive results that contradict the server's current status.
   upstream.contraryChecks = hasPassed === upstream.isHealthy ? 0 : upstream.contraryChecks + 1
   if (upstream.contraryChecks < (hasPassed ? rise : fall)) return
   upstream.isHealthy = hasPassed
   upstream.contraryChecks = 0
+  // Invalidate the cached list of usable servers.
   state.rotation = null
   ctx.note(hasPassed ? 'a server is healthy again' : 'a server is found unhealthy')
 }
@@ -58,6 +61,7 @@ export function sweepOutliers(state: Balancer, ctx: Ctx): void {
   const rates: { server: NodeId; rate: number }[] = []
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
+    // `swept` holds the counts at the previous sweep.
     const { succeeded, failed, swept } = upstream
     const [successes, failures] = [succeeded - swept.succeeded, failed - swept.failed]
     upstream.swept = { succeeded, failed }

@@ -21,7 +21,10 @@ export function chooseServer(state: Balancer, request: Forwarded, ctx: Ctx): Cho
     : { id: ++state.lastId, server, isRetry: last !== null, weight, passed: candidates.passed }
 }
 
-/** All of `servers` except `avoided`. */
+/**
+ * All of `servers` except `avoided`. `weight` is their total weight, and `passed` collects those
+ * skipped for being full.
+ */
 interface Candidates {
   readonly servers: readonly NodeId[]
   readonly avoided: NodeId | null

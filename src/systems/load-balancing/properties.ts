@@ -11,8 +11,9 @@ import type { Balancer, Choice } from './state.ts'
 import { type Traffic, traffic } from './traffic.ts'
 
 /**
- * A property checked per balancer, with monitor state that resets on a crash. `check` returns
- * `null` if the property was not exercised.
+ * A property checked per balancer, with monitor state (`memory`) that resets on a crash. `check`
+ * returns `true`, a violation message, or `null` if there was nothing to check. It reads the
+ * balancer's configured limits from `state.promised`.
  */
 function defineBalancerProperty<Memory extends object>(
   name: string,
@@ -46,6 +47,10 @@ function defineChoiceProperty(
   )
 }
 
+/**
+ * Returns the latest choice, unless it was already checked. `judged` is the id of the last one
+ * checked.
+ */
 function takeNewChoice({ lastChoice }: Balancer, memory: { judged: number }): Choice | null {
   if (lastChoice === null || lastChoice.id === memory.judged) return null
   memory.judged = lastChoice.id

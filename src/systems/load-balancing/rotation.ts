@@ -27,6 +27,7 @@ export function getRotation(state: Balancer, ctx: Ctx): Rotation {
   let weight = 0
   for (const server of servers) {
     const upstream = state.upstreams[server]!
+    // Marks the server as a member of this rotation, and resets its weighted round-robin credit.
     upstream.rotation = id
     upstream.credit = 0
     weight += upstream.weight

@@ -49,6 +49,7 @@ export interface Balancer {
   }
   /** Number of times the balancer has started; keeps request ids unique across restarts. */
   boots: number
+  /** The last id assigned, to an attempt, a rotation or a health check round. */
   lastId: number
   servers: readonly NodeId[]
   /** The autoscaler's version number of `servers`. */
@@ -67,10 +68,13 @@ export interface Balancer {
   sent: number
   retries: number
   succeeded: number
+  /** Number of servers currently ejected as outliers. */
   ejected: number
+  /** The id of the latest health check round. */
   healthRound: number
   /** The retry budget, in millionths of a token. */
   tokens: number
+  /** The circuit breaker. `probe` is the id of the one attempt allowed while half-open. */
   breaker: { phase: 'closed' | 'open' | 'half-open'; failures: number; probe: number | null }
   throttle: { requests: number; accepts: number }
 }

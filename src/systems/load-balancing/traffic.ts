@@ -79,6 +79,7 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = withParsedOptions(
       answeredThisSecond: 0,
     }),
     persistent: ['boots'],
+    // Timers that follow the monotonic clock.
     steady: ['second'],
     boot(state, ctx) {
       startRequestIdRange(state)

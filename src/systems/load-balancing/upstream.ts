@@ -7,7 +7,7 @@ export interface Upstream {
   recentErrors: number
   /** The load that it reported at the last health check. */
   reportedLoad: number
-  /** The id of the last rotation that it was in. */
+  /** The id of the last rotation (the balancer's current list of usable servers) that it was in. */
   rotation: number
   isHealthy: boolean
   /** Whether a health check is awaiting its response. */
@@ -15,6 +15,7 @@ export interface Upstream {
   /** Consecutive health checks that contradict `isHealthy`. */
   contraryChecks: number
   isEjected: boolean
+  /** Number of recent ejections, which multiplies the next ejection time. */
   ejections: number
   failuresInARow: number
   sent: number

@@ -1,7 +1,10 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted bugs, each breaking one rule of MapReduce. Pass a key as the `bug` option. */
+/**
+ * Planted bugs, each breaking one rule of MapReduce. Pass a key as the `bug` option. `rules`
+ * overrides entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const mapReduceBugs = {
   'keeps-maps-of-the-dead': {
     id: 'MR1',

@@ -25,6 +25,7 @@ export function listRegions(
   maps: Iterable<number>,
 ): StoredInput[] {
   const inputs: StoredInput[] = []
+  // A map's index is also the index (`slot`) of its output among the reducer's inputs.
   for (const slot of maps) {
     const output = mapOutputs[slot]
     if (output) inputs.push({ slot, worker: output.worker, id: output.id, region })
@@ -63,6 +64,7 @@ export function onMapCompleted(
   for (const reducer of listShufflingReducers(scheduler, run))
     sendMapLocations(scheduler, run, reducer, [map.index], ctx)
   if (!mayReduce(scheduler, run, ctx)) return
+  // Let the scheduler launch the reduce tasks.
   setHeld(scheduler, scheduler.sets[run.sets.reduce]!, false)
   scheduleStarvationCheck(run, ctx)
 }
@@ -125,6 +127,7 @@ export function onFetchFailed(
 }
 
 function scheduleStarvationCheck(run: RunningJob, ctx: Ctx): void {
+  // `isWatched`: the timer for `preemptReducer` is already running.
   if (!run.isWatched) ctx.after(seconds(1), 'makeRoom', String(run.job))
   run.isWatched = true
 }

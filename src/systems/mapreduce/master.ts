@@ -84,13 +84,14 @@ function onReport(
     return
   }
   const { run, history, writesOutput } = lookUpTask(state, attempt, ctx)
+  // `report.facts` holds the task's counters.
   if (selectRules(ctx.options.bug).counts(history.wasCounted))
     run.counters = sumCounters([run.counters, report.facts])
   history.wasCounted = true
   const isLast = completeAttempt(scheduler, attempt, ctx)
   if (!writesOutput) onMapCompleted(state, run, attempt, ctx)
   else if (isLast) {
-    closeSets(state, run.job, ctx)
+    closeTaskSets(state, run.job, ctx)
     commitOutput(state, run.job, ctx)
   }
 }
@@ -140,7 +141,9 @@ function startJob(
     isWatched: false,
   }
   beginOutput(state, job, submission.output, reducers || splits.length)
+  // Opens a task set in the scheduler. `near` lists each task's preferred nodes, for data locality.
   openSet(scheduler, { name: sets.map, job, submission, near: splits.map(({ near }) => near) }, ctx)
+  // The reduce tasks are held back until enough maps have completed.
   if (reducers > 0)
     setHeld(
       scheduler,
@@ -154,12 +157,12 @@ function startJob(
   master.schedule(state, ctx)
 }
 
-function closeSets({ scheduler, running }: MapReduceMaster, job: number, ctx: Ctx): void {
+function closeTaskSets({ scheduler, running }: MapReduceMaster, job: number, ctx: Ctx): void {
   for (const name of Object.values(running[job]?.sets ?? {})) closeSet(scheduler, name, ctx)
 }
 
 function finishJob(state: MapReduceMaster, job: number, error: string | null, ctx: Ctx): void {
-  closeSets(state, job, ctx)
+  closeTaskSets(state, job, ctx)
   endOutput(state, job, ctx)
   recordOutcome(
     state,

@@ -7,6 +7,7 @@ export const rules = {
   rerunsMapsOfLostWorkers: (): boolean => true,
   /** An attempt writes to a private temporary file (§3.3). */
   writesTo: (temporary: string, _final: string): string => temporary,
+  // Only the first attempt that asks may commit a task's output.
   mayCommit: (committer: AttemptId | null): boolean => committer === null,
   /** Only the job's author knows whether its values may be merged early (§4.3). */
   combinerOf: (job: MapReduceJob): MapReduceJob['combine'] => job.combine,

@@ -11,10 +11,12 @@ export type Phase = 'map' | 'reduce'
 export interface MapReduceTask extends BatchTask {
   readonly attempt: AttemptId
   readonly phase: Phase
+  /** Indexes of the bad records to skip. */
   readonly skipped: readonly number[]
 }
 
 export interface TaskHistory {
+  /** Whether its counters have been added to the job's. */
   wasCounted: boolean
   failures: number
   /** Records on which one attempt has thrown (`suspected`) or two have (`skipped`). */
@@ -59,5 +61,6 @@ export interface MapReduceSettings extends BatchSettings {
   readonly bug: string | undefined
 }
 
+/** `makeRoom` preempts a reducer if maps are starved of workers. */
 export type Timeout = MasterTimeout | 'makeRoom'
 export type Ctx = Context<BatchMessage, MapReduceSettings, Timeout>

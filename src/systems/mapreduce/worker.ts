@@ -16,6 +16,10 @@ import {
 } from './operators.ts'
 import type { MapReduceSettings, MapReduceTask } from './state.ts'
 
+/**
+ * Runs the job's functions. The result's `regions` are the output by partition, and its `facts` the
+ * counters.
+ */
 function runTask(
   task: MapReduceTask,
   records: Records,

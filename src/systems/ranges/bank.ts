@@ -50,6 +50,7 @@ const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range
       yield* ctx.sleep(after)
       const operation = ctx.invoke(input)
       ctx.complete(operation, yield* transact(state, ctx, input))
+      // Counts finished operations.
       state.over++
     }
   },

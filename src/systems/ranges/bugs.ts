@@ -4,7 +4,8 @@ import { mayServe, type Rules, rules } from './rules.ts'
 
 /**
  * Planted bugs, each of which breaks one rule. Select one with the `bug` option of stores, drivers
- * and clients.
+ * and clients. `rules` overrides entries of rules.ts, and `violates` names the property that then
+ * fails.
  */
 export const rangeBugs = {
   'reads-whatever-the-epoch': {
@@ -12,6 +13,7 @@ export const rangeBugs = {
     brokenRule:
       'A read is served without checking the epoch of the range, which may have split since.',
     violates: 'linearizability',
+    // `isOver`: the range has been merged into another.
     rules: { mayRead: (range) => range.merging === null && !range.isOver },
   },
   'reads-while-it-is-taken-over': {

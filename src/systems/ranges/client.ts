@@ -44,7 +44,11 @@ export interface RangeClientOptions extends RoutingOptions, PaceOptions {
   readonly operations?: number
 }
 
-/** A client's route cache. The driver is consulted only on a miss. */
+/**
+ * A client's route cache. The placement driver is consulted only on a miss. From `ClientProgress`:
+ * `favourite` is the node last contacted, `over` the number of finished operations, and `planned`
+ * their total.
+ */
 export interface Router extends ClientProgress {
   routes: Route[]
   /** Sequence number of the latest request. Retries reuse it. */

@@ -61,6 +61,7 @@ export interface PlacementDriver {
   reports: Record<string, Pick<RangeReport, 'keys' | 'requests'>>
 }
 
+/** `look` evaluates the load reports, `draw` issues a random order, and `step` a scripted one. */
 type Ctx = Context<RangesMessage, PlacementDriverOptions, 'look' | 'draw' | 'step'>
 
 const definition = defineNode<

@@ -39,6 +39,7 @@ export type DriverOrder = { readonly range: string; readonly version: number } &
  * Messages between stores: merge requests, their results, and notices that a range was merged away.
  */
 export type StoreMessage =
+  // A request that the range `into`, at `version`, absorb `source`.
   | {
       readonly type: 'takeOver'
       readonly into: string

@@ -41,6 +41,7 @@ export interface StoreSettings {
   readonly replicas: number
   readonly reportEvery: Micros
   readonly rules: Rules
+  /** The options of each range's Raft group. */
   readonly group: RaftOptions
 }
 

@@ -8,6 +8,7 @@ import { getRange, listGroups, rangeStore } from './store.ts'
 
 interface ObservedRange extends KeySpan {
   readonly id: string
+  /** The store on which it was observed. */
   readonly by: NodeId
 }
 

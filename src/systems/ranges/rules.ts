@@ -4,6 +4,7 @@ import { contains, type Epoch, type KeySpan } from './routes.ts'
 export interface ServingRange extends KeySpan {
   readonly version: number
   readonly merging: object | null
+  /** Whether the range has been merged into another. */
   readonly isOver: boolean
 }
 

@@ -33,12 +33,18 @@ export interface RangeStore {
   requests: Record<string, number>
 }
 
+/** `bury` removes the Raft group of a range that was merged away. */
 type Ctx = Context<RangesMessage, StoreSettings, 'report' | 'bury'>
 type Messages = MessagesByType<RangesMessage>
 
 /** The client or store that gets a group's response, if any. */
 type ReplyTarget = { readonly caller: Caller } | null
 
+/**
+ * One nested Raft group per range. `answered` receives a group's responses to `groups.ask`,
+ * `changed` runs after each of its events, and `missing` when a message arrives for a group that
+ * this store lacks.
+ */
 const groups = parts('ranges', raft, {
   options: ({ group, rules }: StoreSettings): RaftOptions => ({
     ...group,
@@ -58,6 +64,7 @@ const groups = parts('ranges', raft, {
   },
   changed(state: RangeStore, group: Server, ctx: Ctx, id) {
     const range = getRange(group)
+    // `born` holds the ranges that were just split off.
     if (range.born.length > 0) createSplitGroups(state, group, ctx)
     // Delay the removal, so that followers learn of the range's end before its leader goes away.
     if (range.isOver && state.over[id] === undefined) {

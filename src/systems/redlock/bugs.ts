@@ -3,7 +3,10 @@ import { type Rules, rules } from './rules.ts'
 
 const violates = 'mutual exclusion at the store'
 
-/** Planted bugs, each of which breaks one rule. Select one with the `bug` option of instances. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of instances.
+ * `rules` overrides entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const redlockBugs = {
   'deletes-any-key': {
     id: 'L3',
@@ -15,6 +18,7 @@ export const redlockBugs = {
     id: 'L5',
     brokenRule: 'An instance that restarts without its keys grants locks at once.',
     violates,
+    // `staysAway`: how long an instance grants nothing after a restart.
     rules: { staysAway: () => 0 },
   },
   'expires-by-the-time-of-day': {

@@ -41,6 +41,10 @@ export interface Redlock {
   } | null
 }
 
+/**
+ * `giveUp` ends an attempt that has no majority, `again` retries it, and `over` is the expiry of a
+ * held lock.
+ */
 type Timeout = 'giveUp' | 'again' | 'over'
 type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, RedlockOptions, Timeout>
 

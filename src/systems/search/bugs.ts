@@ -3,7 +3,8 @@ import type { Rules } from './rules.ts'
 
 /**
  * Planted bugs, each breaking one rule of the search. Pass a key as the `bug` option of
- * `searchCluster`.
+ * `searchCluster`. `rules` overrides entries of rules.ts, and `violates` names the property that
+ * then fails.
  */
 export const searchBugs = {
   'asks-each-shard-for-its-share': {

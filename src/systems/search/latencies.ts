@@ -6,8 +6,8 @@ import type { Ctx, SearchRoot } from './state.ts'
 const sampleSize = 200
 
 /**
- * Hedging only shortens responses that are already past the percentile, so it does not bias the
- * estimate.
+ * Samples a shard latency, and recomputes the hedging delay from each full sample. Hedging only
+ * shortens responses that are already past the percentile, so it does not bias the estimate.
  */
 export function recordLatency(
   state: SearchRoot,
@@ -22,8 +22,9 @@ export function recordLatency(
 }
 
 /**
- * Updates a leaf's slow count when a request ends. An early cancellation counts only if a hedge
- * overtook the request.
+ * Updates a leaf's count of consecutive slow responses (`strikes`) when a request ends, and puts it
+ * on probation, where it gets no real queries, at the limit. An early cancellation counts only if a
+ * hedge overtook the request.
  */
 export function updateProbation(
   state: SearchRoot,

@@ -52,7 +52,8 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
         delete state.waiting[id]
       } else if (state.running?.id !== id)
         state.cancelled = [...state.cancelled, id].slice(-maxCancelled)
-      // Tied requests that started simultaneously must not cancel each other.
+      // Tied requests (copies of a query at two leaves, each the other's `twin`) that started
+      // simultaneously must not cancel each other.
       else if (ctx.from !== state.running.twin) {
         ctx.note('a running query is cancelled')
         ctx.cancelWork(() => true)

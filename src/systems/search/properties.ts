@@ -65,8 +65,8 @@ export const eachWriteAppliesOnce: Property = createMemoryProperty(
 )
 
 /**
- * Every search that starts after `healAt` gets a complete or partial result within `time` µs. Allow
- * for the root's deadline plus a round trip.
+ * Every search that starts after all faults have ended (`healAt`) gets a complete or partial result
+ * within `time` µs. Allow for the root's deadline plus a round trip.
  */
 export function answeredWithin(time: Micros): Property {
   is.time()(time, 'answeredWithin(time)')

@@ -17,12 +17,15 @@ export const rootNode = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
   initial: ({ hedge }) => ({
     starts: 0,
     lastQuery: 0,
+    // The searches in progress, by query id.
     gatherings: {},
     requests: 0,
     hedges: 0,
+    // The remaining hedge budget; one hedge costs `hedgeCost`.
     credit: (hedge?.burst ?? 0) * hedgeCost,
     hedgeAfter: hedge?.after ?? null,
     latencies: [],
+    // Consecutive slow responses per leaf.
     strikes: {},
     probation: {},
     writes: {},

@@ -20,6 +20,7 @@ export interface PendingSearch {
  * crash.
  */
 export interface SearchRoot {
+  /** Number of times the root has started; keeps query ids unique across restarts. */
   starts: number
   lastQuery: number
   /** Searches in progress, by query id. */

@@ -19,7 +19,9 @@ import {
 export function beginApplication(state: SparkDriver, job: number, ctx: Ctx): void {
   const application: Application = {
     job,
+    // The action results with which the program has been resumed so far.
     resumptions: [],
+    // How many of them each executor has been sent.
     told: {},
     partitions: {},
     splits: {},

@@ -1,7 +1,10 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted bugs, each breaking one rule of Spark. Pass a key as the `bug` option. */
+/**
+ * Planted bugs, each breaking one rule of Spark. Pass a key as the `bug` option. `rules` overrides
+ * entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const sparkBugs = {
   'reruns-only-what-is-missing': {
     id: 'SP1',
@@ -20,6 +23,7 @@ export const sparkBugs = {
     id: 'SP3',
     brokenRule: 'A fetch failure strikes off one map output, not all of the lost host.',
     violates: 'every application succeeds',
+    // `strikesOff`: whether a failed fetch unregisters a map output on the same host.
     rules: { strikesOff: (output, failed) => output === failed },
   },
   'accumulates-reruns': {

@@ -63,6 +63,8 @@ function describeTask(state: SparkDriver, attempt: Attempt, ctx: Ctx): SparkTask
     return null
   }
   const { connection } = state.scheduler.workers[attempt.worker]!
+  // Send only the action results that this executor has not yet received (`told` counts those
+  // sent).
   const resumed = application.resumptions.length
   const resumptions = application.resumptions.slice(application.told[connection] ?? 0)
   application.told[connection] = resumed
@@ -97,6 +99,7 @@ function onReport(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts
   const { name, shuffle, failures, children } = application.stages[attempt.set]!
   if (report.type !== 'succeeded') {
     excludeWorker(scheduler, scheduler.sets[name]!, worker, report.error)
+    // `hindered` is a failure of HDFS, which does not count against the task.
     if (report.type === 'hindered') return
     failures[index] = (failures[index] ?? 0) + 1
     if (failures[index] >= ctx.options.maxAttempts)

@@ -59,8 +59,8 @@ function runTask(
       const parents = step.parents.map((parent) => stepResults[parent]!)
       const [records, update] = graph.inTask(() => computePartition(rdd, parents, step.partition))
       stepResults.push(records)
-      // An indeterminate RDD may add nothing now where it added something before, so report even an
-      // empty update.
+      // An RDD derived from an indeterminate shuffle may add nothing now where it added something
+      // before, so report even an empty update.
       if (update.length > 0 || rdd.dependsOnChance) updates[name] = update
       if (rdd.type === 'narrow') cost += records.length * (rdd.cost ?? 0)
     }
@@ -72,6 +72,7 @@ function runTask(
   }
   const shuffle = task.shuffle === null ? null : graph.rdds[task.shuffle]
   const regions =
+    // `deal` splits the records into one region per output partition.
     shuffle?.type === 'shuffle'
       ? shuffle.deal(stepResults.at(-1)!, ctx.random.int(0, shuffle.partitions - 1))
       : [stepResults.at(-1)!]

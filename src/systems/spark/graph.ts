@@ -16,6 +16,7 @@ export class Graph {
   updates: number[] | null = null
   /** The RDDs that were unpersisted since the last action. */
   unpersisted: number[] = []
+  /** The name of an action that was created but not yet awaited with `yield*`. */
   private unawaited: string | null = null
 
   constructor(application: string, parallelism: number) {
@@ -25,6 +26,7 @@ export class Graph {
 
   add(name: string, parents: readonly Lineage[], derivation: Derivation): Lineage {
     this.expectDriver(`${name}(…)`)
+    // Whether the RDD is, or derives from, an indeterminate shuffle.
     const dependsOnChance =
       (derivation.type === 'shuffle' && derivation.isIndeterminate) ||
       parents.some((parent) => parent.dependsOnChance)

@@ -38,6 +38,7 @@ export class LocalRun {
       case 'union':
         return flatten(parents)
       case 'shuffle':
+        // `deal` splits the records into one region per output partition.
         return rdd.deal(flatten(parents[0]!), 0)
       case 'narrow':
         return parents[0]!.map((_, partition) => {

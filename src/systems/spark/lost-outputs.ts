@@ -78,6 +78,7 @@ export function onFetchFailed(
   // A failure for already unregistered output says nothing about the host's newer output, and costs
   // the stage no attempt.
   if (!isRegistered(application, failed.id)) return
+  // `strikesOff` decides which map outputs of the host are unregistered; correctly, all of them.
   const { strikesOff } = selectRules(ctx.options.bug)
   unregisterOutputs(
     state,

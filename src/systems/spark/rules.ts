@@ -6,6 +6,7 @@ export const rules = {
   rollsBack: (): boolean => true,
   /** Delivered results cannot be rolled back, so the job fails. */
   abortsPartialResults: (): boolean => true,
+  // Only the first attempt that asks may commit a task's output.
   mayCommit: (committer: AttemptId | null): boolean => committer === null,
   /** A failed fetch means that all map output on that host is lost. */
   strikesOff: (_output: string, _failed: string): boolean => true,

@@ -13,6 +13,7 @@ import { getSessionAfter, type Resumption, type Session, type SparkApplication }
 export type Step = {
   readonly rdd: number
   readonly partition: number
+  /** Whether the executor is to cache the partition. */
   readonly caches: boolean
 } & (
   | { readonly slots: readonly [from: number, to: number] }
@@ -25,8 +26,8 @@ export interface SparkTask extends BatchTask {
   /** The shuffle RDD that its output is partitioned for; `null` in a result stage. */
   readonly shuffle: number | null
   /**
-   * The total number of resumptions; `resumptions` holds those that the executor has not yet
-   * received.
+   * The total number of action results that the program has been resumed with; `resumptions` holds
+   * those that the executor has not yet received.
    */
   readonly resumed: number
   readonly resumptions: readonly Resumption[]
@@ -68,6 +69,7 @@ export interface Stage {
 
 export interface Application {
   readonly job: number
+  /** The action results with which the driver program has been resumed so far. */
   readonly resumptions: Resumption[]
   /** The number of resumptions already sent to each executor. */
   readonly told: Record<Connection, number>

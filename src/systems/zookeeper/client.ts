@@ -69,6 +69,7 @@ export interface ZookeeperClient {
   timeout: Micros
   /** The latest zxid that the client has seen. */
   lastZxid: Zxid
+  /** The last request id (xid) issued. */
   lastXid: number
   pending: {
     readonly xid: number
@@ -143,6 +144,7 @@ const client = defineNode<
     silence: handleConnectionLoss,
     expiry: endSession,
   },
+  // These timers run on the monotonic clock.
   steady: ['connect', 'ping', 'silence', 'expiry'],
 })
 
@@ -205,8 +207,8 @@ export function getPingInterval(timeout: Micros): Micros {
 }
 
 /**
- * Restarts the timers after a server response. Session expiry counts from when the request was
- * sent.
+ * Restarts the timers after a server response. Session expiry counts from when the last connect or
+ * ping was sent (`asked`).
  */
 function resetSessionTimers(state: ZookeeperClient, ctx: Ctx): void {
   const { asked, timeout } = state

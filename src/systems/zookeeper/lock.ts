@@ -32,6 +32,7 @@ interface LockRequestState {
 
 /** State of `zookeeperLock`: its queue entries, by lock name. */
 export interface ZookeeperLocks {
+  /** The pending or held entry for each lock. */
   places: Record<string, LockRequestState>
 }
 
@@ -57,6 +58,10 @@ interface LockSettings {
 
 type Ctx = Context<LockRequest | LockAnswer, LockSettings>
 
+/**
+ * The nested ZooKeeper client. `session.ask` sends it a request, `answered` handles the response,
+ * and `changed` runs when its state changes.
+ */
 const session = part('session', zookeeperClient, {
   options: ({ session: options }: LockSettings) => options,
   answered(state: ZookeeperLocks, response: ZookeeperAnswer, ctx: Ctx, context: RequestContext) {

@@ -120,6 +120,7 @@ export type ZookeeperMessage =
       readonly type: 'revalidated'
       readonly client: Connection
       readonly session: SessionId
+      /** `null` if the session has expired. */
       readonly timeout: Micros | null
     }
   | { readonly type: 'touch'; readonly sessions: readonly SessionId[] }

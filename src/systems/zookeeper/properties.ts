@@ -12,6 +12,7 @@ import { zookeeper } from './zookeeper.ts'
  */
 export const fifoClientOrder: Property = createDeliveryProperty(
   'FIFO client order',
+  // `judged` counts the log positions already checked; `latest` is each session's last request id.
   () => ({ judged: 0, latest: {} as Record<string, number> }),
   (memory, { transaction: { value }, place: position }, _server, { id }) => {
     // All servers deliver the same sequence, so check only the first delivery of each position.
@@ -57,9 +58,9 @@ export const notificationBeforeChange: Property = createMemoryProperty(
             isWatching = true
             for (const stat of getStatsOnAllServers(path)) {
               if (stat === undefined) continue
-              const changed = lastChangeZxid[kind](stat)
-              if (isAfter(changed, since) && !isAfter(changed, lastZxid))
-                return `${node.id} has seen transaction ${lastZxid.join('.')}, and has not been told of ${changed.join('.')}, which changed ${path}`
+              const changeZxid = lastChangeZxid[kind](stat)
+              if (isAfter(changeZxid, since) && !isAfter(changeZxid, lastZxid))
+                return `${node.id} has seen transaction ${lastZxid.join('.')}, and has not been told of ${changeZxid.join('.')}, which changed ${path}`
             }
           }
         return isWatching ? true : null

@@ -81,6 +81,7 @@ export function handleRequest(
 ): void {
   const client = server.clients[ctx.connection]
   if (!client?.isConnected) return
+  // Activity extends the session at the next report to the leader.
   client.isHeard = true
   client.queue.push({ xid, request })
   if (isWrite(request)) submit({ type: 'request', session: client.session, xid, request })

@@ -28,11 +28,9 @@ export interface ZookeeperServer {
   /** The connection for forwarding to the leader; `null` on the leader itself. */
   leader: Connection | null
   clients: Record<Connection, Client>
-  /**
-   * Indexes of each session's latest connection and each path's watchers. Entries may refer to
-   * closed connections.
-   */
+  /** Each session's latest connection. Entries may refer to closed connections. */
   connections: Record<SessionId, Connection>
+  /** The connections that watch each path. Entries may refer to closed connections. */
   watchers: Record<Path, Record<Connection, true>>
   /** The leader's session table. */
   sessions: Record<SessionId, Session>
@@ -55,6 +53,7 @@ export interface Client {
 
 export interface Session {
   readonly timeout: Micros
+  /** Expiry time on the leader's monotonic clock. */
   until: Micros
   /** The server that the client is connected to; `null` until a new leader learns it. */
   owner: NodeId | null

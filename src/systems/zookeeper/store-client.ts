@@ -32,6 +32,10 @@ export interface ZookeeperStoreClientOptions extends ZookeeperClientOptions, Reg
 
 type Ctx = Context<never, ZookeeperStoreClientOptions, 'next'>
 
+/**
+ * The nested ZooKeeper client. `session.ask` sends it a request, and `answered` handles the
+ * response.
+ */
 const session = part('session', zookeeperClient, {
   options: ({ ensemble, sessionTimeout }: ZookeeperStoreClientOptions) => ({
     ensemble,

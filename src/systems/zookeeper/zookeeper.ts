@@ -26,12 +26,17 @@ import { isSnapshotDue } from './zab/snapshots.ts'
 import type { ZabServer } from './zab/state.ts'
 import { zab } from './zab/zab.ts'
 
+/**
+ * The nested Zab server. `broadcast.ask` sends it a request, and `changed` runs when its state
+ * changes.
+ */
 const broadcast = part('zab', zab, {
   // The server triggers snapshots itself, because they must include its tree.
   options: ({ rules: _, ...settings }: ZookeeperSettings) => ({ ...settings, snapCount: Infinity }),
   changed(server: ZookeeperServer, log: ZabServer, ctx: Ctx) {
     const { snapshot, lastCommitted, role, currentEpoch } = log
     if (snapshot !== null && server.applied < snapshot.length) {
+      // `held` is the application state stored in the snapshot.
       server.tree = clone(snapshot.held as Tree)
       server.applied = snapshot.length
       server.lastZxid = snapshot.zxid
@@ -47,6 +52,7 @@ const broadcast = part('zab', zab, {
         ? `${currentEpoch}`
         : role.connection
       : null
+    // `reign` identifies the leadership under which this server has been serving clients.
     if (leadership === server.reign) return
     dropClients(server, ctx)
     if (server.leader !== null) ctx.close(server.leader)
@@ -136,6 +142,7 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
       },
     },
     timeout: { tick },
+    // This timer runs on the monotonic clock.
     steady: ['tick'],
   },
 )
@@ -266,6 +273,7 @@ function tick(state: ZookeeperServer, ctx: Ctx): void {
     broadcast.ask(state, ctx, { type: 'takeSnapshot', held: state.tree })
   for (const change of state.untold.splice(0)) notifyWatchers(state, change, ctx)
   ctx.after(ctx.options.tick, 'tick')
+  // `isHeard` marks clients that were active since the last tick.
   const activeClients = Object.values(state.clients).filter(
     ({ isHeard, isConnected }) => isHeard && isConnected,
   )

@@ -24,12 +24,12 @@ export function* chromeTrace(
    */
   let end = 0
   for (const instant of groupByInstant(events)) {
-    const { placed, slots } = assignSlots(instant, lanes)
+    const { placed, slotCount } = assignSlots(instant, lanes)
     const start = Math.max(end, instant[0]!.at * 1_000)
-    const width = Math.max(2, Math.floor(1_000 / slots))
+    const width = Math.max(2, Math.floor(1_000 / slotCount))
     // Leave a gap, so that slices within one microsecond never touch after rounding.
-    const dur = slots === 1 ? 1 : (width - 1) / 1_000
-    end = start + slots * width
+    const dur = slotCount === 1 ? 1 : (width - 1) / 1_000
+    end = start + slotCount * width
     for (const { event, tid, slot } of placed) {
       const { index, kind, detail } = event
       const ts = (start + slot * width) / 1_000
@@ -69,22 +69,22 @@ function* groupByInstant(events: Iterable<TraceEvent>): Generator<TraceEvent[]> 
 }
 
 /**
- * Assigns each simultaneous event the first slot after its cause and after earlier events on its
- * track.
+ * Orders simultaneous events by assigning each a slot (a fraction of the microsecond): the first
+ * one after its cause and after earlier events on its track.
  */
 function assignSlots(instant: readonly TraceEvent[], lanes: readonly string[]) {
   const nextSlotByTrack = new Map<number, number>()
   const slotByEvent = new Map<number | null, number>()
-  let slots = 0
+  let slotCount = 0
   const placed = instant.map((event) => {
     const tid = lanes.indexOf(getLane(event))
     const slot = Math.max(nextSlotByTrack.get(tid) ?? 0, (slotByEvent.get(event.cause) ?? -1) + 1)
     nextSlotByTrack.set(tid, slot + 1)
     slotByEvent.set(event.index, slot)
-    slots = Math.max(slots, slot + 1)
+    slotCount = Math.max(slotCount, slot + 1)
     return { event, tid, slot }
   })
-  return { placed, slots }
+  return { placed, slotCount }
 }
 
 function getSliceName({ kind, detail }: TraceEvent): string {

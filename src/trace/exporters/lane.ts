@@ -1,6 +1,9 @@
 import type { TraceEvent } from '../journal.ts'
 
-/** The lane for events that belong to no node: faults, violations and network actions. */
+/**
+ * The lane (a diagram's timeline for one node) for events that belong to no node: faults,
+ * violations and network actions.
+ */
 export const environmentLane = '(world)'
 
 /** Returns the lane in which an event is drawn. */

@@ -3,13 +3,17 @@
  *
  * 1. Handlers are pure, because each ran only once per state and input. A sample is run again, and
  *    a different result is an error.
- * 2. Layout does not matter (see `layouts.ts`). Every transition is repeated from every layout of
- *    its state and message, and must give an equal result. That can produce new layouts, so it
- *    iterates to a fixed point. By induction, every execution then passes only through known
- *    layouts and behaves as the search did. Properties must also agree on all combinations of
- *    layouts. Key orders are numerous, so at first only one order per shape is tried. That suffices
- *    if no handler or property enumerates a record's keys (see `order-probe.ts`).
+ *
+ * 2. Layout (key order, `undefined` fields and aliasing; see `layouts.ts`) does not matter. Every
+ *    transition is repeated from every layout of its state and message, and must give an equal
+ *    result. That can produce new layouts, so it iterates to a fixed point. By induction, every
+ *    execution then passes only through known layouts and behaves as the search did. Properties
+ *    must also agree on all combinations of layouts. Key orders are numerous, so at first only one
+ *    order per shape (layout without key order) is tried. That suffices if no handler or property
+ *    enumerates a record's keys (see `order-probe.ts`).
+ *
  * 3. Properties and bounds treat symmetric nodes equally.
+ *
  * 4. No code compares shared objects by identity (see `identity.ts`). That is an error.
  *
  * If 2 or 3 fails, the search is repeated without that reduction. A false alarm, from a combination
@@ -36,11 +40,16 @@ export interface UnsoundReduction {
 
 /** Layouts that one thread has seen, as data that survives `structuredClone`. */
 export interface LayoutBatch {
+  /** Per-node states. */
   readonly locals: readonly LocalState[]
+  /** Messages with their senders and receivers. */
   readonly envelopes: readonly Envelope[]
   /** Every order of keys must be tried, because code elsewhere in the search may read it. */
   readonly needsOrders?: boolean
-  /** Property memories, each with the index of its property. Absent in checkpoints. */
+  /**
+   * The history variables of properties, each with the index of its property. Absent in
+   * checkpoints.
+   */
   readonly memories?: readonly (readonly [property: number, memory: object])[]
 }
 
@@ -77,6 +86,7 @@ export class Audit {
    */
   private compared: Coverage = []
   private readonly probed: Coverage = []
+  /** How much `exportLayouts` has already returned. */
   private readonly exported = {
     locals: 0,
     envelopes: 0,
@@ -144,13 +154,13 @@ export class Audit {
   }
 
   importLayouts({ locals, envelopes, memories = [], needsOrders }: LayoutBatch): void {
-    for (const [index, memory] of memories) this.model.system.memories[index]!.internByKey(memory)
-    if (needsOrders) this.includeOrders()
+    for (const [index, memory] of memories) this.model.system.memories[index]!.internMemory(memory)
+    if (needsOrders) this.enableAllKeyOrders()
     for (const state of locals) this.local.locals.intern(state)
     for (const envelope of envelopes) this.local.envelopes.intern(envelope)
   }
 
-  private includeOrders(): void {
+  private enableAllKeyOrders(): void {
     if (this.variants === 'shapes') this.compared = []
     this.variants = 'layouts'
   }
@@ -179,7 +189,7 @@ export class Audit {
   private checkLayouts(): UnsoundReduction | null {
     let subject = this.findLayoutDependentHandler()
     if (subject === null && this.variants === 'shapes' && this.mayReadOrder()) {
-      this.includeOrders()
+      this.enableAllKeyOrders()
       subject = this.findLayoutDependentHandler()
     }
     subject ??= this.findLayoutDependentProperty() ?? this.findLayoutDependentArgument()
@@ -335,8 +345,8 @@ export class Audit {
   }
 
   /**
-   * Returns the first property that depends on its memory's layout, or guard that depends on a
-   * message's.
+   * Returns the first property that depends on the layout of its history variable (its memory), or
+   * the first `receives` guard that depends on a message's layout.
    */
   private findLayoutDependentArgument(): string | null {
     const logs = [...this.model.system.memories, this.local.guards]

@@ -5,11 +5,11 @@ export type Rename = <Value>(value: Value) => Value
 
 /** One evaluation of a property or a condition, whose result the search has reused. */
 export interface Call {
-  /** The ids of the local states that it read. */
+  /** The ids of the per-node states that it read. */
   readonly locals: readonly number[]
   /**
    * Evaluates it again on other states, and returns the result as data.
-   * @param rename To apply to its other arguments, such as a memory.
+   * @param rename To apply to its other arguments, such as a property's history variable.
    */
   repeat(states: readonly LocalState[], rename: Rename): unknown
 }

@@ -1,4 +1,7 @@
-/** For each way in which a search can be incomplete, what its verdict then assumes. */
+/**
+ * For each way in which a search or its audit can be incomplete (a `Gap`), what the verdict then
+ * assumes.
+ */
 export const assumptions = {
   layouts: 'nothing depends on the order of keys: there are too many orders to try them all',
   resumed:

@@ -29,6 +29,7 @@ export function checkIdentity(
 ): void {
   if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared))
     return
+  // Objects that outlive a step without belonging to a state, such as options and constants.
   const external = [...local.runner.sharing.external]
   const subject =
     findIdentityDependentHandler(local, external, isSameOutcome) ??
@@ -103,6 +104,10 @@ function matchEqualObjects(
   })
 }
 
+/**
+ * Of a value's layouts (variants that differ only in key order or aliasing), returns the one with
+ * the most shared objects.
+ */
 function findMostShared<Layout>(
   layouts: readonly Layout[],
   list: (layout: Layout) => readonly object[],

@@ -1,7 +1,10 @@
 import type { StemPaths } from './stem-paths.ts'
 import { blockedBy, type StepGraph } from './step-graph.ts'
 
-/** A bound that kept the search from taking a step that fairness requires. */
+/**
+ * A bound that kept the search from taking a step that fairness requires. Unlike an
+ * `ExhaustedBound`, it does not end the search.
+ */
 export type BlockingBound = keyof typeof blockedBy
 
 /**
@@ -22,6 +25,7 @@ export class FairComponents {
   blockingBound: BlockingBound | null = null
 
   private readonly graph: StepGraph
+  /** The shortest paths to the states in which a cycle that avoids the goal can begin. */
   readonly stems: StemPaths
   private readonly heartbeat: () => void
   /**
@@ -112,25 +116,26 @@ export class FairComponents {
     // An unexpanded state has unknown steps; the bound that cut it off is reported separately.
     if (members.some((state) => graph.getFirstStep(state) < 0)) return
     if (!members.some((state) => stems.fails(state))) return
-    const touched: number[] = []
+    const enabledActions: number[] = []
     for (const state of members)
       for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
         const action = actions.items[step]!
         if (!stems.isFair(action)) continue
         const target = targets.items[step]!
-        if (enabledCounts[action]!++ === 0) touched.push(action)
+        if (enabledCounts[action]!++ === 0) enabledActions.push(action)
         if (target >= 0) isUnblocked[action] = 1
         else blockedCodes[action] = target
         if (this.staysInside(step, component)) isTaken[action] = 1
       }
-    const starved = touched.filter(
+    // The actions that are enabled throughout the component but never taken inside it.
+    const starved = enabledActions.filter(
       (action) => enabledCounts[action] === members.length && isTaken[action] === 0,
     )
     const canLeave = starved.some((action) => isUnblocked[action] === 1)
     const bound = (['within', 'timeouts', 'synchronous'] as const).find((name) =>
       starved.some((action) => blockedCodes[action] === blockedBy[name]),
     )!
-    for (const action of touched)
+    for (const action of enabledActions)
       enabledCounts[action] = isUnblocked[action] = isTaken[action] = blockedCodes[action] = 0
     if (starved.length === 0) this.fair.add(component)
     else if (!canLeave) this.blockingBound ??= bound

@@ -1,7 +1,10 @@
 import type { FairComponents } from './fair-components.ts'
 import type { StepGraph } from './step-graph.ts'
 
-/** Greedily builds a fair cycle through a component, starting and ending at `entry`. */
+/**
+ * Greedily builds a weakly fair cycle through a strongly connected component, starting and ending
+ * at the state `entry`.
+ */
 export class FairCycleBuilder {
   private readonly graph: StepGraph
   private readonly components: FairComponents

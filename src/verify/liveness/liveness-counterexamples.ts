@@ -1,6 +1,6 @@
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
-import { type Counterexample, violates } from '../counterexample.ts'
+import { type Counterexample, planViolates } from '../counterexample.ts'
 import { type LassoPath, reconstructLasso } from '../path.ts'
 import { createPlanForPath } from '../path-plan.ts'
 import type { Search } from '../search.ts'
@@ -45,6 +45,7 @@ export function findLivenessViolations(
     )
     const reason = property.check(path.vector, -1) ?? ''
     const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
+    // A `stay` goal must hold forever from some moment on, and a `progress` goal infinitely often.
     const summary =
       type === 'stay'
         ? 'does not stay true'
@@ -87,7 +88,7 @@ function createLassoCounterexample(
       isEndless: true,
     },
   )
-  const replays = violates(scenario, plan, property)
+  const replays = planViolates(scenario, plan, property)
   const depth = steps.filter(({ type }) => type !== 'begin').length
   const repetition =
     cycleSteps.length === 1

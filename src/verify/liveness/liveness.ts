@@ -19,8 +19,9 @@ export interface LivenessResult extends Goal {
  * wait. Losses, duplicates and crashes need not happen. A counterexample is a lasso: a path to a
  * fair cycle that avoids the goal.
  *
- * A search has no clock to place `healAt`, so it could be any moment after the last fault. A goal
- * that must hold after every such moment must hold infinitely often.
+ * A search has no clock to place `healAt` (the time at which all faults end), so it could be any
+ * moment after the last fault. A goal that must hold after every such moment must hold infinitely
+ * often.
  */
 export function checkLiveness(
   graph: StepGraph,

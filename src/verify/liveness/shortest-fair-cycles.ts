@@ -5,8 +5,8 @@ import type { StepGraph } from './step-graph.ts'
 const edgeVisitsMax = 1_000_000
 
 /**
- * A state, the path to it, and the fair actions that were always enabled on that path but not
- * taken.
+ * A state, the path to it, and the starved actions: the fair actions that were always enabled on
+ * that path but not taken, as a bit set.
  */
 interface SearchNode {
   readonly state: number

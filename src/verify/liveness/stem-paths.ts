@@ -22,16 +22,16 @@ export class StemPaths {
   readonly states: number[] = []
 
   private readonly graph: StepGraph
-  private readonly holds: BitSet
+  private readonly goalStates: BitSet
   private readonly requirement: LivenessRequirement
   /** Per vertex: its distance (-1 if unreached), the step into it, and its parent. */
   private readonly distance: Int32Array
   private readonly parentStep: Int32Array
   private readonly parentVertex: Int32Array
 
-  constructor(graph: StepGraph, holds: BitSet, requirement: LivenessRequirement) {
+  constructor(graph: StepGraph, goalStates: BitSet, requirement: LivenessRequirement) {
     this.graph = graph
-    this.holds = holds
+    this.goalStates = goalStates
     this.requirement = requirement
     // Vertex `state` is in the suffix phase, and `size + state` in the prefix phase.
     const vertexCount = 2 * graph.size
@@ -81,16 +81,16 @@ export class StemPaths {
   /** Whether a step can be part of a counterexample's cycle. */
   canBeInCycle(step: number): boolean {
     const target = this.graph.targets.items[step]!
-    return target >= 0 && (this.requirement === 'stable' || !this.holds.has(target))
+    return target >= 0 && (this.requirement === 'stable' || !this.goalStates.has(target))
   }
 
   /** Whether the goal is false in a state. */
   fails(state: number): boolean {
-    return !this.holds.has(state)
+    return !this.goalStates.has(state)
   }
 
   private search(): void {
-    const { graph, holds, requirement, distance } = this
+    const { graph, goalStates, requirement, distance } = this
     const { size, targets } = graph
     const queue: number[] = []
     const enter = (vertex: number, from: number, step: number) => {
@@ -102,8 +102,9 @@ export class StemPaths {
       if (vertex < size) this.states.push(vertex)
     }
     const reach = (state: number, from: number, step: number, isPrefix: boolean) => {
-      if (!holds.has(state)) enter(state, from, step)
-      if (isPrefix && (requirement !== 'once' || holds.has(state))) enter(size + state, from, step)
+      if (!goalStates.has(state)) enter(state, from, step)
+      if (isPrefix && (requirement !== 'once' || goalStates.has(state)))
+        enter(size + state, from, step)
     }
     for (let state = 0; state < graph.initialCount; state++) reach(state, -1, -1, true)
     for (const vertex of queue) {

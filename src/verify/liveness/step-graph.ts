@@ -7,9 +7,9 @@ import type { Goal } from '../states/properties/state-properties.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
- * Pseudo-targets of steps that the search does not follow: the successor is outside `within`, the
- * timeout bound is used up, or, in a synchronous system, the timer must wait for messages or a
- * shorter timer.
+ * Pseudo-targets of steps that the search does not follow: the successor is outside the user's
+ * `within` constraint, the timeout bound is used up, or, in a synchronous system, the timer must
+ * wait for messages or a shorter timer.
  */
 export const blockedBy = { within: -1, timeouts: -2, synchronous: -3 } as const
 
@@ -49,6 +49,7 @@ export class StepGraph {
     return [targets, stepActions, stepStarts, stepEnds].reduce((sum, { bytes }) => sum + bytes, 0)
   }
 
+  /** Adds a state, encoded as a vector of integers, and records which goals hold in it. */
   addState(vector: Int32Array): void {
     const id = this.stepStarts.length
     this.stepStarts.push(-1)
@@ -73,6 +74,8 @@ export class StepGraph {
   endState(state: number, vector: Int32Array, start: number): void {
     const { local, configurations, budgets } = this.system
     for (let node = 0; node < this.nodeCount; node++) {
+      // A node's vector entry is a configuration id: its local state plus the messages in flight to
+      // it.
       const id = configurations.getLocal(vector[start + node]!)
       if (local.locals.isUp.items[id] !== 1) continue
       const isAllowed = budgets.allows(actions.timeout, node, vector, start)
@@ -80,7 +83,10 @@ export class StepGraph {
       for (const timer of local.locals.timersByState[id]!.filter(isTimeout))
         if (!isAllowed || !budgets.mayFire(timer))
           this.appendStep(blockedBy.timeouts, actions.timeout, node, timer)
-        else if (this.isSynchronous && !this.hasTimeout(this.stepStarts.items[state]!, node, timer))
+        else if (
+          this.isSynchronous &&
+          !this.hasTimeoutStep(this.stepStarts.items[state]!, node, timer)
+        )
           this.appendStep(blockedBy.synchronous, actions.timeout, node, timer)
     }
     this.stepEnds.items[state] = this.targets.length
@@ -106,7 +112,7 @@ export class StepGraph {
   }
 
   /** Whether the timer fires in one of the steps from `begin` on. */
-  private hasTimeout(begin: number, node: number, timer: number): boolean {
+  private hasTimeoutStep(begin: number, node: number, timer: number): boolean {
     for (let step = begin; step < this.targets.length; step++) {
       const action = this.actionsById[this.actions.items[step]!]!
       if (action.type === actions.timeout && action.node === node && action.detail === timer)

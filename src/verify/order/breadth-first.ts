@@ -11,27 +11,28 @@ export class BreadthFirst implements Order {
   readonly levels: number[] = []
   current: FrontierReader
   private readonly spareChunks: Int32Array[] = []
-  private level = new Frontier(this.spareChunks)
-  private next = new Frontier(this.spareChunks)
+  private currentLevel = new Frontier(this.spareChunks)
+  private nextLevel = new Frontier(this.spareChunks)
   private remainingInLevel = 0
-  private readonly limit: number
+  private readonly depthLimit: number
 
-  /** @param limit the depth at which states are no longer expanded */
-  constructor(limit: number) {
-    this.limit = limit
-    this.current = this.level.createReader()
+  /** @param depthLimit the depth at which states are no longer expanded */
+  constructor(depthLimit: number) {
+    this.depthLimit = depthLimit
+    this.current = this.currentLevel.createReader()
   }
 
   get queued(): number {
-    return this.remainingInLevel + this.next.size
+    return this.remainingInLevel + this.nextLevel.size
   }
 
   get bytes(): number {
-    return this.level.bytes + this.next.bytes
+    return this.currentLevel.bytes + this.nextLevel.bytes
   }
 
+  /** Queues the state with id `index`. `high` and `low` are the halves of its 64-bit hash. */
   push({ vector, length, high, low }: NextState, index: number): void {
-    this.next.push(vector, length, index, high, low)
+    this.nextLevel.push(vector, length, index, high, low)
   }
 
   revisit(): boolean {
@@ -46,14 +47,14 @@ export class BreadthFirst implements Order {
 
   /** Moves on to the next level. */
   private startNextLevel(): boolean {
-    if (this.next.size === 0) return false
-    this.levels.push(this.next.size)
-    if (++this.depth >= this.limit) this.exhaustedBound = 'depth'
+    if (this.nextLevel.size === 0) return false
+    this.levels.push(this.nextLevel.size)
+    if (++this.depth >= this.depthLimit) this.exhaustedBound = 'depth'
     if (this.exhaustedBound !== null) return false
-    this.level = this.next
-    this.next = new Frontier(this.spareChunks)
-    this.remainingInLevel = this.level.size
-    this.current = this.level.createReader()
+    this.currentLevel = this.nextLevel
+    this.nextLevel = new Frontier(this.spareChunks)
+    this.remainingInLevel = this.currentLevel.size
+    this.current = this.currentLevel.createReader()
     return true
   }
 }

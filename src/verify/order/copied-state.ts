@@ -1,12 +1,14 @@
 import type { QueuedState } from './order.ts'
 
-/** A state that owns a copy of its vector. */
+/** A model-checker state that owns a copy of its vector (its encoding as integers). */
 export class CopiedState implements QueuedState {
   /** The copied vector. The fields are described in `QueuedState`. */
   chunk: Int32Array = new Int32Array(256)
   readonly start = 0
   length = 0
+  /** The state's id in the visited set. */
   index = 0
+  /** The halves of its 64-bit hash. */
   high = 0
   low = 0
 

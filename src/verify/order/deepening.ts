@@ -24,22 +24,23 @@ export class Deepening implements Order, SuccessorVisitor {
   readonly levels: number[] = []
   readonly current = new StateStack()
   private readonly stateIndex: StateIndex
-  private readonly limit: number
+  private readonly depthLimit: number
   /** The first state id at each depth, followed by the number of known states. */
   private readonly levelStarts = [0]
   private readonly seenThisRound = new BitSet()
   private knownCount = 0
   private expandedCount = 0
+  /** Each state's encoding as integers, and the halves of its 64-bit hash. */
   private readonly initialStates: {
     readonly vector: Int32Array
     readonly high: number
     readonly low: number
   }[] = []
 
-  /** @param limit the depth at which states are no longer expanded */
-  constructor(stateIndex: StateIndex, limit: number) {
+  /** @param depthLimit the depth at which states are no longer expanded */
+  constructor(stateIndex: StateIndex, depthLimit: number) {
     this.stateIndex = stateIndex
-    this.limit = limit
+    this.depthLimit = depthLimit
   }
 
   get queued(): number {
@@ -83,6 +84,7 @@ export class Deepening implements Order, SuccessorVisitor {
     current.push(vector, length, id, high, low, depth)
   }
 
+  /** Ignores self-loops. */
   stayed(): void {}
 
   /**
@@ -91,7 +93,7 @@ export class Deepening implements Order, SuccessorVisitor {
   private deepen(): boolean {
     if (this.knownCount === this.expandedCount) return false
     this.levels.push(this.knownCount - this.levelStarts.at(-1)!)
-    if (++this.depth >= this.limit) this.exhaustedBound = 'depth'
+    if (++this.depth >= this.depthLimit) this.exhaustedBound = 'depth'
     if (this.exhaustedBound !== null) return false
     this.levelStarts.push(this.knownCount)
     this.seenThisRound.clear()

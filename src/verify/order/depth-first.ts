@@ -18,16 +18,16 @@ export class DepthFirst implements Order {
   /** The least depth at which each state was found. Kept only if depth is bounded. */
   private readonly depths = new GrowingInts()
   private readonly expanded = new BitSet()
-  private readonly limit: number
+  private readonly depthLimit: number
   private readonly isBounded: boolean
   /** The number of states found, and how many of them have been expanded. */
   private foundCount = 0
   private expandedCount = 0
 
-  /** @param limit the depth at which states are no longer expanded */
-  constructor(limit: number) {
-    this.limit = limit
-    this.isBounded = limit < Number.POSITIVE_INFINITY
+  /** @param depthLimit the depth at which states are no longer expanded */
+  constructor(depthLimit: number) {
+    this.depthLimit = depthLimit
+    this.isBounded = depthLimit < Number.POSITIVE_INFINITY
   }
 
   get queued(): number {
@@ -70,8 +70,9 @@ export class DepthFirst implements Order {
     return true
   }
 
+  /** Queues the state with id `index`. `high` and `low` are the halves of its 64-bit hash. */
   private enqueue({ vector, length, high, low }: NextState, index: number): void {
     const depth = this.depth + 1
-    if (depth < this.limit) this.current.push(vector, length, index, high, low, depth)
+    if (depth < this.depthLimit) this.current.push(vector, length, index, high, low, depth)
   }
 }

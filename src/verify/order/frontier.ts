@@ -1,10 +1,10 @@
 import {
   type SuccessorBatch,
-  successorHighAt,
-  successorIdAt,
-  successorLowAt,
+  successorHighOffset,
+  successorIdOffset,
+  successorLowOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../states/successor-batch.ts'
 import type { QueuedState } from './order.ts'
 
@@ -15,8 +15,8 @@ const chunkLengthMax = 1 << 18
 const spareChunksMax = 8
 const emptyChunk = new Int32Array(0)
 /**
- * The length of the header before each vector: vector length, state id, and both fingerprint
- * halves.
+ * The length of the header before each vector (a state encoded as integers): vector length, state
+ * id, and the high and low halves of the state's 64-bit hash.
  */
 export const frontierHeaderLength = 4
 /** Offsets of the header fields, counted backwards from the start of the vector. */
@@ -34,7 +34,7 @@ export class Frontier {
   private readonly lengths: number[] = []
   private readonly spareChunks: Int32Array[]
   /** The last chunk, and the end of its used part. */
-  last: Int32Array = new Int32Array(0)
+  lastChunk: Int32Array = new Int32Array(0)
   private end = 0
 
   /** @param spareChunks a pool of free chunks, which readers refill */
@@ -49,24 +49,26 @@ export class Frontier {
 
   push(vector: Int32Array, length: number, index: number, high: number, low: number): void {
     const offset = this.reserve(length)
-    for (let i = 0; i < length; i++) this.last[offset + i] = vector[i]!
+    for (let i = 0; i < length; i++) this.lastChunk[offset + i] = vector[i]!
     this.commit(length, index, high, low)
   }
 
-  /** Reserves space for a vector and returns its offset in `last`. Call `commit` to keep it. */
+  /**
+   * Reserves space for a vector and returns its offset in `lastChunk`. Call `commit` to keep it.
+   */
   reserve(length: number): number {
     const needed = length + frontierHeaderLength
-    if (this.end + needed > this.last.length) this.addChunk(needed)
+    if (this.end + needed > this.lastChunk.length) this.addChunk(needed)
     return this.end + frontierHeaderLength
   }
 
   /** Adds the state whose vector was written at the reserved offset. */
   commit(length: number, index: number, high: number, low: number): void {
-    const { last, end } = this
-    last[end] = length
-    last[end + 1] = index
-    last[end + 2] = high
-    last[end + 3] = low
+    const { lastChunk, end } = this
+    lastChunk[end] = length
+    lastChunk[end + 1] = index
+    lastChunk[end + 2] = high
+    lastChunk[end + 3] = low
     this.end = end + length + frontierHeaderLength
     this.lengths[this.lengths.length - 1] = this.end
     this.size++
@@ -74,23 +76,23 @@ export class Frontier {
 
   /**
    * Adds a record for each successor in the batch, initialized with its parent's vector from
-   * `vectors`. Updates each successor's vector offset to point into `last`.
+   * `vectors`. Updates each successor's vector offset to point into `lastChunk`.
    */
   addAll({ items, end }: SuccessorBatch, vectors: Int32Array, length: number): void {
     const stride = length + frontierHeaderLength
     const count = end / successorStride
-    if (this.end + count * stride > this.last.length) this.addChunk(count * stride)
-    const { last } = this
+    if (this.end + count * stride > this.lastChunk.length) this.addChunk(count * stride)
+    const { lastChunk } = this
     let to = this.end
     for (let offset = 0; offset < end; offset += successorStride) {
-      const from = items[offset + successorVectorAt]!
-      last[to] = length
-      last[to + 1] = items[offset + successorIdAt]!
-      last[to + 2] = items[offset + successorHighAt]!
-      last[to + 3] = items[offset + successorLowAt]!
+      const from = items[offset + successorVectorOffset]!
+      lastChunk[to] = length
+      lastChunk[to + 1] = items[offset + successorIdOffset]!
+      lastChunk[to + 2] = items[offset + successorHighOffset]!
+      lastChunk[to + 3] = items[offset + successorLowOffset]!
       to += frontierHeaderLength
-      items[offset + successorVectorAt] = to
-      for (let slot = 0; slot < length; slot++) last[to + slot] = vectors[from + slot]!
+      items[offset + successorVectorOffset] = to
+      for (let slot = 0; slot < length; slot++) lastChunk[to + slot] = vectors[from + slot]!
       to += length
     }
     this.end = to
@@ -101,7 +103,7 @@ export class Frontier {
   /** Takes ownership of an array of consecutive records. */
   adopt(records: Int32Array): void {
     if (records.length === 0) return
-    this.last = records
+    this.lastChunk = records
     this.end = records.length
     this.chunks.push(records)
     this.lengths.push(records.length)
@@ -113,12 +115,12 @@ export class Frontier {
     const length = Math.min(chunkLengthMax, Math.max(chunkLengthMin, totalLength))
     const spare = this.spareChunks.pop()
     // Reuse a chunk if possible, because fresh memory has to be zeroed page by page.
-    this.last =
+    this.lastChunk =
       spare !== undefined && spare.length >= needed
         ? spare
         : new Int32Array(Math.max(length, needed))
     this.end = 0
-    this.chunks.push(this.last)
+    this.chunks.push(this.lastChunk)
     this.lengths.push(0)
   }
 
@@ -141,7 +143,7 @@ export class FrontierReader implements QueuedState {
   index = 0
   high = 0
   low = 0
-  private next = 0
+  private nextOffset = 0
   private end = 0
   private readonly chunks: Int32Array[]
   private readonly lengths: number[]
@@ -155,8 +157,8 @@ export class FrontierReader implements QueuedState {
 
   /** A copy of the unread records, concatenated. */
   get unreadRecords(): Int32Array {
-    const { chunk, next, end, chunks, lengths } = this
-    return concatenate([chunk.subarray(next), ...chunks], [end - next, ...lengths])
+    const { chunk, nextOffset, end, chunks, lengths } = this
+    return concatenate([chunk.subarray(nextOffset), ...chunks], [end - nextOffset, ...lengths])
   }
 
   /** Removes and returns the last `count` records, whose vectors have the given length. */
@@ -180,8 +182,8 @@ export class FrontierReader implements QueuedState {
   /** Moves to the next state. Returns false if there is none. */
   advance(): boolean {
     if (this.countContiguous(1) === 0) return false
-    this.seek(this.next + frontierHeaderLength)
-    this.next = this.start + this.length
+    this.seek(this.nextOffset + frontierHeaderLength)
+    this.nextOffset = this.start + this.length
     return true
   }
 
@@ -190,7 +192,7 @@ export class FrontierReader implements QueuedState {
    */
   countContiguous(countMax: number): number {
     // A chunk is empty if the state reserved in it was never committed.
-    while (this.next >= this.end) {
+    while (this.nextOffset >= this.end) {
       if (
         this.chunk.length > 0 &&
         this.chunk.length <= chunkLengthMax &&
@@ -199,22 +201,22 @@ export class FrontierReader implements QueuedState {
         this.spareChunks.push(this.chunk)
       const chunk = this.chunks.shift()
       this.chunk = chunk ?? emptyChunk
-      this.next = 0
+      this.nextOffset = 0
       this.end = 0
       if (chunk === undefined) return 0
       this.end = this.lengths.shift()!
     }
-    const stride = this.chunk[this.next]! + frontierHeaderLength
-    return Math.min(countMax, (this.end - this.next) / stride) | 0
+    const stride = this.chunk[this.nextOffset]! + frontierHeaderLength
+    return Math.min(countMax, (this.end - this.nextOffset) / stride) | 0
   }
 
   /** The offset of the next state's vector in `chunk`. */
   get nextStart(): number {
-    return this.next + frontierHeaderLength
+    return this.nextOffset + frontierHeaderLength
   }
 
   get stride(): number {
-    return this.chunk[this.next]! + frontierHeaderLength
+    return this.chunk[this.nextOffset]! + frontierHeaderLength
   }
 
   /** Makes the state whose vector is at `start` the current one. */
@@ -229,7 +231,7 @@ export class FrontierReader implements QueuedState {
 
   /** Skips states without decoding them. */
   skip(count: number): void {
-    this.next += count * this.stride
+    this.nextOffset += count * this.stride
   }
 }
 

@@ -1,6 +1,9 @@
 import type { NextState } from '../states/next-state.ts'
 
-/** A state that is queued or being expanded. Its vector is in `chunk` at `start`. */
+/**
+ * A state that is queued or being expanded. Its vector (its encoding as integers) is in `chunk` at
+ * `start`.
+ */
 export interface QueuedState {
   readonly chunk: Int32Array
   readonly start: number

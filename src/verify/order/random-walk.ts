@@ -16,6 +16,7 @@ export class RandomWalk implements Order {
   readonly levels = null
   current = new CopiedState()
   readonly queued = 0
+  /** The successor sampled so far. */
   private next = new CopiedState()
   private readonly initialStates: CopiedState[] = []
   private readonly random: Random
@@ -41,7 +42,7 @@ export class RandomWalk implements Order {
 
   push(next: NextState, index: number): void {
     if (this.walks > 0) {
-      this.consider(next, index)
+      this.sampleSuccessor(next, index)
       return
     }
     const initialState = new CopiedState()
@@ -50,7 +51,7 @@ export class RandomWalk implements Order {
   }
 
   revisit(next: NextState, index: number): boolean {
-    this.consider(next, index)
+    this.sampleSuccessor(next, index)
     return false
   }
 
@@ -79,8 +80,11 @@ export class RandomWalk implements Order {
     return true
   }
 
-  /** Picks one successor uniformly, by reservoir sampling (Vitter). */
-  private consider(found: NextState, index: number): void {
+  /**
+   * Picks one successor uniformly, by reservoir sampling (Vitter). A successor with the current
+   * state's hash (`high`, `low`) is a self-loop, and is skipped.
+   */
+  private sampleSuccessor(found: NextState, index: number): void {
     const { current } = this
     const { high, low } = found
     if (high === current.high && low === current.low) return

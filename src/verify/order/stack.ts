@@ -1,7 +1,10 @@
 import { CopiedState } from './copied-state.ts'
 import { GrowingInts } from './growing-ints.ts'
 
-/** The integers after each vector: state id, both fingerprint halves, depth and vector length. */
+/**
+ * The integers after each vector (an encoded state): state id, the high and low halves of its
+ * 64-bit hash, depth and vector length.
+ */
 const trailerLength = 5
 
 /**

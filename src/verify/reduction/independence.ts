@@ -33,29 +33,34 @@ export class Independence {
   /** Whether commutativity depends on the steps' effects, and not only on their nodes. */
   readonly needsEffects: boolean
   private readonly system: TransitionSystem
+  /** Whether the network is a set of messages, in which delivery does not consume a message. */
   private readonly isNetworkSet: boolean
   /** Whether steps of different nodes always commute. */
   private readonly commutesAcrossNodes: boolean
   private readonly types = new GrowingInts(64)
   /** The node that takes each step; -1 for a message loss. */
   private readonly actors = new GrowingInts(64)
+  /** Per step: the id of its message or timer. */
   private readonly details = new GrowingInts(64)
   private readonly transitions = new GrowingInts(64)
   private readonly effects = new GrowingInts(64)
   private size = 0
   private vector: Int32Array = new Int32Array(0)
   private start = 0
-  /** Scratch space: the configurations of all nodes after hypothetical steps. */
-  private readonly changed: { readonly vector: Int32Array }
+  /**
+   * Scratch space: each node's configuration (its local state plus the messages in flight to it)
+   * after hypothetical steps.
+   */
+  private readonly scratchState: { readonly vector: Int32Array }
 
   constructor(system: TransitionSystem) {
     const { memories, histories, budgets, consumes, local } = system
     this.system = system
     this.isNetworkSet = !consumes
     this.needsEffects =
-      memories.length > 0 || histories !== null || (this.isNetworkSet && budgets.dropsAt >= 0)
+      memories.length > 0 || histories !== null || (this.isNetworkSet && budgets.dropsSlot >= 0)
     this.commutesAcrossNodes = !this.needsEffects && !budgets.areShared
-    this.changed = { vector: new Int32Array(local.ids.length) }
+    this.scratchState = { vector: new Int32Array(local.ids.length) }
   }
 
   /** Starts on the state whose vector is in `vector` at `start`. */
@@ -67,11 +72,12 @@ export class Independence {
 
   /** Adds the step that the system has just taken, which leads to `next`. */
   addTaken({ type, node, detail }: Action, next: NextState): void {
-    const { memories, memoriesAt, isEntangled, transition } = this.system
+    const { memories, firstMemorySlot, isEntangled, transition } = this.system
+    // `isEntangled` means that a memory update read other nodes or found a violation.
     let effect = isEntangled ? memoryDependsOnOthers : memoryUnchanged
     for (
-      let slot = memoriesAt;
-      slot < memoriesAt + memories.length && effect === memoryUnchanged;
+      let slot = firstMemorySlot;
+      slot < firstMemorySlot + memories.length && effect === memoryUnchanged;
       slot++
     )
       if (next.vector[slot] !== this.vector[this.start + slot])
@@ -172,7 +178,7 @@ export class Independence {
   }
 
   private memoriesCommute(a: number, b: number): boolean {
-    const { memories, memoriesAt } = this.system
+    const { memories, firstMemorySlot } = this.system
     if (memories.length === 0) return true
     const effectA = this.getEffect(a)
     const effectB = this.getEffect(b)
@@ -186,7 +192,7 @@ export class Independence {
     const localB = this.getNextLocal(b)
     for (let index = 0; index < memories.length; index++) {
       if (!memories[index]!.reads(nodeA) || !memories[index]!.reads(nodeB)) continue
-      const memory = this.vector[this.start + memoriesAt + index]!
+      const memory = this.vector[this.start + firstMemorySlot + index]!
       const afterA = this.updateMemory(index, memory, localA, nodeA, localA, -1, 0)
       const afterB = this.updateMemory(index, memory, localB, nodeB, localB, -1, 0)
       if (afterA === memory && afterB === memory) continue
@@ -206,14 +212,14 @@ export class Independence {
   }
 
   private findEffect(step: number): number {
-    const { memories, memoriesAt } = this.system
+    const { memories, firstMemorySlot } = this.system
     if (this.getTransition(step) < 0) return memoryUnchanged
     const node = this.actors.items[step]!
     const next = this.getNextLocal(step)
     let effect = memoryUnchanged
     for (let index = 0; index < memories.length; index++) {
       if (!memories[index]!.reads(node)) continue
-      const memory = this.vector[this.start + memoriesAt + index]!
+      const memory = this.vector[this.start + firstMemorySlot + index]!
       const after = this.updateMemory(index, memory, next, node, next, -1, 0)
       if (after < 0) return memoryDependsOnOthers
       if (after !== memory) effect = this.classifyChange(node, next)
@@ -254,19 +260,19 @@ export class Independence {
     const memories = this.system.memories[index]!
     const known = memories.getCached(memory, local)
     if (known !== null) return known
-    const { changed, vector, start } = this
-    const after = changed.vector
+    const { scratchState, vector, start } = this
+    const after = scratchState.vector
     for (let node = 0; node < after.length; node++) after[node] = vector[start + node]!
     // Pending messages can be omitted, because properties do not see them.
     const { configurations } = this.system
     after[nodeA] = configurations.internWith(localA)
     if (nodeB >= 0) after[nodeB] = configurations.internWith(localB)
-    memories.next(memory, local, changed)
+    memories.next(memory, local, scratchState)
     return memories.getCached(memory, local)!
   }
 
   private historiesCommute(a: number, b: number): boolean {
-    const { histories, historyAt, local } = this.system
+    const { histories, historySlot, local } = this.system
     if (histories === null) return true
     const transitionA = this.getTransition(a)
     const transitionB = this.getTransition(b)
@@ -276,7 +282,7 @@ export class Independence {
     if (stepsA === 0 || stepsB === 0) return true
     const nodeA = this.actors.items[a]!
     const nodeB = this.actors.items[b]!
-    const history = this.vector[this.start + historyAt]!
+    const history = this.vector[this.start + historySlot]!
     const afterA = histories.next(history, nodeA, stepsA)
     const afterB = histories.next(history, nodeB, stepsB)
     const both = histories.next(afterA, nodeB, stepsB)

@@ -18,9 +18,11 @@ class LevelSleepSets {
   readonly offsets = new GrowingInts()
   readonly counts = new GrowingInts()
   readonly steps = new GrowingInts()
-  /** Per step, the value of `Independence.encodeCache`, if it is used. */
+  /** Per step, its cached transition and effect (see `Independence.encodeCache`), if needed. */
   readonly caches = new GrowingInts()
-  /** Per state, the renaming that was applied to its `steps`. */
+  /**
+   * Per state, the symmetry renaming (a permutation of node names) that was applied to its `steps`.
+   */
   readonly renamings = new GrowingInts()
 
   get bytes(): number {
@@ -253,7 +255,10 @@ export class SleepSets implements SleepSet {
       : -1
   }
 
-  /** Encodes a step as a number: even for message steps, odd for the others. */
+  /**
+   * Encodes a step as a number: even for message steps, odd for the others. `detail` is the id of
+   * its message or timer.
+   */
   private encodeStep(type: number, node: number, detail: number): number {
     if (isMessageStep(type)) return 2 * (3 * detail + type)
     const isTimerStep = type === actions.timeout || type === actions.disk

@@ -7,10 +7,10 @@ import type { Call } from '../audit/calls.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'
 import {
-  deliverInput,
   type Envelope,
+  encodeDeliveryInput,
+  encodeTimeoutInput,
   type LocalState,
-  timeoutInput,
 } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
 import { deriveLowHalf, type Hashes, hashCounter } from '../states/state-hash.ts'
@@ -26,7 +26,7 @@ const permutationLimit = 5_040
  * nodes, one is explored. They share a canonical fingerprint, the least over all permutations.
  */
 export class Symmetry {
-  /** The result of the last `fingerprint` call. */
+  /** The high and low half of the 64-bit result of the last `fingerprint` call. */
   high = 0
   low = 0
   /** The index of the renaming that gave that fingerprint; -1 for the identity. */
@@ -38,6 +38,7 @@ export class Symmetry {
   private readonly permutations: readonly RenamedHashes[]
   private readonly renamings: readonly Renaming[]
   private readonly inverses: readonly number[]
+  /** The interned per-node states, messages and transitions. */
   private readonly local: LocalStates
 
   /**
@@ -69,8 +70,8 @@ export class Symmetry {
     this.permutations = renamings.map((renaming) => new RenamedHashes(renaming, system))
     local.onTransition = (transition, before, input) => {
       for (const renaming of renamings) {
-        const other = requireEquivariance(renaming, local, transition, before, input)
-        this.asymmetry ??= findAsymmetricViolation(local, transition, other)
+        const renamedTransition = requireEquivariance(renaming, local, transition, before, input)
+        this.asymmetry ??= findAsymmetricViolation(local, transition, renamedTransition)
       }
     }
     this.renamedStates = renamings.map(() => [])
@@ -127,11 +128,11 @@ export class Symmetry {
     const mapping = this.renamings[renaming]!
     const to = mapping.to[node]!
     if (type === actions.crash || type === actions.restart) return { type, node: to, detail }
-    const other =
+    const renamedDetail =
       type === actions.timeout
         ? local.timers.intern(mapping.apply(local.timers.values[detail]!))
         : local.envelopes.intern(renameEnvelope(mapping, local.envelopes.values[detail]!), false)
-    return { type, node: to, detail: other }
+    return { type, node: to, detail: renamedDetail }
   }
 }
 
@@ -143,7 +144,9 @@ class RenamedHashes {
   private readonly system: TransitionSystem
   private readonly locals: RenamedHashTable
   private readonly envelopes: RenamedHashTable
+  /** A configuration is a node's local state plus its pending messages. */
   private readonly configurations: RenamedHashTable
+  /** One table for each property's history variable. */
   private readonly memories: readonly RenamedHashTable[]
 
   constructor(renaming: Renaming, system: TransitionSystem) {
@@ -179,25 +182,29 @@ class RenamedHashes {
     )
   }
 
+  /**
+   * Sets `high` and `low`. `vector` holds each node's configuration id, then the fault and timeout
+   * counters, then the history variables.
+   */
   hash(vector: Int32Array): void {
     const { system, to, configurations, memories } = this
-    const { memoriesAt } = system
-    const { timeoutsAt } = system.budgets
+    const { firstMemorySlot } = system
+    const { firstTimeoutSlot } = system.budgets
     const nodes = to.length
     this.high = 0
     this.low = 0
     for (let node = 0; node < nodes; node++) this.add(configurations, vector[node]!)
-    for (let slot = nodes; slot < memoriesAt; slot++) {
-      const isPerNode = timeoutsAt >= 0 && slot >= timeoutsAt
+    for (let slot = nodes; slot < firstMemorySlot; slot++) {
+      const isPerNode = firstTimeoutSlot >= 0 && slot >= firstTimeoutSlot
       const high = hashCounter(
-        isPerNode ? timeoutsAt + to[slot - timeoutsAt]! : slot,
+        isPerNode ? firstTimeoutSlot + to[slot - firstTimeoutSlot]! : slot,
         vector[slot]!,
       )
       this.high = (this.high + high) | 0
       this.low = (this.low + deriveLowHalf(high)) | 0
     }
     for (let index = 0; index < memories.length; index++)
-      this.add(memories[index]!, vector[memoriesAt + index]!)
+      this.add(memories[index]!, vector[firstMemorySlot + index]!)
   }
 
   private add(hashes: RenamedHashTable, id: number): void {
@@ -279,7 +286,10 @@ function requireSameSetup(renaming: Renaming, local: LocalStates): void {
     const spec = local.getSpec(node)
     const other = local.getSpec(target)
     // Ignore the order of name lists. If it matters, `requireEquivariance` will detect that.
-    const haveSameOptions = equal(sortNames(renaming.apply(spec.options)), sortNames(other.options))
+    const haveSameOptions = equal(
+      normalizeOptions(renaming.apply(spec.options)),
+      normalizeOptions(other.options),
+    )
     if (spec.kind === other.kind && haveSameOptions) continue
     throw new UsageError(
       `Expected symmetry among identically configured nodes, but ${local.ids[node]} is ${spec.kind} with ${formatValue(spec.options)} and ${local.ids[target]} is ${other.kind} with ${formatValue(other.options)}; leave one of them out.`,
@@ -288,14 +298,16 @@ function requireSameSetup(renaming: Renaming, local: LocalStates): void {
 }
 
 /** Options with their lists of strings sorted, and without functions, which cannot be compared. */
-function sortNames(value: unknown): unknown {
+function normalizeOptions(value: unknown): unknown {
   if (typeof value === 'function') return undefined
   if (Array.isArray(value))
     return value.every((part) => typeof part === 'string')
       ? [...value].sort()
-      : value.map(sortNames)
+      : value.map(normalizeOptions)
   if (!isObject(value) || classify(value) !== 'record') return value
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, sortNames(part)]))
+  return Object.fromEntries(
+    Object.entries(value).map(([key, part]) => [key, normalizeOptions(part)]),
+  )
 }
 
 /**
@@ -310,19 +322,23 @@ function requireEquivariance(
   before: number,
   input: number,
 ): number {
+  // An input is encoded as `2 * message` or `2 * timer + 1`; it is negative for a boot, crash or
+  // tick.
   const renamedInput =
     input < 0
       ? input
       : input % 2 === 0
-        ? deliverInput(
+        ? encodeDeliveryInput(
             local.envelopes.intern(
               renameEnvelope(renaming, local.envelopes.values[input / 2]!),
               false,
             ),
           )
-        : timeoutInput(local.timers.intern(renaming.apply(local.timers.values[(input - 1) / 2]!)))
+        : encodeTimeoutInput(
+            local.timers.intern(renaming.apply(local.timers.values[(input - 1) / 2]!)),
+          )
   const source = local.locals.values[before]!
-  const other = local.transition(
+  const renamedTransition = local.transition(
     local.locals.intern(renameLocal(renaming, source), false),
     renamedInput,
   )
@@ -342,10 +358,10 @@ function requireEquivariance(
       .map(({ id }) => id)
       .join()
   const isSame =
-    local.transitions.next(other) === next &&
-    describeSends(other, (envelope) => envelope) ===
+    local.transitions.next(renamedTransition) === next &&
+    describeSends(renamedTransition, (envelope) => envelope) ===
       describeSends(transition, (envelope) => renameEnvelope(renaming, envelope))
-  if (isSame) return other
+  if (isSame) return renamedTransition
   const [node, target] = [local.ids[source.node]!, local.ids[renaming.to[source.node]!]!]
   throw new UsageError(
     `Expected nodes of a symmetry to behave identically when their names are swapped, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,

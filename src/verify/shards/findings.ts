@@ -1,6 +1,9 @@
 import { type CandidateFinding, isBefore, type KnownFindings } from './protocol.ts'
 
-/** The location of a finding: the fingerprint of its state, and that state's parent. */
+/**
+ * The location of a finding (a violation or a reached `sometimes` target): the 64-bit fingerprint
+ * of its state (`keyHigh`, `keyLow`), and the id and fingerprint of that state's parent.
+ */
 export interface FindingLocation {
   readonly keyHigh: number
   readonly keyLow: number
@@ -10,8 +13,9 @@ export interface FindingLocation {
 }
 
 /**
- * One shard's findings at the current depth. Per property it keeps the one with the least
- * fingerprint, so that the result does not depend on the order of expansion.
+ * The findings of one shard (one thread's part of the search) at the current depth. Per property it
+ * keeps the one with the least fingerprint, so that the result does not depend on the order of
+ * expansion.
  */
 export class LevelFindings {
   /** By property. */

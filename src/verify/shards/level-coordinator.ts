@@ -37,6 +37,7 @@ export interface SavedLevels {
   readonly unchanged?: number | null
   readonly states: number
   readonly queued: number
+  /** The number of terminal states. */
   readonly ends: number
   readonly handlerRuns: number
   readonly depth: number
@@ -45,16 +46,18 @@ export interface SavedLevels {
   /** Whether all states at that depth have been found. */
   readonly isLevelDone: boolean
   readonly levels: readonly number[]
-  /** The layouts seen; absent in older checkpoints. */
+  /**
+   * The layouts (key orders and aliasing) in which values were seen; absent in older checkpoints.
+   */
   readonly layouts?: LayoutBatch
-  /** Absent in older checkpoints. */
+  /** The cases that the search or its audit did not cover; absent in older checkpoints. */
   readonly gaps?: readonly Gap[]
 }
 
 /**
- * Coordinates a level-synchronous breadth-first search. All shards finish one depth, in several
- * rounds, before any goes deeper. Counts and findings therefore do not depend on the number of
- * shards.
+ * Coordinates a level-synchronous breadth-first search, of which each thread runs one shard. All
+ * shards finish one depth, in several rounds, before any goes deeper. Counts and findings therefore
+ * do not depend on the number of shards.
  */
 export class LevelCoordinator {
   readonly violations: Finding[] = []
@@ -162,7 +165,7 @@ export class LevelCoordinator {
     }
   }
 
-  /** Creates the requests with which `others` more shards join a paused single-shard search. */
+  /** Creates the requests with which `otherCount` more shards join a paused single-shard search. */
   createJoinRequests(otherCount: number, memory: SharedMemory): readonly JoinRequest[] {
     const count = 1 + otherCount
     const table = this.scheduler.share(count, memory)
@@ -178,6 +181,7 @@ export class LevelCoordinator {
 
   /** Collects the visited and queued states of all shards, for a checkpoint. */
   *snapshot(): Coordination<SearchSnapshot> {
+    // `part: true` requests each shard's queued states.
     const replies = yield* this.scheduler.broadcast(() => ({ part: true }))
     this.aggregate(replies)
     return {

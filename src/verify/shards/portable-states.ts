@@ -13,7 +13,9 @@ import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
  * The values behind ids, as plain data for another thread or process. There is one entry per table:
- * local states, envelopes, configurations, each property memory, client histories and timers.
+ * local (per-node) states, envelopes (addressed messages), configurations (a local state with its
+ * pending messages), each property's history variable (memory), client histories and timers.
+ * `values[i]` has the id `numbers[i]`.
  */
 export type Definitions = readonly {
   readonly numbers: readonly number[]
@@ -80,7 +82,7 @@ function listTables({
     ...memories.map((memory) =>
       createIdTable(
         memory.values.values,
-        (value: object) => memory.internByKey(value),
+        (value: object) => memory.internMemory(value),
         () => `the memory of '${memory.name}'`,
       ),
     ),
@@ -117,15 +119,16 @@ const firstMemoryTable = 3
 /** Returns the table of each vector slot, or -1 for a slot that holds a plain counter. */
 function mapSlotsToTables({
   local,
-  memoriesAt,
+  firstMemorySlot,
   memories,
-  historyAt,
+  historySlot,
   length,
 }: TransitionSystem): Int32Array {
   const slotTables = new Int32Array(length).fill(-1)
   slotTables.fill(configurationsTable, 0, local.ids.length)
-  for (const index of memories.keys()) slotTables[memoriesAt + index] = firstMemoryTable + index
-  if (historyAt >= 0) slotTables[historyAt] = firstMemoryTable + memories.length
+  for (const index of memories.keys())
+    slotTables[firstMemorySlot + index] = firstMemoryTable + index
+  if (historySlot >= 0) slotTables[historySlot] = firstMemoryTable + memories.length
   return slotTables
 }
 
@@ -181,14 +184,14 @@ export class IdExporter {
 
 /** Adds the unsent ids among every `stride`th entry to `newIds`, and marks them as sent. */
 function collectUnsent(
-  numbers: Int32Array,
+  ids: Int32Array,
   first: number,
   stride: number,
   { items: sent }: GrowingInts,
   newIds: number[],
 ): void {
-  for (let offset = first; offset < numbers.length; offset += stride) {
-    const id = numbers[offset]!
+  for (let offset = first; offset < ids.length; offset += stride) {
+    const id = ids[offset]!
     if (sent[id] === 1) continue
     sent[id] = 1
     newIds.push(id)
@@ -244,7 +247,7 @@ export class IdImporter {
   }
 }
 
-function translate(numbers: Int32Array, first: number, stride: number, localIds: Int32Array): void {
-  for (let offset = first; offset < numbers.length; offset += stride)
-    numbers[offset] = localIds[numbers[offset]!]!
+function translate(ids: Int32Array, first: number, stride: number, localIds: Int32Array): void {
+  for (let offset = first; offset < ids.length; offset += stride)
+    ids[offset] = localIds[ids[offset]!]!
 }

@@ -1,11 +1,14 @@
 import type { FindingLocation } from './findings.ts'
 import type { VisitedSet } from './visited.ts'
 
-/** A shard's current location: the state being expanded, and the successor being examined. */
+/**
+ * The current location of one thread's search: the state being expanded, and the successor being
+ * examined.
+ */
 export class SearchPosition implements FindingLocation {
   /** The id of the state being expanded; -1 while initial states are generated. */
   parent = -1
-  /** The successor's fingerprint. */
+  /** The halves of the successor's 64-bit fingerprint. */
   keyHigh = 0
   keyLow = 0
   private readonly visited: VisitedSet

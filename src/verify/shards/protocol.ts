@@ -53,15 +53,20 @@ export interface ShardCommand {
   readonly rehashInto: VisitedTable | null
   /** Advance to the next level. */
   readonly level: LevelStart | null
-  /** Hand `count` queued states over to another shard, or accept states from one. */
+  /** Hand `count` queued states over to another shard. */
   readonly give: { readonly to: number; readonly count: number } | null
+  /** Accept states from another shard. */
   readonly take: WorkBatch | null
-  /** The most states to expand, and the most ids to allocate in a shared table. */
+  /** The most states to expand. */
   readonly expand: number
+  /** The most ids to allocate in a shared table. */
   readonly allowance: number
   /** Whether to reply with all queued states, for a checkpoint. */
   readonly part: boolean
-  /** Import the other shards' layouts, and audit this shard's part of the search. */
+  /**
+   * Import the layouts (key orders and aliasing of values) that the other shards have seen, and
+   * check that the reductions were valid in this shard's part of the search.
+   */
   readonly audit: readonly LayoutBatch[] | null
 }
 
@@ -74,9 +79,12 @@ export interface ShardReply {
   /** The number of queued states at this depth, and at the next. */
   readonly waiting: number
   readonly next: number
+  /** The number of transitions examined. */
   readonly generated: number
+  /** How many of those are self-loops. */
   readonly unchanged: number
   readonly states: number
+  /** The number of terminal states. */
   readonly ends: number
   readonly bytes: number
   readonly handlerRuns: number

@@ -11,7 +11,10 @@ export interface QueueSnapshot {
   /** The remaining states of the current level, in order, and those of the next level. */
   readonly current: Int32Array
   readonly next: Int32Array
-  /** Their sleep sets. Each record has the number of steps, the state's id, and the steps. */
+  /**
+   * Their sleep sets (the steps that partial-order reduction skips). Each record has the number of
+   * steps, the state's id, and the steps.
+   */
   readonly currentAsleep: Int32Array
   readonly nextAsleep: Int32Array
 }
@@ -24,12 +27,12 @@ export function exportQueue(
   { levelStart }: VisitedSet,
   sleepSets: SleepSets | null,
 ): QueueSnapshot {
-  const oldest = findLeastId(current, frontierHeaderLength, levelStart)
+  const oldestId = findLeastId(current, frontierHeaderLength, levelStart)
   return {
     definitions: new IdExporter(system).exportDefinitions([current, next]),
     current,
     next,
-    currentAsleep: sleepSets?.serialize(false, oldest) ?? new Int32Array(0),
+    currentAsleep: sleepSets?.serialize(false, oldestId) ?? new Int32Array(0),
     nextAsleep: sleepSets?.serialize(true, levelStart) ?? new Int32Array(0),
   }
 }
@@ -42,11 +45,11 @@ export function importQueues(
   { levelStart, allocated }: VisitedSet,
   sleepSets: SleepSets | null,
 ): void {
-  const oldest = snapshots.reduce(
+  const oldestId = snapshots.reduce(
     (least, { currentAsleep }) => findLeastId(currentAsleep, sleepSetHeaderLength, least),
     levelStart,
   )
-  sleepSets?.resetLevel(false, oldest, levelStart - oldest)
+  sleepSets?.resetLevel(false, oldestId, levelStart - oldestId)
   sleepSets?.resetLevel(true, levelStart, allocated - levelStart)
   for (const { definitions, current, next, currentAsleep, nextAsleep } of snapshots) {
     const importer = new IdImporter(system)
@@ -59,8 +62,8 @@ export function importQueues(
 }
 
 /** Returns the least of `least` and the state ids in the records. */
-function findLeastId(records: Int32Array, header: number, least: number): number {
-  for (let offset = 0; offset < records.length; offset += header + records[offset]!)
+function findLeastId(records: Int32Array, headerLength: number, least: number): number {
+  for (let offset = 0; offset < records.length; offset += headerLength + records[offset]!)
     least = Math.min(least, records[offset + 1]!)
   return least
 }

@@ -1,11 +1,11 @@
 import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
 import type { Coordination, ShardCommand, ShardReply } from './protocol.ts'
 import {
-  allocatedAt,
+  allocatedCountIndex,
   createTable,
-  endedAt,
   getCapacity,
-  rehashShare,
+  rehashPart,
+  roundEndedIndex,
   type SharedMemory,
   type VisitedTable,
 } from './table.ts'
@@ -25,7 +25,10 @@ const idleCommand: ShardCommand = {
   audit: null,
 }
 
-/** Runs the shards in rounds. Between rounds it balances their work and grows the shared table. */
+/**
+ * Runs the shards (the threads' parts of a search) in rounds. Between rounds it balances their work
+ * and grows the shared table.
+ */
 export class RoundScheduler {
   private readonly visited: VisitedSet
   private shardCount = 1
@@ -41,7 +44,7 @@ export class RoundScheduler {
   share(count: number, memory: SharedMemory): VisitedTable {
     const { visited } = this
     const table = this.createSharedTable(visited.allocated, memory)
-    rehashShare(visited.table, table, visited.allocated, 0, 1)
+    rehashPart(visited.table, table, visited.allocated, 0, 1)
     visited.share(table, memory)
     this.shardCount = count
     return table
@@ -59,8 +62,9 @@ export class RoundScheduler {
   }
 
   /**
-   * Has each shard audit its part of the search. One shard may have expanded a state that another
-   * saw in a different layout, so they exchange layouts until none finds a new one.
+   * Has each shard check that the reductions were valid in its part of the search. One shard may
+   * have expanded a state that another saw in a different layout (key order or aliasing), so they
+   * exchange layouts until none finds a new one.
    * @param mayResume The search is unfinished. Its later steps may read the order of keys, so a
    *   checkpoint needs all orders, even if no step has read them so far.
    */
@@ -98,8 +102,9 @@ export class RoundScheduler {
       transfers.length === 0
         ? []
         : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
+    // The number of state ids that each shard may allocate in this round.
     const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
-    visited.table.signals![endedAt] = 0
+    visited.table.signals![roundEndedIndex] = 0
     return yield* this.broadcast((shard) => {
       const take =
         senderReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
@@ -110,6 +115,7 @@ export class RoundScheduler {
   /**
    * Plans transfers, indexed by sender. Once a shard is idle, the fullest shard evens out with the
    * emptiest, and so on.
+   * @param queueField Selects the queue of the current level (`waiting`) or of the next.
    */
   private planTransfers(
     queueField: 'waiting' | 'next',
@@ -131,7 +137,7 @@ export class RoundScheduler {
 
   private createSharedTable(capacity: number, memory: SharedMemory): VisitedTable {
     const table = createTable(capacity, memory)
-    table.signals![allocatedAt] = this.visited.allocated
+    table.signals![allocatedCountIndex] = this.visited.allocated
     return table
   }
 }

@@ -2,7 +2,7 @@ import { frontierHeaderLength } from '../order/frontier.ts'
 import { sleepSetHeaderLength } from '../reduction/sleep-sets.ts'
 import type { CandidateFinding } from './protocol.ts'
 import type { QueueSnapshot } from './queue-snapshot.ts'
-import { unused } from './table.ts'
+import { unusedParent } from './table.ts'
 import type { VisitedSet } from './visited.ts'
 
 /**
@@ -10,7 +10,7 @@ import type { VisitedSet } from './visited.ts'
  * release have one part per thread; there, state `n` of part `p` has the global id `n * count + p`.
  */
 export interface SearchSnapshot {
-  /** Per visited state: its fingerprint, and the global id of its parent. */
+  /** Per visited state: the halves of its 64-bit fingerprint, and the global id of its parent. */
   readonly high: Int32Array
   readonly low: Int32Array
   readonly parents: Int32Array
@@ -63,12 +63,12 @@ export function mapArrays<From, To>(
 export function exportVisited(
   visited: VisitedSet,
 ): Omit<SearchSnapshot, 'waiting' | 'violations' | 'reached'> {
-  const numbers = new Int32Array(visited.allocated)
-  const parents = numbers.map((_, id) => visited.getParent(id))
+  const column = new Int32Array(visited.allocated)
+  const parents = column.map((_, id) => visited.getParent(id))
   const nextLevelParents = parents.subarray(visited.levelStart)
   return {
-    high: numbers.map((_, id) => visited.getHigh(id)),
-    low: numbers.map((_, id) => visited.getLow(id)),
+    high: column.map((_, id) => visited.getHigh(id)),
+    low: column.map((_, id) => visited.getLow(id)),
     parents,
     parentHigh: nextLevelParents.map((parent) => (parent < 0 ? 0 : visited.getHigh(parent))),
     parentLow: nextLevelParents.map((parent) => (parent < 0 ? 0 : visited.getLow(parent))),
@@ -91,17 +91,17 @@ export function importSnapshots(
         state < (isNextLevel ? parents.length : levelStart);
         state++
       )
-        if (parents[state] !== unused) visit(part, state)
+        if (parents[state] !== unusedParent) visit(part, state)
     }
   }
-  const numbers = parts.map(({ high }) => new Int32Array(high.length))
+  const newIdsByPart = parts.map(({ high }) => new Int32Array(high.length))
   let count = 0
   for (const isNextLevel of [false, true])
     forEachState(isNextLevel, (part, state) => {
-      numbers[part]![state] = count++
+      newIdsByPart[part]![state] = count++
     })
   const renumber = (id: number) =>
-    id < 0 ? -1 : numbers[id % parts.length]![Math.floor(id / parts.length)]!
+    id < 0 ? -1 : newIdsByPart[id % parts.length]![Math.floor(id / parts.length)]!
   const add = (part: number, state: number) => {
     const { high, low, parents } = parts[part]!
     visited.add(high[state]!, low[state]!, renumber(parents[state]!))
@@ -118,10 +118,10 @@ export function importSnapshots(
     waiting: parts.flatMap(({ waiting }, part) =>
       waiting.map(({ definitions, current, next, currentAsleep, nextAsleep }) => ({
         definitions,
-        current: renumberRecords(current, frontierHeaderLength, numbers[part]!),
-        next: renumberRecords(next, frontierHeaderLength, numbers[part]!),
-        currentAsleep: renumberRecords(currentAsleep, sleepSetHeaderLength, numbers[part]!),
-        nextAsleep: renumberRecords(nextAsleep, sleepSetHeaderLength, numbers[part]!),
+        current: renumberRecords(current, frontierHeaderLength, newIdsByPart[part]!),
+        next: renumberRecords(next, frontierHeaderLength, newIdsByPart[part]!),
+        currentAsleep: renumberRecords(currentAsleep, sleepSetHeaderLength, newIdsByPart[part]!),
+        nextAsleep: renumberRecords(nextAsleep, sleepSetHeaderLength, newIdsByPart[part]!),
       })),
     ),
     violations: parts.flatMap(({ violations }) => violations.map(renumberParent)),
@@ -130,9 +130,13 @@ export function importSnapshots(
 }
 
 /** Replaces the state ids in records. Each record starts with its payload length and its id. */
-function renumberRecords(records: Int32Array, header: number, numbers: Int32Array): Int32Array {
+function renumberRecords(
+  records: Int32Array,
+  headerLength: number,
+  newIds: Int32Array,
+): Int32Array {
   const copy = records.slice()
-  for (let offset = 0; offset < copy.length; offset += header + copy[offset]!)
-    copy[offset + 1] = numbers[copy[offset + 1]!]!
+  for (let offset = 0; offset < copy.length; offset += headerLength + copy[offset]!)
+    copy[offset + 1] = newIds[copy[offset + 1]!]!
   return copy
 }

@@ -10,7 +10,7 @@ import type { NextState, SuccessorVisitor } from '../states/next-state.ts'
 import {
   type SuccessorBatch,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../states/successor-batch.ts'
 import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
 import { LevelFindings } from './findings.ts'
@@ -26,7 +26,7 @@ import type {
 import { exportQueue, importQueues } from './queue-snapshot.ts'
 import { importSnapshots, type SearchSnapshot } from './search-snapshot.ts'
 import { StateChecker } from './state-checker.ts'
-import { endedAt, rehashShare, type SharedMemory, type VisitedTable } from './table.ts'
+import { rehashPart, roundEndedIndex, type SharedMemory, type VisitedTable } from './table.ts'
 import { VisitedSet } from './visited.ts'
 import { type WorkBatch, WorkSharing } from './work-sharing.ts'
 
@@ -56,7 +56,7 @@ export class Shard implements SuccessorVisitor {
   /** Whether states can be expanded in batches, in any order. */
   private readonly canBatch: boolean
   /** The `ctx.note` labels in `reaches` that have not been reached yet. */
-  private labels: readonly string[]
+  private unreachedLabels: readonly string[]
   private readonly workSharing: WorkSharing
   private readonly findings = new LevelFindings()
   private readonly position: SearchPosition
@@ -83,12 +83,12 @@ export class Shard implements SuccessorVisitor {
     this.model = new CheckedModel(scenario, bounds, operations, reductions)
     this.system = this.model.system
     this.audit = new Audit(this.model)
-    this.labels = this.model.labels
+    this.unreachedLabels = this.model.labels
     this.position = new SearchPosition(this.visited)
     this.checker = new StateChecker(this.model, this.findings, this.position)
-    // Sleep sets need independent steps. Under `within`, the other order of two steps may leave the
-    // constraint. In a synchronous system messages block timers, and with a clock timers block
-    // time. On a connection, a sender's step may lose in-flight data.
+    // Sleep sets need independent steps. Under the user's `within` constraint, the other order of
+    // two steps may leave the constraint. In a synchronous system messages block timers, and with a
+    // clock timers block time. On a connection, a sender's step may lose in-flight data.
     const canUseSleepSets =
       this.model.within === null &&
       !bounds.synchronous &&
@@ -132,9 +132,10 @@ export class Shard implements SuccessorVisitor {
    * occurrence of a note depends on the order of expansion.
    */
   get isShareable(): boolean {
-    return this.sleepSets === null && this.labels.length === 0
+    return this.sleepSets === null && this.unreachedLabels.length === 0
   }
 
+  /** Carries out the coordinator's command for one round; see `ShardCommand` for its fields. */
   execute({
     rehashInto,
     level,
@@ -209,12 +210,17 @@ export class Shard implements SuccessorVisitor {
     return states.reverse()
   }
 
+  /** Called by the transition system for `steps` self-loops of the state being expanded. */
   stayed(steps: number): void {
     this.generated += steps
     this.unchanged += steps
-    if (this.labels.length > 0) this.checkLabels(this.reader.high, this.reader.low)
+    if (this.unreachedLabels.length > 0) this.checkLabels(this.reader.high, this.reader.low)
   }
 
+  /**
+   * Called by the transition system for each successor. `high` and `low` are the halves of a 64-bit
+   * hash.
+   */
   found(next: NextState): void {
     const { model, system, reader, position, visited } = this
     model.fingerprint(next)
@@ -232,7 +238,7 @@ export class Shard implements SuccessorVisitor {
     if (system.violations.length > 0)
       for (const { property, message, stack } of system.violations)
         this.findings.recordViolation(property, position, message, stack)
-    if (this.labels.length > 0) this.checkLabels(keyHigh, keyLow)
+    if (this.unreachedLabels.length > 0) this.checkLabels(keyHigh, keyLow)
     const knownId = visited.find(keyHigh, keyLow)
     if (knownId < 0) this.addNewState(next, parent < 0 ? -1 : system.action.node)
     else if (knownId >= visited.levelStart) {
@@ -241,19 +247,19 @@ export class Shard implements SuccessorVisitor {
     }
   }
 
-  /** Checks and enqueues a new state. `changed` is the node that changed. */
-  private addNewState(state: NextState, changed: number): void {
+  /** Checks and enqueues a new state. */
+  private addNewState(state: NextState, changedNode: number): void {
     const { next, position } = this
     const { length } = state
     const offset = next.reserve(length)
-    const { last } = next
-    state.writeTo(last, offset)
-    if (!this.checker.checkState(last, changed, offset)) return
+    const { lastChunk } = next
+    state.writeTo(lastChunk, offset)
+    if (!this.checker.checkState(lastChunk, changedNode, offset)) return
     const id = this.visited.add(position.keyHigh, position.keyLow, position.parent)
     if (id < 0) return
     next.commit(length, id, state.high, state.low)
     this.sleepSets?.found(this.renaming)
-    this.visit?.(last.subarray(offset, offset + length))
+    this.visit?.(lastChunk.subarray(offset, offset + length))
   }
 
   /** The renaming that makes the current successor canonical; see `Symmetry.renaming`. */
@@ -268,7 +274,7 @@ export class Shard implements SuccessorVisitor {
 
   private rehash(table: VisitedTable): void {
     const { visited } = this
-    rehashShare(visited.table, table, visited.allocated, this.index, this.shardCount)
+    rehashPart(visited.table, table, visited.allocated, this.index, this.shardCount)
     visited.table = table
   }
 
@@ -296,7 +302,7 @@ export class Shard implements SuccessorVisitor {
 
   private setKnown(known: KnownFindings): void {
     this.findings.setKnown(known)
-    this.labels = this.labels.filter((label) => !this.findings.wasReached(label))
+    this.unreachedLabels = this.unreachedLabels.filter((label) => !this.findings.wasReached(label))
   }
 
   /**
@@ -307,7 +313,7 @@ export class Shard implements SuccessorVisitor {
     const { system, visited } = this
     const { progressCounters } = system.local.runner
     const { signals } = visited.table
-    const isBatched = this.canBatch && this.labels.length === 0
+    const isBatched = this.canBatch && this.unreachedLabels.length === 0
     for (let remaining = Math.min(count, this.waiting); remaining > 0; ) {
       const countMax = isBatched ? Math.min(remaining, statesPerBatch) : 1
       this.isTableFull = !visited.makeRoom(countMax * system.getStepsMax())
@@ -319,19 +325,19 @@ export class Shard implements SuccessorVisitor {
         progressCounters[0]! += expandedCount
         progressCounters[1] = -1
       }
-      if (signals !== null && signals[endedAt] === 1) break
+      if (signals !== null && signals[roundEndedIndex] === 1) break
     }
-    if (signals !== null) signals[endedAt] = 1
+    if (signals !== null) signals[roundEndedIndex] = 1
   }
 
   /** Expands the next state, and returns 1. */
   private expandNext(): number {
     const { reader, sleepSets } = this
     reader.advance()
-    this.enter()
+    this.beginExpansion()
     sleepSets?.enter(reader.index, reader.chunk, reader.start)
     const { chunk, start, high, low } = reader
-    if (this.keepsOrder || this.labels.length > 0)
+    if (this.keepsOrder || this.unreachedLabels.length > 0)
       this.system.expand(chunk, start, high, low, this, sleepSets)
     else this.system.expandByNode(chunk, start, high, low, this)
     if (this.successorCount === 0 && (sleepSets === null || sleepSets.sleepingCount === 0))
@@ -340,7 +346,7 @@ export class Shard implements SuccessorVisitor {
   }
 
   /** Starts expanding the reader's current state. */
-  private enter(): void {
+  private beginExpansion(): void {
     this.position.parent = this.reader.index
     this.successorCount = 0
   }
@@ -358,8 +364,8 @@ export class Shard implements SuccessorVisitor {
     visited.addAll(batch, chunk)
     if (batch.end > 0) {
       next.addAll(batch, chunk, system.length)
-      lookahead.applySteps(next.last)
-      this.checker.checkBatch(batch, next.last)
+      lookahead.applySteps(next.lastChunk)
+      this.checker.checkBatch(batch, next.lastChunk)
       if (this.visit !== null) this.visitBatch(batch, this.visit)
     }
     this.finishBatch(count)
@@ -377,7 +383,7 @@ export class Shard implements SuccessorVisitor {
     for (let offset = 0; offset < unpredicted.length; offset += 2) {
       const state = unpredicted.items[offset + 1]!
       reader.seek(first + state * stride)
-      this.enter()
+      this.beginExpansion()
       system.takeFrom(
         chunk,
         reader.start,
@@ -391,16 +397,16 @@ export class Shard implements SuccessorVisitor {
     for (let state = 0; state < count; state++) {
       if (successorCounts[state]! > 0) continue
       reader.seek(first + state * stride)
-      this.enter()
+      this.beginExpansion()
       this.handleTerminal()
     }
   }
 
   private visitBatch({ items, end }: SuccessorBatch, visit: (vector: Int32Array) => void): void {
-    const { last } = this.next
+    const { lastChunk } = this.next
     for (let at = 0; at < end; at += successorStride) {
-      const offset = items[at + successorVectorAt]!
-      visit(last.subarray(offset, offset + this.system.length))
+      const offset = items[at + successorVectorOffset]!
+      visit(lastChunk.subarray(offset, offset + this.system.length))
     }
   }
 
@@ -415,8 +421,8 @@ export class Shard implements SuccessorVisitor {
   }
 
   private checkLabels(high: number, low: number): void {
-    for (const label of this.labels)
-      if (!this.findings.reached.has(label) && this.system.local.noted.has(label)) {
+    for (const label of this.unreachedLabels)
+      if (!this.findings.reached.has(label) && this.system.local.notedLabels.has(label)) {
         this.position.keyHigh = high
         this.position.keyLow = low
         this.findings.recordReached(label, this.position)

@@ -1,10 +1,10 @@
 import type { CheckedModel } from '../states/checked-model.ts'
 import {
   type SuccessorBatch,
-  successorIdAt,
-  successorNodeAt,
+  successorIdOffset,
+  successorNodeOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../states/successor-batch.ts'
 import type { LevelFindings } from './findings.ts'
 import type { SearchPosition } from './position.ts'
@@ -22,18 +22,19 @@ export class StateChecker {
   }
 
   /**
-   * Checks the state whose vector is in `vectors` at `offset`. `changed` is the node that changed,
-   * or -1 for any. Returns false if the state is outside the `within` constraint.
+   * Checks the state whose vector (its encoding as integers) is in `vectors` at `offset`.
+   * `changedNode` is -1 if any node may have changed. Returns false if the state is outside the
+   * user's `within` constraint.
    */
-  checkState(vectors: Int32Array, changed: number, offset: number): boolean {
+  checkState(vectors: Int32Array, changedNode: number, offset: number): boolean {
     const { model, findings, position } = this
     for (const property of model.invariants) {
       if (!findings.mayReportViolation(property.name, position)) continue
-      const message = property.check(vectors, changed, offset)
+      const message = property.check(vectors, changedNode, offset)
       if (message !== null) findings.recordViolation(property.name, position, message)
     }
     const { within } = model
-    if (within !== null && within.check(vectors, changed, offset) !== null) return false
+    if (within !== null && within.check(vectors, changedNode, offset) !== null) return false
     for (const target of model.reachTargets)
       if (
         findings.mayReportReached(target.name, position) &&
@@ -51,18 +52,18 @@ export class StateChecker {
       for (let row = 0; ; row += successorStride) {
         row = property.findUncached(batch, row, vectors)
         if (row >= end) break
-        position.moveToSuccessor(items[row + successorIdAt]!)
+        position.moveToSuccessor(items[row + successorIdOffset]!)
         if (!findings.mayReportViolation(property.name, position)) continue
-        const offset = items[row + successorVectorAt]!
-        const message = property.check(vectors, items[row + successorNodeAt]!, offset)
+        const offset = items[row + successorVectorOffset]!
+        const message = property.check(vectors, items[row + successorNodeOffset]!, offset)
         if (message !== null) findings.recordViolation(property.name, position, message)
       }
     }
     for (const target of model.reachTargets)
       for (let row = 0; row < end; row += successorStride) {
-        position.moveToSuccessor(items[row + successorIdAt]!)
+        position.moveToSuccessor(items[row + successorIdOffset]!)
         if (!findings.mayReportReached(target.name, position)) continue
-        if (target.check(vectors, -1, items[row + successorVectorAt]!) === null)
+        if (target.check(vectors, -1, items[row + successorVectorOffset]!) === null)
           findings.recordReached(target.name, position)
       }
   }

@@ -27,18 +27,21 @@ export interface SharedMemory {
   compareExchange(ints: Int32Array, offset: number, expected: number, value: number): number
 }
 
-/** The length of a record, followed by the offsets of its fields. */
+/**
+ * The length of a record, followed by the offsets of its fields: the halves of a state's 64-bit
+ * fingerprint, and its parent.
+ */
 export const recordLength = 3
-export const highAt = 0
-export const lowAt = 1
-/** Holds the parent's id minus `unused`, so that zeroed memory means no state. */
-export const parentAt = 2
+export const recordHighOffset = 0
+export const recordLowOffset = 1
+/** Holds the parent's id minus `unusedParent`, so that zeroed memory means no state. */
+export const recordParentOffset = 2
 /** The parent of an id that belongs to no state. */
-export const unused = -2
+export const unusedParent = -2
 
 /** Offsets in `signals`: the number of allocated ids, and a flag that the round has ended. */
-export const allocatedAt = 0
-export const endedAt = 1
+export const allocatedCountIndex = 0
+export const roundEndedIndex = 1
 
 const slotsMin = 1 << 5
 /** Below this many slots, the table grows 16-fold, because each resize rehashes everything. */
@@ -71,7 +74,7 @@ export function createTable(count: number, memory: SharedMemory | null): Visited
  * Rehashes the states with ids below `allocated` into an empty table. The work is split into
  * `count` parts that write to disjoint ranges, and this call does part `index`.
  */
-export function rehashShare(
+export function rehashPart(
   from: VisitedTable,
   to: VisitedTable,
   allocated: number,
@@ -109,10 +112,10 @@ function fillSlots(
   slots.fill(0, first, end)
   for (let id = 0; id < allocated; id++) {
     const offset = recordLength * id
-    const homeSlot = records[offset + lowAt]! & mask
-    if (homeSlot < first || homeSlot >= end || records[offset + parentAt] === 0) continue
+    const homeSlot = records[offset + recordLowOffset]! & mask
+    if (homeSlot < first || homeSlot >= end || records[offset + recordParentOffset] === 0) continue
     let probe = 0
     while (slots[homeSlot ^ probe] !== 0) probe++
-    slots[homeSlot ^ probe] = (records[offset + highAt]! & ~mask) | (id + 1)
+    slots[homeSlot ^ probe] = (records[offset + recordHighOffset]! & ~mask) | (id + 1)
   }
 }

@@ -1,25 +1,25 @@
 import { idOffset } from '../order/frontier.ts'
 import {
   type SuccessorBatch,
-  successorHighAt,
-  successorIdAt,
-  successorLowAt,
-  successorNodeAt,
-  successorStepAt,
+  successorHighOffset,
+  successorIdOffset,
+  successorLowOffset,
+  successorNodeOffset,
+  successorStepOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../states/successor-batch.ts'
 import {
-  allocatedAt,
+  allocatedCountIndex,
   createTable,
   getCapacity,
-  highAt,
-  lowAt,
-  parentAt,
+  recordHighOffset,
   recordLength,
-  rehashShare,
+  recordLowOffset,
+  recordParentOffset,
+  rehashPart,
   type SharedMemory,
-  unused,
+  unusedParent,
   type VisitedTable,
 } from './table.ts'
 
@@ -54,7 +54,7 @@ export class VisitedSet {
 
   /** All ids in use are below this. */
   get allocated(): number {
-    return this.table.signals?.[allocatedAt] ?? this.nextId
+    return this.table.signals?.[allocatedCountIndex] ?? this.nextId
   }
 
   /** Memory use of the table, in bytes. */
@@ -63,16 +63,16 @@ export class VisitedSet {
   }
 
   getHigh(id: number): number {
-    return this.table.records[recordLength * id + highAt]!
+    return this.table.records[recordLength * id + recordHighOffset]!
   }
 
   getLow(id: number): number {
-    return this.table.records[recordLength * id + lowAt]!
+    return this.table.records[recordLength * id + recordLowOffset]!
   }
 
-  /** Returns -1 for an initial state, and `unused` for an id without a state. */
+  /** Returns -1 for an initial state, and `unusedParent` for an id without a state. */
   getParent(id: number): number {
-    return this.table.records[recordLength * id + parentAt]! + unused
+    return this.table.records[recordLength * id + recordParentOffset]! + unusedParent
   }
 
   /** Starts the next level at this id. */
@@ -98,12 +98,12 @@ export class VisitedSet {
     if (table.signals !== null) return count + blockLengthMax <= this.allowance
     if (nextId + count > getCapacity(table)) {
       this.table = createTable(nextId + count, null)
-      rehashShare(table, this.table, nextId, 0, 1)
+      rehashPart(table, this.table, nextId, 0, 1)
     }
     return true
   }
 
-  /** Returns the id of a fingerprint, or -1. */
+  /** Returns the id of the 64-bit fingerprint with these halves, or -1. */
   find(high: number, low: number): number {
     const { slots, records, mask } = this.table
     for (let probe = 0; ; probe++) {
@@ -112,7 +112,8 @@ export class VisitedSet {
       if (((entry ^ high) & ~mask) !== 0) continue
       const id = (entry & mask) - 1
       const offset = recordLength * id
-      if (records[offset + highAt] === high && records[offset + lowAt] === low) return id
+      if (records[offset + recordHighOffset] === high && records[offset + recordLowOffset] === low)
+        return id
     }
   }
 
@@ -124,9 +125,9 @@ export class VisitedSet {
     if (this.nextId === this.blockEnd) this.allocateBlock()
     const id = this.nextId
     const offset = recordLength * id
-    records[offset + highAt] = high
-    records[offset + lowAt] = low
-    records[offset + parentAt] = parent - unused
+    records[offset + recordHighOffset] = high
+    records[offset + recordLowOffset] = low
+    records[offset + recordParentOffset] = parent - unusedParent
     const newEntry = (high & ~mask) | (id + 1)
     for (let probe = 0; ; probe++) {
       const slot = (low & mask) ^ probe
@@ -148,21 +149,21 @@ export class VisitedSet {
    */
   updateParent(id: number, parent: number): void {
     const { records, signals } = this.table
-    const offset = recordLength * id + parentAt
+    const offset = recordLength * id + recordParentOffset
     const parentOffset = recordLength * parent
-    for (let stored = records[offset]!; stored !== parent - unused; ) {
-      const storedOffset = recordLength * (stored + unused)
+    for (let stored = records[offset]!; stored !== parent - unusedParent; ) {
+      const storedOffset = recordLength * (stored + unusedParent)
       if (
         !isFingerprintLess(
-          records[parentOffset + highAt]!,
-          records[parentOffset + lowAt]!,
-          records[storedOffset + highAt]!,
-          records[storedOffset + lowAt]!,
+          records[parentOffset + recordHighOffset]!,
+          records[parentOffset + recordLowOffset]!,
+          records[storedOffset + recordHighOffset]!,
+          records[storedOffset + recordLowOffset]!,
         )
       )
         return
-      if (signals === null) records[offset] = parent - unused
-      else this.memory!.compareExchange(records, offset, stored, parent - unused)
+      if (signals === null) records[offset] = parent - unusedParent
+      else this.memory!.compareExchange(records, offset, stored, parent - unusedParent)
       stored = records[offset]!
     }
   }
@@ -176,11 +177,11 @@ export class VisitedSet {
     const { levelStart } = this
     let to = 0
     for (let offset = 0; offset < end; offset += successorStride) {
-      const high = items[offset + successorHighAt]!
-      const low = items[offset + successorLowAt]!
+      const high = items[offset + successorHighOffset]!
+      const low = items[offset + successorLowOffset]!
       const knownId = this.find(high, low)
       if (knownId < levelStart && knownId >= 0) continue
-      const vectorOffset = items[offset + successorVectorAt]!
+      const vectorOffset = items[offset + successorVectorOffset]!
       const parent = vectors[vectorOffset - idOffset]!
       if (knownId >= 0) {
         this.updateParent(knownId, parent)
@@ -188,12 +189,12 @@ export class VisitedSet {
       }
       const id = this.add(high, low, parent)
       if (id < 0) continue
-      items[to + successorStepAt] = items[offset + successorStepAt]!
-      items[to + successorNodeAt] = items[offset + successorNodeAt]!
-      items[to + successorHighAt] = high
-      items[to + successorLowAt] = low
-      items[to + successorIdAt] = id
-      items[to + successorVectorAt] = vectorOffset
+      items[to + successorStepOffset] = items[offset + successorStepOffset]!
+      items[to + successorNodeOffset] = items[offset + successorNodeOffset]!
+      items[to + successorHighOffset] = high
+      items[to + successorLowOffset] = low
+      items[to + successorIdOffset] = id
+      items[to + successorVectorOffset] = vectorOffset
       to += successorStride
     }
     batch.end = to
@@ -205,7 +206,7 @@ export class VisitedSet {
   prefetch({ items, end }: SuccessorBatch): void {
     const { slots, mask } = this.table
     let fetched = 0
-    for (let offset = successorLowAt; offset < end; offset += successorStride)
+    for (let offset = successorLowOffset; offset < end; offset += successorStride)
       fetched |= slots[items[offset]! & mask]!
     this.fetched = fetched & 1
   }
@@ -219,14 +220,14 @@ export class VisitedSet {
     if (this.getHigh(other) !== this.getHigh(id) || this.getLow(other) !== this.getLow(id))
       return false
     this.updateParent(other, this.getParent(id))
-    this.table.records[recordLength * id + parentAt] = 0
+    this.table.records[recordLength * id + recordParentOffset] = 0
     return true
   }
 
   private allocateBlock(): void {
     // Keep blocks small on small levels, so that at most an eighth of the ids stay unused.
     const length = Math.min(blockLengthMax, 1 + ((this.size - this.sizeAtLevelStart) >> 3))
-    this.nextId = this.memory!.add(this.table.signals!, allocatedAt, length)
+    this.nextId = this.memory!.add(this.table.signals!, allocatedCountIndex, length)
     this.blockEnd = this.nextId + length
     this.allowance -= length
   }

@@ -2,7 +2,10 @@ import type { Frontier } from '../order/frontier.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 import { type Definitions, IdExporter, IdImporter } from './portable-states.ts'
 
-/** Queued states that one shard hands over to another, as plain data. */
+/**
+ * Queued states that one shard (one thread's part of the search) hands over to another, as plain
+ * data.
+ */
 export interface WorkBatch {
   readonly from: number
   /** The values of the sender's ids that the receiver has not seen before. */

@@ -1,4 +1,7 @@
-/** The types of step. */
+/**
+ * The types of step in the model checker. `tick` advances time, `disk` is an fsync completion or a
+ * write-back, and `break` is a connection timing out.
+ */
 export const actions = {
   deliver: 0,
   duplicate: 1,
@@ -24,8 +27,8 @@ export function isTimerStep(type: number): boolean {
 }
 
 /**
- * One step. `detail` is an envelope id for message steps, and a timer id for timeouts, disk steps
- * and breaks. A tick has `node` -1.
+ * One step. `detail` is a message id for message steps, and a timer id for timeouts, disk steps and
+ * breaks. A tick has `node` -1.
  */
 export interface Action {
   type: number

@@ -3,18 +3,18 @@ import { actions } from './action.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 
 /**
- * The counters in a state vector, after the nodes' slots, that track how much of each fault and
- * timeout bound is used.
+ * The counters that track how much of each fault and timeout bound is used. A state is a vector of
+ * integers; the counters' slots (indexes in it) follow those of the nodes.
  */
 export class Budgets {
   /** The slot of each counter; -1 if it is not counted. */
-  readonly crashesAt: number
-  readonly restartsAt: number
-  readonly dropsAt: number
-  readonly duplicatesAt: number
-  readonly breaksAt: number
+  readonly crashesSlot: number
+  readonly restartsSlot: number
+  readonly dropsSlot: number
+  readonly duplicatesSlot: number
+  readonly connectionBreaksSlot: number
   /** The first of the per-node timeout counters; -1 if timeouts are unbounded. */
-  readonly timeoutsAt: number
+  readonly firstTimeoutSlot: number
   /** The slot after the last counter. */
   readonly end: number
   readonly crashable: readonly boolean[]
@@ -25,16 +25,16 @@ export class Budgets {
   private readonly slots: Int32Array
   private readonly limits: Int32Array
 
-  constructor(bounds: VerifyBounds, local: LocalStates) {
-    const { ids } = local
+  constructor(bounds: VerifyBounds, localStates: LocalStates) {
+    const { ids } = localStates
     this.nodeCount = ids.length
     const { mayCrash, mayFire, timeouts } = bounds
     this.mayFire = (timer) =>
       mayFire === undefined ||
-      local.timers.types[timer] !== actions.timeout ||
-      mayFire.includes(local.timers.values[timer]!.split('\n')[0]!)
+      localStates.timers.types[timer] !== actions.timeout ||
+      mayFire.includes(localStates.timers.values[timer]!.split('\n')[0]!)
     this.crashable = ids.map(
-      (id, node) => mayCrash?.includes(id) ?? !local.getSpec(node).definition.client,
+      (id, node) => mayCrash?.includes(id) ?? !localStates.getSpec(node).definition.client,
     )
     let nextSlot = ids.length
     const allocateSlots = (isBounded: boolean, count: number) => {
@@ -42,12 +42,12 @@ export class Budgets {
       nextSlot += count
       return nextSlot - count
     }
-    this.crashesAt = allocateSlots((bounds.crashes ?? 0) > 0, 1)
-    this.restartsAt = allocateSlots(bounds.restarts !== undefined, 1)
-    this.dropsAt = allocateSlots((bounds.drops ?? 0) > 0, 1)
-    this.duplicatesAt = allocateSlots((bounds.duplicates ?? 0) > 0, 1)
-    this.breaksAt = allocateSlots((bounds.breaks ?? 0) > 0, 1)
-    this.timeoutsAt = allocateSlots(timeouts !== undefined, ids.length)
+    this.crashesSlot = allocateSlots((bounds.crashes ?? 0) > 0, 1)
+    this.restartsSlot = allocateSlots(bounds.restarts !== undefined, 1)
+    this.dropsSlot = allocateSlots((bounds.drops ?? 0) > 0, 1)
+    this.duplicatesSlot = allocateSlots((bounds.duplicates ?? 0) > 0, 1)
+    this.connectionBreaksSlot = allocateSlots((bounds.breaks ?? 0) > 0, 1)
+    this.firstTimeoutSlot = allocateSlots(timeouts !== undefined, ids.length)
     this.end = nextSlot
     this.slots = new Int32Array((actions.break + 1) * ids.length).fill(-1)
     this.limits = new Int32Array(this.slots.length)
@@ -56,20 +56,23 @@ export class Budgets {
         this.slots[type * ids.length + node] = slot
         this.limits[type * ids.length + node] = limit
       }
-      setBudget(actions.crash, this.crashesAt, bounds.crashes)
-      setBudget(actions.restart, this.restartsAt, bounds.restarts)
-      setBudget(actions.drop, this.dropsAt, bounds.drops)
-      setBudget(actions.duplicate, this.duplicatesAt, bounds.duplicates)
-      setBudget(actions.break, this.breaksAt, bounds.breaks)
+      setBudget(actions.crash, this.crashesSlot, bounds.crashes)
+      setBudget(actions.restart, this.restartsSlot, bounds.restarts)
+      setBudget(actions.drop, this.dropsSlot, bounds.drops)
+      setBudget(actions.duplicate, this.duplicatesSlot, bounds.duplicates)
+      setBudget(actions.break, this.connectionBreaksSlot, bounds.breaks)
       const limit = typeof timeouts === 'object' ? timeouts[id] : timeouts
-      if (timeouts !== undefined) setBudget(actions.timeout, this.timeoutsAt + node, limit)
+      if (timeouts !== undefined) setBudget(actions.timeout, this.firstTimeoutSlot + node, limit)
     }
   }
 
   /** Whether some bound is shared between the steps of different nodes. */
   get areShared(): boolean {
     return (
-      this.crashesAt >= 0 || this.restartsAt >= 0 || this.dropsAt >= 0 || this.duplicatesAt >= 0
+      this.crashesSlot >= 0 ||
+      this.restartsSlot >= 0 ||
+      this.dropsSlot >= 0 ||
+      this.duplicatesSlot >= 0
     )
   }
 

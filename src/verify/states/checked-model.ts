@@ -24,13 +24,13 @@ export class CheckedModel {
   readonly reachTargets: readonly StateProperty[]
   /** The liveness properties. */
   readonly goals: readonly Goal[]
-  /** The `sometimes` properties that are note labels. */
+  /** The `sometimes` properties that are satisfied by a `ctx.note` with their label. */
   readonly labels: readonly string[]
   /** The state constraint: states that violate it are not explored. */
   readonly within: StateProperty | null
   /** The condition that terminal states must satisfy; any other is a deadlock. */
   readonly mayEnd: StateProperty | null
-  /** The result of the last `fingerprint` call. */
+  /** The halves of the 64-bit result of the last `fingerprint` call. */
   high = 0
   low = 0
   readonly symmetry: Symmetry | null
@@ -46,7 +46,8 @@ export class CheckedModel {
     const checked: readonly Property[] = [...scenario.holds, ...scenario.violates]
     this.system = new TransitionSystem(scenario, bounds, operations, checked, reductions)
     const { symmetry } = bounds
-    // Renaming nodes changes the order of keys, so symmetry needs layouts to be merged.
+    // Renaming nodes changes the order of keys, so symmetry needs the `layout` reduction, which
+    // merges states that differ only in key order.
     const canUseSymmetry = reductions.symmetry !== false && reductions.layout !== false
     const isSymmetric = symmetry !== undefined && symmetry.length > 0 && canUseSymmetry
     this.symmetry = isSymmetric ? new Symmetry(symmetry, bounds, this.system) : null

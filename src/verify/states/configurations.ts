@@ -16,17 +16,17 @@ export interface QueueRules {
 
 /** The length of a row, followed by the offsets of its fields. */
 const rowLength = 7
-const localAt = 0
-const localHighAt = 1
-const localLowAt = 2
-const highAt = 3
-const lowAt = 4
-const messagesFrom = 5
-const messagesEnd = 6
+const localStateOffset = 0
+const localHashHighOffset = 1
+const localHashLowOffset = 2
+const hashHighOffset = 3
+const hashLowOffset = 4
+const messagesStartOffset = 5
+const messagesEndOffset = 6
 
 /**
- * The most copies of a message that a node may have queued to itself in a set network. Two suffice
- * to expose races between copies.
+ * The most copies of a message that a node may have queued to itself in a set network (one that
+ * keeps every message and can redeliver it). Two suffice to expose races between copies.
  */
 const loopbackCopiesMax = 2
 
@@ -47,9 +47,9 @@ export class Configurations {
   private readonly rules: QueueRules
   private readonly rows = new GrowingInts()
   /** The message lists of all configurations, concatenated. */
-  private readonly pool = new GrowingInts()
+  private readonly messagePool = new GrowingInts()
   /** Caches `addMessage`: (configuration, message) → configuration. */
-  private readonly arrivals = new PairTable()
+  private readonly addMessageCache = new PairTable()
   /** An open-addressing hash table of id + 1. */
   private slots = new Int32Array(16)
   private count = 0
@@ -72,16 +72,18 @@ export class Configurations {
 
   /** Memory use in bytes. */
   get bytes(): number {
-    return this.rows.bytes + this.pool.bytes + this.arrivals.bytes + this.slots.byteLength
+    return (
+      this.rows.bytes + this.messagePool.bytes + this.addMessageCache.bytes + this.slots.byteLength
+    )
   }
 
   /** Returns the id of the local state. */
   getLocal(configuration: number): number {
-    return this.rows.items[rowLength * configuration + localAt]!
+    return this.rows.items[rowLength * configuration + localStateOffset]!
   }
 
   /** Sets `sum` to the sum of the hashes of the given nodes' local states. */
-  sumLocals(
+  sumLocalHashes(
     vector: Int32Array,
     start: number,
     nodes: Int32Array,
@@ -93,8 +95,8 @@ export class Configurations {
     const { length } = nodes
     for (let index = 0; index < length; index++) {
       const offset = rowLength * vector[start + nodes[index]!]!
-      high = (high + items[offset + localHighAt]!) | 0
-      low = (low + items[offset + localLowAt]!) | 0
+      high = (high + items[offset + localHashHighOffset]!) | 0
+      low = (low + items[offset + localHashLowOffset]!) | 0
     }
     sum.high = high
     sum.low = low
@@ -102,27 +104,27 @@ export class Configurations {
 
   /** Returns the high half of a configuration's hash. */
   high(configuration: number): number {
-    return this.rows.items[rowLength * configuration + highAt]!
+    return this.rows.items[rowLength * configuration + hashHighOffset]!
   }
 
   low(configuration: number): number {
-    return this.rows.items[rowLength * configuration + lowAt]!
+    return this.rows.items[rowLength * configuration + hashLowOffset]!
   }
 
   messageCount(configuration: number): number {
     const { items } = this.rows
     return (
-      items[rowLength * configuration + messagesEnd]! -
-      items[rowLength * configuration + messagesFrom]!
+      items[rowLength * configuration + messagesEndOffset]! -
+      items[rowLength * configuration + messagesStartOffset]!
     )
   }
 
   /** Returns the pending messages: in delivery order within FIFO links, otherwise in hash order. */
   getMessages(configuration: number): Int32Array {
     const { items } = this.rows
-    return this.pool.items.subarray(
-      items[rowLength * configuration + messagesFrom]!,
-      items[rowLength * configuration + messagesEnd]!,
+    return this.messagePool.items.subarray(
+      items[rowLength * configuration + messagesStartOffset]!,
+      items[rowLength * configuration + messagesEndOffset]!,
     )
   }
 
@@ -135,14 +137,17 @@ export class Configurations {
     return this.intern(local)
   }
 
-  /** Returns the configuration with one more pending message. */
+  /**
+   * Returns the configuration with one more pending message. An `envelope` is the id of an
+   * addressed message.
+   */
   addMessage(configuration: number, envelope: number): number {
-    const known = this.arrivals.get(configuration, envelope)
+    const known = this.addMessageCache.get(configuration, envelope)
     if (known >= 0) return known
     this.loadScratch(configuration, none)
     this.insert(envelope)
     const after = this.intern(this.getLocal(configuration))
-    this.arrivals.add(configuration, envelope, after)
+    this.addMessageCache.add(configuration, envelope, after)
     return after
   }
 
@@ -205,11 +210,11 @@ export class Configurations {
   }
 
   /** Whether two messages are copies of each other, or are in the same FIFO link. */
-  areSameGroup(envelope: number, other: number): boolean {
+  areCopiesOrSameQueue(envelope: number, other: number): boolean {
     const { links } = this.local.envelopes
     return (
       envelope === other ||
-      (this.isQueued(envelope) && links.items[envelope] === links.items[other])
+      (this.isInFifoQueue(envelope) && links.items[envelope] === links.items[other])
     )
   }
 
@@ -217,16 +222,16 @@ export class Configurations {
   sortKey(envelope: number): number {
     const { envelopes } = this.local
     const { links } = this.local.envelopes
-    return this.isQueued(envelope) ? links.items[envelope]! : envelopes.high.items[envelope]!
+    return this.isInFifoQueue(envelope) ? links.items[envelope]! : envelopes.high.items[envelope]!
   }
 
   /**
-   * Compares messages in canonical order. Returns 0 for those in the same group (see
-   * `areSameGroup`).
+   * Compares messages in canonical order. Returns 0 for copies of one message, and for messages in
+   * the same FIFO link.
    */
   compare(envelope: number, other: number): number {
     const difference = this.sortKey(envelope) - this.sortKey(other)
-    if (difference !== 0 || this.isQueued(envelope)) return difference
+    if (difference !== 0 || this.isInFifoQueue(envelope)) return difference
     // Order by hash, because ids depend on the order of exploration.
     const { items } = this.local.envelopes.low
     return items[envelope]! - items[other]!
@@ -238,7 +243,7 @@ export class Configurations {
     return this.hash(this.getLocal(configuration), locals, envelopes, messages, messages.length)
   }
 
-  private isQueued(envelope: number): boolean {
+  private isInFifoQueue(envelope: number): boolean {
     return (
       this.rules.isOrdered ||
       this.local.envelopes.isOnConnection(envelope) ||
@@ -251,12 +256,16 @@ export class Configurations {
    */
   private loadScratch(configuration: number, removed: number): void {
     const { items } = this.rows
-    const end = items[rowLength * configuration + messagesEnd]!
+    const end = items[rowLength * configuration + messagesEndOffset]!
     this.makeRoom(this.messageCount(configuration))
     this.scratchLength = 0
     let mustRemove = removed !== none
-    for (let offset = items[rowLength * configuration + messagesFrom]!; offset < end; offset++) {
-      const envelope = this.pool.items[offset]!
+    for (
+      let offset = items[rowLength * configuration + messagesStartOffset]!;
+      offset < end;
+      offset++
+    ) {
+      const envelope = this.messagePool.items[offset]!
       if (mustRemove && envelope === removed) mustRemove = false
       else this.scratch[this.scratchLength++] = envelope
     }
@@ -323,14 +332,15 @@ export class Configurations {
       const envelope = messages[index]!
       const messageHigh = envelopes.high.items[envelope]!
       const messageLow = envelopes.low.items[envelope]!
-      position = index > 0 && this.areSameGroup(messages[index - 1]!, envelope) ? position + 1 : 0
+      position =
+        index > 0 && this.areCopiesOrSameQueue(messages[index - 1]!, envelope) ? position + 1 : 0
       // A queued message is hashed with its position. The head of a loopback queue is not, because
       // stored checkpoints hold its plain hash.
       const queued = hashQueuedMessage(messageHigh, position)
       const isQueued =
         this.rules.isOrdered ||
         this.local.envelopes.isOnConnection(envelope) ||
-        (position > 0 && this.isQueued(envelope))
+        (position > 0 && this.isInFifoQueue(envelope))
       high += isQueued ? queued : messageHigh
       low += isQueued ? deriveLowHalf(messageLow ^ queued) : messageLow
     }
@@ -343,25 +353,25 @@ export class Configurations {
       this.messageCount(configuration) !== this.scratchLength
     )
       return false
-    const from = this.rows.items[rowLength * configuration + messagesFrom]!
+    const from = this.rows.items[rowLength * configuration + messagesStartOffset]!
     for (let index = 0; index < this.scratchLength; index++)
-      if (this.pool.items[from + index] !== this.scratch[index]) return false
+      if (this.messagePool.items[from + index] !== this.scratch[index]) return false
     return true
   }
 
   private add(local: number, high: number, low: number): number {
-    const { rows, pool } = this
+    const { rows, messagePool } = this
     const offset = rows.length
     rows.length += rowLength
     rows.grow(rows.length)
-    rows.items[offset + localAt] = local
-    rows.items[offset + localHighAt] = this.local.locals.high.items[local]!
-    rows.items[offset + localLowAt] = this.local.locals.low.items[local]!
-    rows.items[offset + highAt] = high
-    rows.items[offset + lowAt] = low
-    rows.items[offset + messagesFrom] = pool.length
-    for (let index = 0; index < this.scratchLength; index++) pool.push(this.scratch[index]!)
-    rows.items[offset + messagesEnd] = pool.length
+    rows.items[offset + localStateOffset] = local
+    rows.items[offset + localHashHighOffset] = this.local.locals.high.items[local]!
+    rows.items[offset + localHashLowOffset] = this.local.locals.low.items[local]!
+    rows.items[offset + hashHighOffset] = high
+    rows.items[offset + hashLowOffset] = low
+    rows.items[offset + messagesStartOffset] = messagePool.length
+    for (let index = 0; index < this.scratchLength; index++) messagePool.push(this.scratch[index]!)
+    rows.items[offset + messagesEndOffset] = messagePool.length
     this.count++
     if (2 * this.count > this.slots.length) this.grow()
     return this.count - 1

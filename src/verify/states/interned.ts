@@ -10,6 +10,7 @@ const bytesPerEntry = 750
  */
 export class Interned<Value> {
   readonly values: Value[] = []
+  /** Per id, the halves of its 64-bit hash. */
   readonly high = new GrowingInts()
   readonly low = new GrowingInts()
   private readonly ids = new Map<string, number>()

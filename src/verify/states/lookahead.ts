@@ -1,26 +1,26 @@
 import { highOffset, lowOffset } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import {
-  beginAt,
   effects,
-  effectsAt,
-  endAt,
-  highAt,
-  idleAt,
-  lowAt,
-  nextAt,
+  spanBeginOffset,
+  spanEndOffset,
   spanLength,
+  spanNoOpCountOffset,
+  stepDeltaHighOffset,
+  stepDeltaLowOffset,
+  stepEffectsOffset,
   stepLength,
+  stepNextOffset,
 } from './node-steps.ts'
 import { computeIncrementDelta } from './state-hash.ts'
 import {
   SuccessorBatch,
-  successorHighAt,
-  successorLowAt,
-  successorNodeAt,
-  successorStepAt,
+  successorHighOffset,
+  successorLowOffset,
+  successorNodeOffset,
+  successorStepOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from './successor-batch.ts'
 import type { TransitionSystem } from './transition-system.ts'
 
@@ -31,9 +31,10 @@ const deferredStride = 3
 export const statesPerBatch = 64
 
 /**
- * Predicts the fingerprints of the successors of a batch of states, without building their vectors.
- * Most successors have been visited already, and a call-free loop over integer rows costs a
- * fraction of taking the steps one by one. It requires `TransitionSystem.isPredictable`.
+ * Predicts the fingerprints (64-bit hashes, in `high` and `low` halves) of the successors of a
+ * batch of states, without building their vectors of integers. Most successors have been visited
+ * already, and a call-free loop over the integer rows of `NodeSteps` costs a fraction of taking the
+ * steps one by one. It requires `TransitionSystem.isPredictable`.
  */
 export class Lookahead {
   readonly batch = new SuccessorBatch()
@@ -73,8 +74,11 @@ export class Lookahead {
     deferred.grow(deferredStride * count * nodeCount * steps.stepsMax)
     const { items } = batch
     const deferredItems = deferred.items
+    // A span is the range of step rows for one configuration (a node's state plus its pending
+    // messages).
     const spans = steps.spans.items
     const rows = steps.rows.items
+    // If delivery does not consume a message, each no-op delivery is a self-loop.
     const countsSelfLoops = !system.consumes
     let to = 0
     let selfLoops = 0
@@ -86,10 +90,10 @@ export class Lookahead {
       const from = to
       for (let node = 0; node < nodeCount; node++) {
         const span = spanLength * chunk[offset + node]!
-        const end = spans[span + endAt]!
-        if (countsSelfLoops) selfLoops += spans[span + idleAt]!
-        for (let step = spans[span + beginAt]!; step < end; step += stepLength) {
-          if ((rows[step + effectsAt]! & deferMask) !== 0) {
+        const end = spans[span + spanEndOffset]!
+        if (countsSelfLoops) selfLoops += spans[span + spanNoOpCountOffset]!
+        for (let step = spans[span + spanBeginOffset]!; step < end; step += stepLength) {
+          if ((rows[step + stepEffectsOffset]! & deferMask) !== 0) {
             if (!budgets.allows(steps.getType(step), node, chunk, offset)) continue
             deferredItems[deferredEnd] = step
             deferredItems[deferredEnd + 1] = node
@@ -97,17 +101,17 @@ export class Lookahead {
             deferredEnd += deferredStride
             continue
           }
-          const changeHigh = rows[step + highAt]!
-          const changeLow = rows[step + lowAt]!
+          const changeHigh = rows[step + stepDeltaHighOffset]!
+          const changeLow = rows[step + stepDeltaLowOffset]!
           if ((changeHigh | changeLow) === 0) {
             selfLoops++
             continue
           }
-          items[to + successorStepAt] = step
-          items[to + successorNodeAt] = node
-          items[to + successorHighAt] = high + changeHigh
-          items[to + successorLowAt] = low + changeLow
-          items[to + successorVectorAt] = offset
+          items[to + successorStepOffset] = step
+          items[to + successorNodeOffset] = node
+          items[to + successorHighOffset] = high + changeHigh
+          items[to + successorLowOffset] = low + changeLow
+          items[to + successorVectorOffset] = offset
           to += successorStride
         }
       }
@@ -134,20 +138,20 @@ export class Lookahead {
       const offset = first + state * stride
       const type = steps.getType(step)
       if (
-        (rows[step + effectsAt]! & effects.isUnresolved) !== 0 &&
+        (rows[step + stepEffectsOffset]! & effects.isUnresolved) !== 0 &&
         !steps.resolve(step, chunk[offset + node]!)
       ) {
         if (!system.consumes) this.selfLoops++
         continue
       }
-      const flags = rows[step + effectsAt]!
+      const flags = rows[step + stepEffectsOffset]!
       if ((flags & effects.isUnpredictable) !== 0) {
         unpredicted.push(step)
         unpredicted.push(state)
         continue
       }
-      this.high = rows[step + highAt]!
-      this.low = rows[step + lowAt]!
+      this.high = rows[step + stepDeltaHighOffset]!
+      this.low = rows[step + stepDeltaLowOffset]!
       if ((flags & effects.spendsBudget) !== 0)
         this.addCounterDelta(budgets.getCounterSlot(type, node), chunk, offset)
       if ((flags & effects.sends) !== 0 && !configurations.isAdditive)
@@ -157,11 +161,11 @@ export class Lookahead {
         continue
       }
       const { end } = batch
-      items[end + successorStepAt] = step
-      items[end + successorNodeAt] = node
-      items[end + successorHighAt] = chunk[offset - highOffset]! + this.high
-      items[end + successorLowAt] = chunk[offset - lowOffset]! + this.low
-      items[end + successorVectorAt] = offset
+      items[end + successorStepOffset] = step
+      items[end + successorNodeOffset] = node
+      items[end + successorHighOffset] = chunk[offset - highOffset]! + this.high
+      items[end + successorLowOffset] = chunk[offset - lowOffset]! + this.low
+      items[end + successorVectorOffset] = offset
       batch.end = end + successorStride
       successorCounts[state]!++
     }
@@ -200,11 +204,11 @@ export class Lookahead {
     const { steps } = this.system
     const rows = steps.rows.items
     for (let cursor = 0; cursor < end; cursor += successorStride) {
-      const step = items[cursor + successorStepAt]!
-      const node = items[cursor + successorNodeAt]!
-      const offset = items[cursor + successorVectorAt]!
-      vectors[offset + node] = rows[step + nextAt]!
-      const flags = rows[step + effectsAt]!
+      const step = items[cursor + successorStepOffset]!
+      const node = items[cursor + successorNodeOffset]!
+      const offset = items[cursor + successorVectorOffset]!
+      vectors[offset + node] = rows[step + stepNextOffset]!
+      const flags = rows[step + stepEffectsOffset]!
       if (flags !== 0) this.applyEffects(step, node, flags, vectors, offset)
     }
   }

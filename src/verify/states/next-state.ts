@@ -1,13 +1,13 @@
 import type { Configurations } from './configurations.ts'
-import { effects, effectsAt, type NodeSteps, nextAt } from './node-steps.ts'
+import { effects, type NodeSteps, stepEffectsOffset, stepNextOffset } from './node-steps.ts'
 
 /**
- * The successor being generated. It records only the changes from its parent and updates the
- * fingerprint incrementally. The vector is built on demand, because most successors have been
- * visited already.
+ * The successor being generated. A state is a vector of integers, whose entries are called slots.
+ * This class records only the changes from the parent and updates the fingerprint incrementally.
+ * The vector is built on demand, because most successors have been visited already.
  */
 export class NextState {
-  /** The fingerprint before symmetry reduction. */
+  /** The halves of the 64-bit fingerprint, before symmetry reduction. */
   high = 0
   low = 0
   /** The step's offset in `NodeSteps`; -1 for none. */
@@ -44,7 +44,7 @@ export class NextState {
 
   /**
    * Starts a successor with the given fingerprint. Unless `isComplete`, the fingerprint still lacks
-   * the messages whose hashes are not additive.
+   * the sent messages whose hashes depend on the receiver's other pending messages.
    */
   beginStep(step: number, high: number, low: number, isComplete: boolean): void {
     this.step = step
@@ -83,7 +83,10 @@ export class NextState {
     if (this.isWritten) this.buffer[slot] = value
   }
 
-  /** Adds a transition's messages to their receivers' configurations. */
+  /**
+   * Adds a transition's messages to their receivers' configurations (local state plus pending
+   * messages).
+   */
   send(node: number, transition: number): void {
     this.configurations.send(node, transition, this.vector, 0, this)
   }
@@ -110,8 +113,8 @@ export class NextState {
     const { steps } = this
     const { items } = steps.rows
     const node = steps.getNode(step)
-    target[offset + node] = items[step + nextAt]!
-    if ((items[step + effectsAt]! & effects.sends) !== 0)
+    target[offset + node] = items[step + stepNextOffset]!
+    if ((items[step + stepEffectsOffset]! & effects.sends) !== 0)
       this.configurations.send(
         node,
         steps.getTransition(step),

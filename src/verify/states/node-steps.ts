@@ -1,8 +1,19 @@
+// The model checker's table of the steps that each node can take, stored as flat integer arrays.
+// Steps are listed per configuration: a node's local state plus the messages pending for it. A
+// state's 64-bit fingerprint (a high and a low half) is the sum of its parts' hashes, so each step
+// stores a delta. Messages are called additive if their hashes do not depend on the receiver's
+// other pending messages, as in an unordered network.
+
 import { GrowingInts } from '../order/growing-ints.ts'
 import { actions, isMessageStep } from './action.ts'
 import type { Budgets } from './budgets.ts'
 import { type Configurations, none } from './configurations.ts'
-import { bootInput, crashInput, deliverInput, timeoutInput } from './nodes/local-state.ts'
+import {
+  bootInput,
+  crashInput,
+  encodeDeliveryInput,
+  encodeTimeoutInput,
+} from './nodes/local-state.ts'
 import type { LocalStates } from './nodes/local-states.ts'
 
 /**
@@ -11,17 +22,17 @@ import type { LocalStates } from './nodes/local-states.ts'
  */
 export const stepLength = 4
 /** The step's `effects` flags. */
-export const effectsAt = 0
+export const stepEffectsOffset = 0
 /**
  * The fingerprint delta of the node's configuration and, if they are additive, the sent messages.
  */
-export const highAt = 1
-export const lowAt = 2
+export const stepDeltaHighOffset = 1
+export const stepDeltaLowOffset = 2
 /** The node's next configuration. */
-export const nextAt = 3
+export const stepNextOffset = 3
 
 /** Field offsets in `details`. */
-export const detailAt = {
+export const detailOffsets = {
   /** The fields of `Action`. */
   type: 0,
   node: 1,
@@ -30,17 +41,17 @@ export const detailAt = {
   transition: 3,
 } as const
 
-/** The integers per configuration in `spans`. */
+/** The integers per span: the range of one configuration's steps in `rows`. */
 export const spanLength = 4
 /**
  * Offsets in a span: the start of the message steps, the start of the node's other steps (timeouts
  * and faults), and the end of both.
  */
-export const beginAt = 0
-export const nodeStepsAt = 1
-export const endAt = 2
+export const spanBeginOffset = 0
+export const spanNodeStepsOffset = 1
+export const spanEndOffset = 2
 /** The number of deliveries removed as no-ops. */
-export const idleAt = 3
+export const spanNoOpCountOffset = 3
 
 /** The next configuration of a step that turned out to be a no-op. */
 const noStep = -2
@@ -53,7 +64,7 @@ export const effects = {
   spendsBudget: 2,
   /** It extends the client history or violates a property. */
   isChecked: 4,
-  /** It changes nothing, and is skipped unless it changes a property memory. */
+  /** It changes nothing, and is skipped unless it changes a property's history variable. */
   isIdle: 8,
   /** Its fingerprint is known only once it is taken. */
   isUnpredictable: 16,
@@ -65,12 +76,18 @@ export const effects = {
 export interface StepRules {
   /** Delivery removes a message from the network. */
   readonly consumes: boolean
-  /** A message stays in flight if it would change nothing or its receiver is down. */
-  readonly leavesOutIdle: boolean
+  /**
+   * The `idle` reduction: a message stays in flight if it would change nothing or its receiver is
+   * down.
+   */
+  readonly keepsIdleMessagesInFlight: boolean
   /** Timers may fire before their duration has elapsed. */
   readonly firesEarly: boolean
-  /** A delivery that changes and violates nothing is not a step. */
-  readonly skipsIdle: boolean
+  /**
+   * A delivery that changes and violates nothing is removed from the table. Off if such a delivery
+   * could still unblock a queue or change a property's history variable.
+   */
+  readonly prunesNoOpDeliveries: boolean
 }
 
 /**
@@ -79,6 +96,7 @@ export interface StepRules {
  * Steps are resolved lazily, so a handler runs when its step is first taken.
  */
 export class NodeSteps {
+  /** The interned per-node states, messages and transitions. */
   private readonly local: LocalStates
   private readonly configurations: Configurations
   private readonly budgets: Budgets
@@ -112,21 +130,21 @@ export class NodeSteps {
 
   /** Returns a step's type in `actions`. */
   getType(step: number): number {
-    return this.details.items[step + detailAt.type]!
+    return this.details.items[step + detailOffsets.type]!
   }
 
   getNode(step: number): number {
-    return this.details.items[step + detailAt.node]!
+    return this.details.items[step + detailOffsets.node]!
   }
 
   /** Returns a step's message or timer id, or -1. */
   getDetail(step: number): number {
-    return this.details.items[step + detailAt.detail]!
+    return this.details.items[step + detailOffsets.detail]!
   }
 
   /** Returns a step's local transition, or -1. */
   getTransition(step: number): number {
-    return this.details.items[step + detailAt.transition]!
+    return this.details.items[step + detailOffsets.transition]!
   }
 
   /**
@@ -145,7 +163,11 @@ export class NodeSteps {
   hasDelivery(configuration: number): boolean {
     const { items } = this.spans
     const span = spanLength * configuration
-    for (let step = items[span + beginAt]!; step < items[span + nodeStepsAt]!; step += stepLength)
+    for (
+      let step = items[span + spanBeginOffset]!;
+      step < items[span + spanNodeStepsOffset]!;
+      step += stepLength
+    )
       if (this.getType(step) === actions.deliver) return true
     return false
   }
@@ -155,7 +177,7 @@ export class NodeSteps {
     const { configurations, local } = this
     const { transitions } = local
     const { items } = this.rows
-    if (items[step + nextAt] === noStep) return false
+    if (items[step + stepNextOffset] === noStep) return false
     const type = this.getType(step)
     const detail = this.getDetail(step)
     const before = configurations.getLocal(configuration)
@@ -164,30 +186,32 @@ export class NodeSteps {
     const isLoopback = isMessageStep(type) && local.envelopes.isLoopback(detail)
     const isIdle =
       isMessageStep(type) && !isLoopback && transition !== none && local.isIdle(before, transition)
-    if (isIdle && this.rules.skipsIdle) {
-      if (type === actions.deliver) this.spans.items[spanLength * configuration + idleAt]!++
+    if (isIdle && this.rules.prunesNoOpDeliveries) {
+      if (type === actions.deliver)
+        this.spans.items[spanLength * configuration + spanNoOpCountOffset]!++
       this.outdated.push(configuration)
-      items[step + nextAt] = noStep
+      items[step + stepNextOffset] = noStep
       return false
     }
     const isConsumed =
       type === actions.drop || (type === actions.deliver && (this.rules.consumes || isLoopback))
     const next = configurations.after(configuration, isConsumed ? detail : none, transition)
-    this.details.items[step + detailAt.transition] = transition
-    items[step + nextAt] = next
-    items[step + highAt] = configurations.high(next) - configurations.high(configuration)
-    items[step + lowAt] = configurations.low(next) - configurations.low(configuration)
+    this.details.items[step + detailOffsets.transition] = transition
+    items[step + stepNextOffset] = next
+    items[step + stepDeltaHighOffset] =
+      configurations.high(next) - configurations.high(configuration)
+    items[step + stepDeltaLowOffset] = configurations.low(next) - configurations.low(configuration)
     const spendsBudget =
       this.budgets.getCounterSlot(type, this.getNode(step)) >= 0 ? effects.spendsBudget : 0
     const isChecked =
       transition !== none &&
       (transitions.history(transition) !== 0 ||
         local.transitionEffects[transition]!.violations.length > 0)
-    items[step + effectsAt] =
+    items[step + stepEffectsOffset] =
       spendsBudget |
       (transition === none ? 0 : this.addSends(step, transition)) |
       (isChecked ? effects.isChecked | effects.isUnpredictable : 0) |
-      (isIdle && this.rules.leavesOutIdle ? effects.isIdle : 0)
+      (isIdle && this.rules.keepsIdleMessagesInFlight ? effects.isIdle : 0)
     return true
   }
 
@@ -196,18 +220,18 @@ export class NodeSteps {
     const spans = this.spans.items
     const rows = this.rows.items
     const span = spanLength * configuration
-    const nodeStepsStart = spans[span + nodeStepsAt]!
-    const end = spans[span + endAt]!
-    let to = spans[span + beginAt]!
+    const nodeStepsStart = spans[span + spanNodeStepsOffset]!
+    const end = spans[span + spanEndOffset]!
+    let to = spans[span + spanBeginOffset]!
     for (let step = to; step < end; step += stepLength) {
-      if (step === nodeStepsStart) spans[span + nodeStepsAt] = to
-      if (rows[step + nextAt] === noStep) continue
+      if (step === nodeStepsStart) spans[span + spanNodeStepsOffset] = to
+      if (rows[step + stepNextOffset] === noStep) continue
       rows.copyWithin(to, step, step + stepLength)
       this.details.items.copyWithin(to, step, step + stepLength)
       to += stepLength
     }
-    if (nodeStepsStart === end) spans[span + nodeStepsAt] = to
-    spans[span + endAt] = to
+    if (nodeStepsStart === end) spans[span + spanNodeStepsOffset] = to
+    spans[span + spanEndOffset] = to
   }
 
   private listSteps(configuration: number): void {
@@ -217,21 +241,21 @@ export class NodeSteps {
     spans.grow(spans.length)
     const before = configurations.getLocal(configuration)
     const { node, up } = local.locals.values[before]!
-    spans.items[offset + beginAt] = rows.length
-    spans.items[offset + idleAt] = 0
+    spans.items[offset + spanBeginOffset] = rows.length
+    spans.items[offset + spanNoOpCountOffset] = 0
     const messages = configurations.getMessages(configuration)
     for (let index = 0; index < messages.length; index++) {
       const envelope = messages[index]!
-      if (index > 0 && configurations.areSameGroup(messages[index - 1]!, envelope)) continue
+      if (index > 0 && configurations.areCopiesOrSameQueue(messages[index - 1]!, envelope)) continue
       const isReady = local.isReadyFor(before, envelope)
       const isLoopback = local.envelopes.isLoopback(envelope)
-      if (isReady && (up || isLoopback || (rules.consumes && !rules.leavesOutIdle)))
+      if (isReady && (up || isLoopback || (rules.consumes && !rules.keepsIdleMessagesInFlight)))
         this.add(actions.deliver, node, envelope)
       if (isLoopback || local.envelopes.isOnConnection(envelope)) continue
-      if (isReady && up && budgets.duplicatesAt >= 0) this.add(actions.duplicate, node, envelope)
-      if (budgets.dropsAt >= 0) this.add(actions.drop, node, envelope)
+      if (isReady && up && budgets.duplicatesSlot >= 0) this.add(actions.duplicate, node, envelope)
+      if (budgets.dropsSlot >= 0) this.add(actions.drop, node, envelope)
     }
-    spans.items[offset + nodeStepsAt] = rows.length
+    spans.items[offset + spanNodeStepsOffset] = rows.length
     if (up) {
       for (const [index, timer] of local.locals.timersByState[before]!.entries())
         if (
@@ -239,15 +263,16 @@ export class NodeSteps {
           budgets.mayFire(timer)
         )
           this.add(local.timers.types[timer]!, node, timer)
-      if (budgets.breaksAt >= 0)
-        for (const timer of local.locals.listBreakTimers(before))
+      // A connection failure is modelled as a pseudo-timer of each open connection.
+      if (budgets.connectionBreaksSlot >= 0)
+        for (const timer of local.locals.listConnectionBreakTimers(before))
           this.add(actions.break, node, timer)
-      if (budgets.crashesAt >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
+      if (budgets.crashesSlot >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
     } else this.add(actions.restart, node, none)
-    spans.items[offset + endAt] = rows.length
+    spans.items[offset + spanEndOffset] = rows.length
     this.stepsMax = Math.max(
       this.stepsMax,
-      (rows.length - spans.items[offset + beginAt]!) / stepLength,
+      (rows.length - spans.items[offset + spanBeginOffset]!) / stepLength,
     )
   }
 
@@ -257,10 +282,10 @@ export class NodeSteps {
     rows.length += stepLength
     rows.grow(rows.length)
     details.grow(rows.length)
-    rows.items[step + effectsAt] = effects.isUnresolved
-    details.items[step + detailAt.type] = type
-    details.items[step + detailAt.node] = node
-    details.items[step + detailAt.detail] = detail
+    rows.items[step + stepEffectsOffset] = effects.isUnresolved
+    details.items[step + detailOffsets.type] = type
+    details.items[step + detailOffsets.node] = node
+    details.items[step + detailOffsets.detail] = detail
   }
 
   /**
@@ -286,8 +311,8 @@ export class NodeSteps {
           if (receivers.items[sends[before]!] === receiver) flags |= effects.isUnpredictable
         continue
       }
-      items[step + highAt]! += envelopes.high.items[envelope]!
-      items[step + lowAt]! += envelopes.low.items[envelope]!
+      items[step + stepDeltaHighOffset]! += envelopes.high.items[envelope]!
+      items[step + stepDeltaLowOffset]! += envelopes.low.items[envelope]!
     }
     return flags
   }
@@ -304,7 +329,7 @@ export function findTransition(
     case actions.timeout:
     case actions.disk:
     case actions.break:
-      return local.transition(before, timeoutInput(detail))
+      return local.transition(before, encodeTimeoutInput(detail))
     case actions.crash:
       return local.transition(before, crashInput)
     case actions.restart:
@@ -314,7 +339,7 @@ export function findTransition(
     default:
       // A message to a crashed node is lost, but a peer that connects to it is notified.
       return local.locals.isUp.items[before] === 1 || local.envelopes.isOnConnection(detail)
-        ? local.transition(before, deliverInput(detail))
+        ? local.transition(before, encodeDeliveryInput(detail))
         : none
   }
 }

@@ -8,7 +8,7 @@ export interface Hashes {
   readonly low: GrowingInts
 }
 
-/** Returns the high half of the hash of a counter in a vector slot. */
+/** Returns the high half of the 64-bit hash of a counter at index `slot` of a state vector. */
 export function hashCounter(slot: number, value: number): number {
   return mix(Math.imul(slot + 1, 0x9e3779b1) + value)
 }

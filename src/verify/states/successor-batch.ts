@@ -1,16 +1,19 @@
 /** The integers per successor, followed by the offsets of its fields. */
 export const successorStride = 6
 /** The step's offset in `NodeSteps`. */
-export const successorStepAt = 0
+export const successorStepOffset = 0
 /** The node that takes the step. */
-export const successorNodeAt = 1
-/** The successor's fingerprint. */
-export const successorHighAt = 2
-export const successorLowAt = 3
+export const successorNodeOffset = 1
+/** The halves of the successor's 64-bit fingerprint. */
+export const successorHighOffset = 2
+export const successorLowOffset = 3
 /** The successor's id in the visited set. */
-export const successorIdAt = 4
-/** The offset of the parent's vector or, once the successor is enqueued, of its own. */
-export const successorVectorAt = 5
+export const successorIdOffset = 4
+/**
+ * The position of the parent's vector (its encoding as integers) or, once the successor is
+ * enqueued, of its own.
+ */
+export const successorVectorOffset = 5
 
 /** Successors whose fingerprints were predicted by `Lookahead`, as rows of integers. */
 export class SuccessorBatch {

@@ -9,16 +9,16 @@ import { Configurations, none } from './configurations.ts'
 import type { Interned } from './interned.ts'
 import { NextState, type SuccessorVisitor } from './next-state.ts'
 import {
-  beginAt,
   effects,
-  effectsAt,
-  endAt,
-  highAt,
-  idleAt,
-  lowAt,
   NodeSteps,
-  nodeStepsAt,
+  spanBeginOffset,
+  spanEndOffset,
   spanLength,
+  spanNodeStepsOffset,
+  spanNoOpCountOffset,
+  stepDeltaHighOffset,
+  stepDeltaLowOffset,
+  stepEffectsOffset,
   stepLength,
 } from './node-steps.ts'
 import { bootInput, type Fields, type StepViolation, tickInput } from './nodes/local-state.ts'
@@ -61,7 +61,7 @@ export interface Reductions {
 
 /** The reductions of one search, including the one that `verify` turns off by itself. */
 export interface SearchReductions extends Reductions {
-  /** Merge states and messages that differ only in their layout (see `layouts.ts`). */
+  /** Merge states and messages that differ only in key order or aliasing (see `layouts.ts`). */
   readonly layout?: boolean
 }
 
@@ -69,11 +69,14 @@ export interface SearchReductions extends Reductions {
 export type InitialOverrides = Readonly<Record<string, Fields>>
 
 /**
- * A scenario as a graph of states and steps. A state is a vector of small integers: each node's
- * configuration id, the budget counters, each property's memory id, and the client history id. Its
- * hash is the sum of the hashes of its slots, so a step updates it incrementally.
+ * A scenario as a graph of states and steps. A state is a vector of small integers, one per slot:
+ * the id of each node's configuration (its local state plus its pending messages), the budget
+ * counters, the id of each property's memory (its history variable), and the client history id. Its
+ * 64-bit hash, kept in `high` and `low` halves, is the sum of the hashes of its slots, so a step
+ * updates it incrementally.
  */
 export class TransitionSystem {
+  /** The interned per-node states, messages and transitions. */
   readonly local: LocalStates
   readonly configurations: Configurations
   readonly memories: readonly PropertyMemory[]
@@ -83,9 +86,9 @@ export class TransitionSystem {
   /** The length of a state vector. */
   readonly length: number
   /** The slot of the first property memory. */
-  readonly memoriesAt: number
+  readonly firstMemorySlot: number
   /** The slot of the client history; -1 if there is no history property. */
-  readonly historyAt: number
+  readonly historySlot: number
   /** Whether delivery removes a message from the network. */
   readonly consumes: boolean
   /**
@@ -165,15 +168,15 @@ export class TransitionSystem {
     // message, and in a set nothing is removed anyway. Liveness properties may depend on an early
     // message being consumed, and synchronous timers wait for its delivery.
     const needsEveryDelivery = synchronous || properties.some(({ type }) => type === 'eventually')
-    const leavesOutIdle =
+    const keepsIdleMessagesInFlight =
       network === 'unordered' && !hasConnections && !needsEveryDelivery && (reductions.idle ?? true)
     this.reductions = [
       ...(dropsUnhandled ? ['unheard' as const] : []),
-      ...(leavesOutIdle ? ['idle' as const] : []),
+      ...(keepsIdleMessagesInFlight ? ['idle' as const] : []),
     ]
     this.budgets = new Budgets(bounds, this.local)
     let nextSlot = this.budgets.end
-    this.memoriesAt = nextSlot
+    this.firstMemorySlot = nextSlot
     this.memories = properties.flatMap((property) =>
       property.rule?.type === 'memory'
         ? [new PropertyMemory(property, property.rule, this.configurations)]
@@ -181,17 +184,18 @@ export class TransitionSystem {
     )
     nextSlot += this.memories.length
     const historyProperties = properties.filter(({ rule }) => rule?.type === 'history')
-    this.historyAt = historyProperties.length > 0 ? nextSlot++ : -1
+    this.historySlot = historyProperties.length > 0 ? nextSlot++ : -1
     this.histories =
       historyProperties.length > 0 ? new Histories(this.local, historyProperties) : null
     this.length = nextSlot
     this.steps = new NodeSteps(this.local, this.configurations, this.budgets, {
       consumes: this.consumes,
-      leavesOutIdle,
+      keepsIdleMessagesInFlight,
       firesEarly: !this.hasClock,
       // In a queue a delivery unblocks the next message, and a memory may change even if the node
       // does not.
-      skipsIdle: !isOrdered && this.memories.length === 0 && (isSet || leavesOutIdle),
+      prunesNoOpDeliveries:
+        !isOrdered && this.memories.length === 0 && (isSet || keepsIdleMessagesInFlight),
     })
     this.next = new NextState(nextSlot, this.configurations, this.steps)
     this.isPredictable = this.memories.length === 0 && !synchronous && !this.hasClock
@@ -228,7 +232,7 @@ export class TransitionSystem {
 
   /** Boots all nodes in declaration order, letting properties observe each boot. */
   private boot(visitor: SuccessorVisitor): void {
-    const { local, configurations, next, memories, memoriesAt, histories, historyAt } = this
+    const { local, configurations, next, memories, firstMemorySlot, histories, historySlot } = this
     next.setParent(new Int32Array(this.length), 0)
     next.beginStep(none, 0, 0, true)
     for (let node = 0; node < this.nodeCount; node++) {
@@ -242,13 +246,18 @@ export class TransitionSystem {
         configurations.low(initialConfiguration),
       )
     }
-    for (let slot = this.nodeCount; slot < memoriesAt; slot++)
+    for (let slot = this.nodeCount; slot < firstMemorySlot; slot++)
       next.set(slot, 0, hashCounter(slot, 0), deriveLowHalf(hashCounter(slot, 0)))
     for (const [index, { initial, values }] of memories.entries())
-      next.set(memoriesAt + index, initial, values.high.items[initial]!, values.low.items[initial]!)
+      next.set(
+        firstMemorySlot + index,
+        initial,
+        values.high.items[initial]!,
+        values.low.items[initial]!,
+      )
     if (histories !== null) {
       const { initial, values } = histories
-      next.set(historyAt, initial, values.high.items[initial]!, values.low.items[initial]!)
+      next.set(historySlot, initial, values.high.items[initial]!, values.low.items[initial]!)
     }
     if (this.violations.length > 0) this.violations.length = 0
     for (let node = 0; node < this.nodeCount; node++) {
@@ -303,9 +312,9 @@ export class TransitionSystem {
     for (let node = 0; node < nodeCount; node++) {
       const span = spanLength * vector[start + node]!
       const { items } = steps.spans
-      const end = items[span + endAt]!
-      idleCount += items[span + idleAt]!
-      for (let step = items[span + beginAt]!; step < end; step += stepLength)
+      const end = items[span + spanEndOffset]!
+      idleCount += items[span + spanNoOpCountOffset]!
+      for (let step = items[span + spanBeginOffset]!; step < end; step += stepLength)
         if (this.isAllowed(step, vector, start)) this.take(step, visitor, null)
     }
     if (idleCount > 0 && !this.consumes) visitor.stayed(idleCount)
@@ -346,10 +355,10 @@ export class TransitionSystem {
     for (let node = 0; node < nodeCount; node++) {
       const span = spanLength * vector[start + node]!
       const { items } = steps.spans
-      const nodeStepsStart = items[span + nodeStepsAt]!
-      const end = items[span + endAt]!
-      idleCount += items[span + idleAt]!
-      for (let step = items[span + beginAt]!; step < nodeStepsStart; step += stepLength)
+      const nodeStepsStart = items[span + spanNodeStepsOffset]!
+      const end = items[span + spanEndOffset]!
+      idleCount += items[span + spanNoOpCountOffset]!
+      for (let step = items[span + spanBeginOffset]!; step < nodeStepsStart; step += stepLength)
         if (this.isAllowed(step, vector, start)) this.insertMessageStep(step)
       for (let step = nodeStepsStart; step < end; step += stepLength)
         if (this.isAllowed(step, vector, start)) nodeSteps.push(step)
@@ -435,17 +444,18 @@ export class TransitionSystem {
     const { steps, next, memories, configurations } = this
     const { items } = steps.rows
     if (sleepSet?.has(steps.getType(step), steps.getNode(step), steps.getDetail(step))) return
-    if ((items[step + effectsAt]! & effects.isUnresolved) !== 0 && !this.resolve(step)) {
+    if ((items[step + stepEffectsOffset]! & effects.isUnresolved) !== 0 && !this.resolve(step)) {
       if (!this.consumes) visitor.stayed(1)
       return
     }
-    const high = (this.fromHigh + items[step + highAt]!) | 0
-    const low = (this.fromLow + items[step + lowAt]!) | 0
+    const high = (this.fromHigh + items[step + stepDeltaHighOffset]!) | 0
+    const low = (this.fromLow + items[step + stepDeltaLowOffset]!) | 0
     next.beginStep(step, high, low, false)
     if (this.violations.length > 0) this.violations.length = 0
-    const flags = items[step + effectsAt]!
+    const flags = items[step + stepEffectsOffset]!
     if ((flags & effects.spendsBudget) !== 0) this.increment(this.getCounterSlot(step))
-    // A non-additive message's hash depends on the receiver's queue, so the vector is needed now.
+    // In a FIFO or set network a message's hash depends on the receiver's queue, so the vector is
+    // needed now.
     if ((flags & effects.sends) !== 0 && !configurations.isAdditive) next.materialize()
     if (memories.length > 0 || (flags & effects.isChecked) !== 0) {
       const highBefore = next.high
@@ -484,7 +494,7 @@ export class TransitionSystem {
 
   /** Updates the violations, client history and property memories after a local transition. */
   private observe(node: number, transition: number): void {
-    const { local, next, histories, historyAt, memories } = this
+    const { local, next, histories, historySlot, memories } = this
     const { violations, isUnobserved } = local.transitionEffects[transition]!
     if (isUnobserved) return
     if (violations.length > 0)
@@ -492,8 +502,8 @@ export class TransitionSystem {
     if (histories !== null) {
       const history = local.transitions.history(transition)
       if (history !== 0) {
-        const id = histories.next(next.before(historyAt), node, history)
-        this.setInterned(historyAt, id, histories.values)
+        const id = histories.next(next.before(historySlot), node, history)
+        this.setInterned(historySlot, id, histories.values)
         for (const violation of histories.getViolations(id))
           this.violations.push({ ...violation, node })
       }
@@ -505,7 +515,7 @@ export class TransitionSystem {
   private updateMemory(index: number, node: number, local: number): void {
     const memories = this.memories[index]!
     if (!memories.reads(node)) return
-    const slot = this.memoriesAt + index
+    const slot = this.firstMemorySlot + index
     const after = memories.next(this.next.before(slot), local, this.next)
     this.setInterned(slot, after, memories.values)
     if (memories.isEntangled) this.isEntangled = true

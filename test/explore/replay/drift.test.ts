@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { always } from '../../../src/checkers/always.ts'
 import {
-  createSavedTrail,
+  computeSavedPrefixHashes,
   type FailureRecord,
   failureFormat,
 } from '../../../src/explore/replay/failure-record.ts'
@@ -62,7 +62,7 @@ function createRecord(testScenario: Scenario): FailureRecord {
     plan,
     record: true,
   })
-  const trail = createSavedTrail(trace!.events)
+  const trail = computeSavedPrefixHashes(trace!.events)
   return { format: failureFormat, engine: '0.1.0', scenario: 'game', property, plan, hash, trail }
 }
 

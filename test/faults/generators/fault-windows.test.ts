@@ -30,13 +30,13 @@ describe('fault windows', () => {
 
   it('start during or just after the previous one a quarter of the time', () => {
     const following = (how: string) =>
-      drawn.filter(({ follows }) => follows === how).length / drawn.length
+      drawn.filter(({ relativeToPrevious }) => relativeToPrevious === how).length / drawn.length
     expect(following('during')).toBeCloseTo(1 / 8, 1.5)
     expect(following('after')).toBeCloseTo(1 / 8, 1.5)
-    for (const [i, { at, follows }] of drawn.slice(1).entries()) {
+    for (const [i, { at, relativeToPrevious }] of drawn.slice(1).entries()) {
       const before = drawn[i]!
-      if (follows === 'during') expect(at).toBeLessThanOrEqual(before.at + before.lasts)
-      if (follows === 'after') {
+      if (relativeToPrevious === 'during') expect(at).toBeLessThanOrEqual(before.at + before.lasts)
+      if (relativeToPrevious === 'after') {
         expect(at).toBeGreaterThan(before.at + before.lasts)
         expect(at).toBeLessThanOrEqual(before.at + before.lasts + timing.every / 4)
       }
@@ -66,11 +66,13 @@ describe('node fault windows', () => {
   it('target a recovering node again, and another node during a fault', () => {
     for (const [i, window] of windows.slice(1).entries()) {
       const before = windows[i]!
-      if (window.follows === 'after' && window.at > before.at + before.lasts)
+      if (window.relativeToPrevious === 'after' && window.at > before.at + before.lasts)
         expect(window.node).toBe(before.node)
-      if (window.follows === 'during') expect(window.node).not.toBe(before.node)
+      if (window.relativeToPrevious === 'during') expect(window.node).not.toBe(before.node)
     }
-    expect(windows.filter(({ follows }) => follows === 'after').length).toBeGreaterThan(300)
+    expect(
+      windows.filter(({ relativeToPrevious }) => relativeToPrevious === 'after').length,
+    ).toBeGreaterThan(300)
   })
 
   it('never overlap on one node', () => {

@@ -9,10 +9,10 @@ import { VisitedSet } from '../../../src/verify/shards/visited.ts'
 import { CheckedModel } from '../../../src/verify/states/checked-model.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
 import {
-  successorIdAt,
-  successorNodeAt,
+  successorIdOffset,
+  successorNodeOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../../../src/verify/states/successor-batch.ts'
 import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts'
 
@@ -48,18 +48,22 @@ it('checking states in a batch gives the same findings as checking them one by o
       visited.addAll(batch, reader.chunk)
       const next = new Frontier()
       next.addAll(batch, reader.chunk, system.length)
-      lookahead.applySteps(next.last)
+      lookahead.applySteps(next.lastChunk)
       const [alone, together] = [new LevelFindings(), new LevelFindings()]
       const position = new SearchPosition(visited)
       const { items, end } = batch
       const one = new StateChecker(model, alone, position)
       for (let at = 0; at < end; at += successorStride) {
-        position.moveToSuccessor(items[at + successorIdAt]!)
+        position.moveToSuccessor(items[at + successorIdOffset]!)
         expect(
-          one.checkState(next.last, items[at + successorNodeAt]!, items[at + successorVectorAt]!),
+          one.checkState(
+            next.lastChunk,
+            items[at + successorNodeOffset]!,
+            items[at + successorVectorOffset]!,
+          ),
         ).toBe(true)
       }
-      new StateChecker(model, together, position).checkBatch(batch, next.last)
+      new StateChecker(model, together, position).checkBatch(batch, next.lastChunk)
       expect([...together.violations]).toEqual([...alone.violations])
       expect([...together.reached]).toEqual([...alone.reached])
     }),

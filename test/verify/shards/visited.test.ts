@@ -2,14 +2,19 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
-import { allocatedAt, createTable, rehashShare, unused } from '../../../src/verify/shards/table.ts'
+import {
+  allocatedCountIndex,
+  createTable,
+  rehashPart,
+  unusedParent,
+} from '../../../src/verify/shards/table.ts'
 import { isFingerprintLess, VisitedSet } from '../../../src/verify/shards/visited.ts'
 import {
   SuccessorBatch,
-  successorHighAt,
-  successorLowAt,
+  successorHighOffset,
+  successorLowOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../../../src/verify/states/successor-batch.ts'
 
 const half = fc.integer({ min: -2, max: 2 })
@@ -31,7 +36,7 @@ it('keeps the parent with the least fingerprint, for any batch size', () => {
         const frontier = new Frontier()
         for (const [index, { high, low }] of before.entries())
           frontier.push(new Int32Array(3), 3, index, high, low)
-        const { last } = frontier
+        const { lastChunk } = frontier
         const visited = new VisitedSet()
         visited.makeRoom(45)
         for (const { high, low } of before) visited.add(high, low, -1)
@@ -41,12 +46,12 @@ it('keeps the parent with the least fingerprint, for any batch size', () => {
           prospects.clear(together.length)
           for (const [index, [from, { high, low }]] of together.entries()) {
             const at = successorStride * index
-            prospects.items[at + successorHighAt] = high
-            prospects.items[at + successorLowAt] = low
-            prospects.items[at + successorVectorAt] = 4 + 7 * from
+            prospects.items[at + successorHighOffset] = high
+            prospects.items[at + successorLowOffset] = low
+            prospects.items[at + successorVectorOffset] = 4 + 7 * from
           }
           prospects.end = successorStride * together.length
-          visited.addAll(prospects, last)
+          visited.addAll(prospects, lastChunk)
         }
         for (let state = 5; state < visited.size; state++) {
           const found = all.filter(
@@ -75,8 +80,8 @@ function createSharedSets(capacity: number): readonly [VisitedSet, VisitedSet] {
   const both = [new VisitedSet(), new VisitedSet()] as const
   for (const high of [2, 1]) both[0].add(high, 0, -1)
   const table = createTable(capacity, sharedMemory)
-  rehashShare(both[0].table, table, 2, 0, 1)
-  table.signals![allocatedAt] = 2
+  rehashPart(both[0].table, table, 2, 0, 1)
+  table.signals![allocatedCountIndex] = 2
   for (const visited of both) {
     visited.share(table, sharedMemory)
     visited.startLevel(2)
@@ -87,7 +92,7 @@ function createSharedSets(capacity: number): readonly [VisitedSet, VisitedSet] {
 it('gives a state that two threads add concurrently to the faster one, with the lesser parent', () => {
   const [fast, slow] = createSharedSets(10)
   expect([fast.add(7, 7, 0), slow.add(7, 7, 1)]).toEqual([2, -1])
-  expect([fast.getParent(2), fast.getParent(3), slow.size]).toEqual([1, unused, 0])
+  expect([fast.getParent(2), fast.getParent(3), slow.size]).toEqual([1, unusedParent, 0])
 })
 
 it('finds every state, and no unused id, in a larger table that was rehashed in shares', () => {
@@ -100,7 +105,7 @@ it('finds every state, and no unused id, in a larger table that was rehashed in 
   const [visited] = both
   expect(visited.allocated).toBeGreaterThan(20_002)
   const larger = createTable(100_000, sharedMemory)
-  for (const index of [2, 0, 1]) rehashShare(visited.table, larger, visited.allocated, index, 3)
+  for (const index of [2, 0, 1]) rehashPart(visited.table, larger, visited.allocated, index, 3)
   visited.table = larger
   expect(numbers.map((_, state) => visited.find(...halves(state + 1)))).toEqual(numbers)
   expect(visited.find(0, 0)).toBe(-1)

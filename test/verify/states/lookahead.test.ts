@@ -4,10 +4,10 @@ import { Frontier } from '../../../src/verify/order/frontier.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import {
-  successorHighAt,
-  successorLowAt,
+  successorHighOffset,
+  successorLowOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../../../src/verify/states/successor-batch.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
 import { createScenario, randomProtocol } from '../random-protocol.ts'
@@ -84,11 +84,15 @@ it('predicts the successors and fingerprints of a batch, and the successor count
         const { items, end } = batch
         const copies = new Frontier()
         copies.addAll(batch, chunk, length)
-        lookahead.applySteps(copies.last)
+        lookahead.applySteps(copies.lastChunk)
         for (let at = 0; at < end; at += successorStride) {
-          const place = items[at + successorVectorAt]!
-          const vector = copies.last.slice(place, place + length)
-          const taken = toKey(vector, items[at + successorHighAt]!, items[at + successorLowAt]!)
+          const place = items[at + successorVectorOffset]!
+          const vector = copies.lastChunk.slice(place, place + length)
+          const taken = toKey(
+            vector,
+            items[at + successorHighOffset]!,
+            items[at + successorLowOffset]!,
+          )
           foreseen.push(taken.text)
         }
         const nexts: Found[] = []

@@ -44,6 +44,7 @@ export function findCycles(
   precedes: Precedes,
   budget: SearchBudget,
 ): Cycles {
+  // Edge kinds are bit flags, and so are the orders (session, real-time).
   const kinds = orders.reduce((mask: number, order) => mask | order, WW | WR | RW | CONTINUATION)
   const cycles: NamedCycle[] = []
   let complete = true
@@ -74,22 +75,22 @@ export function findCycles(
     }
     for (const order of orders) {
       let isBudgetExhausted = false
-      for (const base of CYCLE_CLASSES) {
-        const name = toAnomalyName(base, order)
+      for (const cycleClass of CYCLE_CLASSES) {
+        const name = toAnomalyName(cycleClass, order)
         if (implied.has(name)) continue
         const granted = Math.min(budget.left, Math.trunc(budget.left / BUDGET_DIVISOR) + 1000)
-        const share = { left: granted }
-        const result = search.findSmallest(base, order, share)
-        budget.left -= granted - share.left
+        const budgetShare = { left: granted }
+        const result = search.findSmallest(cycleClass, order, budgetShare)
+        budget.left -= granted - budgetShare.left
         if (result.walk !== null) recordCycles(result.walk, name)
         if (!result.complete) isBudgetExhausted = true
       }
       if (!isBudgetExhausted) continue
       complete = false
-      for (const base of CYCLE_CLASSES) {
+      for (const cycleClass of CYCLE_CLASSES) {
         // No linear-time test isolates G-single; the search for G-nonadjacent covers it.
-        if (base === 'G-single' || isRuledOut(toAnomalyName(base, order))) continue
-        const walk = search.findAnyCycle(base, order)
+        if (cycleClass === 'G-single' || isRuledOut(toAnomalyName(cycleClass, order))) continue
+        const walk = search.findAnyCycle(cycleClass, order)
         if (walk !== null) recordCycles(walk)
       }
     }

@@ -3,6 +3,9 @@
 // flags) pairs; the flags track the class's constraints on anti-dependencies. The length bound
 // deepens iteratively, so short cycles are found cheaply. If the budget runs out, `findAnyCycle`
 // still finds some violating cycle in linear time.
+//
+// Vertices from `graph.transactions` on are waypoints: auxiliary vertices that encode many
+// dependencies in few edges. Edges out of them have the kind `CONTINUATION` and length 0.
 
 import type { CycleAnomaly } from '../consistency-model.ts'
 import type { Step } from './cycle.ts'
@@ -56,8 +59,12 @@ export const CYCLE_CLASSES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item
 export type CycleClass = (typeof CYCLE_CLASSES)[number]
 
 /** Returns the anomaly name for a cycle of this class that needs `order` to close. */
-export function toAnomalyName(base: CycleClass, order: Order): CycleAnomaly {
-  return order === REALTIME ? `${base}-realtime` : order === PROCESS ? `${base}-process` : base
+export function toAnomalyName(cycleClass: CycleClass, order: Order): CycleAnomaly {
+  return order === REALTIME
+    ? `${cycleClass}-realtime`
+    : order === PROCESS
+      ? `${cycleClass}-process`
+      : cycleClass
 }
 
 // Path flags. A search state is `vertex * FLAG_COMBINATIONS + flags`.
@@ -94,11 +101,11 @@ export class CycleSearch {
   }
 
   /** Finds the smallest cycle of a class, or the best one so far if the budget runs out. */
-  findSmallest(base: CycleClass, order: Order, budget: SearchBudget): CycleSearchResult {
+  findSmallest(cycleClass: CycleClass, order: Order, budget: SearchBudget): CycleSearchResult {
     const { start, target, kind } = this.graph
     let candidates: number[] = []
-    const startKind = base === 'G0' ? order || WW : base === 'G1c' ? WR : RW
-    const isOnCycle = this.createEdgeFilter(base, order)
+    const startKind = cycleClass === 'G0' ? order || WW : cycleClass === 'G1c' ? WR : RW
+    const isOnCycle = this.createEdgeFilter(cycleClass, order)
     for (let from = 0; from < this.graph.transactions; from++) {
       for (let edge = start[from]!; edge < start[from + 1]!; edge++) {
         if (kind[edge] === startKind && isOnCycle(from, target[edge]!)) candidates.push(edge)
@@ -111,7 +118,7 @@ export class CycleSearch {
       for (const edge of candidates) {
         const limit = best === null ? bound : best.length - 1
         if (limit < 2) break
-        const found = this.closeCycle(edge, base, order, limit, budget)
+        const found = this.closeCycle(edge, cycleClass, order, limit, budget)
         if (found === 'beyond') deferred.push(edge)
         else if (found !== 'none') best = found
         if (budget.left <= 0) return { walk: best, complete: false }
@@ -123,14 +130,15 @@ export class CycleSearch {
   }
 
   /**
-   * Finds, in linear time, some closed walk that violates the weakest model forbidding `base`, or
-   * `null`. It may belong to a more severe class: for `G-nonadjacent` it may have a single
-   * anti-dependency.
+   * Finds, in linear time, some closed walk that violates the weakest model forbidding
+   * `cycleClass`, or `null`. It may belong to a more severe class: for `G-nonadjacent` it may have
+   * a single anti-dependency.
    */
-  findAnyCycle(base: CycleClass, order: Order): readonly Step[] | null {
-    const kinds = edgeKindMask(base, order) | (base === 'G-nonadjacent' ? RW : 0)
-    const graph = base === 'G-nonadjacent' ? buildAlternatingGraph(this.graph, kinds) : this.graph
-    const verticesPerOriginal = base === 'G-nonadjacent' ? 2 : 1
+  findAnyCycle(cycleClass: CycleClass, order: Order): readonly Step[] | null {
+    const kinds = getEdgeKindMask(cycleClass, order) | (cycleClass === 'G-nonadjacent' ? RW : 0)
+    const graph =
+      cycleClass === 'G-nonadjacent' ? buildAlternatingGraph(this.graph, kinds) : this.graph
+    const verticesPerOriginal = cycleClass === 'G-nonadjacent' ? 2 : 1
     const component = findStronglyConnectedComponents(graph, kinds)
     const members = listCyclicComponents(component)[0]
     if (members === undefined) return null
@@ -171,9 +179,12 @@ export class CycleSearch {
    * Returns a test for whether an edge lies on a closed walk of the class. It ignores the number of
    * anti-dependencies.
    */
-  private createEdgeFilter(base: CycleClass, order: Order): (from: number, to: number) => boolean {
-    const kinds = edgeKindMask(base, order)
-    if (base === 'G-single' || base === 'G-nonadjacent') {
+  private createEdgeFilter(
+    cycleClass: CycleClass,
+    order: Order,
+  ): (from: number, to: number) => boolean {
+    const kinds = getEdgeKindMask(cycleClass, order)
+    if (cycleClass === 'G-single' || cycleClass === 'G-nonadjacent') {
       let component = this.alternatingComponents.get(order)
       if (component === undefined) {
         component = findStronglyConnectedComponents(
@@ -195,20 +206,20 @@ export class CycleSearch {
   }
 
   /**
-   * Finds the shortest cycle that starts with edge `first` and has at most `limit` dependencies.
+   * Finds the shortest cycle that starts with `firstEdge` and has at most `limit` dependencies.
    * Returns `'beyond'` if a longer one may exist.
    */
   private closeCycle(
-    first: number,
-    base: CycleClass,
+    firstEdge: number,
+    cycleClass: CycleClass,
     order: Order,
     limit: number,
     budget: SearchBudget,
   ): Step[] | 'none' | 'beyond' {
     const { start, target, kind, transactions } = this.graph
-    const rule = ANTI_DEPENDENCIES[base]!
-    const kinds = edgeKindMask(base, order) | (rule === 'nonadjacent' ? RW : 0)
-    const goal = this.edgeSource[first]!
+    const rule = ANTI_DEPENDENCIES[cycleClass]!
+    const kinds = getEdgeKindMask(cycleClass, order) | (rule === 'nonadjacent' ? RW : 0)
+    const goal = this.edgeSource[firstEdge]!
     const searchId = ++this.searchId
     const enqueue = (level: number[], state: number, from: number, edge: number): void => {
       if (this.visited[state] === searchId) return
@@ -217,10 +228,10 @@ export class CycleSearch {
       this.parentEdge[state] = edge
       level.push(state)
     }
-    const orderFlag = order === 0 || kind[first] === order ? ORDERED : 0
+    const orderFlag = order === 0 || kind[firstEdge] === order ? ORDERED : 0
     const atRw = rule === 'nonadjacent' || rule === 'adjacent' ? AT_RW : 0
     let level: number[] = []
-    enqueue(level, target[first]! * FLAG_COMBINATIONS + (atRw | orderFlag), -1, first)
+    enqueue(level, target[firstEdge]! * FLAG_COMBINATIONS + (atRw | orderFlag), -1, firstEdge)
     let wasCutOff = false
     for (let length = 1; level.length > 0; length++) {
       // Edges out of waypoints have length 0, so their targets join the current level.
@@ -267,11 +278,11 @@ export class CycleSearch {
     return wasCutOff ? 'beyond' : 'none'
   }
 
-  /** Reconstructs the closed walk that returns to `goal` by edge `last`, possibly via waypoints. */
-  private buildWalk(state: number, last: number, goal: number): Step[] {
+  /** Reconstructs the closed walk that returns to `goal` by `lastEdge`, possibly via waypoints. */
+  private buildWalk(state: number, lastEdge: number, goal: number): Step[] {
     const { target, kind, transactions } = this.graph
     const edges: (readonly [number, number, number])[] = [
-      [this.edgeSource[last]!, goal, kind[last]!],
+      [this.edgeSource[lastEdge]!, goal, kind[lastEdge]!],
     ]
     for (let current = state; current !== -1; current = this.parentState[current]!) {
       const edge = this.parentEdge[current]!
@@ -303,9 +314,9 @@ function canClose(rule: AntiDependencies, flags: number): boolean {
 /**
  * Returns the mask of edge kinds in a class, except anti-dependencies whose number is constrained.
  */
-function edgeKindMask(base: CycleClass, order: Order): number {
-  const data = base === 'G0' ? WW : base === 'G2-item' ? WW | WR | RW : WW | WR
-  return data | order | CONTINUATION
+function getEdgeKindMask(cycleClass: CycleClass, order: Order): number {
+  const dataKinds = cycleClass === 'G0' ? WW : cycleClass === 'G2-item' ? WW | WR | RW : WW | WR
+  return dataKinds | order | CONTINUATION
 }
 
 /**

@@ -31,7 +31,7 @@ export interface DependencyGraph {
 export class DependencyGraphBuilder {
   private readonly transactions: number
   private vertices: number
-  private count = 0
+  private edgeCount = 0
   private from = new Int32Array(1024)
   private to = new Int32Array(1024)
   private kind = new Uint8Array(1024)
@@ -43,7 +43,7 @@ export class DependencyGraphBuilder {
 
   /** The number of edges. */
   get size(): number {
-    return this.count
+    return this.edgeCount
   }
 
   /** Adds an auxiliary vertex and returns its number. */
@@ -52,11 +52,11 @@ export class DependencyGraphBuilder {
   }
 
   add(from: number, to: number, kind: number): void {
-    if (this.count === this.from.length) this.grow()
-    this.from[this.count] = from
-    this.to[this.count] = to
-    this.kind[this.count] = kind
-    this.count++
+    if (this.edgeCount === this.from.length) this.grow()
+    this.from[this.edgeCount] = from
+    this.to[this.edgeCount] = to
+    this.kind[this.edgeCount] = kind
+    this.edgeCount++
   }
 
   /** Makes every source precede every target other than itself. The targets must be distinct. */
@@ -73,7 +73,7 @@ export class DependencyGraphBuilder {
   copy(): DependencyGraphBuilder {
     const copy = new DependencyGraphBuilder(this.transactions)
     copy.vertices = this.vertices
-    copy.count = this.count
+    copy.edgeCount = this.edgeCount
     copy.from = this.from.slice()
     copy.to = this.to.slice()
     copy.kind = this.kind.slice()
@@ -82,15 +82,15 @@ export class DependencyGraphBuilder {
 
   build(): DependencyGraph {
     const start = new Int32Array(this.vertices + 1)
-    for (let edge = 0; edge < this.count; edge++) start[this.from[edge]! + 1]!++
+    for (let edge = 0; edge < this.edgeCount; edge++) start[this.from[edge]! + 1]!++
     for (let vertex = 0; vertex < this.vertices; vertex++) start[vertex + 1]! += start[vertex]!
-    const next = start.slice()
-    const target = new Int32Array(this.count)
-    const kind = new Uint8Array(this.count)
-    for (let edge = 0; edge < this.count; edge++) {
-      const slot = next[this.from[edge]!]!++
-      target[slot] = this.to[edge]!
-      kind[slot] = this.kind[edge]!
+    const nextIndexByVertex = start.slice()
+    const target = new Int32Array(this.edgeCount)
+    const kind = new Uint8Array(this.edgeCount)
+    for (let edge = 0; edge < this.edgeCount; edge++) {
+      const edgeIndex = nextIndexByVertex[this.from[edge]!]!++
+      target[edgeIndex] = this.to[edge]!
+      kind[edgeIndex] = this.kind[edge]!
     }
     return { transactions: this.transactions, vertices: this.vertices, start, target, kind }
   }

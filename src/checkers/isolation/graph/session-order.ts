@@ -1,20 +1,24 @@
+// Adds session order and real-time order to the dependency graph. Each order is encoded as a chain
+// of waypoints (auxiliary vertices, left by zero-length `CONTINUATION` edges), so that it needs
+// O(n) edges instead of O(n²).
+
 import type { History } from '../../history.ts'
 import type { Precedes } from './cycle-search.ts'
 import { CONTINUATION, type DependencyGraphBuilder, PROCESS, REALTIME } from './dependency-graph.ts'
 
 /** Adds the order in which each process ran its transactions. */
 export function addSessionOrder(graph: DependencyGraphBuilder, history: History): void {
-  const last = new Map<string, number>()
+  const lastWaypointByProcess = new Map<string, number>()
   for (const [transaction, operation] of history.entries()) {
     if (operation.outcome === 'failed') continue
-    const before = last.get(operation.process)
-    if (before !== undefined) graph.add(before, transaction, CONTINUATION)
+    const previousWaypoint = lastWaypointByProcess.get(operation.process)
+    if (previousWaypoint !== undefined) graph.add(previousWaypoint, transaction, CONTINUATION)
     // An indeterminate transaction may take effect after later ones in its session.
     if (operation.outcome !== 'ok') continue
     const waypoint = graph.addWaypoint()
     graph.add(transaction, waypoint, PROCESS)
-    if (before !== undefined) graph.add(before, waypoint, CONTINUATION)
-    last.set(operation.process, waypoint)
+    if (previousWaypoint !== undefined) graph.add(previousWaypoint, waypoint, CONTINUATION)
+    lastWaypointByProcess.set(operation.process, waypoint)
   }
 }
 
@@ -24,21 +28,25 @@ export function addRealTimeOrder(graph: DependencyGraphBuilder, history: History
   for (const [transaction, operation] of history.entries()) {
     if (operation.outcome === 'ok') returned.push(transaction)
   }
-  const returnPosition = (transaction: number) =>
+  const getReturnPosition = (transaction: number) =>
     history[transaction]!.returned ?? Number.POSITIVE_INFINITY
-  returned.sort((a, b) => returnPosition(a) - returnPosition(b))
+  returned.sort((a, b) => getReturnPosition(a) - getReturnPosition(b))
 
   let next = 0
-  let latest: number | undefined
+  let latestWaypoint: number | undefined
   for (const [transaction, operation] of history.entries()) {
-    for (; next < returned.length && returnPosition(returned[next]!) < operation.invoked; next++) {
+    for (
+      ;
+      next < returned.length && getReturnPosition(returned[next]!) < operation.invoked;
+      next++
+    ) {
       const waypoint = graph.addWaypoint()
       graph.add(returned[next]!, waypoint, REALTIME)
-      if (latest !== undefined) graph.add(latest, waypoint, CONTINUATION)
-      latest = waypoint
+      if (latestWaypoint !== undefined) graph.add(latestWaypoint, waypoint, CONTINUATION)
+      latestWaypoint = waypoint
     }
-    if (operation.outcome !== 'failed' && latest !== undefined)
-      graph.add(latest, transaction, CONTINUATION)
+    if (operation.outcome !== 'failed' && latestWaypoint !== undefined)
+      graph.add(latestWaypoint, transaction, CONTINUATION)
   }
 }
 

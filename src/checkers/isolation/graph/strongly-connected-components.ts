@@ -6,7 +6,10 @@ import type { DependencyGraph } from './dependency-graph.ts'
  * stack.
  * @returns each vertex's component number, in reverse topological order.
  */
-export function findStronglyConnectedComponents(graph: DependencyGraph, kinds: number): Int32Array {
+export function findStronglyConnectedComponents(
+  graph: DependencyGraph,
+  kindMask: number,
+): Int32Array {
   const { vertices, start, target, kind } = graph
   const component = new Int32Array(vertices).fill(-1)
   const index = new Int32Array(vertices).fill(-1)
@@ -33,7 +36,7 @@ export function findStronglyConnectedComponents(graph: DependencyGraph, kinds: n
       let edge = nextEdge[vertex]!
       let descended = false
       for (; edge < end; edge++) {
-        if ((kind[edge]! & kinds) === 0) continue
+        if ((kind[edge]! & kindMask) === 0) continue
         const to = target[edge]!
         if (index[to] === -1) {
           path[depth++] = to

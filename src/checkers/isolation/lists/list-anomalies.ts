@@ -32,6 +32,7 @@ function findInvalidReads(
   const describe = (transaction: number) => describeTransaction(transactions, transaction)
   const isAborted = (element: number) =>
     registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) !== NO_TRANSACTION
+  // Garbage is an element that no transaction appended.
   const isGarbage = (element: number) =>
     registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) === NO_TRANSACTION
 
@@ -61,7 +62,7 @@ function findInvalidReads(
     if (!isCleanPrefix)
       aborted = list
         .map((item) => registry.find(key, item))
-        .find((e) => e !== undefined && isAborted(e))
+        .find((element) => element !== undefined && isAborted(element))
     else if (firstAborted[key] !== -1 && firstAborted[key]! < list.length)
       aborted = order.elements[firstAborted[key]!]
     if (aborted !== undefined) {
@@ -107,7 +108,7 @@ function findInvalidReads(
     if (!isCleanPrefix && new Set(list.map(toIdentity)).size < list.length) {
       findings.add('duplicate-elements', () => {
         const repeated = list.find(
-          (item, i) => list.findIndex((e) => toIdentity(e) === toIdentity(item)) < i,
+          (item, i) => list.findIndex((other) => toIdentity(other) === toIdentity(item)) < i,
         )
         return {
           transactions: [transaction],
@@ -153,11 +154,11 @@ function findDirtyUpdates(
         continue
       }
       if (transactions.operations[writer]!.outcome !== 'ok' || aborted === null) continue
-      const [first, from] = [aborted, registry.failedWriter(aborted)]
+      const [abortedElement, failedWriter] = [aborted, registry.failedWriter(aborted)]
       aborted = null
       findings.add('dirty-update', () => ({
-        transactions: [from, writer],
-        explanation: `dirty-update: a committed transaction built on a write of a failed transaction.\nT1 is ${describeTransaction(transactions, from)}.\nT2 is ${describeTransaction(transactions, writer)}.\nT2 appended ${formatItem(registry.values[element])} to ${formatItem(transactions.keys[key])} after ${formatItem(registry.values[first])}, which T1 had appended and which should have been undone.`,
+        transactions: [failedWriter, writer],
+        explanation: `dirty-update: a committed transaction built on a write of a failed transaction.\nT1 is ${describeTransaction(transactions, failedWriter)}.\nT2 is ${describeTransaction(transactions, writer)}.\nT2 appended ${formatItem(registry.values[element])} to ${formatItem(transactions.keys[key])} after ${formatItem(registry.values[abortedElement])}, which T1 had appended and which should have been undone.`,
       }))
     }
   }
@@ -168,6 +169,8 @@ function findDirtyUpdates(
  * Cerone, Bernardi & Gotsman 2015), or that show its own later appends ("future-read").
  */
 function findInternalAnomalies(transactions: Transactions, findings: Findings): void {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const describe = (transaction: number) => describeTransaction(transactions, transaction)
   for (const [transaction, { outcome }] of operations.entries()) {
@@ -177,41 +180,41 @@ function findInternalAnomalies(transactions: Transactions, findings: Findings): 
     const elementsRead = new Map<number, Set<unknown>>()
     let isReported = false
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
-      const k = key[row]!
+      const keyIndex = key[row]!
       if (f[row] !== READ) {
-        if (elementsRead.get(k)?.has(toIdentity(value[row]))) {
+        if (elementsRead.get(keyIndex)?.has(toIdentity(value[row]))) {
           findings.add('future-read', () => ({
             transactions: [transaction],
-            explanation: `future-read: a transaction read one of its own later writes.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[k])} before it appended it.`,
+            explanation: `future-read: a transaction read one of its own later writes.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[keyIndex])} before it appended it.`,
           }))
         }
-        const ownAppends = appended.get(k)
-        if (ownAppends === undefined) appended.set(k, [value[row]])
+        const ownAppends = appended.get(keyIndex)
+        if (ownAppends === undefined) appended.set(keyIndex, [value[row]])
         else ownAppends.push(value[row])
         continue
       }
       const list = (value[row] as readonly unknown[] | null) ?? []
-      const ownAppends = appended.get(k) ?? []
-      const before = lastReads.get(k)
-      const expected = before === undefined ? ownAppends : [...before, ...ownAppends]
+      const ownAppends = appended.get(keyIndex) ?? []
+      const previousRead = lastReads.get(keyIndex)
+      const expected = previousRead === undefined ? ownAppends : [...previousRead, ...ownAppends]
       const tail =
-        before === undefined ? list.slice(Math.max(0, list.length - ownAppends.length)) : list
+        previousRead === undefined ? list.slice(Math.max(0, list.length - ownAppends.length)) : list
       if (!isReported && !areListsEqual(expected, tail)) {
         isReported = true
         const expectedText =
-          before === undefined
+          previousRead === undefined
             ? `a list that ends with ${formatItem(ownAppends)}`
             : formatItem(expected)
         findings.add('internal', () => ({
           transactions: [transaction],
-          explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${expectedText}, but it read ${formatItem(list)}.`,
+          explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[keyIndex])} was ${expectedText}, but it read ${formatItem(list)}.`,
         }))
       }
-      lastReads.set(k, list)
-      appended.delete(k)
+      lastReads.set(keyIndex, list)
+      appended.delete(keyIndex)
       // A future read is possible only if the transaction appends to the key later.
       if (appendsLater(transactions, row, start[transaction + 1]!))
-        elementsRead.set(k, new Set(list.map(toIdentity)))
+        elementsRead.set(keyIndex, new Set(list.map(toIdentity)))
     }
   }
 }

@@ -42,11 +42,13 @@ export function checkListAppend(history: History, options: IsolationOptions = {}
 
 /** Builds the graph of ww, wr and rw dependencies. */
 export function buildListGraph(
-  count: number,
+  transactionCount: number,
   registry: WriteRegistry,
   { reads, orders }: ListVersions,
 ): DependencyGraphBuilder {
-  const graph = new DependencyGraphBuilder(count)
+  const graph = new DependencyGraphBuilder(transactionCount)
+  // `writerBefore[i]` is the last writer before element i; `unread` lists the writers whose appends
+  // no read shows.
   for (const { elements, writerBefore, unread } of orders) {
     for (const [i, element] of elements.entries()) {
       const writer = registry.writer(element)
@@ -92,10 +94,12 @@ function createEdgeExplainer(
   registry: WriteRegistry,
   versions: ListVersions,
 ): EdgeExplainer {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { start, f, key, value, keys } = transactions
   const { orders, reads, indexOf } = versions
   const listReads = (transaction: number) => {
-    const first = lowerBound(reads, transaction)
+    const first = findFirstReadIndex(reads, transaction)
     let last = first
     while (reads[last]?.transaction === transaction) last++
     return reads.slice(first, last)
@@ -135,6 +139,8 @@ function createEdgeExplainer(
       for (const read of listReads(from)) {
         if (read.key !== append.key || read.version === null) continue
         const next = writerAfter[read.version]!
+        // Skip unless `to` made the next append after this read or, if reads show none, an unread
+        // one.
         if (next === to ? position < read.version : next !== NO_TRANSACTION || position !== -1)
           continue
         return `${fromName} read ${name} as ${formatItem(read.list)} and so missed ${toName}'s append of ${appended}`
@@ -145,7 +151,7 @@ function createEdgeExplainer(
 }
 
 /** Returns the index of a transaction's first read. `reads` is sorted by transaction. */
-function lowerBound(reads: ListVersions['reads'], transaction: number): number {
+function findFirstReadIndex(reads: ListVersions['reads'], transaction: number): number {
   let low = 0
   let high = reads.length
   while (low < high) {

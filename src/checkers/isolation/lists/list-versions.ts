@@ -45,11 +45,13 @@ export function inferListVersions(
   transactions: Transactions,
   registry: WriteRegistry,
 ): ListVersions {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
   const EMPTY: readonly unknown[] = []
   const rows: number[] = []
   const readers: number[] = []
-  const longest = new Int32Array(keys.length).fill(-1)
+  const longestRowByKey = new Int32Array(keys.length).fill(-1)
   const getListLength = (row: number) => (value[row] as readonly unknown[] | null)?.length ?? 0
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok') continue
@@ -57,45 +59,57 @@ export function inferListVersions(
       if (f[row] !== READ) continue
       rows.push(row)
       readers.push(transaction)
-      const k = key[row]!
+      const keyIndex = key[row]!
       if (
         getListLength(row) > 0 &&
-        (longest[k] === -1 || getListLength(row) > getListLength(longest[k]!))
+        (longestRowByKey[keyIndex] === -1 ||
+          getListLength(row) > getListLength(longestRowByKey[keyIndex]!))
       )
-        longest[k] = row
+        longestRowByKey[keyIndex] = row
     }
   }
 
   const appends = groupAppendsByKey(transactions)
-  const elements = keys.map((_, k) => {
-    const row = longest[k]!
+  const elements = keys.map((_, keyIndex) => {
+    const row = longestRowByKey[keyIndex]!
     if (row !== -1)
       return [
-        ...new Set((value[row] as readonly unknown[]).map((item) => registry.intern(k, item))),
+        ...new Set(
+          (value[row] as readonly unknown[]).map((item) => registry.intern(keyIndex, item)),
+        ),
       ]
     // With a single append, the order is known without a read (as in Elle's list_append).
-    const keyAppends = appends[k]!
-    return keyAppends.length === 1 ? [registry.intern(k, value[keyAppends[0]!])] : []
+    const keyAppends = appends[keyIndex]!
+    return keyAppends.length === 1 ? [registry.intern(keyIndex, value[keyAppends[0]!])] : []
   })
   const indices = new Int32Array(registry.values.length).fill(-1)
   for (const order of elements) for (const [i, element] of order.entries()) indices[element] = i
   const indexOf = (element: number) => indices[element] ?? -1
 
   const reads = rows.map((row, i): ListRead => {
-    const k = key[row]!
+    const keyIndex = key[row]!
     const list = (value[row] as readonly unknown[] | null) ?? EMPTY
-    const longestList = longest[k] === -1 ? EMPTY : (value[longest[k]!] as readonly unknown[])
-    const last = list.length === 0 ? undefined : registry.find(k, list.at(-1))
+    const longestList =
+      longestRowByKey[keyIndex] === -1
+        ? EMPTY
+        : (value[longestRowByKey[keyIndex]!] as readonly unknown[])
+    const last = list.length === 0 ? undefined : registry.find(keyIndex, list.at(-1))
     const prefixLength = list.length === 0 ? 0 : last === undefined ? 0 : indexOf(last) + 1
     const version = list.length > 0 && prefixLength === 0 ? null : prefixLength
-    return { transaction: readers[i]!, key: k, list, version, prefix: isPrefix(list, longestList) }
+    return {
+      transaction: readers[i]!,
+      key: keyIndex,
+      list,
+      version,
+      prefix: isPrefix(list, longestList),
+    }
   })
   const longestRead: (ListRead | null)[] = keys.map(() => null)
   for (const [i, row] of rows.entries())
-    if (longest[key[row]!] === row) longestRead[key[row]!] = reads[i]!
+    if (longestRowByKey[key[row]!] === row) longestRead[key[row]!] = reads[i]!
 
-  const orders = keys.map((_, k): ListOrder => {
-    const order = elements[k]!
+  const orders = keys.map((_, keyIndex): ListOrder => {
+    const order = elements[keyIndex]!
     const writerBefore = new Array<number>(order.length + 1).fill(NO_TRANSACTION)
     const writerAfter = new Array<number>(order.length + 1).fill(NO_TRANSACTION)
     for (const [i, element] of order.entries()) {
@@ -107,12 +121,12 @@ export function inferListVersions(
       writerAfter[i] = writer === NO_TRANSACTION ? writerAfter[i + 1]! : writer
     }
     const unread = new Set<number>()
-    for (const row of appends[k]!) {
-      const element = registry.intern(k, value[row])
+    for (const row of appends[keyIndex]!) {
+      const element = registry.intern(keyIndex, value[row])
       if (indexOf(element) === -1) unread.add(registry.writer(element))
     }
     return {
-      longest: longestRead[k]!,
+      longest: longestRead[keyIndex]!,
       elements: order,
       writerBefore,
       writerAfter,

@@ -42,11 +42,12 @@ export interface CommitOrderInput {
   readonly keys: readonly KeyVersions[]
   /** The dependencies that hold under every version order, including the session order. */
   readonly certain: DependencyGraphBuilder
+  /** Explains one edge of `certain`. */
   readonly reason: EdgeExplainer
 }
 
 /** The maximum number of transactions listed in the explanation of a prefix violation. */
-const listedMax = 12
+const listedTransactionsMax = 12
 
 /**
  * Checks the axioms that `level` implies, weakest first, and adds the first violation to
@@ -76,13 +77,16 @@ export function checkCommitOrder(
 
   const components = findStronglyConnectedComponents(dependencies, WR | PROCESS | CONTINUATION)
   const order = [...transactions.operations.keys()].sort((a, b) => components[b]! - components[a]!)
-  const forced = listCausalOrders(observations, order, { ...budget })
+  const forcedOrders = listCausalOrders(observations, order, { ...budget })
   if (
-    forced !== null &&
-    report('causality-violation', findConflict(input, dependencies, forced, 'causality-violation'))
+    forcedOrders !== null &&
+    report(
+      'causality-violation',
+      findConflict(input, dependencies, forcedOrders, 'causality-violation'),
+    )
   )
     return true
-  if (level !== 'prefix') return level === 'causal' && forced !== null
+  if (level !== 'prefix') return level === 'causal' && forcedOrders !== null
 
   const requirement = {
     base: 'G-nonadjacent',
@@ -101,21 +105,22 @@ export function checkCommitOrder(
 function findConflict(
   input: CommitOrderInput,
   { vertices, start, target, kind }: DependencyGraph,
-  forced: readonly ForcedOrder[],
+  forcedOrders: readonly ForcedOrder[],
   name: VisibilityAnomaly,
 ): Finding | null {
   const { transactions } = input
   const history = transactions.operations
-  const initialValueRead = forced.find(({ read }) => read.source === NO_TRANSACTION)
+  const initialValueRead = forcedOrders.find(({ read }) => read.source === NO_TRANSACTION)
   if (initialValueRead !== undefined) return explainInitialRead(input, initialValueRead, name)
 
   // An anti-dependency says nothing about the commit order at these levels.
   const graph = new DependencyGraphBuilder(history.length)
+  // Recreate the waypoints (auxiliary vertices), so that vertex numbers match.
   for (let vertex = history.length; vertex < vertices; vertex++) graph.addWaypoint()
   for (let from = 0; from < vertices; from++)
     for (let edge = start[from]!; edge < start[from + 1]!; edge++)
       if (kind[edge] !== RW) graph.add(from, target[edge]!, kind[edge]!)
-  for (const { writer, read } of forced) graph.add(writer, read.source, WW)
+  for (const { writer, read } of forcedOrders) graph.add(writer, read.source, WW)
 
   const { cycles } = findCycles(graph.build(), [0, PROCESS], createPrecedenceTest(history), {
     left: 1_000_000,
@@ -128,7 +133,8 @@ function findConflict(
     shortest.cycle,
     (from, to, edgeKind, fromName, toName) => {
       const pair =
-        edgeKind === WW && forced.find(({ writer, read }) => writer === from && read.source === to)
+        edgeKind === WW &&
+        forcedOrders.find(({ writer, read }) => writer === from && read.source === to)
       if (!pair) return input.reason(from, to, edgeKind, fromName, toName)
       const key = formatItem(transactions.keys[pair.read.key])
       const reader = `operation ${pair.read.reader}`
@@ -184,8 +190,10 @@ function explainPrefixViolation(
   const members = [...culprits].sort((a, b) => a - b)
   const lines = [
     'prefix-violation: in no commit order does every transaction read from a prefix of that order.',
-    ...listTransactions(transactions, members.slice(0, listedMax)),
-    ...(members.length > listedMax ? [`… and ${members.length - listedMax} more.`] : []),
+    ...listTransactions(transactions, members.slice(0, listedTransactionsMax)),
+    ...(members.length > listedTransactionsMax
+      ? [`… and ${members.length - listedTransactionsMax} more.`]
+      : []),
   ]
   return { transactions: members, explanation: lines.join('\n') }
 }

@@ -56,8 +56,8 @@ export function listCausalOrders(
   order: readonly number[],
   budget: SearchBudget,
 ): ForcedOrder[] | null {
-  const { size, sessions, readsByKey, writtenKeys } = observations
-  const predecessors = Array.from({ length: size }, (_, transaction) =>
+  const { size: transactionCount, sessions, readsByKey, writtenKeys } = observations
+  const predecessors = Array.from({ length: transactionCount }, (_, transaction) =>
     observations.predecessors(transaction),
   )
   const forced: ForcedOrder[] = []
@@ -69,12 +69,12 @@ export function listCausalOrders(
         writersByKey.get(key)!.push(transaction)
       }
     if (writersByKey.size === 0) continue
-    budget.left -= size
+    budget.left -= transactionCount
     if (budget.left < 0) return null
 
     // Within a session, transactions are numbered in ascending order.
     const members = new Set(session)
-    const lastVisible = new Int32Array(size).fill(NO_TRANSACTION)
+    const lastVisible = new Int32Array(transactionCount).fill(NO_TRANSACTION)
     for (const transaction of order)
       for (const other of predecessors[transaction]!) {
         const visible = members.has(other) ? other : lastVisible[other]!

@@ -19,14 +19,14 @@ export interface KeyVersions {
  */
 export function collectKeyVersions(
   history: History,
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
   writer: Int32Array,
 ): readonly KeyVersions[] {
   const isCommitted = Uint8Array.from(history, ({ outcome }) => (outcome === 'ok' ? 1 : 0))
-  for (const accesses of byKey)
+  for (const accesses of accessesByKey)
     for (const { read } of accesses)
       if (read !== null && writer[read] !== NO_TRANSACTION) isCommitted[writer[read]!] = 1
-  return byKey.map((accesses, key) => {
+  return accessesByKey.map((accesses, key) => {
     const writers: number[] = []
     const readers = new Map<number, number[]>()
     for (const { transaction, read, written } of accesses) {

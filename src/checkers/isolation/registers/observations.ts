@@ -16,6 +16,7 @@ export interface ExternalRead {
  * ordered after its session's earlier transactions, but before none of the later ones.
  */
 export class Observations {
+  /** The number of transactions. */
   readonly size: number
   readonly readsByKey: readonly (readonly ExternalRead[])[]
   readonly readsByReader: readonly (readonly ExternalRead[])[]
@@ -32,12 +33,12 @@ export class Observations {
   /** @param writer the transaction that installed each version */
   constructor(
     history: History,
-    byKey: readonly (readonly KeyAccess[])[],
+    accessesByKey: readonly (readonly KeyAccess[])[],
     keys: readonly KeyVersions[],
     writer: Int32Array,
   ) {
     this.size = history.length
-    this.readsByKey = byKey.map((accesses) =>
+    this.readsByKey = accessesByKey.map((accesses) =>
       accesses.flatMap(({ transaction, key, read }) =>
         read === null ? [] : { reader: transaction, key, source: writer[read]! },
       ),

@@ -96,56 +96,70 @@ export function checkReadWriteRegister(
   if (linearizableKeys) assumptions.push('linearizable-keys')
 
   const initialVersions = inferInitialVersions(transactions, registry)
-  const byKey = groupAccessesByKey(transactions, registry)
+  const accessesByKey = groupAccessesByKey(transactions, registry)
   findRegisterAnomalies(transactions, registry, initialVersions, settings.findings)
   const { budget, findings } = settings
   const order = orderVersions(
     transactions,
     registry,
-    byKey,
+    accessesByKey,
     initialVersions,
     assumptions,
     budget,
     findings,
   )
-  const versionAccesses = indexVersionAccesses(byKey, registry)
-  const graph = buildRegisterGraph(history.length, byKey, initialVersions, order, versionAccesses)
+  const versionAccesses = indexVersionAccesses(accessesByKey, registry)
+  const graph = buildRegisterGraph(
+    history.length,
+    accessesByKey,
+    initialVersions,
+    order,
+    versionAccesses,
+  )
   const createExplainer = (versionOrder: VersionOrder) =>
-    createEdgeExplainer(transactions, registry, byKey, versionOrder)
+    createEdgeExplainer(transactions, registry, accessesByKey, versionOrder)
+  // Searches for a version order that satisfies the level. Returns why that is undecided, or
+  // `null`.
   const search = (): string | null => {
     const { level } = settings
     const requirement = findSufficientRequirement(level)
     // Any version order that is consistent with the dependencies avoids G0 and G1c.
     if (requirement.base === 'G0' || requirement.base === 'G1c') return null
-    const keys = collectKeyVersions(history, byKey, versionAccesses.writer)
+    const keys = collectKeyVersions(history, accessesByKey, versionAccesses.writer)
     if (requirement.order !== REALTIME) {
       // Try real-time order first: most databases follow it anyway, and the search is faster.
       const realTimeGraph = graph.copy()
       addRealTimeOrder(realTimeGraph, history)
-      const share = { left: budget.left / 2 }
+      const budgetShare = { left: budget.left / 2 }
       const { status } = searchVersions(
         history,
         keys,
         realTimeGraph,
         { ...requirement, order: REALTIME },
-        share,
+        budgetShare,
       )
       if (status === 'possible') return null
     }
-    const found = searchVersions(history, keys, graph, requirement, budget)
-    if (found.status === 'possible') return null
-    if (found.status === 'unknown')
+    const searchResult = searchVersions(history, keys, graph, requirement, budget)
+    if (searchResult.status === 'possible') return null
+    if (searchResult.status === 'unknown')
       return `The history satisfies ${findProvenLevel(settings)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
-    const { name, cycle, versions } = findUnavoidableCycle(history, keys, graph, requirement, found)
-    const steps = toVersionSteps(versions, byKey, history, requirement.order)
+    const { name, cycle, versions } = findUnavoidableCycle(
+      history,
+      keys,
+      graph,
+      requirement,
+      searchResult,
+    )
+    const steps = toVersionSteps(versions, accessesByKey, history, requirement.order)
     findings.add(name, () =>
       describeCycle(transactions, name, cycle, createExplainer(order.withSteps(steps))),
     )
     return null
   }
   const checkAxioms = (): boolean => {
-    const keys = collectKeyVersions(history, byKey, versionAccesses.writer)
-    const observations = new Observations(history, byKey, keys, versionAccesses.writer)
+    const keys = collectKeyVersions(history, accessesByKey, versionAccesses.writer)
+    const observations = new Observations(history, accessesByKey, keys, versionAccesses.writer)
     const input = {
       transactions,
       observations,
@@ -161,13 +175,15 @@ export function checkReadWriteRegister(
 /** Converts the solver's version orders to steps between consecutive versions. */
 function toVersionSteps(
   orders: VersionOrders,
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
   history: History,
   order: Order,
 ): readonly VersionStep[] {
   const precedes = createPrecedenceTest(history)
   return orders.flatMap((writers, key) => {
-    const versions = new Map(byKey[key]!.map(({ transaction, written }) => [transaction, written!]))
+    const versions = new Map(
+      accessesByKey[key]!.map(({ transaction, written }) => [transaction, written!]),
+    )
     return writers.slice(1).map((second, i): VersionStep => {
       const first = writers[i]!
       const source =
@@ -194,12 +210,12 @@ interface VersionAccesses {
 }
 
 function indexVersionAccesses(
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
   registry: WriteRegistry,
 ): VersionAccesses {
   const writer = new Int32Array(registry.values.length).fill(NO_TRANSACTION)
   const readers = new Map<number, number[]>()
-  for (const accesses of byKey) {
+  for (const accesses of accessesByKey) {
     for (const { transaction, read, written } of accesses) {
       if (written !== null) writer[written] = transaction
       if (read === null) continue
@@ -212,14 +228,14 @@ function indexVersionAccesses(
 }
 
 function buildRegisterGraph(
-  count: number,
-  byKey: readonly (readonly KeyAccess[])[],
+  transactionCount: number,
+  accessesByKey: readonly (readonly KeyAccess[])[],
   initialVersions: readonly number[],
   order: VersionOrder,
   { writer, readers }: VersionAccesses,
 ): DependencyGraphBuilder {
-  const graph = new DependencyGraphBuilder(count)
-  for (const [key, accesses] of byKey.entries()) {
+  const graph = new DependencyGraphBuilder(transactionCount)
+  for (const [key, accesses] of accessesByKey.entries()) {
     const writers: number[] = []
     for (const { transaction, read, written } of accesses) {
       const sourceWriter = read === null ? NO_TRANSACTION : writer[read]!
@@ -284,13 +300,13 @@ function addRealTimeVersions(
 function createEdgeExplainer(
   transactions: Transactions,
   registry: WriteRegistry,
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
   order: VersionOrder,
 ): EdgeExplainer {
   const byTransaction = new Map<number, KeyAccess[]>()
   const listAccesses = (transaction: number): readonly KeyAccess[] => {
     if (byTransaction.size === 0) {
-      for (const access of byKey.flat()) {
+      for (const access of accessesByKey.flat()) {
         const known = byTransaction.get(access.transaction)
         if (known === undefined) byTransaction.set(access.transaction, [access])
         else known.push(access)
@@ -301,22 +317,22 @@ function createEdgeExplainer(
   return (from, to, kind, fromName, toName) => {
     const formatName = (transaction: number) =>
       transaction === from ? fromName : transaction === to ? toName : `operation ${transaction}`
-    for (const a of listAccesses(from)) {
-      for (const b of listAccesses(to)) {
-        if (a.key !== b.key) continue
-        const name = formatItem(transactions.keys[a.key])
+    for (const fromAccess of listAccesses(from)) {
+      for (const toAccess of listAccesses(to)) {
+        if (fromAccess.key !== toAccess.key) continue
+        const name = formatItem(transactions.keys[fromAccess.key])
         const formatVersion = (version: number | null) =>
           formatItem(version === null ? null : registry.values[version])
         if (kind === WR) {
-          if (a.written === null || a.written !== b.read) continue
-          return `${toName} read ${name} = ${formatVersion(b.read)}, which ${fromName} wrote`
+          if (fromAccess.written === null || fromAccess.written !== toAccess.read) continue
+          return `${toName} read ${name} = ${formatVersion(toAccess.read)}, which ${fromName} wrote`
         }
-        const before = kind === WW ? a.written : a.read
-        if (before === null || b.written === null) continue
-        const step = order.step(a.key, before, b.written)
+        const before = kind === WW ? fromAccess.written : fromAccess.read
+        if (before === null || toAccess.written === null) continue
+        const step = order.step(fromAccess.key, before, toAccess.written)
         if (step === undefined) continue
         const verb = kind === WW ? 'wrote' : 'read'
-        return `${fromName} ${verb} ${name} = ${formatVersion(before)} and ${toName} wrote ${formatVersion(b.written)}, which came later: ${describeEvidence(step, transactions.operations, formatName)}`
+        return `${fromName} ${verb} ${name} = ${formatVersion(before)} and ${toName} wrote ${formatVersion(toAccess.written)}, which came later: ${describeEvidence(step, transactions.operations, formatName)}`
       }
     }
     assert(false, `no data dependency leads from operation ${from} to operation ${to}`)

@@ -12,8 +12,10 @@ export function inferInitialVersions(
   transactions: Transactions,
   registry: WriteRegistry,
 ): readonly number[] {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
-  const nullVersions = keys.map((_, k) => registry.intern(k, null))
+  const nullVersions = keys.map((_, keyIndex) => registry.intern(keyIndex, null))
   const unwrittenVersions: Set<number>[] = keys.map(() => new Set())
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok') continue
@@ -26,7 +28,9 @@ export function inferInitialVersions(
       if (!isWritten) unwrittenVersions[key[row]!]!.add(version)
     }
   }
-  return unwrittenVersions.map((found, k) => (found.size === 1 ? [...found][0]! : nullVersions[k]!))
+  return unwrittenVersions.map((found, keyIndex) =>
+    found.size === 1 ? [...found][0]! : nullVersions[keyIndex]!,
+  )
 }
 
 /** Finds the non-cycle anomalies of a register history. */
@@ -42,26 +46,26 @@ export function findRegisterAnomalies(
   const versionsRead: string[] = []
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok') continue
-    const state = new Map<number, number>()
-    const read = new Set<number>()
+    const currentVersionByKey = new Map<number, number>()
+    const externallyReadVersions = new Set<number>()
     let isInternalReported = false
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
-      const k = key[row]!
-      const version = registry.intern(k, value[row])
-      const name = formatItem(keys[k])
+      const keyIndex = key[row]!
+      const version = registry.intern(keyIndex, value[row])
+      const name = formatItem(keys[keyIndex])
       const valueText = formatItem(value[row])
       if (f[row] !== READ) {
-        if (read.has(version)) {
+        if (externallyReadVersions.has(version)) {
           findings.add('future-read', () => ({
             transactions: [transaction],
             explanation: `future-read: a transaction read one of its own later writes.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${valueText} before it wrote that.`,
           }))
         }
-        state.set(k, version)
+        currentVersionByKey.set(keyIndex, version)
         continue
       }
       versionsRead.push(`${version}`)
-      const expected = state.get(k)
+      const expected = currentVersionByKey.get(keyIndex)
       if (!isInternalReported && expected !== undefined && expected !== version) {
         isInternalReported = true
         findings.add('internal', () => ({
@@ -69,8 +73,8 @@ export function findRegisterAnomalies(
           explanation: `internal: a transaction read a value inconsistent with its own earlier operations.\nT1 is ${describe(transaction)}.\nBy its own reads and writes ${name} was ${formatItem(registry.values[expected])}, but it read ${valueText}.`,
         }))
       }
-      if (expected === undefined) read.add(version)
-      state.set(k, version)
+      if (expected === undefined) externallyReadVersions.add(version)
+      currentVersionByKey.set(keyIndex, version)
 
       const writer = registry.writer(version)
       const failedWriter = registry.failedWriter(version)
@@ -91,7 +95,7 @@ export function findRegisterAnomalies(
       } else if (
         writer === NO_TRANSACTION &&
         value[row] !== null &&
-        version !== initialVersions[k] &&
+        version !== initialVersions[keyIndex] &&
         !reportedGarbage.has(version)
       ) {
         reportedGarbage.add(version)

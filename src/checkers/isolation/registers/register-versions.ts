@@ -33,28 +33,30 @@ export function groupAccessesByKey(
   transactions: Transactions,
   registry: WriteRegistry,
 ): readonly (readonly KeyAccess[])[] {
+  // `start` gives each transaction's first row; `f` (READ or WRITE), `key` and `value` are columns
+  // with one row per micro-operation.
   const { operations, start, f, key, value, keys } = transactions
-  const byKey: KeyAccess[][] = keys.map(() => [])
+  const accessesByKey: KeyAccess[][] = keys.map(() => [])
   const accessed = new Map<number, { read: number | null; written: number | null }>()
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome === 'failed') continue
     accessed.clear()
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       if (f[row] === READ && outcome !== 'ok') continue
-      const k = key[row]!
-      const version = registry.intern(k, value[row])
-      const known = accessed.get(k)
+      const keyIndex = key[row]!
+      const version = registry.intern(keyIndex, value[row])
+      const known = accessed.get(keyIndex)
       if (known !== undefined) known.written = f[row] === WRITE ? version : known.written
       else
         accessed.set(
-          k,
+          keyIndex,
           f[row] === WRITE ? { read: null, written: version } : { read: version, written: null },
         )
     }
-    for (const [k, { read, written }] of accessed)
-      byKey[k]!.push({ transaction, key: k, read, written })
+    for (const [keyIndex, { read, written }] of accessed)
+      accessesByKey[keyIndex]!.push({ transaction, key: keyIndex, read, written })
   }
-  return byKey
+  return accessesByKey
 }
 
 const getFirstVersion = ({ read, written }: KeyAccess) => (read ?? written)!
@@ -62,9 +64,9 @@ const getLastVersion = ({ read, written }: KeyAccess) => (written ?? read)!
 
 /** Assumes that a transaction that reads a key and then writes it installs a later version. */
 export function inferFromWritesFollowReads(
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
 ): readonly VersionStep[] {
-  return byKey.flatMap((accesses) =>
+  return accessesByKey.flatMap((accesses) =>
     accesses.flatMap(({ transaction, key, read, written }): VersionStep[] =>
       read === null || written === null || read === written
         ? []
@@ -84,10 +86,10 @@ export function inferFromWritesFollowReads(
 /** Assumes that each process observes the versions of a key in order. */
 export function inferFromSequentialKeys(
   history: History,
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
 ): readonly VersionStep[] {
   const steps: VersionStep[] = []
-  for (const [key, accesses] of byKey.entries()) {
+  for (const [key, accesses] of accessesByKey.entries()) {
     const latest = new Map<string, KeyAccess>()
     for (const access of accesses) {
       const { process, outcome } = history[access.transaction]!
@@ -128,6 +130,7 @@ export function orderVersionsByRealTime(
   key: number,
   accesses: readonly KeyAccess[],
 ): RealTimeVersions {
+  // Per version: the position `at` of the event, and the transaction `by` that it belongs to.
   const earliestReturns = new Map<number, { at: number; by: number }>()
   const latestInvocations = new Map<number, { at: number; by: number }>()
   for (const access of accesses) {

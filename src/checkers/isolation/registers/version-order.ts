@@ -25,7 +25,10 @@ import {
   type VersionStep,
 } from './register-versions.ts'
 
-/** The known partial order of the versions of each key. */
+/**
+ * The known partial order of the versions of each key. A step is the evidence that one version
+ * precedes another.
+ */
 export class VersionOrder {
   readonly steps: readonly VersionStep[]
   /** By key; `null` unless the key is assumed to be linearizable. */
@@ -63,7 +66,7 @@ export class VersionOrder {
 export function orderVersions(
   transactions: Transactions,
   registry: WriteRegistry,
-  byKey: readonly (readonly KeyAccess[])[],
+  accessesByKey: readonly (readonly KeyAccess[])[],
   initialVersions: readonly number[],
   assumptions: readonly Assumption[],
   budget: SearchBudget,
@@ -76,24 +79,24 @@ export function orderVersions(
     if (before !== version)
       initialSteps.push({ key, before, after: version, source: 'initial-state', shownBy: [] })
   }
-  const noRealTimeOrders: (RealTimeVersions | null)[] = byKey.map(() => null)
+  const noRealTimeOrders: (RealTimeVersions | null)[] = accessesByKey.map(() => null)
   let order = new VersionOrder(initialSteps, noRealTimeOrders)
   for (const assumption of assumptions) {
     const steps =
       assumption === 'writes-follow-reads'
-        ? inferFromWritesFollowReads(byKey)
+        ? inferFromWritesFollowReads(accessesByKey)
         : assumption === 'sequential-keys'
-          ? inferFromSequentialKeys(history, byKey)
+          ? inferFromSequentialKeys(history, accessesByKey)
           : []
     const realTime =
       assumption === 'linearizable-keys'
-        ? byKey.map((accesses, key) => orderVersionsByRealTime(history, key, accesses))
+        ? accessesByKey.map((accesses, key) => orderVersionsByRealTime(history, key, accesses))
         : noRealTimeOrders
     const proposed = new VersionOrder([...order.steps, ...steps], realTime)
-    const cyclic = findCyclicKeys(transactions, registry, proposed, budget, findings)
+    const cyclicKeys = findCyclicKeys(transactions, registry, proposed, budget, findings)
     order = new VersionOrder(
-      proposed.steps.filter(({ key, source }) => source !== assumption || !cyclic.has(key)),
-      proposed.realTime.map((versions, key) => (cyclic.has(key) ? null : versions)),
+      proposed.steps.filter(({ key, source }) => source !== assumption || !cyclicKeys.has(key)),
+      proposed.realTime.map((versions, key) => (cyclicKeys.has(key) ? null : versions)),
     )
   }
   return order
@@ -116,13 +119,13 @@ function findCyclicKeys(
       targets.addToPrefix(versions.countAfter(version), version, WW, [ownIndex])
   }
   const builtGraph = graph.build()
-  const cyclic = new Set<number>()
+  const cyclicKeys = new Set<number>()
   for (const members of listCyclicComponents(
     findStronglyConnectedComponents(builtGraph, WW | CONTINUATION),
   )) {
     const key = registry.keys[members[0]!]!
-    if (cyclic.has(key)) continue
-    cyclic.add(key)
+    if (cyclicKeys.has(key)) continue
+    cyclicKeys.add(key)
     const search = new CycleSearch(subgraph(builtGraph, members), () => false)
     const walk = search.findSmallest('G0', 0, budget).walk ?? search.findAnyCycle('G0', 0)!
     findings.add('cyclic-versions', () => {
@@ -130,7 +133,7 @@ function findCyclicKeys(
       return describeCyclicVersions(transactions, registry, key, steps)
     })
   }
-  return cyclic
+  return cyclicKeys
 }
 
 function describeCyclicVersions(

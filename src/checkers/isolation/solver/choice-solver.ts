@@ -51,12 +51,14 @@ export class ChoiceSolver {
   private readonly graph: IncrementalOrder
   private readonly choices: Choice[] = []
   private readonly values: number[] = []
-  private readonly preferred: number[] = []
+  /** For each choice, its value before the last backtrack (phase saving), or `NO_PREFERENCE`. */
+  private readonly savedValues: number[] = []
   private readonly levels: number[] = []
   private readonly reasons: (Clause | null)[] = []
+  /** For each literal, the clauses that watch it. */
   private readonly watches: Clause[][] = []
-  private readonly marked: boolean[] = []
-  /** The true literals, in assignment order. */
+  private readonly isInConflictAnalysis: boolean[] = []
+  /** The true literals, in assignment order (the trail, in SAT terminology). */
   private readonly trail: Literal[] = []
   /** For each decision level, the index of its first literal in the trail. */
   private readonly levelStarts: number[] = []
@@ -74,7 +76,7 @@ export class ChoiceSolver {
   /** The number of clauses and literals visited. */
   private work = 0
   /** The number of literals in `trail` whose consequences have been propagated. */
-  private propagated = 0
+  private propagatedCount = 0
 
   constructor(graph: IncrementalOrder) {
     this.graph = graph
@@ -154,11 +156,11 @@ export class ChoiceSolver {
     this.graphPositions.push(this.graph.position[choice[0][0]!]!)
     this.choices.push(choice)
     this.values.push(UNASSIGNED)
-    this.preferred.push(NO_PREFERENCE)
+    this.savedValues.push(NO_PREFERENCE)
     this.levels.push(0)
     this.reasons.push(null)
     this.watches.push([], [])
-    this.marked.push(false)
+    this.isInConflictAnalysis.push(false)
   }
 
   /** If one value of the choice would close a cycle, returns a clause that forces the other. */
@@ -187,7 +189,7 @@ export class ChoiceSolver {
 
   /** Picks the last value used (phase saving), or else the one that disturbs the order least. */
   private pickValue(choice: number): number {
-    const known = this.preferred[choice]!
+    const known = this.savedValues[choice]!
     if (known !== NO_PREFERENCE) return known
     const { position } = this.graph
     const [first, second] = this.choices[choice]!.map((edges) => {
@@ -223,9 +225,9 @@ export class ChoiceSolver {
 
   /** Unit propagation. Returns a conflict clause, or `null`. */
   private propagate(): Clause | null {
-    while (this.propagated < this.trail.length) {
-      const literal = this.trail[this.propagated]!
-      this.edgesBefore[this.propagated++] = this.graph.size
+    while (this.propagatedCount < this.trail.length) {
+      const literal = this.trail[this.propagatedCount]!
+      this.edgesBefore[this.propagatedCount++] = this.graph.size
       const conflict = this.propagateClauses(literal ^ 1) ?? this.addEdges(literal)
       if (conflict !== null) return conflict
     }
@@ -294,13 +296,13 @@ export class ChoiceSolver {
       sources.push(reason)
       for (const literal of reason.literals) {
         const choice = literal >> 1
-        if (this.marked[choice] || this.levels[choice] === 0) continue
-        this.marked[choice] = true
+        if (this.isInConflictAnalysis[choice] || this.levels[choice] === 0) continue
+        this.isInConflictAnalysis[choice] = true
         involved.push(choice)
         if (this.levels[choice] === level) unresolved++
         else learned.push(literal)
       }
-      while (!this.marked[this.trail[index]! >> 1]) index--
+      while (!this.isInConflictAnalysis[this.trail[index]! >> 1]) index--
       implicationPoint = this.trail[index--]!
       if (--unresolved === 0) break
       reason = this.reasons[implicationPoint >> 1]!
@@ -309,7 +311,7 @@ export class ChoiceSolver {
     const backjumpLevel = learned.length === 0 ? 0 : this.levels[learned[0]! >> 1]!
     learned.unshift(implicationPoint ^ 1)
     const clause: Clause = { literals: learned, vertices: [], sources }
-    for (const choice of involved) this.marked[choice] = false
+    for (const choice of involved) this.isInConflictAnalysis[choice] = false
     this.backtrack(backjumpLevel)
     if (learned.length > 1)
       for (const literal of learned.slice(0, 2)) this.watches[literal]!.push(clause)
@@ -339,12 +341,12 @@ export class ChoiceSolver {
     if (length === undefined) return
     for (let i = length; i < this.trail.length; i++) {
       const literal = this.trail[i]!
-      this.preferred[literal >> 1] = literal & 1
+      this.savedValues[literal >> 1] = literal & 1
       this.values[literal >> 1] = UNASSIGNED
       this.cursor = Math.min(this.cursor, this.queueIndices[literal >> 1]!)
     }
-    if (this.propagated > length) this.graph.truncate(this.edgesBefore[length]!)
-    this.propagated = Math.min(this.propagated, length)
+    if (this.propagatedCount > length) this.graph.truncate(this.edgesBefore[length]!)
+    this.propagatedCount = Math.min(this.propagatedCount, length)
     this.trail.length = length
     this.levelStarts.length = level
   }

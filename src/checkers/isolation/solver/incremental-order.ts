@@ -35,7 +35,7 @@ export class IncrementalOrder {
   private readonly firstOutgoing: Int32Array
   private readonly firstIncoming: Int32Array
   private readonly priority: Float64Array
-  private readonly seen: Int32Array
+  private readonly lastSearchIdByVertex: Int32Array
   private readonly parentEdge: Int32Array
   private searchId = 0
   /** For each vertex, the number of predecessors that the last `sort` left unplaced. */
@@ -56,7 +56,7 @@ export class IncrementalOrder {
     this.position = Int32Array.from({ length: vertices }, (_, vertex) => vertex)
     this.firstOutgoing = new Int32Array(vertices).fill(NONE)
     this.firstIncoming = new Int32Array(vertices).fill(NONE)
-    this.seen = new Int32Array(vertices)
+    this.lastSearchIdByVertex = new Int32Array(vertices)
     this.parentEdge = new Int32Array(vertices)
   }
 
@@ -174,13 +174,13 @@ export class IncrementalOrder {
     const searchId = ++this.searchId
     const limit = this.position[end]!
     const found = [start]
-    this.seen[start] = searchId
+    this.lastSearchIdByVertex[start] = searchId
     for (const vertex of found) {
       for (let edge = this.firstOutgoing[vertex]!; edge !== NONE; edge = this.nextOutgoing[edge]!) {
         this.work++
         const to = this.to[edge]!
-        if (this.seen[to] === searchId || this.position[to]! > limit) continue
-        this.seen[to] = searchId
+        if (this.lastSearchIdByVertex[to] === searchId || this.position[to]! > limit) continue
+        this.lastSearchIdByVertex[to] = searchId
         this.parentEdge[to] = edge
         if (to === end) return null
         found.push(to)
@@ -206,13 +206,13 @@ export class IncrementalOrder {
   private searchBackward(end: number, limit: number): number[] {
     const searchId = ++this.searchId
     const found = [end]
-    this.seen[end] = searchId
+    this.lastSearchIdByVertex[end] = searchId
     for (const vertex of found) {
       for (let edge = this.firstIncoming[vertex]!; edge !== NONE; edge = this.nextIncoming[edge]!) {
         this.work++
         const from = this.from[edge]!
-        if (this.seen[from] === searchId || this.position[from]! < limit) continue
-        this.seen[from] = searchId
+        if (this.lastSearchIdByVertex[from] === searchId || this.position[from]! < limit) continue
+        this.lastSearchIdByVertex[from] = searchId
         found.push(from)
       }
     }

@@ -10,8 +10,9 @@ import type { Literal, Refinement } from './choice-solver.ts'
 import type { VersionComparisons } from './version-comparisons.ts'
 
 /**
- * Creates the solver's check for G-single cycles. Plain acyclicity cannot express this constraint,
- * because cycles with two or more anti-dependencies are allowed.
+ * Creates the solver's check for G-single cycles, which have exactly one anti-dependency. Plain
+ * acyclicity cannot express this constraint, because cycles with two or more anti-dependencies are
+ * allowed. The check returns new constraints, or `null` if the version orders are valid.
  */
 export function createSingleAntiDependencyCheck(
   history: History,
@@ -41,8 +42,15 @@ export function createSingleAntiDependencyCheck(
       (writers) => new Map(writers.map((writer, position) => [writer, position])),
     )
     const isBefore = (key: number, first: number, second: number) => {
-      const [one, other] = [positions[key]!.get(first), positions[key]!.get(second)]
-      return one !== undefined && other !== undefined && one < other
+      const [firstPosition, secondPosition] = [
+        positions[key]!.get(first),
+        positions[key]!.get(second),
+      ]
+      return (
+        firstPosition !== undefined &&
+        secondPosition !== undefined &&
+        firstPosition < secondPosition
+      )
     }
     const listCausingLiterals = (cycle: Cycle): Literal[] =>
       cycle.flatMap(({ from, to, kind }) => {
@@ -50,11 +58,13 @@ export function createSingleAntiDependencyCheck(
           return positions.some((_, key) => isBefore(key, from, to))
             ? comparisons.getPrecedenceLiteral(from, to)
             : []
-        const missed =
+        const overwrittenRead =
           kind === RW
             ? readsByReader.get(from)?.find(({ key, writer }) => isBefore(key, writer, to))
             : undefined
-        return missed === undefined ? [] : comparisons.getPrecedenceLiteral(missed.writer, to)
+        return overwrittenRead === undefined
+          ? []
+          : comparisons.getPrecedenceLiteral(overwrittenRead.writer, to)
       })
     const forbidden = cycles
       .filter(({ name }) => name.startsWith('G-single'))

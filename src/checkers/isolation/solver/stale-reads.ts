@@ -12,10 +12,12 @@ export function createStaleReadCheck(
   points: TransactionPoints,
   comparisons: VersionComparisons,
 ) {
+  // The position of each transaction's begin and commit point in the solver's current topological
+  // order.
   const { position } = points.order
   return (orders: VersionOrders): Refinement | null => {
     let isValid = true
-    const compare = (first: number, second: number) => {
+    const addOrderChoice = (first: number, second: number) => {
       isValid = false
       comparisons.getPrecedenceLiteral(first, second)
     }
@@ -24,14 +26,14 @@ export function createStaleReadCheck(
       for (const [index, writer] of order.entries()) {
         const next = order[index + 1]
         if (next === undefined) break
-        if (position[points.commit(writer)]! > position[points.overwrite(next)]!)
-          compare(writer, next)
+        if (position[points.commit(writer)]! > position[points.overwritePoint(next)]!)
+          addOrderChoice(writer, next)
         for (const reader of readers.get(writer) ?? []) {
           const readerStart = position[points.begin(reader)]!
           for (let later = index + 1; later < order.length; later++) {
             const overwriter = order[later]!
             if (position[points.commit(overwriter)]! > readerStart) break
-            if (overwriter !== reader) compare(writer, overwriter)
+            if (overwriter !== reader) addOrderChoice(writer, overwriter)
           }
         }
       }

@@ -71,11 +71,13 @@ export class TransactionPoints {
   /**
    * Returns the point that must follow the commits of the writers that this transaction overwrites.
    */
-  overwrite(transaction: number): number {
+  overwritePoint(transaction: number): number {
     return this.allowsConcurrentWriters ? this.commit(transaction) : this.begin(transaction)
   }
 
-  /** Maps points back to their transactions, skipping waypoints. */
+  /**
+   * Maps points back to their transactions, skipping waypoints (the graph's auxiliary vertices).
+   */
   toTransactions(points: Iterable<number>): Set<number> {
     const transactions = new Set<number>()
     for (const point of points)
@@ -85,7 +87,7 @@ export class TransactionPoints {
 
   private addDependency(from: number, to: number, kind: number): void {
     if (kind === RW) this.order.addPermanent(this.begin(from), this.commit(to))
-    else if (kind === WW) this.order.addPermanent(this.commit(from), this.overwrite(to))
+    else if (kind === WW) this.order.addPermanent(this.commit(from), this.overwritePoint(to))
     else if (kind !== CONTINUATION) this.order.addPermanent(this.commit(from), this.begin(to))
     else {
       // A waypoint has both points, because any kind of dependency may pass through it.
@@ -109,13 +111,13 @@ function estimateCommitTimes(history: History, keys: readonly KeyVersions[]): Fl
   const hasEstimate = new Uint8Array(history.length)
   for (const { writers, readers } of keys) {
     for (const writer of writers) {
-      let low = getReturnPosition(writer)
-      let high = history[writer]!.invoked
+      let firstReturn = getReturnPosition(writer)
+      let lastInvocation = history[writer]!.invoked
       for (const reader of readers.get(writer) ?? []) {
-        low = Math.min(low, getReturnPosition(reader))
-        high = Math.max(high, history[reader]!.invoked)
+        firstReturn = Math.min(firstReturn, getReturnPosition(reader))
+        lastInvocation = Math.max(lastInvocation, history[reader]!.invoked)
       }
-      const zoneStart = Math.min(low, high)
+      const zoneStart = Math.min(firstReturn, lastInvocation)
       if (hasEstimate[writer] === 0 || zoneStart < commitTimes[writer]!)
         commitTimes[writer] = zoneStart
       hasEstimate[writer] = 1

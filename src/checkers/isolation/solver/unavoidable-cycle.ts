@@ -27,6 +27,7 @@ export function findUnavoidableCycle(
   { model, base, order }: Requirement & { readonly model: ConsistencyModel },
   { culprits, orders: lastOrders }: VersionSearchResult,
 ): NamedCycle & { readonly versions: VersionOrders } {
+  // The culprits are transactions whose versions alone have no valid order.
   const filterCulprits = (writers: readonly number[]) =>
     writers.filter((writer) => culprits.has(writer))
   const culpritKeys = keys.map(({ key, writers, readers }) => {
@@ -45,20 +46,21 @@ export function findUnavoidableCycle(
     if (found.status === 'possible') orders = found.orders
     return found.status !== 'impossible'
   }
-  const weaker = ORDERS.filter((candidate) => candidate < order)
-  const neededOrder = weaker.find((candidate) => !isAvoidable({ base, order: candidate })) ?? order
-  const worse = ANTI_DEPENDENCY_CLASSES.slice(0, ANTI_DEPENDENCY_CLASSES.indexOf(base))
+  const weakerOrders = ORDERS.filter((candidate) => candidate < order)
+  const neededOrder =
+    weakerOrders.find((candidate) => !isAvoidable({ base, order: candidate })) ?? order
+  const moreSevereClasses = ANTI_DEPENDENCY_CLASSES.slice(0, ANTI_DEPENDENCY_CLASSES.indexOf(base))
   // Start from the mildest class: an order that avoids it gives the clearest example.
-  const avoidable = worse.findLastIndex((candidate) =>
+  const avoidableIndex = moreSevereClasses.findLastIndex((candidate) =>
     isAvoidable({ base: candidate, order: neededOrder }),
   )
-  const name = toAnomalyName(worse[avoidable + 1] ?? base, neededOrder)
+  const name = toAnomalyName(moreSevereClasses[avoidableIndex + 1] ?? base, neededOrder)
 
   const builder = knownGraph.copy()
   addVersionEdges(builder, culpritKeys, orders)
   const graph = builder.build()
   const findExample = (budget: number): Cycle | undefined => {
-    const { cycles } = findCycles(graph, [...weaker, order], createPrecedenceTest(history), {
+    const { cycles } = findCycles(graph, [...weakerOrders, order], createPrecedenceTest(history), {
       left: budget,
     })
     const forbidden = cycles

@@ -70,12 +70,12 @@ function createEdgeBuilder(
   keys: readonly KeyVersions[],
   points: TransactionPoints,
 ) {
-  const written: KeyVersions[][] = Array.from({ length: transactions }, () => [])
-  for (const key of keys) for (const writer of key.writers) written[writer]!.push(key)
+  const keysByWriter: KeyVersions[][] = Array.from({ length: transactions }, () => [])
+  for (const key of keys) for (const writer of key.writers) keysByWriter[writer]!.push(key)
   return (first: number, second: number): readonly number[] => {
-    const edges = [points.commit(first), points.overwrite(second)]
-    for (const key of written[first]!) {
-      if (!written[second]!.includes(key)) continue
+    const edges = [points.commit(first), points.overwritePoint(second)]
+    for (const key of keysByWriter[first]!) {
+      if (!keysByWriter[second]!.includes(key)) continue
       for (const reader of key.readers.get(first) ?? [])
         if (reader !== second) edges.push(points.begin(reader), points.commit(second))
     }
@@ -85,10 +85,10 @@ function createEdgeBuilder(
 
 /** Returns the readers together with the transactions that they read from. */
 function addSourceWriters(readers: Set<number>, keys: readonly KeyVersions[]): ReadonlySet<number> {
-  const all = new Set(readers)
-  if (readers.size === 0) return all
+  const withWriters = new Set(readers)
+  if (readers.size === 0) return withWriters
   for (const key of keys)
     for (const [writer, versionReaders] of key.readers)
-      if (versionReaders.some((reader) => readers.has(reader))) all.add(writer)
-  return all
+      if (versionReaders.some((reader) => readers.has(reader))) withWriters.add(writer)
+  return withWriters
 }

@@ -37,26 +37,29 @@ const MINUTE_MS = 60_000
 const DAY_MS = 24 * 60 * MINUTE_MS
 
 /**
- * `run --for`: runs the scenarios round-robin on seeds not yet in the campaign log, until the time
- * is up.
+ * `run --for`: runs the scenarios round-robin until the time is up, on seeds not yet in the
+ * campaign log (the `--ledger` file). Each turn runs one generation: a range of seeds, followed by
+ * adversary-guided runs (`games`).
  */
 export const runContinuously: RunMode = async (
   { scenarios, options, session, settings },
   workers,
 ) => {
-  const time = parseDurationMs(options.for!, '--for')
+  const durationMs = parseDurationMs(options.for!, '--for')
   if (options.report !== undefined) validateReportPath(options.report)
   const path = options.ledger ?? defaultLogPath()
   const entries = existsSync(path) ? await readCampaignLog(path, (text) => session.warn(text)) : []
   appendEntries(path, [])
-  const { engine, scenarios: codes } = await computeCodeVersion(scenarios.map(({ file }) => file))
+  const { engine, scenarios: codeVersions } = await computeCodeVersion(
+    scenarios.map(({ file }) => file),
+  )
   session.handleSigterm()
   await session.begin(scenarios)
 
   const startTime = Date.now()
   const timeUp = new AbortController()
   const signal = AbortSignal.any([settings.signal, timeUp.signal])
-  const flushIntervalMs = Math.min(5 * MINUTE_MS, Math.max(1_000, time / 100))
+  const flushIntervalMs = Math.min(5 * MINUTE_MS, Math.max(1_000, durationMs / 100))
   let nextFlushTime = startTime
   const dispatcher = new Dispatcher(workers)
   const campaignOptions: CampaignOptions = {
@@ -64,7 +67,7 @@ export const runContinuously: RunMode = async (
       ...settings,
       signal,
       watchEvery: COVERAGE_SAMPLE_INTERVAL,
-      progress: session.createProgressReporter({ time }),
+      progress: session.createProgressReporter({ time: durationMs }),
     },
     // Save failures immediately, in case the machine dies before the run ends.
     onFailure(failure, loaded) {
@@ -85,7 +88,7 @@ export const runContinuously: RunMode = async (
   }
   const entriesByScenario = groupEntries(entries, ({ scenario }) => scenario)
   const logs = new Map(
-    codes.map(({ name, code }, index) => [
+    codeVersions.map(({ name, code }, index) => [
       new Campaign(scenarios[index]!, dispatcher, campaignOptions),
       new ScenarioLog({ scenario: name, code, ...common }, entriesByScenario.get(name) ?? []),
     ]),
@@ -113,8 +116,11 @@ export const runContinuously: RunMode = async (
     flush()
   }
   // Poll, because a single timer is limited to 24 days.
-  const deadlinePoller = setInterval(() => Date.now() - startTime >= time && timeUp.abort(), 100)
-  const code = await session
+  const deadlinePoller = setInterval(
+    () => Date.now() - startTime >= durationMs && timeUp.abort(),
+    100,
+  )
+  const exitCode = await session
     .conclude(outcomes(), { ...settings, seeds: null })
     .finally(() => clearInterval(deadlinePoller))
 
@@ -125,7 +131,7 @@ export const runContinuously: RunMode = async (
   session.printReport(`\n${text}`)
   if (options.report !== undefined)
     session.printReport(writeLogReport(options.report, entries, text))
-  return code
+  return exitCode
 }
 
 /**

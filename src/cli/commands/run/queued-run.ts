@@ -26,7 +26,7 @@ export async function runOnQueue(
 ): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
   const { signal, stall } = session
-  const budget = parseTime(options.budget) / 1000
+  const shrinkBudgetMs = parseTime(options.budget) / 1000
   const files = scenarios.map(({ file }) => file)
   const workers = await QueueWorkers.open({
     url,
@@ -43,7 +43,12 @@ export async function runOnQueue(
         engine: version,
         scenario: file.name,
       })
-      const shrinkRequest = { failure: original, budget, stall, nodes: Object.keys(scenario.nodes) }
+      const shrinkRequest = {
+        failure: original,
+        budget: shrinkBudgetMs,
+        stall,
+        nodes: Object.keys(scenario.nodes),
+      }
       const { failure, text } = await workers.shrink(file, shrinkRequest, signal)
       if (failure === null) return session.warn(`${title} is not shrunk: ${text}`)
       const replayTarget =
@@ -57,15 +62,16 @@ export async function runOnQueue(
   }
   const shrinking = new Set<Promise<unknown>>()
   const onFailure = (failure: Failure, loaded: LoadedScenario) => {
-    if (budget === 0 || isKnown(session.replayed, loaded.file.name, failure.property)) return
+    if (shrinkBudgetMs === 0 || isKnown(session.replayed, loaded.file.name, failure.property))
+      return
     const pending: Promise<unknown> = shrink(failure, loaded).then(() => shrinking.delete(pending))
     shrinking.add(pending)
   }
   try {
-    const code = await mode({ ...request, settings: { ...settings, onFailure } }, workers)
+    const exitCode = await mode({ ...request, settings: { ...settings, onFailure } }, workers)
     if (shrinking.size > 0) session.warn('Workers are still shrinking (Ctrl-C to stop).')
     await Promise.all(shrinking)
-    return code
+    return exitCode
   } finally {
     await workers.end()
   }

@@ -46,6 +46,7 @@ export interface ReportingOptions extends ReporterOptions {
   readonly report?: string | undefined
   readonly export?: string
   readonly format?: string
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
   /** The folder of saved failures; false for none. */
   readonly corpus: string | false
@@ -166,10 +167,11 @@ export class RunSession {
     { seeds, until }: RunScope,
   ): Promise<ExitCode> {
     const { options, stall, replayed, unreadable, exportTo, signal: interrupted } = this
-    const scenarios = this.scenarios.length
+    const scenarioCount = this.scenarios.length
     const outcomes: ScenarioOutcome[] = []
     for await (const receivedOutcome of pending) {
-      // After an interruption, a scenario may have finished its seeds but not its guided runs.
+      // After an interruption, a scenario may have finished its seeds but not the adversary-guided
+      // runs that follow them.
       const outcome = interrupted.aborted
         ? { ...receivedOutcome, complete: false }
         : receivedOutcome
@@ -180,11 +182,12 @@ export class RunSession {
     const replayWarnings = interrupted.aborted
       ? []
       : await checkFailuresReproduce(outcomes, { until, stall })
-    const failures = outcomes.map((outcome, row) => {
+    const failures = outcomes.map((outcome, index) => {
       const saved =
         options.corpus === false ? [] : saveFailures([outcome], replayed, options.corpus)
-      const warning = replayWarnings[row] ?? null
-      // Finding the states reruns the plan without a watchdog, so it must be known to reproduce.
+      const warning = replayWarnings[index] ?? null
+      // Describing the cause reruns the plan without a watchdog. That is safe only if the failure
+      // reproduces and no run hung or was nondeterministic (`trouble`).
       const canRerun = !interrupted.aborted && outcome.trouble === null && warning === null
       const describe = (failure: Failure) => {
         if (!canRerun || hasOwnMessage(failure)) return getMessage(failure)
@@ -198,7 +201,8 @@ export class RunSession {
       return [...formatFailureReport(outcome, warning, describe), ...saved]
     })
     const strict = options.strict ?? false
-    const isComplete = outcomes.length === scenarios && outcomes.every(({ complete }) => complete)
+    const isComplete =
+      outcomes.length === scenarioCount && outcomes.every(({ complete }) => complete)
     const verdictCode = computeExitCode(outcomes, replayed, unreadable, strict)
     const code = adjustExitCodeIfIncomplete(interrupted, verdictCode, isComplete)
     const report: RunReport = {
@@ -227,7 +231,7 @@ export class RunSession {
     const done = outcomes.reduce((sum, { batch }) => sum + batch.seeds, 0)
     if (interrupted.aborted && !isComplete)
       console.error(
-        `Stopped: ${done}${seeds ? ` of ${scenarios * countSeeds(seeds)}` : ''} runs were done.`,
+        `Stopped: ${done}${seeds ? ` of ${scenarioCount * countSeeds(seeds)}` : ''} runs were done.`,
       )
     return code
   }
@@ -323,6 +327,9 @@ function computeExitCode(
 ): ExitCode {
   if (outcomes.some(({ trouble }) => trouble?.type === 'difference'))
     return exitCodes.nondeterministic
+  // `notShown`: expected violations that never occurred. `notReached`: conditions that no seed
+  // reached. `open`: undecided properties. `notExercised`: properties never evaluated and faults
+  // never injected.
   const verdicts = outcomes.map((outcome) => ({
     ...outcome,
     ...evaluateBatch(outcome.scenario, outcome.batch),
@@ -344,7 +351,11 @@ function computeExitCode(
   return exitCodes.ok
 }
 
-/** Prints one JSON line for the scenario and one for each failing seed. */
+/**
+ * Prints one JSON line for the scenario and one for each failing seed. In the output, `games`
+ * counts adversary-guided runs, `neverMet` lists missed fault coverage points, `judgements` holds
+ * the results of statistical properties, and `situations` counts abstract states.
+ */
 function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): void {
   const { file, scenario, batch, trouble, novelty } = outcome
   const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch

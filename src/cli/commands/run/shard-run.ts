@@ -46,14 +46,15 @@ export const runShard: RunMode = async (
   const slices: Slice[] = []
   let [done, failed] = [0, 0]
   let code: ExitCode = exitCodes.ok
-  for (const [scenario, loaded] of scenarios.entries()) {
+  for (const [scenarioIndex, loaded] of scenarios.entries()) {
     const campaign = new Campaign(loaded, dispatcher, campaignOptions)
-    for (const generation of getShardGenerations(shardingPlan, scenario, index)) {
+    for (const generation of getShardGenerations(shardingPlan, scenarioIndex, index)) {
       if (campaign.isFinished || signal.aborted) break
       const result = await campaign.run(generation)
       campaign.add(result)
-      slices.push({ scenario, first: generation.seeds.first, harvest: result })
+      slices.push({ scenario: scenarioIndex, first: generation.seeds.first, harvest: result })
     }
+    // `trouble` is a run error: a hang, or nondeterminism (type 'difference').
     const { batch, trouble } = await campaign.outcome(0)
     done += batch.seeds
     failed += batch.failed
@@ -85,15 +86,16 @@ export const runShard: RunMode = async (
 }
 
 /**
- * A generation's guided run budget depends on all its seeds, so a shard gets guided runs only for
- * whole generations.
+ * Yields this shard's part of each generation (a range of seeds, followed by adversary-guided runs
+ * numbered from `firstGame`). The number of guided runs depends on all the generation's seeds, so a
+ * shard gets them only for whole generations.
  */
 function* getShardGenerations(
   shardingPlan: ShardingPlan,
-  scenario: number,
-  index: number,
+  scenarioIndex: number,
+  shardIndex: number,
 ): Generator<Generation> {
-  for (const { slices, firstGame } of assignGenerations(shardingPlan, scenario))
+  for (const { slices, firstGame } of assignGenerations(shardingPlan, scenarioIndex))
     for (const { shard, seeds } of slices)
-      if (shard === index) yield { seeds, firstGame: slices.length === 1 ? firstGame : null }
+      if (shard === shardIndex) yield { seeds, firstGame: slices.length === 1 ? firstGame : null }
 }

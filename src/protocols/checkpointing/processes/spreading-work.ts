@@ -12,7 +12,9 @@ export function spreadingWork(
   const { amount } = is.settings({ amount: is.integer(20, 0) })(options, 'spreadingWork()')
   return {
     name: 'spreading work',
+    // The process with the smallest id starts with all the work.
     initial: (self, peers) => ({ work: peers.every((peer) => self < peer) ? amount : 0 }),
+    /** `chance()` returns a random non-negative integer. */
     act(state, chance, { peers, send }) {
       if (state.work === 0) return
       state.work--

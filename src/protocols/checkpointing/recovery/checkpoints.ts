@@ -5,7 +5,11 @@ import { applyEvent, clonePoint, countSent, type ProcessPoint } from './process-
 import type { Reach } from './recovery-line.ts'
 import { type Ctx, getBinding, type Recoverable } from './state.ts'
 
-/** Takes a checkpoint, and garbage-collects what recovery can no longer need. */
+/**
+ * Takes a checkpoint of the current point of execution (`state.now`), and garbage-collects what
+ * recovery can no longer need. With causal logging it includes the determinants: the information
+ * needed to replay each nondeterministic event.
+ */
 export function takeCheckpoint(state: Recoverable, number: number, ctx: Ctx): void {
   const { logging } = ctx.options
   flushLog(state)
@@ -69,8 +73,8 @@ export function restorePoint(state: Recoverable, events: number, ctx: Ctx): Proc
 }
 
 /**
- * Lists the points that the process can roll back to: those on disk and, with `includeCurrent`, its
- * current one. Returns `null` if the logging mode never needs a rollback.
+ * Lists the points (`Reach`) that the process can roll back to: those on disk and, with
+ * `includeCurrent`, its current one. Returns `null` if the logging mode never needs a rollback.
  */
 export function listRollbackPoints(
   state: Recoverable,
@@ -86,21 +90,24 @@ export function listRollbackPoints(
     received: { ...point.received },
   })
   if (logging === undefined) {
-    const reaches = checkpoints.map(toRollbackPoint)
+    const checkpointPoints = checkpoints.map(toRollbackPoint)
     return includeCurrent && now.events > checkpoints.at(-1)!.events
-      ? [...reaches, toRollbackPoint(now)]
-      : reaches
+      ? [...checkpointPoints, toRollbackPoint(now)]
+      : checkpointPoints
   }
   const point = clonePoint(checkpoints[0]!)
-  const reaches = [toRollbackPoint(point)]
+  const points = [toRollbackPoint(point)]
   for (const event of log) {
     applyEvent(point, event, getBinding(ctx), () => 0)
-    reaches.push(toRollbackPoint(point))
+    points.push(toRollbackPoint(point))
   }
-  return reaches
+  return points
 }
 
-/** Rolls the process back to the recovery line, if it is past it. */
+/**
+ * Rolls the process back to the recovery line, if it is past it, and records the epoch of this
+ * rollback in `returned`.
+ */
 export function rollBack(
   state: Recoverable,
   { epoch, events, determinants }: RecoveryLine,

@@ -17,6 +17,9 @@ export interface RecoveryCoordinatorOptions {
 
 /** The state of the coordinator, which computes the recovery line after a crash. */
 export interface RecoveryCoordinator {
+  /**
+   * Whether the coordinator has booted before, which distinguishes a restart from the first start.
+   */
   hasStarted: boolean
   /** The number of recoveries so far. `line` is the result of the latest. */
   epoch: number
@@ -25,7 +28,10 @@ export interface RecoveryCoordinator {
   checkpoint: number
   /** The responses to `halt`; `null` outside a recovery. */
   halted: Record<NodeId, Messages['halted']> | null
-  /** The rollback points that each process reported for the current checkpoint round. */
+  /**
+   * The rollback points (`reaches` in messages) that each process reported for the current
+   * checkpoint round.
+   */
   checkpointed: Record<NodeId, readonly Reach[] | null>
   /** The processes that have not yet acknowledged the rollback. */
   returning: NodeId[]
@@ -58,6 +64,7 @@ const coordinator = defineNode<
     scheduleCheckpoint(ctx)
   },
   timeout: {
+    /** Retransmits `halt` or `rollback` to the processes that have not responded. */
     repeat(state, ctx) {
       const { halted, line, returning } = state
       if (halted !== null) broadcastHalt(state, ctx)
@@ -103,6 +110,7 @@ const coordinator = defineNode<
       state.returning = [...processes]
       ctx.broadcast({ type: 'rollback', line: state.line }, processes)
     },
+    /** A process has rolled back and resumed. */
     goesOn(state, { epoch }, ctx) {
       if (epoch !== state.epoch || state.halted !== null) return
       state.returning = state.returning.filter((id) => id !== ctx.from)
@@ -145,8 +153,8 @@ function computeLine(
   getRollbackPoints: (id: NodeId) => readonly Reach[] | null,
 ): Record<NodeId, number> {
   const entries = processes.flatMap((id) => {
-    const reaches = getRollbackPoints(id)
-    return reaches === null ? [] : [[id, reaches] as const]
+    const points = getRollbackPoints(id)
+    return points === null ? [] : [[id, points] as const]
   })
   return recoveryLine(Object.fromEntries(entries))
 }

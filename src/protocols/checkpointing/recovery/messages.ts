@@ -9,6 +9,7 @@ export interface RecoveryLine {
    * The event count at which each process resumes. A process that is not listed does not roll back.
    */
   readonly events: Readonly<Record<NodeId, number>>
+  /** For causal logging: the information needed to replay each nondeterministic event. */
   readonly determinants: Determinants
 }
 
@@ -40,14 +41,17 @@ export type RecoveryMessage =
   | (WithEpoch & { readonly type: 'halt'; readonly line: RecoveryLine | null })
   | (WithEpoch & {
       readonly type: 'halted'
-      /** The sender's rollback points; `null` if the logging mode never needs a rollback. */
+      /**
+       * The points that the sender can roll back to; `null` if the logging mode never needs a
+       * rollback.
+       */
       readonly reaches: readonly Reach[] | null
       readonly determinants: Determinants
     })
   | { readonly type: 'rollback'; readonly line: RecoveryLine }
   | (WithEpoch & { readonly type: 'goesOn' })
   | (WithEpoch & { readonly type: 'checkpointRequest'; readonly checkpoint: number })
-  /** Reports the sender's durable rollback points. */
+  /** Reports the sender's durable rollback points (`reaches`). */
   | (WithEpoch & {
       readonly type: 'checkpointDone'
       readonly checkpoint: number

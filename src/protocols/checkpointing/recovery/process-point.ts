@@ -14,6 +14,7 @@ export interface SentLog {
  */
 export interface ProcessPoint {
   events: number
+  /** The application's state. */
   state: unknown
   sent: Record<NodeId, SentLog>
   /** The number of messages received from each peer. */
@@ -67,7 +68,7 @@ export function applyEvent(
   point: ProcessPoint,
   event: ProcessEvent,
   { process, self, peers }: ProcessBinding,
-  draw: () => number,
+  drawRandom: () => number,
 ): ProcessEvent {
   const surroundings = {
     self,
@@ -85,6 +86,6 @@ export function applyEvent(
     return event
   }
   let { chance } = event
-  process.act(point.state, () => (chance ??= draw()), surroundings)
+  process.act(point.state, () => (chance ??= drawRandom()), surroundings)
   return { type: 'act', chance }
 }

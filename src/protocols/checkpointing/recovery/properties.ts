@@ -15,6 +15,10 @@ import { countSent, getSentLog } from './process-point.ts'
 import { recoverable } from './recoverable.ts'
 import { isReplaying, type Recoverable } from './state.ts'
 
+/**
+ * In this file, `state.now` is a process's current point of execution, and `epoch` counts
+ * recoveries.
+ */
 const isRunningNormally = ({ id, up, state }: NodeView<Recoverable>) =>
   up && state.status === 'running' && !isReplaying(state, id)
 
@@ -56,7 +60,8 @@ export const nobodyIsAnOrphan: Property = createMemoryProperty(
 )
 
 /**
- * A sender discards only messages that the receiver had already received at its oldest checkpoint.
+ * A sender garbage-collects (`forgotten`) only messages that the receiver had already received at
+ * its oldest checkpoint.
  */
 export const neededMessagesAreKept: Property = always(
   'needed messages are kept',

@@ -1,3 +1,12 @@
+// The process side of rollback recovery. After a crash the coordinator starts a new epoch with
+// `halt`. Each process reports the points that it can roll back to (`reaches`), receives the
+// recovery line in `rollback`, and acknowledges it with `goesOn`.
+//
+// `state.now` is the current point of execution, and `state.returned` the latest epoch whose
+// rollback is done. A determinant is the information needed to replay one nondeterministic event.
+// In messages, `place` is the sequence number on the channel, and `kept` the number of messages
+// that will never have to be resent.
+
 import { ms } from '../../../kernel/time.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import { withParsedOptions } from '../../../node/parsed-options.ts'
@@ -54,6 +63,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       }
     },
     persistent: ['epoch', 'returned', 'checkpoints', 'log'],
+    // The fields that can grow long, whose writes are tracked entry by entry.
     logs: ['checkpoints', 'log'],
     boot(state, ctx) {
       const { logging, checkpoints = 'uncoordinated' } = ctx.options

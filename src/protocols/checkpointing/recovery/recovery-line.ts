@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../node/context.ts'
 
 /**
- * A rollback point of a process, with its event count and the number of messages sent to and
- * received from each peer.
+ * A rollback point: how far a process had got, as its event count and the number of messages sent
+ * to and received from each peer.
  */
 export interface Reach {
   readonly events: number

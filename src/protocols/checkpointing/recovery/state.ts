@@ -58,6 +58,7 @@ export interface Recoverable {
   now: ProcessPoint
   /** The events not yet flushed to the log. */
   unlogged: ProcessEvent[]
+  /** For causal logging: the information needed to replay each known nondeterministic event. */
   determinants: Determinants
   /** The number of messages that each peer has acknowledged. */
   acknowledged: Record<NodeId, number>

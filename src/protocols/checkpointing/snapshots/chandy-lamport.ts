@@ -58,6 +58,10 @@ const definition = defineNode<
           if (open.includes(ctx.from)) (recorded.channels[ctx.from] ??= []).push(content)
       ctx.options.process.receive(state.process, content, ctx.from, createSurroundings(state, ctx))
     },
+    /**
+     * `by` is the snapshot's initiator. `recording.open` lists the channels that still await a
+     * marker.
+     */
     marker(state, { by, number }, ctx) {
       if (state.recordings[by]?.number !== number) startRecording(by, number, state, ctx)
       const recording = state.recordings[by]!
@@ -97,6 +101,7 @@ function scheduleAction(ctx: Ctx): void {
   ctx.after(ctx.options.actEvery ?? [ms(1), ms(20)], 'act')
 }
 
+/** Performs a spontaneous step of the application process, with a source of random integers. */
 function act(state: SnapshotProcess, ctx: Ctx): void {
   ctx.options.process.act(
     state.process,
@@ -105,6 +110,7 @@ function act(state: SnapshotProcess, ctx: Ctx): void {
   )
 }
 
+/** Creates the application process's environment: its identity, its peers and `send`. */
 function createSurroundings({ sent }: SnapshotProcess, ctx: Ctx): Surroundings {
   return {
     self: ctx.self,

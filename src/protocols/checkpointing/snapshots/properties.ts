@@ -15,6 +15,7 @@ import type { SnapshotProcess } from './state.ts'
 export const snapshotsAreConsistent: Property = alwaysWithMemory(
   'snapshots are consistent',
   chandyLamport,
+  // `judged` holds the number of each initiator's latest checked snapshot.
   () => ({ judged: {} as Record<string, number> }),
   ({ judged }, { snapshot }, { id }) => {
     if (snapshot === null || judged[id] === snapshot.number) return true
@@ -42,6 +43,7 @@ export const snapshotsHaveBeen: Property = createMemoryProperty(
   'snapshots have been',
   [chandyLamport.kind],
   {
+    // `seen` holds the fingerprints of all global states that have occurred.
     memory: () => ({ seen: {} as Record<string, true>, judged: {} as Record<string, number> }),
     observer(nodes) {
       const processes = filterByKind(nodes, chandyLamport)

@@ -1,8 +1,8 @@
 /** The rules of a snapshot that planted bugs break. */
 export const rules = {
   /**
-   * Between recording its state and sending the markers a process sends nothing else
-   * (Marker-Sending Rule, §3.2).
+   * A hook that runs between recording the state and sending the markers. It must not call `act`,
+   * the application's step, which may send a message (Marker-Sending Rule, §3.2).
    */
   beforeMarkers: (_act: () => void): void => {},
   /**

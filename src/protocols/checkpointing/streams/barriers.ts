@@ -1,3 +1,7 @@
+// Checkpoint barriers of a stream task. `state.work` is the operator state, `waiting` the input
+// queue, `arrived` the inputs whose barrier has arrived, and `recording` the unaligned checkpoint
+// in progress. `attempt` counts the job's deployments.
+
 import { clone } from '../../../data/clone.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { selectRules } from './bugs.ts'
@@ -66,8 +70,8 @@ export function saveCheckpoint(state: StreamTask, checkpoint: TaskCheckpoint, ct
 }
 
 /**
- * Advances the checkpoint number. A sink also seals its open records into a transaction, published
- * when the checkpoint completes.
+ * Advances the checkpoint number. A sink also seals the records since the previous checkpoint
+ * (`open`) into a transaction, published when the checkpoint completes.
  */
 function preCommit(state: StreamTask, checkpoint: number, ctx: Ctx): void {
   if (state.checkpoint === checkpoint) return

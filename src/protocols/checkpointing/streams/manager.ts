@@ -73,6 +73,7 @@ const manager = defineNode<
       ctx.broadcast({ type: 'complete', attempt, checkpoint: state.complete }, ctx.options.tasks)
     },
   },
+  // The timers that follow the monotonic clock (`ctx.steadyNow`).
   steady: ['repeat', 'checkpoint'],
 })
 

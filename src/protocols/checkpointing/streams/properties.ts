@@ -8,7 +8,10 @@ import { streamManager } from './manager.ts'
 import type { StreamTask, Tally } from './state.ts'
 import { streamTask } from './task.ts'
 
-/** Creates the property that every tally counts each record exactly once. */
+/**
+ * Creates the property that each record is counted exactly once: for each sender, the number of
+ * records (`count`) equals the highest sequence number (`last`).
+ */
 function exactlyOnce(
   name: string,
   getTallies: (task: StreamTask) => Readonly<Record<NodeId, Tally>>,
@@ -35,9 +38,9 @@ export const outputIsExactlyOnce: Property = exactlyOnce(
 )
 
 /**
- * Every checkpoint is a consistent cut: a task's applied and queued records are exactly those that
- * each input had emitted. This is checked when the checkpoint is saved, whether or not it is ever
- * restored.
+ * Every checkpoint is a consistent cut: a task's applied records (in `work`, the operator state)
+ * and queued records (`waiting`) are exactly those that each input had emitted. This is checked
+ * when the checkpoint is saved, whether or not it is ever restored.
  */
 export const checkpointsAreConsistent: Property = createMemoryProperty(
   'checkpoints are consistent',

@@ -3,8 +3,8 @@ export const rules = {
   /** Records behind a barrier wait until all inputs have delivered their barriers. */
   waitsForBarriers: (): boolean => true,
   /**
-   * Records that a barrier overtook are published with the next checkpoint, regardless of their own
-   * checkpoint number.
+   * Whether a sink files a record that a barrier overtook under that barrier's checkpoint. It never
+   * does: such records are published with the next checkpoint.
    */
   isLate: (_recordCheckpoint: number, _taskCheckpoint: number): boolean => false,
 }

@@ -74,9 +74,11 @@ export interface StreamTask {
   isDeployed: boolean
   /** Whether the timer that processes the next item is set. */
   isRunning: boolean
+  /** The connection to each output. */
   connections: Record<NodeId, Connection>
   /** The number of its latest checkpoint. */
   checkpoint: number
+  /** The operator state. */
   work: OperatorState
   /** The input queue. */
   waiting: QueuedItem[]

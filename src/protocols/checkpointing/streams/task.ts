@@ -1,3 +1,7 @@
+// In this file, `state.work` is the operator state, `waiting` the input queue, and `open` a sink's
+// records since the latest checkpoint. `attempt` counts the job's deployments, and a record's
+// `place` is its sequence number on its channel.
+
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
 import { defineNode } from '../../../node/define-node.ts'
@@ -21,7 +25,7 @@ import {
   type StreamTaskOptions,
 } from './state.ts'
 
-const initialState = { applied: {}, emitted: {} }
+const initialOperatorState = { applied: {}, emitted: {} }
 
 const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | 'repeat'>(
   'stream-task',
@@ -36,7 +40,7 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
         isRunning: false,
         connections: {},
         checkpoint: 0,
-        work: clone(initialState),
+        work: clone(initialOperatorState),
         waiting: [],
         arrived: [],
         blocked: [],
@@ -62,9 +66,9 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
         }
       }),
       record: whileDeployed<Messages['record']>((state, { place, checkpoint }, ctx) => {
-        const waiting = { type: 'record', place, checkpoint, from: ctx.from } as const
-        state.waiting.push(waiting)
-        recordInFlight(state, waiting)
+        const item = { type: 'record', place, checkpoint, from: ctx.from } as const
+        state.waiting.push(item)
+        recordInFlight(state, item)
         scheduleProcessing(state, ctx)
       }),
       barrier: whileDeployed<Messages['barrier']>((state, { checkpoint }, ctx) => {
@@ -84,6 +88,7 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
         if (Object.values(state.connections).includes(ctx.connection)) state.isDeployed = false
       },
     },
+    // The timers that follow the monotonic clock.
     steady: ['next', 'repeat'],
   },
 )
@@ -138,7 +143,7 @@ function deploy(state: StreamTask, attempt: number, checkpoint: number, ctx: Ctx
   state.checkpoint = checkpoint
   state.checkpoints = restored === undefined ? [] : [restored]
   state.transactions = []
-  state.work = clone(restored?.work ?? initialState)
+  state.work = clone(restored?.work ?? initialOperatorState)
   state.waiting = [...(restored?.waiting ?? [])]
   state.arrived = []
   state.blocked = []

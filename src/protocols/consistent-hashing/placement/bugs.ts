@@ -25,7 +25,7 @@ class SharedNodeRing extends RingPlacement {
   override replicasFrom(virtualNode: number, count: number): readonly string[] {
     return Array.from(
       { length: count },
-      (_, walked) => this.nodes[this.ownerOf(virtualNode + walked)]!,
+      (_, offset) => this.nodes[this.ownerOf(virtualNode + offset)]!,
     )
   }
 }

@@ -5,8 +5,8 @@ import { Word64 } from './hashes/word64.ts'
 const TOKEN_MIN = -(1n << 63n)
 const TOKEN_MAX = (1n << 63n) - 1n
 
-const first = new Word64()
-const second = new Word64()
+const firstHalf = new Word64()
+const secondHalf = new Word64()
 
 /**
  * Returns the token of a partition key under Cassandra's `Murmur3Partitioner`, from −2^63 to 2^63 −
@@ -22,7 +22,7 @@ export function cassandraToken(key: string | Uint8Array): bigint {
   const isBytes = ArrayBuffer.isView(key)
   const length = isBytes ? key.length : encodeUtf8(key)
   if (length === 0) return TOKEN_MIN
-  murmur3(isBytes ? key : utf8Bytes, length, 0, first, second, 'signed')
-  const token = first.toSignedBigInt()
+  murmur3(isBytes ? key : utf8Bytes, length, 0, firstHalf, secondHalf, 'signed')
+  const token = firstHalf.toSignedBigInt()
   return token === TOKEN_MIN ? TOKEN_MAX : token
 }

@@ -41,19 +41,19 @@ export interface Preference {
  */
 export function populate(preferences: readonly Preference[], tableSize: number): Int32Array {
   const table = new Int32Array(tableSize).fill(-1)
-  const next = Float64Array.from(preferences, ({ offset }) => offset)
-  const due = new Float64Array(preferences.length)
+  const nextEntries = Float64Array.from(preferences, ({ offset }) => offset)
+  const nextTurnThresholds = new Float64Array(preferences.length)
   const weightMax = preferences.reduce((max, { weight }) => Math.max(max, weight), 0)
   let filled = 0
   for (let turn = 1; filled < tableSize; turn++) {
     for (let node = 0; node < preferences.length && filled < tableSize; node++) {
       const { skip, weight } = preferences[node]!
-      if (turn * weight < due[node]!) continue
-      due[node]! += weightMax
-      let entry = next[node]!
+      if (turn * weight < nextTurnThresholds[node]!) continue
+      nextTurnThresholds[node]! += weightMax
+      let entry = nextEntries[node]!
       while (table[entry] !== -1) entry = (entry + skip) % tableSize
       table[entry] = node
-      next[node] = (entry + skip) % tableSize
+      nextEntries[node] = (entry + skip) % tableSize
       filled++
     }
   }

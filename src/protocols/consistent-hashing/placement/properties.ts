@@ -10,10 +10,10 @@ export type PlacementViolation = string | null
 export type Places = Pick<Placement, 'nodes' | 'place'>
 
 /**
- * The default significance level of the statistical checks, in nats. A correct placement fails with
- * probability e^−30, about 1e-13, per node and check.
+ * The default `surprise`: the negative natural logarithm of a statistical check's false-alarm
+ * probability. A correct placement fails with probability e^−30, about 1e-13, per node and check.
  */
-const SURPRISE = 30
+const DEFAULT_SURPRISE = 30
 
 function formatNodes(nodes: readonly string[]): string {
   return nodes.length === 0 ? 'nowhere' : nodes.join(', ')
@@ -174,7 +174,10 @@ export function boundedMovement(
   keys: readonly string[],
   options: MovementOptions = {},
 ): PlacementViolation {
-  const { disrupted = 0, surprise = SURPRISE } = checkMovementOptions(options, 'boundedMovement()')
+  const { disrupted = 0, surprise = DEFAULT_SURPRISE } = checkMovementOptions(
+    options,
+    'boundedMovement()',
+  )
   let share = disrupted
   for (const node of after.nodes)
     if (!before.nodes.includes(node)) share += after.shareBound(node, surprise)
@@ -198,7 +201,7 @@ export function boundedMovement(
 export function loadSpread(
   placement: Placement,
   keys: readonly string[],
-  surprise: number = SURPRISE,
+  surprise: number = DEFAULT_SURPRISE,
 ): PlacementViolation {
   const loads = loadsOf(placement, keys)
   for (const node of placement.nodes) {

@@ -4,8 +4,9 @@ import type { Messages } from './messages.ts'
 import type { Ctx, MultiPaxosNode } from './state.ts'
 
 /**
- * Phase 1b, for all requested slots. It reports everything accepted and everything known to be
- * chosen: if any were left out, the new leader could fill that slot with another value.
+ * Phase 1b, for all log slots from `from` on. It reports everything accepted and everything known
+ * to be chosen (`known`): if any were left out, the new leader could fill that slot with another
+ * value.
  */
 export function handlePrepareAll(
   state: MultiPaxosNode,

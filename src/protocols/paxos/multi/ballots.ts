@@ -3,8 +3,9 @@
  * ballot and role. The handlers behind it never see a stale message.
  *
  * - A request below the promised ballot is rejected with `outbid`. Any other raises the promise.
- * - A response counts only in the ballot and the role that requested it.
- * - `catchUp` and `known` have no ballot, because a chosen value stays chosen.
+ * - A response, such as the heartbeat ack `heartbeatHeard`, counts only in the ballot and the role
+ *   that requested it.
+ * - `catchUp` and its response `known` have no ballot, because a chosen value stays chosen.
  */
 import type { NodeId } from '../../../node/context.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'

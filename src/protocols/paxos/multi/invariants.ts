@@ -43,7 +43,8 @@ function findForeignSlot(
   for (const key in pending) {
     const slot = Number(key)
     if (!isKnownChosen(state, slot)) continue
-    // Up to the barrier, the leader also re-proposes values that it already knew to be chosen.
+    // Up to `barrier`, the highest slot found in phase 1, the leader also re-proposes values that
+    // it already knew to be chosen.
     const chosen = state.chosen[slot]
     if (slot > barrier || (chosen !== undefined && !equal(chosen, pending[slot]!.value)))
       return slot
@@ -52,7 +53,7 @@ function findForeignSlot(
 }
 
 /**
- * Every invariant of `multiPaxos()`. They fail at the step that breaks a rule.
+ * Every invariant of `multiPaxos()`. A violation is reported at the step that breaks a rule.
  * @param replicas the number of replicas, or their quorums
  */
 export function multiPaxosInvariants(replicas: Deciders): readonly Property[] {

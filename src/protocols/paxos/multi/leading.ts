@@ -25,7 +25,10 @@ export function handleLeaderTimeout(state: MultiPaxosNode, ctx: Ctx): void {
   else campaign(state, (state.promised?.round ?? 0) + 1, undefined, ctx)
 }
 
-/** Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3). */
+/**
+ * Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3). `masterUntil` is
+ * the end of this replica's master lease, if it holds one.
+ */
 function campaign(
   state: MultiPaxosNode,
   round: number,
@@ -113,12 +116,15 @@ function tryBecomeLeader(state: MultiPaxosNode, { promises }: Candidate, ctx: Ct
   const leader: Leader = {
     type: 'leader',
     nextSlot: lastSlot + 1,
+    // Earlier ballots chose nothing above this slot.
     barrier: lastSlot,
     pending: {},
     waiting: [],
     round: 0,
+    // The latest heartbeat round that each replica has acknowledged.
     heard: {},
     reads: [],
+    // The send time of each heartbeat round that requests a lease.
     ...(ctx.options.masterLease !== undefined && { asked: {} }),
   }
   state.role = leader

@@ -102,7 +102,7 @@ export function learnFromLeader(
   ctx.send(ctx.from, { type: 'catchUp', from: state.lastApplied + 1 })
 }
 
-/** Responds with the chosen slots from `from` on. Any replica can do this. */
+/** Responds with `known`: the chosen slots from `from` on. Any replica can do this. */
 export function handleCatchUp(
   state: MultiPaxosNode,
   { from }: Messages['catchUp'],

@@ -38,6 +38,7 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
       }
     },
     persistent: ['promised', 'accepted', 'chosen', 'snapshot'],
+    // The fields that can grow long, whose writes are tracked entry by entry.
     logs: ['accepted', 'chosen'],
     boot(state, ctx) {
       state.replica = clone(state.snapshot.replica)

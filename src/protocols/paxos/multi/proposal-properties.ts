@@ -15,8 +15,8 @@ import {
 import { compareBallots, formatBallot } from '../ballot.ts'
 import {
   checkAcceptedProposal,
+  createProposalHistory,
   createQuorumWithoutCheck,
-  newProposalHistory,
   type ProposalHistory,
 } from '../proposal-history.ts'
 import { multiPaxos } from './multi-paxos.ts'
@@ -74,7 +74,7 @@ function acceptedValuesAreKept(replicas: Deciders): Property {
       return (slots, state, { index }) => {
         let result: Answer | null = null
         for (const [slot, proposal] of Object.entries((state as MultiPaxosNode).accepted)) {
-          slots[slot] ??= newProposalHistory()
+          slots[slot] ??= createProposalHistory()
           result =
             checkAcceptedProposal(slots[slot], proposal, index, quorumExistsWithout) ?? result
           if (typeof result === 'string') return `in slot ${slot} ${result}`

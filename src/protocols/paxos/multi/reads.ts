@@ -21,6 +21,7 @@ export function handleQuery(state: MultiPaxosNode, { command }: Messages['query'
     ctx.reply({ type: 'notLeader', leader: role.type === 'follower' ? role.leader : null })
     return
   }
+  // `barrier` is the highest slot that an earlier ballot may have chosen.
   const slot = Math.max(role.barrier, state.lastApplied)
   role.reads.push({ caller: ctx.caller, command, round: role.round + 1, slot })
   sendHeartbeat(state, role, ctx)
@@ -40,7 +41,10 @@ export function sendHeartbeat(state: MultiPaxosNode, leader: Leader, ctx: Ctx): 
   serveReads(state, leader, ctx)
 }
 
-/** Records that a replica has acknowledged a heartbeat round of the leader's current ballot. */
+/**
+ * Records in `heard` that a replica has acknowledged a heartbeat round of the leader's current
+ * ballot. With leases (`asked` is set), a quorum of acknowledgements extends the lease.
+ */
 export function handleHeartbeatAck(
   state: MultiPaxosNode,
   role: Leader,

@@ -46,8 +46,8 @@ export interface Candidate {
   readonly type: 'candidate'
   readonly promises: { readonly from: NodeId; readonly accepted: readonly Accepted[] }[]
   /**
-   * For a master that was outbid: the end of its lease. Until then it reacts to `outbid` by
-   * campaigning again immediately.
+   * For a lease-holding leader that a higher ballot rejected (`outbid`): the end of its lease.
+   * Until then it reacts to a rejection by campaigning again immediately.
    */
   readonly masterUntil?: Micros
 }

@@ -169,7 +169,7 @@ export function hasExactMembers(
 export function nextConfiguration(
   current: Configuration,
   members: readonly NodeId[] | null,
-  change: MembershipChange,
+  strategy: MembershipChange,
   hasCaughtUp: (server: NodeId) => boolean,
 ): Configuration | null {
   const { voters, outgoing, learners } = current
@@ -181,7 +181,7 @@ export function nextConfiguration(
     return { voters: [...voters], outgoing: null, learners: added }
   if (areSameServers(voters, members))
     return learners.length === 0 ? null : { voters: [...voters], outgoing: null, learners: [] }
-  if (change === 'joint')
+  if (strategy === 'joint')
     return added.every(hasCaughtUp)
       ? { voters: [...members], outgoing: [...voters], learners: [] }
       : null

@@ -78,9 +78,9 @@ const catchUpRounds = 10
 
 /**
  * Returns whether a learner may become a voter without delaying commitment. Under steady load, a
- * learner on a slow link never has every committed entry. It qualifies once the entries that it has
- * replicated since the latest configuration number `catchUpRounds` times its lag, which shows that
- * it keeps up.
+ * learner on a slow link never has every committed entry. It qualifies once it has replicated,
+ * since the latest configuration, at least `catchUpRounds` times as many entries as it lags behind,
+ * which shows that it keeps up.
  */
 function hasCaughtUp(
   { commitIndex, configurationIndex }: Server,
@@ -92,8 +92,8 @@ function hasCaughtUp(
 }
 
 /**
- * Sends TimeoutNow once the transfer target has the whole log. No new commands are accepted
- * meanwhile.
+ * Sends TimeoutNow once the transfer target has the whole log, and records that in `isAsked`. No
+ * new commands are accepted meanwhile.
  */
 export function advanceLeadershipTransfer(server: Server, leader: Leader, ctx: Ctx): void {
   if (leader.transfer === null || leader.transfer.isAsked) return

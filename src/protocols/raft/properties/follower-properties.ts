@@ -1,3 +1,8 @@
+// In these properties, `news` creates a per-node change detector, and `reads` selects the changes
+// that trigger a check. `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is
+// the state that a property keeps between checks, and an observer returns `null` when it has
+// nothing to check.
+
 import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
 import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from '../log.ts'
 import type { LogEnd } from '../messages.ts'

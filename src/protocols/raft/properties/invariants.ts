@@ -42,7 +42,8 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
 )
 
 /**
- * Every invariant of `raft()`. They hold for all options, and fail at the step that breaks a rule.
+ * Every invariant of `raft()`. They hold for all options, and a violation is reported at the step
+ * that breaks a rule.
  */
 export const raftInvariants: readonly Property[] = [
   ...raftSafety,

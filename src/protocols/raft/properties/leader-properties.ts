@@ -1,3 +1,8 @@
+// In these properties, `news` creates a per-node change detector, and `reads` selects the changes
+// that trigger a check. `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is
+// the state that a property keeps between checks, and an observer returns `null` when it has
+// nothing to check.
+
 import { alwaysStep } from '../../../checkers/always-step.ts'
 import {
   createMemoryProperty,
@@ -116,9 +121,9 @@ export const majoritiesCommit: Property = {
         const term = termAt(server, commitIndex)!
         if (term !== currentTerm)
           return `${id} commits entry ${commitIndex} of term ${term}, though it leads term ${currentTerm}`
-        const majorityHas = (configuration: number, index: number) =>
+        const majorityHas = (configurationEntryIndex: number, index: number) =>
           isMajority(
-            configurationAt(server, configuration),
+            configurationAt(server, configurationEntryIndex),
             findPossibleHolders(index, server, servers),
           )
         const { configurationIndex: previousConfigurationIndex } = before

@@ -1,3 +1,8 @@
+// In these properties, `news` creates a per-node change detector, and `reads` selects the changes
+// that trigger a check. `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is
+// the state that a property keeps between checks, and an observer returns `null` when it has
+// nothing to check.
+
 import { alwaysStep } from '../../../checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import { eventually } from '../../../checkers/eventually.ts'
@@ -75,7 +80,7 @@ function createLeaderAppendOnly(kind: NodeKind<RaftState>): Property {
     kind,
     'leader append-only',
     dirtyBits.leadership | onLeader(dirtyBits.log),
-    /** Each server's last log index and term, and the term that it led (-1 if none). */
+    /** Each server's last log index and term, and in `leads` the term that it led (-1 if none). */
     () => ({ ends: [] as { leads: number; index: number; term: number }[] }),
     ({ ends }, server, { id, index: nodeIndex }) => {
       const end = (ends[nodeIndex] ??= { leads: -1, index: 0, term: 0 })
@@ -108,6 +113,7 @@ interface ObservedEntry {
   readonly entry: Entry
   /** The term of the preceding entry, or `null` if unknown. */
   readonly previous: number | null
+  /** The server at which the entry was first observed. */
   readonly by: NodeId
 }
 

@@ -38,17 +38,17 @@ export const onLeader = (bits: number) => bits << 4
  */
 class ServerChangeDetector implements News {
   private term = -1
-  private committed = -1
-  private applied = -1
+  private commitIndex = -1
+  private lastApplied = -1
   private role = ''
-  private end = -1
-  private endTerm = -1
+  private lastLogIndex = -1
+  private lastLogTerm = -1
   // Fast path: if these are identical to their values at the previous call, the role and the log
   // are unchanged.
-  private roleSeen: RaftState['role'] | null = null
-  private snapshotSeen: RaftState['snapshot'] | null = null
-  private lastSeen: RaftState['log'][number] | null = null
-  private length = -1
+  private previousRole: RaftState['role'] | null = null
+  private previousSnapshot: RaftState['snapshot'] | null = null
+  private previousLastEntry: RaftState['log'][number] | null = null
+  private previousLogLength = -1
 
   /** Returns the dirty mask of the changes since the previous call. */
   of(state: unknown): number {
@@ -56,13 +56,13 @@ class ServerChangeDetector implements News {
     const { log } = server
     const last = log.length > 0 ? log[log.length - 1]! : null
     const mayHaveChanged =
-      server.role !== this.roleSeen ||
-      last !== this.lastSeen ||
-      log.length !== this.length ||
-      server.commitIndex !== this.committed ||
-      server.lastApplied !== this.applied ||
+      server.role !== this.previousRole ||
+      last !== this.previousLastEntry ||
+      log.length !== this.previousLogLength ||
+      server.commitIndex !== this.commitIndex ||
+      server.lastApplied !== this.lastApplied ||
       server.currentTerm !== this.term ||
-      server.snapshot !== this.snapshotSeen
+      server.snapshot !== this.previousSnapshot
     return mayHaveChanged ? this.computeDirtyMask(server, last) : 0
   }
 
@@ -72,19 +72,19 @@ class ServerChangeDetector implements News {
     const endTerm = lastTerm(server)
     const dirtyMask =
       (role !== this.role || server.currentTerm !== this.term ? dirtyBits.leadership : 0) |
-      (end !== this.end || endTerm !== this.endTerm ? dirtyBits.log : 0) |
-      (server.commitIndex !== this.committed ? dirtyBits.committed : 0) |
-      (server.lastApplied !== this.applied ? dirtyBits.applied : 0)
+      (end !== this.lastLogIndex || endTerm !== this.lastLogTerm ? dirtyBits.log : 0) |
+      (server.commitIndex !== this.commitIndex ? dirtyBits.committed : 0) |
+      (server.lastApplied !== this.lastApplied ? dirtyBits.applied : 0)
     this.role = role
     this.term = server.currentTerm
-    this.end = end
-    this.endTerm = endTerm
-    this.committed = server.commitIndex
-    this.applied = server.lastApplied
-    this.roleSeen = server.role
-    this.snapshotSeen = server.snapshot
-    this.lastSeen = last
-    this.length = server.log.length
+    this.lastLogIndex = end
+    this.lastLogTerm = endTerm
+    this.commitIndex = server.commitIndex
+    this.lastApplied = server.lastApplied
+    this.previousRole = server.role
+    this.previousSnapshot = server.snapshot
+    this.previousLastEntry = last
+    this.previousLogLength = server.log.length
     return this.role === 'leader' ? dirtyMask | onLeader(dirtyMask) : dirtyMask
   }
 }
@@ -96,6 +96,7 @@ class VoteChangeDetector implements News {
   private term = -1
   private votedFor: NodeId | null = null
 
+  /** Returns 1 if either has changed since the previous call, or else 0. */
   of(state: unknown): number {
     const { currentTerm, votedFor } = state as RaftState
     if (currentTerm === this.term && votedFor === this.votedFor) return 0

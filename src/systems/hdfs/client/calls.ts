@@ -4,7 +4,7 @@ import type { Ctx, HdfsClient, PendingCall } from './state.ts'
 
 /**
  * Queues a call. Calls are sent one at a time, so the NameNode needs to cache only each client's
- * last result.
+ * last result. `asker` receives the result; `delays` counts how often the call has been postponed.
  */
 export function callNameNode(
   state: HdfsClient,
@@ -69,6 +69,7 @@ export function takeCompletedCall(
   if (state.calls.length > 0) sendCurrentCall(state, ctx)
   else ctx.cancel('retry')
   if (result.type !== 'notYet') return pending
+  // The NameNode is not ready: retry with exponential backoff.
   postpone(state, pending, (heartbeat / 8) * (1 << Math.min(pending.delays, 4)), ctx)
   return null
 }

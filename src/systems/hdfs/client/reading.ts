@@ -51,6 +51,7 @@ export function handleLocations(
 
 function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   const { blocks, from, packets, caller } = input
+  // `from` lists the DataNode that served each block so far, so its length indexes the next block.
   const block = blocks[from.length]
   if (block === undefined) {
     ctx.replyTo(caller, {
@@ -62,6 +63,8 @@ function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
     return
   }
   const ownLocation = ctx.locate(ctx.self)
+  // 0 for the same machine, 1 for the same rack, 2 for another rack, 3 if the node's last read
+  // failed.
   const distance = (node: NodeId) => {
     const { machine, rack } = ctx.locate(node)
     return state.suspects[node]

@@ -12,6 +12,7 @@ export interface Pipeline {
   block: Block
   /** The block including the unacknowledged packets. */
   sent: Block
+  /** The generation stamp that the pipeline's replicas get at setup. */
   newStamp: number
   nodes: readonly NodeId[]
   /** Nodes that are not yet known to have a replica. */
@@ -21,6 +22,7 @@ export interface Pipeline {
    * can be abandoned.
    */
   isBegun: boolean
+  /** Whether all nodes have acknowledged the setup of the current connection. */
   isSetUp: boolean
   connection: Connection | null
   readonly unacknowledged: { readonly packet: Packet; readonly isLast: boolean }[]
@@ -40,11 +42,9 @@ export interface OutputStream {
   written: number
   sent: number
   acknowledged: number
-  /**
-   * `flushes` are callers waiting until the file is open and `records` records are acknowledged;
-   * `closer` waits for the close.
-   */
+  /** Callers waiting until the file is open and `records` records are acknowledged. */
   readonly flushes: { readonly caller: Caller; readonly records: number }[]
+  /** The caller waiting for the file to close, or `null` if no close was requested. */
   closer: Caller | null
   /** The file was flushed or appended to, so others depend on its last block. */
   isReliedOn: boolean
@@ -58,6 +58,7 @@ export interface OutputStream {
 /** An in-flight read, which fetches blocks sequentially. */
 export interface InputStream {
   readonly caller: Caller
+  /** The NameNode call that fetches the block locations. */
   readonly locate: Call
   file: FileId | null
   blocks: readonly LocatedBlock[]
@@ -68,6 +69,7 @@ export interface InputStream {
   untried: NodeId[]
   /** How many times all replicas of a block have failed. */
   failures: number
+  /** When the current block was requested from a DataNode, on the monotonic clock. */
   since: Micros
 }
 
@@ -95,7 +97,9 @@ export interface HdfsClient {
   callId: number
   readonly calls: PendingCall[]
   readonly postponed: Record<string, PendingCall>
+  /** Total number of postponed calls; used to generate keys for `postponed`. */
   postponements: number
+  /** When the last NameNode call, which renews the leases, was sent. */
   renewedAt: Micros
   readonly outputs: Record<string, OutputStream>
   /** The file path of each pipeline connection. */

@@ -17,7 +17,7 @@ const packetsInFlightMax = 80
 
 /**
  * Whether a pipeline with `remaining` nodes gets a replacement node (Hadoop's
- * ReplaceDatanodeOnFailure).
+ * ReplaceDatanodeOnFailure). `isReliedOn` means that the file was flushed or appended to.
  */
 export const wantsReplacement = (
   replication: number,
@@ -63,7 +63,10 @@ function callForStream(state: HdfsClient, output: OutputStream, call: Call, ctx:
   callNameNode(state, call, { path: output.path }, ctx)
 }
 
-/** Whether there is a full packet, or records that a flush or close is waiting for. */
+/**
+ * Whether there is a full packet, or records that a flush or a pending close (`closer`) is waiting
+ * for.
+ */
 function hasPacket({ backlog, written, sent, flushes, closer }: OutputStream, ctx: Ctx): boolean {
   return (
     backlog.bytes >= ctx.options.packetSize ||
@@ -111,8 +114,9 @@ function sendPackets(output: OutputStream, pipeline: Pipeline, ctx: Ctx): void {
 }
 
 /**
- * Abandons an empty block. Otherwise continues with the remaining replicas under a new generation
- * stamp, or fails if there are none.
+ * Abandons the block if no pipeline was ever established for it (`isBegun`). Otherwise continues
+ * with the remaining replicas under a new generation stamp, or fails if only nodes without a
+ * replica (`newcomers`) remain.
  */
 function recoverPipeline(
   state: HdfsClient,

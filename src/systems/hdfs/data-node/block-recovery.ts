@@ -87,8 +87,9 @@ export function handleRecoveryInfo(
 }
 
 /**
- * Moves to the next phase with the replicas that responded. If none did, the NameNode retries
- * later.
+ * Moves to the next phase with the replicas that responded: first choose the block's final version
+ * (`agreed`) and update the replicas to it, then report it to the NameNodes. If none responded, the
+ * NameNode retries later.
  */
 export function advanceRecovery(state: DataNode, ctx: Ctx, id: BlockId): void {
   const { recoveryId, agreed, replicas } = state.recoveries[id]!
@@ -111,17 +112,17 @@ export function chooseRecoveredVersion(
   replicas: Readonly<Record<NodeId, ReplicaReport>>,
   { recoveredLength }: Rules,
 ): { version: Block; participants: NodeId[] } {
-  const all = Object.values(replicas)
-  const best = (['FINALIZED', 'RBW', 'RWR'] as const).find((wanted) =>
-    all.some(({ state }) => state === wanted),
+  const reports = Object.values(replicas)
+  const bestState = (['FINALIZED', 'RBW', 'RWR'] as const).find((wanted) =>
+    reports.some(({ state }) => state === wanted),
   )
-  const agreed = recoveredLength(
-    all.filter(({ state }) => state === best).map(({ length }) => length),
+  const agreedLength = recoveredLength(
+    reports.filter(({ state }) => state === bestState).map(({ length }) => length),
   )
   const participates = ({ state, length }: ReplicaReport) =>
-    state === best || (best === 'FINALIZED' && state === 'RBW' && length === agreed)
+    state === bestState || (bestState === 'FINALIZED' && state === 'RBW' && length === agreedLength)
   return {
-    version: toBlockVersion(all.find(({ length }) => length === agreed)!),
+    version: toBlockVersion(reports.find(({ length }) => length === agreedLength)!),
     participants: Object.keys(replicas).filter((node) => participates(replicas[node]!)),
   }
 }

@@ -108,6 +108,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       },
       recovery: advanceRecovery,
     },
+    // These timers run on the monotonic clock.
     steady: ['heartbeat', 'report', 'scan', 'recovery'],
   },
 )
@@ -185,7 +186,7 @@ function handleCopyWritten(
   storeReplica(state, block.id, createReplica(block, 'FINALIZED', packets), ctx)
 }
 
-/** The reader verifies the checksums. */
+/** Serves a block from disk without verifying it; the reader verifies the checksums. */
 function readBlock(
   state: DataNode,
   { block, isUnderConstruction }: Messages['readBlock'],
@@ -204,7 +205,8 @@ function readBlock(
 }
 
 /**
- * The visible length is unknown after a restart, and under a stamp that the NameNode has not
+ * Whether the replica knows its visible length (the acknowledged records that readers may see). It
+ * does not after a restart (state RWR), or under a generation stamp that the NameNode has not
  * recorded, where another recovery may still truncate the block.
  */
 const knowsVisibleLength = ({ state, generationStamp }: Replica, block: Block): boolean =>

@@ -12,7 +12,10 @@ import {
 } from './replicas.ts'
 import type { Ctx, DataNode } from './state.ts'
 
-/** Joins a pipeline, for a new block, an append or a pipeline recovery. */
+/**
+ * Joins a pipeline, for a new block, an append or a pipeline recovery. `behind` lists the nodes
+ * downstream of this one; `newcomers` have no replica yet and start from the packets in `copy`.
+ */
 export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx: Ctx): void {
   const { block, newStamp, downstream: behind, newcomers, copy } = message
   const { id } = block
@@ -105,7 +108,10 @@ export function handlePipelineAck(
   acknowledge(state, id, ctx)
 }
 
-/** Acknowledges a packet once it is on this disk and on all downstream disks. */
+/**
+ * Acknowledges a packet once it is on this disk (counted by `written`) and on all downstream disks
+ * (counted by `confirmed`).
+ */
 function acknowledge(state: DataNode, id: BlockId, ctx: Ctx): void {
   const receiver = state.receivers[id]!
   if (receiver.written === 0 || receiver.confirmed === 0) return

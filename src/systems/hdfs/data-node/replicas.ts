@@ -38,7 +38,10 @@ export function sendToNameNodes({ nameNodes }: DataNode, message: HdfsMessage, c
   ctx.broadcast(message, Object.values(nameNodes))
 }
 
-/** Replaces the replica instead of mutating it, because entries of a `logs` field are immutable. */
+/**
+ * Replaces the replica instead of mutating it, because the simulator requires entries of a state
+ * field listed in the node's `logs` to be immutable.
+ */
 export function updateReplica(
   { replicas }: DataNode,
   id: BlockId,

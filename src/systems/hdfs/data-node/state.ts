@@ -11,7 +11,7 @@ export interface Replica {
   readonly packets: readonly Packet[]
   /** Number of records visible to readers: those that all downstream nodes also have. */
   readonly visible: number
-  /** Id of the recovery in progress (state RUR), or 0. */
+  /** Id of the block recovery in progress (Hadoop's "replica under recovery" state), or 0. */
   readonly recoveryId: number
   /** A checksum mismatch has been detected. */
   readonly isCorrupt: boolean
@@ -25,11 +25,9 @@ export interface BlockReceiver {
   readonly behind: readonly NodeId[]
   /** End offsets of the unacknowledged packets. */
   readonly unacknowledged: { readonly end: number; readonly isLast: boolean }[]
-  /**
-   * How many of those packets are on disk (`written`) and acknowledged by the next node
-   * (`confirmed`).
-   */
+  /** How many of those packets are on this node's disk. */
   written: number
+  /** How many of those packets the next node has acknowledged. */
   confirmed: number
   /** When this node started waiting for the next one. */
   since: Micros
@@ -40,6 +38,7 @@ export interface BlockRecovery {
   readonly recoveryId: number
   /** The target version; `null` while replica states are being collected. */
   readonly agreed: Block | null
+  /** Nodes that have not yet responded in the current phase. */
   awaited: readonly NodeId[]
   readonly replicas: Record<NodeId, ReplicaReport>
 }

@@ -41,11 +41,11 @@ export function handleClientCall(
     ctx.reply({ ...reply, result: null })
     return
   }
-  const last = state.namespace.retryCache[client]
-  if (last !== undefined && id < last.id) return
+  const cachedCall = state.namespace.retryCache[client]
+  if (cachedCall !== undefined && id < cachedCall.id) return
   state.leases[client] = ctx.steadyNow
-  const isRetry = id === last?.id
-  const result = isRetry ? last.result : executeCall(state, call, ctx, client)
+  const isRetry = id === cachedCall?.id
+  const result = isRetry ? cachedCall.result : executeCall(state, call, ctx, client)
   // Refusals are cached too, so that a late duplicate of the call cannot succeed.
   if (!isRetry && !readOnlyCalls.has(call.type))
     logEdit(state, { type: 'answer', client, id, result })
@@ -110,25 +110,26 @@ const handlers: {
     )
       return refused('leaseHeld')
     const block = getLastBlock(namespace, file)
-    const last =
+    const partialLastBlock =
       block !== undefined && block.bytes < namespace.files[file]!.blockSize
         ? locateBlock(state, block)
         : null
-    if (last?.locations.length === 0) return refused('blockMissing')
+    if (partialLastBlock?.locations.length === 0) return refused('blockMissing')
     logEdit(state, { type: 'assignLease', file, holder })
-    if (last !== null) {
+    if (partialLastBlock !== null) {
       logEdit(state, {
         type: 'updateBlock',
-        block: toBlockVersion(last),
+        block: toBlockVersion(partialLastBlock),
         state: 'underConstruction',
       })
-      checkRedundancy(state, last.id, ctx)
+      checkRedundancy(state, partialLastBlock.id, ctx)
     }
-    return createOpenedResult(state, file, last)
+    return createOpenedResult(state, file, partialLastBlock)
   },
   addBlock(state, { file, previous, excluded }, ctx) {
     if (previous !== null) commitBlock(state, previous, ctx)
     const count = state.namespace.files[file]!.replication
+    // The DataNode on the writer's machine, if there is one.
     const local = state.local[ctx.locate(ctx.from).machine]
     const pipeline = chooseLiveTargets(
       state,
@@ -213,10 +214,10 @@ const handlers: {
 function createOpenedResult(
   { namespace }: NameNode,
   file: FileId,
-  last: LocatedBlock | null,
+  partialLastBlock: LocatedBlock | null,
 ): CallResult {
   const { replication, blockSize } = namespace.files[file]!
-  return { type: 'opened', file, replication, blockSize, last }
+  return { type: 'opened', file, replication, blockSize, last: partialLastBlock }
 }
 
 function remove(state: NameNode, path: string, ctx: Ctx): void {

@@ -14,7 +14,7 @@ const segmentLengthMax = 256
 
 /**
  * Applies a change in memory and appends it to the open segment. `syncEdits` writes a handler's
- * edits as one batch.
+ * edits as one batch: the first `segment.due` edits, of which `segment.synced` are already durable.
  */
 export function logEdit(state: NameNode, change: NamespaceChange, mustSync = true): void {
   const edit = { txid: state.namespace.lastTxid + 1, epoch: state.epoch, change }
@@ -63,8 +63,13 @@ export function sendHeldReplies(state: NameNode, replies: readonly HeldReply[], 
     state.audit.push({ type: 'acknowledged', epoch: state.epoch, txid: replies.at(-1)!.txid })
 }
 
+/**
+ * Starts a call to all JournalNodes that completes once a majority has replied. `first` is the
+ * first transaction id of the target segment.
+ */
 export function callQuorum(state: NameNode, type: JournalCall, first: number, ctx: Ctx): void {
-  // A finalized segment wins every recovery, so it may hold only what a majority has already.
+  // Segment recovery always prefers a finalized segment, so it may contain only edits that a
+  // majority already has.
   const isFinal = type === 'finalizeLogSegment'
   state.call = {
     type,
@@ -106,9 +111,10 @@ export function rollSegment(state: NameNode, ctx: Ctx): void {
  */
 export function checkpoint(state: NameNode, ctx: Ctx): void {
   const { checkpointEvery, checkpointEdits, journalNodes } = ctx.options
-  const edits = state.namespace.lastTxid - state.image.lastTxid
-  if (edits <= 0 || (journalNodes.length > 0 && state.role !== 'standby')) return
-  if (edits < checkpointEdits && ctx.steadyNow - state.checkpointedAt < checkpointEvery) return
+  const editsSinceImage = state.namespace.lastTxid - state.image.lastTxid
+  if (editsSinceImage <= 0 || (journalNodes.length > 0 && state.role !== 'standby')) return
+  if (editsSinceImage < checkpointEdits && ctx.steadyNow - state.checkpointedAt < checkpointEvery)
+    return
   state.image = clone(state.namespace)
   state.edits = []
   state.checkpointedAt = ctx.steadyNow

@@ -88,17 +88,23 @@ function catchUp({ namespace }: NameNode, replies: readonly JournalReply[]): voi
 function followOrTakeOver(state: NameNode, replies: readonly JournalReply[], ctx: Ctx): void {
   catchUp(state, replies)
   state.isLoaded = true
-  const isOwn = (epoch: number) => ctx.options.nameNodes[Math.max(epoch - 1, 0) % 2] === ctx.self
-  if (!replies.every(({ isWriterSilent, promisedEpoch }) => isWriterSilent || isOwn(promisedEpoch)))
+  const isOwnEpoch = (epoch: number) =>
+    ctx.options.nameNodes[Math.max(epoch - 1, 0) % 2] === ctx.self
+  if (
+    !replies.every(
+      ({ isWriterSilent, promisedEpoch }) => isWriterSilent || isOwnEpoch(promisedEpoch),
+    )
+  )
     return
-  const next = Math.max(state.epoch, ...replies.map(({ promisedEpoch }) => promisedEpoch)) + 1
-  state.epoch = isOwn(next) ? next : next + 1
+  const nextEpoch = Math.max(state.epoch, ...replies.map(({ promisedEpoch }) => promisedEpoch)) + 1
+  state.epoch = isOwnEpoch(nextEpoch) ? nextEpoch : nextEpoch + 1
   state.role = 'takingOver'
   callQuorum(state, 'newEpoch', 0, ctx)
 }
 
 /**
- * Finalized before unfinished, then by epoch, then by length (Hadoop's SegmentRecoveryComparator).
+ * Picks the segment that recovery keeps: finalized before unfinished, then the highest epoch, then
+ * the longest (Hadoop's SegmentRecoveryComparator).
  */
 export function chooseBestSegment(segments: readonly Segment[]): Segment | undefined {
   return segments.toSorted(

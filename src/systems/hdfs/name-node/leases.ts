@@ -77,13 +77,13 @@ export function recoverLease(state: NameNode, file: FileId, ctx: Ctx): boolean {
 }
 
 /**
- * Commands the replica holder with the latest heartbeat to bring all replicas to one length. A new
- * generation stamp identifies the attempt.
+ * Commands the replica holder with the latest heartbeat (`heardAt`) to bring all replicas to one
+ * length. A new generation stamp identifies the attempt.
  */
 function recoverBlock(state: NameNode, block: BlockInfo, ctx: Ctx): void {
   const { rules, heartbeat } = ctx.options
-  const running = state.recoveries[block.file]
-  if (running !== undefined && ctx.steadyNow < running.until) return
+  const currentRecovery = state.recoveries[block.file]
+  if (currentRecovery !== undefined && ctx.steadyNow < currentRecovery.until) return
   const locations = locateBlock(state, block).locations.filter((node) =>
     rules.takesPartInRecovery(isResponsive(state, node, ctx)),
   )

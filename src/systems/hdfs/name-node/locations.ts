@@ -6,7 +6,10 @@ import type { LocatedBlock } from '../requests.ts'
 import { type BlockInfo, hasFinalLength } from './namespace.ts'
 import type { Ctx, NameNode } from './state.ts'
 
-/** DataNodes that reported a matching replica and have no pending command to delete it. */
+/**
+ * DataNodes that reported a matching replica and have no pending command to delete it (status
+ * `'kept'`).
+ */
 export function findHolders(
   state: NameNode,
   id: string,

@@ -65,6 +65,7 @@ export const createNameNode = defineNode<NameNode, HdfsMessage, NameNodeSettings
         else sendCall(state, ctx)
       },
     },
+    // These timers run on the monotonic clock.
     steady: ['monitor', 'resend'],
   },
 )

@@ -46,7 +46,9 @@ export interface Namespace {
   lastTxid: number
   /** The last applied transaction id of each epoch. */
   readonly lastOfEpoch: Record<number, number>
+  /** Number in the last allocated file id. */
   lastFile: number
+  /** Number in the last allocated block id. */
   lastBlock: number
   generationStamp: number
   readonly root: Directory
@@ -133,9 +135,9 @@ export function applyEdit(namespace: Namespace, edit: Edit): void {
 }
 
 /** Applies a change that the Active has already validated. */
-export function applyChange(namespace: Namespace, op: NamespaceChange): void {
+export function applyChange(namespace: Namespace, change: NamespaceChange): void {
   const { root, files, blocks, holders } = namespace
-  switch (op.type) {
+  switch (change.type) {
     case 'startLogSegment':
       return
     case 'nextGenerationStamp':
@@ -144,55 +146,59 @@ export function applyChange(namespace: Namespace, op: NamespaceChange): void {
     case 'create': {
       const file = getNextFileId(namespace)
       namespace.lastFile++
-      files[file] = { replication: op.replication, blockSize: op.blockSize, blocks: [] }
-      holders[file] = op.holder
-      link(root, op.path, file)
+      files[file] = { replication: change.replication, blockSize: change.blockSize, blocks: [] }
+      holders[file] = change.holder
+      link(root, change.path, file)
       return
     }
     case 'assignLease':
-      holders[op.file] = op.holder
+      holders[change.file] = change.holder
       return
     case 'addBlock': {
       const block = createNextBlock(namespace)
       namespace.lastBlock++
       namespace.generationStamp++
-      blocks[block.id] = { ...block, file: op.file, state: 'allocated' }
-      files[op.file]!.blocks.push(block.id)
+      blocks[block.id] = { ...block, file: change.file, state: 'allocated' }
+      files[change.file]!.blocks.push(block.id)
       return
     }
     case 'abandonBlock':
-      delete blocks[files[op.file]!.blocks.pop()!]
+      delete blocks[files[change.file]!.blocks.pop()!]
       return
     case 'updateBlock':
-      blocks[op.block.id] = { ...blocks[op.block.id]!, ...op.block, state: op.state }
+      blocks[change.block.id] = {
+        ...blocks[change.block.id]!,
+        ...change.block,
+        state: change.state,
+      }
       return
     case 'close':
-      for (const block of getIncompleteBlocks(namespace, op.file))
+      for (const block of getIncompleteBlocks(namespace, change.file))
         blocks[block.id] = { ...block, state: 'complete' }
-      delete holders[op.file]
+      delete holders[change.file]
       return
     case 'setReplication':
-      files[op.file]!.replication = op.replication
+      files[change.file]!.replication = change.replication
       return
     case 'rename':
-      link(root, op.to, unlink(root, op.path))
+      link(root, change.to, unlink(root, change.path))
       return
     case 'delete':
-      for (const [, file] of listFilesBelow(root, op.path)) {
+      for (const [, file] of listFilesBelow(root, change.path)) {
         for (const id of files[file]!.blocks) delete blocks[id]
         delete files[file]
         delete holders[file]
       }
-      unlink(root, op.path)
+      unlink(root, change.path)
       return
     case 'exclude':
-      namespace.excluded[op.node] = true
+      namespace.excluded[change.node] = true
       return
     case 'answer':
-      namespace.retryCache[op.client] = { id: op.id, result: op.result }
+      namespace.retryCache[change.client] = { id: change.id, result: change.result }
       return
     default:
-      op satisfies never
+      change satisfies never
   }
 }
 

@@ -15,8 +15,8 @@ import { type Ctx, isServingWrites, type NameNode } from './state.ts'
  * Limits on a DataNode's concurrent outgoing copies: normally, and for blocks with a single replica
  * left.
  */
-const streamsMax = 2
-const streamsHardLimit = 4
+const outgoingCopiesMax = 2
+const urgentOutgoingCopiesMax = 4
 
 /**
  * A block's queue in Hadoop's LowRedundancyBlocks: 0 for one replica, 1 for less than a third, 2
@@ -89,6 +89,7 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
   const holders = findHolders(state, id)
   const replication = getTargetReplication(state, block)
   if (holders.length === replication) return
+  // `reportedIn` is the Active epoch of the DataNode's last full block report.
   if (
     !ctx.options.rules.mayDelete(
       holders.every((node) => state.dataNodes[node]!.reportedIn === state.epoch),
@@ -103,9 +104,11 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
     invalidate(state, id, node)
   }
   // Prefer the node with the oldest heartbeat, which is the most likely to have failed.
-  const heardAt = (node: NodeId) => state.dataNodes[node]!.heardAt
+  const getLastHeartbeatTime = (node: NodeId) => state.dataNodes[node]!.heardAt
   let remaining = filterInService(state, findFinalizedHolders(state, block))
-  for (const node of remaining.toSorted((a, b) => heardAt(a) - heardAt(b))) {
+  for (const node of remaining.toSorted(
+    (a, b) => getLastHeartbeatTime(a) - getLastHeartbeatTime(b),
+  )) {
     const others = remaining.filter((other) => other !== node)
     if (!meetsReplication(others, replication, ctx)) continue
     ctx.note('a surplus replica is deleted')
@@ -114,6 +117,9 @@ function deleteExcessReplicas(state: NameNode, block: BlockInfo, ctx: Ctx): void
   }
 }
 
+/**
+ * Orders a DataNode to delete its replica, and marks the replica as awaiting deletion (`'doomed'`).
+ */
 function invalidate({ dataNodes, replicas }: NameNode, id: BlockId, node: NodeId): void {
   dataNodes[node]!.blocks[id] = 'doomed'
   dataNodes[node]!.commands.push({
@@ -133,7 +139,7 @@ export function discardBlocks(state: NameNode, ids: readonly BlockId[], ctx: Ctx
 
 /** Schedules copies for up to twice as many blocks as there are DataNodes, most urgent first. */
 export function scheduleReplication(state: NameNode, ctx: Ctx): void {
-  const streams = prunePendingCopies(state, ctx)
+  const copiesBySource = prunePendingCopies(state, ctx)
   let budget = 2 * Object.keys(state.dataNodes).length
   state.lowRedundancy.forEach((queue, priority) => {
     const taken = new Set<BlockId>()
@@ -142,14 +148,14 @@ export function scheduleReplication(state: NameNode, ctx: Ctx): void {
       if (state.priorities[queue[scannedCount]!] === priority) taken.add(queue[scannedCount]!)
     queue.splice(0, scannedCount)
     for (const id of taken) {
-      const limit = priority === 0 ? streamsHardLimit : streamsMax
+      const limit = priority === 0 ? urgentOutgoingCopiesMax : outgoingCopiesMax
       // A block that cannot be copied uses no budget, so it does not starve lower-priority queues.
-      if (scheduleCopy(state, state.namespace.blocks[id]!, streams, limit, ctx)) budget--
+      if (scheduleCopy(state, state.namespace.blocks[id]!, copiesBySource, limit, ctx)) budget--
       delete state.priorities[id]
       checkRedundancy(state, id, ctx)
     }
   })
-  const copies = [...streams.values()].reduce((sum, count) => sum + count, 0)
+  const copies = [...copiesBySource.values()].reduce((sum, count) => sum + count, 0)
   if (copies > 0) ctx.measure('copies under way', copies)
 }
 
@@ -158,7 +164,7 @@ export function scheduleReplication(state: NameNode, ctx: Ctx): void {
  * source node.
  */
 function prunePendingCopies(state: NameNode, ctx: Ctx): Map<NodeId, number> {
-  const streams = new Map<NodeId, number>()
+  const copiesBySource = new Map<NodeId, number>()
   for (const [id, copies] of Object.entries(state.pending)) {
     const running = copies.filter(
       ({ source, target, until }) =>
@@ -167,24 +173,25 @@ function prunePendingCopies(state: NameNode, ctx: Ctx): Map<NodeId, number> {
         isResponsive(state, target, ctx) &&
         state.replicas[id]?.[source]?.isCorrupt === false,
     )
-    for (const { source } of running) streams.set(source, (streams.get(source) ?? 0) + 1)
+    for (const { source } of running)
+      copiesBySource.set(source, (copiesBySource.get(source) ?? 0) + 1)
     if (running.length === 0) delete state.pending[id]
     else state.pending[id] = running
     if (running.length < copies.length) checkRedundancy(state, id, ctx)
   }
-  return streams
+  return copiesBySource
 }
 
 function scheduleCopy(
   state: NameNode,
   block: BlockInfo,
-  streams: Map<NodeId, number>,
+  copiesBySource: Map<NodeId, number>,
   limit: number,
   ctx: Ctx,
 ): boolean {
   const { id } = block
   const sources = findFinalizedHolders(state, block).filter(
-    (node) => isResponsive(state, node, ctx) && (streams.get(node) ?? 0) < limit,
+    (node) => isResponsive(state, node, ctx) && (copiesBySource.get(node) ?? 0) < limit,
   )
   if (sources.length === 0) return false
   const existing = findExpectedHolders(state, block)
@@ -195,7 +202,7 @@ function scheduleCopy(
   const [target] = chooseLiveTargets(state, { count: 1, existing, isEligible }, ctx)
   if (target === undefined) return false
   const source = ctx.random.pick(sources)
-  streams.set(source, (streams.get(source) ?? 0) + 1)
+  copiesBySource.set(source, (copiesBySource.get(source) ?? 0) + 1)
   state.pending[id] = [
     ...(state.pending[id] ?? []),
     { source, target, until: ctx.steadyNow + ctx.options.copyTimeout },

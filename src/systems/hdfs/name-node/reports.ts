@@ -10,7 +10,7 @@ type FullReport = Pick<Messages['blockReport'], 'epoch' | 'replicas'>
 
 /**
  * Registers a DataNode. Commands sent over an earlier connection are either reflected in the report
- * or lost, so pending deletions are reset.
+ * or lost, so replicas awaiting deletion are reset to `'kept'`.
  */
 export function register(
   state: NameNode,
@@ -72,6 +72,7 @@ function applyFullReport(
   ctx: Ctx,
 ): void {
   const descriptor = state.dataNodes[node]!
+  // Records which Active's epoch the DataNode followed when it sent this report.
   descriptor.reportedIn = epoch
   const reported = new Set(replicas.map(({ id }) => id))
   for (const id of Object.keys(descriptor.blocks))

@@ -37,25 +37,30 @@ export interface HeldReply {
 /** A call to all JournalNodes that waits for a majority. */
 export interface QuorumCall {
   readonly type: JournalCall
+  /** Unique id that matches JournalNode replies to this call. */
   readonly round: string
+  /** First transaction id of the target segment. */
   readonly first: number
   /** The segment length that the call brings the JournalNodes up to. */
   readonly length: number
   readonly since: Micros
+  /** The JournalNodes' replies so far. */
   readonly answers: Record<NodeId, JournalReply>
+  /** Replies to clients and DataNodes that are released once a majority has responded. */
   readonly replies: readonly HeldReply[]
 }
 
 /** The segment of the edit log that a NameNode writes or recovers. */
 export interface OpenSegment {
+  /** Transaction id of the first edit. */
   readonly first: number
   readonly edits: Edit[]
   readonly since: Micros
-  /**
-   * Counts of edits that must be synced (`due`), are synced, and are written at each JournalNode.
-   */
+  /** Number of leading edits that must be made durable. */
   due: number
+  /** Number of leading edits that a majority of JournalNodes has. */
   synced: number
+  /** Number of edits that each JournalNode has acknowledged. */
   readonly written: Record<NodeId, number>
 }
 
@@ -106,6 +111,7 @@ export interface NameNode {
   pipelines: Record<BlockId, readonly NodeId[]>
   /** When each client last renewed its leases. */
   leases: Record<string, Micros>
+  /** The block recovery in progress for each file, and when it times out. */
   recoveries: Record<FileId, { readonly recoveryId: number; readonly until: Micros }>
   /**
    * Queues of blocks that need a copy, most urgent first. A queue entry is valid only if it matches

@@ -41,30 +41,33 @@ function createEndOfRunProperty(
         const active = actives.sort((a, b) => b.state.epoch - a.state.epoch)[0]?.state
         if (active === undefined) return 'no NameNode is active'
         const { blocks, files, excluded } = active.namespace
-        const serving = filterByKind(nodes, dataNode).filter(({ id, up }) => up && !excluded[id])
+        const inServiceNodes = filterByKind(nodes, dataNode).filter(
+          ({ id, up }) => up && !excluded[id],
+        )
         const finalBlocks = Object.values(blocks).filter(hasFinalLength)
-        const found = new Map(
+        const replicaRacksByBlock = new Map(
           finalBlocks.map(({ id, file }) => [
             id,
             { id, replication: files[file]!.replication, racks: [] as string[] },
           ]),
         )
-        for (const { state } of serving)
+        for (const { state } of inServiceNodes)
           for (const [id, { generationStamp, packets }] of Object.entries(state.replicas))
             if (
               blocks[id]?.generationStamp === generationStamp &&
               blocks[id].length === countRecords(packets) &&
               areIntact(packets)
             )
-              found.get(id)?.racks.push(state.rack)
+              replicaRacksByBlock.get(id)?.racks.push(state.rack)
         return toViolationMessage(
           predicate({
             active,
-            racks: serving.map(({ state }) => state.rack),
-            blocks: [...found.values()],
+            racks: inServiceNodes.map(({ state }) => state.rack),
+            blocks: [...replicaRacksByBlock.values()],
           }),
         )
       },
+      // How many times the property was evaluated: once, at the end.
       exercised: () => 1,
     }),
   }

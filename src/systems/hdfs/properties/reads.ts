@@ -32,11 +32,11 @@ function getRecordsRead({ input, output }: HdfsOperation): readonly unknown[] | 
  * overwritten.
  */
 function groupByFile(
-  all: History<HdfsRequest, HdfsAnswer>,
+  history: History<HdfsRequest, HdfsAnswer>,
 ): [path: string, operations: HdfsOperation[]][] {
   const files = new Map<string, HdfsOperation[]>()
   const changed = new Set<string>()
-  for (const operation of all) {
+  for (const operation of history) {
     const { input } = operation
     if (!('path' in input)) continue
     if (input.type === 'rename') changed.add(input.path).add(input.to)
@@ -54,9 +54,9 @@ function createPerFileProperty(
   name: string,
   check: (file: FileHistory) => string | null,
 ): Property {
-  return createHistoryProperty(name, (all) => {
-    const files = groupByFile(all as History<HdfsRequest, HdfsAnswer>).filter(([, operations]) =>
-      operations.some(getRecordsRead),
+  return createHistoryProperty(name, (history) => {
+    const files = groupByFile(history as History<HdfsRequest, HdfsAnswer>).filter(
+      ([, operations]) => operations.some(getRecordsRead),
     )
     const violations = files.flatMap(([path, operations]) => {
       const events = operations.flatMap((operation) => [
@@ -92,21 +92,21 @@ const isDone = ({ input, output }: HdfsOperation, ...types: HdfsRequest['type'][
 export const readConsistency: Property = createPerFileProperty(
   'read consistency',
   ({ events, longest }) => {
-    let seen = 0
-    let mustSurvive = 0
-    const seenBefore = new Map<HdfsOperation, number>()
+    let recordsSeenMax = 0
+    let durableRecordCount = 0
+    const recordsSeenAtInvocation = new Map<HdfsOperation, number>()
     for (const { operation, isReturn } of events) {
       const records = getRecordsRead(operation)
       if (isReturn) {
-        seen = Math.max(seen, records?.length ?? 0)
+        recordsSeenMax = Math.max(recordsSeenMax, records?.length ?? 0)
         if (isDone(operation, 'close', 'append', 'recoverLease'))
-          mustSurvive = Math.max(mustSurvive, seenBefore.get(operation)!)
-      } else if (records === null) seenBefore.set(operation, seen)
+          durableRecordCount = Math.max(durableRecordCount, recordsSeenAtInvocation.get(operation)!)
+      } else if (records === null) recordsSeenAtInvocation.set(operation, recordsSeenMax)
       else {
         const position = fingerprintAll(records).findIndex((text, index) => text !== longest[index])
         if (position >= 0)
           return `${operation.process} reads ${fingerprint(records[position])} where another read has ${longest[position]}`
-        if (records.length < mustSurvive)
+        if (records.length < durableRecordCount)
           return `${operation.process} no longer finds ${longest[records.length]}, which a reader had seen`
       }
     }
@@ -118,15 +118,16 @@ export const readConsistency: Property = createPerFileProperty(
 export const flushedRecordsAreDurable: Property = createPerFileProperty(
   'durability of hflushed bytes',
   ({ events, longest }) => {
+    // `longest` holds the record fingerprints of the file's longest read.
     const positions = new Map(longest.map((text, position) => [text, position] as const).reverse())
     const unflushed = new Map<string, (readonly unknown[])[]>()
-    let last = { position: -1, text: '' }
+    let lastFlushed = { position: -1, text: '' }
     for (const { operation, isReturn } of events) {
       const { process: user, input } = operation
       if (!isReturn) {
         const records = getRecordsRead(operation)
-        if (records !== null && records.length <= last.position)
-          return `${user} does not find ${last.text}, which was flushed`
+        if (records !== null && records.length <= lastFlushed.position)
+          return `${user} does not find ${lastFlushed.text}, which was flushed`
         continue
       }
       if (isDone(operation, 'create', 'append', 'put')) unflushed.set(user, [])
@@ -135,7 +136,7 @@ export const flushedRecordsAreDurable: Property = createPerFileProperty(
       if (!isDone(operation, 'hflush', 'close', 'put')) continue
       for (const text of fingerprintAll(unflushed.get(user)?.splice(0).flat() ?? [])) {
         const position = positions.get(text) ?? longest.length
-        if (position > last.position) last = { position, text }
+        if (position > lastFlushed.position) lastFlushed = { position, text }
       }
     }
     return null
@@ -148,17 +149,17 @@ export const flushedRecordsAreDurable: Property = createPerFileProperty(
 export const oneLeaseHolder: Property = createPerFileProperty(
   'one lease holder',
   ({ events, longest }) => {
-    const latest = new Map<string, string>()
+    const lastWrittenByUser = new Map<string, string>()
     const predecessors = new Map<string, string | undefined>()
     for (const { operation, isReturn } of events) {
       const { process: user, input } = operation
       if (isReturn) continue
-      if (isDone(operation, 'create', 'append', 'put')) latest.delete(user)
+      if (isDone(operation, 'create', 'append', 'put')) lastWrittenByUser.delete(user)
       if (!('records' in input && isDone(operation, 'write', 'put'))) continue
       for (const text of fingerprintAll(input.records)) {
         if (predecessors.has(text)) return null
-        predecessors.set(text, latest.get(user))
-        latest.set(user, text)
+        predecessors.set(text, lastWrittenByUser.get(user))
+        lastWrittenByUser.set(user, text)
       }
     }
     const found = new Set<string>()

@@ -16,7 +16,11 @@ import type { NameNode } from '../name-node/state.ts'
 
 type AuditedNode = NameNode | DataNode
 
-/** Builds a property that checks each audit log entry once, instead of scanning all blocks. */
+/**
+ * Builds a property that checks each entry of the nodes' `audit` logs once, instead of scanning all
+ * blocks. `memory` creates the state that the property keeps between checks. `check` returns
+ * `true`, a violation message, or `null` if the entry is irrelevant.
+ */
 function createAuditLogProperty<Memory>(
   name: string,
   kinds: readonly { readonly kind: string }[],
@@ -32,6 +36,7 @@ function createAuditLogProperty<Memory>(
     name,
     kinds.map(({ kind }) => kind),
     {
+      // `seen` counts the entries already checked per node; `own` is the caller's state.
       memory: () => ({ seen: {} as Record<string, number>, own: memory() }),
       observer(nodes) {
         const dataNodes = filterByKind(nodes, dataNode)
@@ -94,10 +99,13 @@ export const replicasAgree: Property = createAuditLogProperty(
   (_memory, entry, node, dataNodes) => {
     if (entry.type !== 'finalized') return null
     const { id, generationStamp, length } = entry.block
-    const own = joinChecksums((node.state as DataNode).replicas[id]!)
+    const finalizedChecksums = joinChecksums((node.state as DataNode).replicas[id]!)
     for (const other of dataNodes) {
       const replica = other.state.replicas[id]
-      if (replica?.generationStamp === generationStamp && joinChecksums(replica) !== own)
+      if (
+        replica?.generationStamp === generationStamp &&
+        joinChecksums(replica) !== finalizedChecksums
+      )
         return `${id} with stamp ${generationStamp} has ${length} records at ${node.id}, and differs at ${other.id}, which has ${countRecords(replica.packets)}`
     }
     return true

@@ -72,11 +72,11 @@ function asLeader<R extends { readonly header: Header }>(
  * Wraps a leader-only timer handler. The timer key is the partition followed by space-separated
  * arguments.
  */
-function whileLeader(handle: (local: LeaderPartition, ctx: Ctx, ...names: string[]) => void) {
+function whileLeader(handle: (local: LeaderPartition, ctx: Ctx, ...args: string[]) => void) {
   return (state: KafkaBroker, ctx: Ctx, key: string): void => {
-    const [partition, ...names] = key.split(' ')
+    const [partition, ...args] = key.split(' ')
     const local = getLocalPartition(state, partition!)
-    if (isLeader(local)) handle(local, ctx, ...names)
+    if (isLeader(local)) handle(local, ctx, ...args)
   }
 }
 
@@ -135,6 +135,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
         else
           ctx.reply({
             type: 'producerId',
+            // The broker epoch and a per-broker counter make the id unique in the cluster.
             producer: { producerId: `${state.brokerEpoch}:${++state.serial}`, producerEpoch: 0 },
             header,
           })
@@ -182,6 +183,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       member: whileLeader(expireMember),
       rebalance: whileLeader(endInitialDelay),
     },
+    // All timers run on the monotonic clock.
     steady: timers,
   },
 )

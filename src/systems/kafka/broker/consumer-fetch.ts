@@ -70,6 +70,7 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
   const reader = replica.readers[consumer]
   if (!reader) return
   replica.readers[consumer] = null
+  // `most` is the maximum number of log entries to read.
   const { header, position, readsCommitted, most } = reader.request
   const entries =
     position.offset < log.start.offset

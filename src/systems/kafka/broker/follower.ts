@@ -35,6 +35,7 @@ export function sendToLeader(
 ): void {
   const { leader, leaderEpoch } = replica.metadata
   if (leader === null) return
+  // A new request number, so that responses to earlier requests are ignored.
   role.serial = ++broker.serial
   const id = { partition, leaderEpoch, brokerEpoch: broker.brokerEpoch!, serial: role.serial }
   ctx.send(

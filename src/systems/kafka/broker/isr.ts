@@ -7,7 +7,11 @@ import { takeCommitted } from '../purgatory.ts'
 import { wakeReaders } from './consumer-fetch.ts'
 import { type Ctx, isUnderMinIsr, type LeaderPartition } from './state.ts'
 
-/** Advances the high watermark to the lowest end offset in the maximal ISR. */
+/**
+ * Advances the high watermark to the lowest end offset in the maximal ISR: the in-sync replicas
+ * plus any proposed additions. Then releases the responses that were waiting for it (the
+ * `purgatory`).
+ */
 export function advanceWatermark(local: LeaderPartition, ctx: Ctx): void {
   const { log, role, replica } = local
   if (

@@ -57,6 +57,7 @@ export function handleProduce(
     ctx.reply({ type: 'refused', error: 'notEnoughReplicas', header })
     return
   }
+  // `'next'` for a new batch, an error, or the base offset at which a duplicate was first stored.
   const admission = stamp === null ? 'next' : ctx.options.rules.admission(log.producers, stamp)
   if (admission === 'invalidProducerEpoch' || admission === 'outOfOrderSequence') {
     ctx.reply({ type: 'refused', error: admission, header })
@@ -109,8 +110,12 @@ export function handleReplicaFetch(
   if (local === null) return
   const { log, role } = local
   const { rules, fetchWait } = ctx.options
-  const last = role.followers[ctx.from]?.id
-  if (last !== undefined && (id.brokerEpoch - last.brokerEpoch || id.serial - last.serial) <= 0)
+  const previousFetchId = role.followers[ctx.from]?.id
+  // Ignore duplicate and reordered fetches.
+  if (
+    previousFetchId !== undefined &&
+    (id.brokerEpoch - previousFetchId.brokerEpoch || id.serial - previousFetchId.serial) <= 0
+  )
     return
   const diverging =
     rules.truncation === 'onFetch'

@@ -148,6 +148,10 @@ function becomeLeader(local: LeaderPartition, ctx: Ctx): void {
   resumeTransactions(local, ctx)
 }
 
+/**
+ * Gives up leadership and refuses all delayed responses (`purgatory`) and held group requests
+ * (`parked`).
+ */
 function resign({ log, role }: LeaderPartition, ctx: Ctx): void {
   // Removes the epoch from the log's epoch cache if nothing was written in it.
   truncate(log, log.endOffset)

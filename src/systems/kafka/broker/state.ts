@@ -18,17 +18,21 @@ export interface FollowerProgress {
    * The last time at which the follower had the leader's whole log; `null` if never in this epoch.
    */
   readonly caughtUpAt: Micros | null
+  /** Whether the leader is holding that fetch until there is new data. */
   isWaiting: boolean
 }
 
 export interface Leader {
   readonly type: 'leader'
+  /** When this broker became the leader, on its monotonic clock. */
   readonly since: Micros
   readonly epochStartOffset: number
   readonly followers: Record<NodeId, FollowerProgress>
   /** The replicas that the high watermark waits for. */
   maximalIsr: readonly NodeId[]
+  /** The in-sync replica (ISR) change that awaits the controller's decision. */
   pending: Messages['alterPartition'] | null
+  /** Responses delayed until their offset is committed. */
   readonly purgatory: DelayedMessage[]
   /** The coordinator state, if the partition belongs to an internal topic. */
   readonly coordinator: Coordinator | null
@@ -38,7 +42,7 @@ export interface Follower {
   readonly type: 'follower'
   /** The follower has yet to find where its log diverges from the leader's. */
   isTruncating: boolean
-  /** Serial of the outstanding request. */
+  /** Request number of the outstanding fetch. Responses with another number are stale. */
   serial: number
 }
 
@@ -56,6 +60,7 @@ export interface Replica {
 export interface KafkaBroker {
   logs: Record<string, PartitionLog>
   replicas: Record<string, Replica>
+  /** A random id chosen at each start. */
   incarnation: number
   /** `null` until it has seen its own registration. */
   brokerEpoch: number | null
@@ -63,13 +68,11 @@ export interface KafkaBroker {
   controller: NodeId
   image: MetadataImage
   metadataOffset: number
-  /** Counter for request serials and producer ids. */
+  /** Counter for fetch request numbers and producer ids. */
   serial: number
-  /**
-   * Number of partition accesses and the last partition accessed, so that properties can check only
-   * what changed.
-   */
+  /** Number of partition accesses, so that properties can check only what changed. */
   visits: number
+  /** The partition accessed last. */
   visited: string
 }
 

@@ -42,10 +42,16 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
   boot: scheduleNextCommand,
   on: {
     administered(state, { command }, ctx) {
+      // `command` is an index into the list of commands; `done` is the index of the current one.
       if (command !== state.done) return
       state.done++
       scheduleNextCommand(state, ctx)
     },
+    /**
+     * A new controller cannot tell a fresh command from a late duplicate of one that its
+     * predecessor ran, so it asks. Resending with `confirmedIn` set to its epoch confirms the
+     * command.
+     */
     confirmCommand({ done }, { command, epoch }, ctx) {
       if (command === done) ctx.reply({ ...createRequest(done, ctx.options), confirmedIn: epoch })
     },

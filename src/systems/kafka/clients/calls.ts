@@ -27,13 +27,17 @@ export interface KafkaClientOptions {
 /** A request that is retried until it succeeds or fails with a non-retriable error. */
 export interface Call {
   readonly partition: string
-  /** A partition has at most one call per slot; a new call replaces the old one. */
+  /**
+   * The call's purpose, such as `'read'`. A partition has at most one call per slot; a new call
+   * replaces the old one.
+   */
   readonly slot: string
   readonly request: Request
   /** Remaining retries; `null` for unlimited. */
   retries: number | null
   /** A follower to prefer over the leader. */
   readonly replica: NodeId | null
+  /** Id of the current attempt, which the response echoes. */
   correlation: number
   /** `null` between two attempts. */
   sentTo: NodeId | null
@@ -46,7 +50,10 @@ export interface Call {
 export interface Client {
   cluster: Omit<Messages['topics'], 'type' | 'header'> | null
   brokers: readonly NodeId[]
-  /** Routing state by partition. `turn` selects the broker for the next leader lookup. */
+  /**
+   * Routing state by partition. `turn` is a round-robin counter that selects the broker for the
+   * next leader lookup.
+   */
   readonly routes: Record<
     string,
     { metadata: PartitionState | null; turn: number; readonly calls: Call[] }
@@ -54,6 +61,7 @@ export interface Client {
   /** The lowest acceptable leader epoch, by partition. */
   readonly leastEpochs: Record<string, number>
   readonly connections: Record<NodeId, Connection>
+  /** The last correlation id issued. */
   correlation: number
 }
 

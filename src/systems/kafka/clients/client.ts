@@ -24,6 +24,7 @@ export const commonClientShape = {
 
 interface ClientDefinition<State, Options, Settings>
   extends NodeParts<State, Message, Settings, string, never> {
+  /** Validates the options and fills in defaults. */
   readonly settings: (options: Options) => Settings
   /** Runs once the client has the topic metadata. */
   readonly ready: (state: State, ctx: Ctx<Settings>) => void
@@ -84,6 +85,7 @@ export function defineClient<
       call: timeout,
       ...parts.timeout,
     },
+    // These timers run on the monotonic clock.
     steady: ['call', ...Object.keys(parts.timeout ?? {})],
   })
   const factory = (options: Options) => ({ kind, definition, options: settings(options) })

@@ -124,6 +124,7 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
     else joinAsNewMember(state, ctx)
     if (stopAt !== undefined) ctx.after(Math.max(0, stopAt - ctx.now), 'stop')
   },
+  /** Handles the response to a request. Its `slot` names the request's purpose. */
   answered(state, pending, response, ctx) {
     if (pending.slot === 'read')
       consume(state, pending.partition, handleReadResponse(state, pending, response, ctx), ctx)

@@ -27,6 +27,10 @@ export interface MemberSettings extends KafkaReadingOptions {
 
 export const checkGroupProtocol = is.oneOf(['eager', 'cooperative', 'kip-848'])
 
+/**
+ * State of a consumer group member. It extends `Reader`, which holds the read position in each
+ * owned partition (`positions`) and the partition that was fetched last (`lastRead`).
+ */
 export interface Member extends Reader {
   membership: Membership | null
   /**
@@ -52,6 +56,10 @@ export const createMemberState = (): Member => ({
 
 type MemberCtx = Ctx<MemberSettings>
 
+/**
+ * Sends a request to the group's coordinator. It replaces any pending request with the same `slot`
+ * name, so that one membership request and one offset commit can be in flight at a time.
+ */
 function sendToCoordinator(state: Member, request: Request, ctx: MemberCtx, slot = 'group'): void {
   sendRequest(state, getGroupPartition(ctx.options.group!), slot, request, ctx)
 }

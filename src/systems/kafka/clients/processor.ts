@@ -72,6 +72,7 @@ export interface KafkaProcessor extends Member, TransactionalSender {
   polled: {
     readonly partition: string
     readonly records: readonly ConsumedRecord[]
+    /** The offset to commit after these records. */
     readonly reached: CommittedOffset
     readonly member: Membership
   }[]
@@ -128,6 +129,7 @@ export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> 
     )
     initTransactions(state, ctx)
   },
+  /** Handles the response to a request. Its `slot` names the request's purpose. */
   answered(state, pending, response, ctx) {
     if (isTransactionCall(pending))
       handleTransactionEvent(state, handleTransactionResponse(state, pending, response, ctx), ctx)

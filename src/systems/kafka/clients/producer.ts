@@ -88,6 +88,9 @@ export interface KafkaProducerOptions extends KafkaClientOptions, PaceOptions {
 
 type Settings = Omit<KafkaProducerOptions, keyof SenderSettings> & SenderSettings
 
+/**
+ * Identifies a queued record: its operation in the history, and the node that awaits the result.
+ */
 interface SendContext {
   readonly operation: number
   readonly caller: Caller | null
@@ -169,6 +172,7 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
     ...createClientState(),
     producer: null,
     queues: {},
+    // Counter for round-robin partitioning.
     turn: 0,
     begun: 0,
     isThrough: false,
@@ -200,6 +204,8 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
     }
     const batch = handleProduceResponse(state, pending, response, ctx)
     if (batch !== null)
+      // `parcels` are the batch's records; `isInDoubt` means that they may have been written
+      // despite an error.
       reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
   },
   on: {

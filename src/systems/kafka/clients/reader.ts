@@ -31,7 +31,7 @@ export interface KafkaReadingOptions {
 export interface Reader extends Client {
   /** The read position in each owned partition; `null` while it is being looked up. */
   readonly positions: Record<string, Position | null>
-  /** The partition of the last fetch response. */
+  /** The partition of the last fetch response, so that properties can check only that partition. */
   lastRead: string
 }
 
@@ -98,6 +98,7 @@ function resumeFromCommitted(
   { offset, leaderEpoch }: CommittedOffset,
   ctx: ReaderCtx,
 ): void {
+  // Do not read from a leader older than the one that served the committed records (KIP-320).
   reader.leastEpochs[partition] = leaderEpoch
   seek(reader, partition, offset, ctx)
 }

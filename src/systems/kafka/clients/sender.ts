@@ -27,6 +27,7 @@ export interface QueuedRecord<Tag> {
 }
 
 export interface Batch<Tag> {
+  /** The name of the batch's produce call, which is unique among the batches in flight. */
   readonly slot: string
   /** The records of the batch. */
   readonly parcels: readonly QueuedRecord<Tag>[]
@@ -36,6 +37,7 @@ export interface Batch<Tag> {
    * `early`: rejected as out of order, and waiting to be resent. `settled`: completed.
    */
   status: 'first' | 'behind' | 'early' | 'settled'
+  /** Whether an attempt with an unknown outcome may have written the batch. */
   isInDoubt: boolean
 }
 
@@ -43,7 +45,9 @@ interface Queue<Tag> {
   readonly waiting: QueuedRecord<Tag>[]
   /** Batches from the oldest incomplete one on. */
   readonly window: Batch<Tag>[]
+  /** Number of batches created so far. */
   batches: number
+  /** The next sequence number. */
   sequence: number
   /** Number of producer epoch bumps, each of which restarts the sequence numbers. */
   bumps: number

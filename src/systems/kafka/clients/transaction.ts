@@ -27,17 +27,22 @@ interface TransactionPlan {
     readonly offsets: Offsets
     readonly polls: readonly SendOrPoll[]
   } | null
+  /** Whether to commit rather than abort. */
   readonly commits: boolean
 }
 
 export interface TransactionalSender extends Sender<number> {
   transaction:
     | (TransactionPlan & {
+        /** The transaction's operation id in the history. */
         readonly operation: number
+        /** The log offset of each sent record; `null` until acknowledged. */
         readonly offsets: (number | null)[]
+        /** Number of unacknowledged writes, including the offset commit. */
         outstanding: number
       })
     | null
+  /** Whether a newer producer with the same transactional id has replaced this one. */
   isFenced: boolean
 }
 
@@ -168,6 +173,7 @@ export function handleTransactionResponse(
   if (response.type === 'refused') endTransaction(state, ctx)
   else if (request.type === 'addPartitionsToTxn') writeAll(state, ctx)
   else if (response.type === 'produced') {
+    // `parcels` are the batch's records; each `tag` is the record's index in `sends`.
     for (const [index, { tag }] of batch!.parcels.entries())
       state.transaction!.offsets[tag] = response.baseOffset + index
     countCompletedWrites(state, batch!.parcels.length, ctx)

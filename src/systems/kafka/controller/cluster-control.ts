@@ -1,3 +1,10 @@
+// The active controller's decisions about brokers and partitions. Each one is appended to the
+// metadata log.
+//
+// ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas (KIP-966). A
+// broker is "displaced" if a new registration removed it from an ELR but no heartbeat has yet
+// confirmed that it really restarted.
+
 import { equal } from '../../../data/equal.ts'
 import { UsageError } from '../../../kernel/errors.ts'
 import type { NodeId } from '../../../node/context.ts'

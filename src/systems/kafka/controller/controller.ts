@@ -94,6 +94,7 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
       session: ifActive(fenceBroker),
       createTopics: ifActive(createTopics),
     },
+    // These timers run on the monotonic clock.
     steady: ['election', 'fetch', 'fetchWait', 'checkQuorum', 'session', 'createTopics'],
   },
 )

@@ -1,7 +1,8 @@
 /**
- * A registration removes a broker from every ELR, because a restarted broker may have lost records.
- * But incarnations are random and have no order, so a registration may also be a late message from
- * a dead incarnation, while the live one still has every committed record.
+ * A registration removes a broker from every ELR (set of eligible leader replicas), because a
+ * restarted broker may have lost records. But incarnation ids are random and have no order, so a
+ * registration may also be a late message from a dead incarnation, while the live one still has
+ * every committed record.
  *
  * A broker that a registration has removed from an ELR is therefore only *displaced* until its next
  * heartbeat, which names the new broker epoch and so comes from an incarnation that outlived the

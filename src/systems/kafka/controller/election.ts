@@ -38,7 +38,8 @@ export function observeEpoch(
     state.role.type === 'follower'
   )
     return
-  // Start at a random serial, so that a response from before a crash cannot match a new fetch.
+  // Start the fetch counter (`serial`) at a random value, so that a response from before a crash
+  // cannot match a new fetch.
   state.role = { type: 'follower', leader, serial: ctx.random.int(0, 1_000_000_000) }
   ctx.after(getFetchTimeout(ctx), 'election')
   sendFetch(state, ctx)
@@ -51,8 +52,8 @@ export function campaign(state: KafkaController, ctx: Ctx): void {
   state.votedFor = ctx.self
   state.role = { type: 'candidate', votes: [], retries }
   ctx.broadcast({ type: 'vote', epoch: state.epoch, end: getEndPosition(state.log) })
-  const slots = ctx.random.int(0, (1 << Math.min(retries, 20)) - 1)
-  resetElectionTimer(ctx, Math.min(Math.ceil(electionTimeout / 10) * slots, electionTimeout))
+  const backoffSteps = ctx.random.int(0, (1 << Math.min(retries, 20)) - 1)
+  resetElectionTimer(ctx, Math.min(Math.ceil(electionTimeout / 10) * backoffSteps, electionTimeout))
   recordVote(state, ctx.self, ctx)
 }
 

@@ -7,8 +7,8 @@ export interface ElectionContext {
   readonly hasEligibleLeaders: boolean
   readonly uncleanLeaderElection: boolean
   /**
-   * Whether a broker that a registration removed from the ELR may still have every committed record
-   * (see `findDisplaced`).
+   * Whether a broker that a registration removed from the eligible leader replicas (ELR) may still
+   * have every committed record (see `findDisplaced`).
    */
   hasDisplaced(): boolean
 }

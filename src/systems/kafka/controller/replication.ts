@@ -34,6 +34,7 @@ export function appendMetadata(
   advanceHighWatermark(state, active, ctx)
 }
 
+/** Replies once the whole log is committed. Until then the reply waits in the `purgatory` queue. */
 export function replyOnceCommitted(
   { log, highWatermark }: KafkaController,
   { purgatory }: ActiveController,
@@ -71,6 +72,7 @@ export function serveVoter(
   const diverging = findDivergence(state.log, end)
   if (diverging === null && end.offset < voter.endOffset) return
   voter.fetchedAt = ctx.steadyNow
+  // Hold the fetch; its request number is echoed in the response.
   voter.waiting = serial
   if (diverging === null) {
     voter.endOffset = end.offset

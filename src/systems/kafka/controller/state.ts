@@ -10,7 +10,10 @@ import type { DelayedMessage } from '../purgatory.ts'
 export interface ActiveController {
   readonly type: 'leader'
   readonly epochStartOffset: number
-  /** `waiting` is the serial of the voter's pending fetch. */
+  /**
+   * Each voter's replication progress. `waiting` is the request number of its held fetch, or
+   * `null`.
+   */
   readonly voters: Record<NodeId, { endOffset: number; fetchedAt: Micros; waiting: number | null }>
   /** The offset of each broker's pending metadata fetch. */
   readonly observers: Record<NodeId, number | null>
@@ -19,8 +22,9 @@ export interface ActiveController {
    * before it commits.
    */
   readonly image: MetadataImage
+  /** Responses delayed until their offset is committed. */
   readonly purgatory: DelayedMessage[]
-  /** The last command of each operator. */
+  /** Index of the last command accepted from each operator. */
   readonly commands: Record<NodeId, number>
 }
 
@@ -30,6 +34,10 @@ export interface KafkaController {
   votedFor: NodeId | null
   log: Log
   highWatermark: number
+  /**
+   * `unattached` knows no leader in this epoch. A follower's `serial` is the request number of its
+   * latest fetch.
+   */
   role:
     | { readonly type: 'unattached' }
     | { readonly type: 'candidate'; readonly votes: NodeId[]; readonly retries: number }

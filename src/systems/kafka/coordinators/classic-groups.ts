@@ -38,21 +38,22 @@ export function joinGroup(local: LeaderPartition, request: Messages['joinGroup']
   if (rebalance.phase === 'delayed' && !(member.memberId in rebalance.subscriptions))
     ctx.after(ctx.options.initialRebalanceDelay, 'rebalance', `${local.partition} ${member.group}`)
   rebalance.subscriptions[member.memberId] = subscription
+  // Hold the request until all members have joined.
   rebalance.parked[member.memberId] = { to: ctx.caller, header }
   completeJoin(local, member.group, group, ctx)
 }
 
-export function endInitialDelay(local: LeaderPartition, ctx: Ctx, name: string): void {
-  const group = getOrCreateGroup(getCoordinator(local), name)
+export function endInitialDelay(local: LeaderPartition, ctx: Ctx, groupId: string): void {
+  const group = getOrCreateGroup(getCoordinator(local), groupId)
   if (group.rebalance?.phase !== 'delayed') return
   group.rebalance.phase = 'joining'
-  completeJoin(local, name, group, ctx)
+  completeJoin(local, groupId, group, ctx)
 }
 
 /**
  * Starts a new generation once all members have joined. The oldest member computes the assignment.
  */
-function completeJoin(local: LeaderPartition, name: string, group: Group, ctx: Ctx): void {
+function completeJoin(local: LeaderPartition, groupId: string, group: Group, ctx: Ctx): void {
   const rebalance = group.rebalance!
   const { phase, subscriptions, parked } = rebalance
   if (phase !== 'joining' || Object.values(subscriptions).includes(null)) return
@@ -67,7 +68,7 @@ function completeJoin(local: LeaderPartition, name: string, group: Group, ctx: C
       members: id === leader ? ({ ...subscriptions } as Record<string, Subscription>) : null,
       header,
     })
-  if (leader === undefined) completeRebalance(local, name, group, {}, ctx)
+  if (leader === undefined) completeRebalance(local, groupId, group, {}, ctx)
 }
 
 export function syncGroup(local: LeaderPartition, request: Messages['syncGroup'], ctx: Ctx): void {
@@ -87,14 +88,14 @@ export function syncGroup(local: LeaderPartition, request: Messages['syncGroup']
 
 function completeRebalance(
   local: LeaderPartition,
-  name: string,
+  groupId: string,
   group: Group,
   assignment: Assignment,
   ctx: Ctx,
 ): void {
   const { protocol, generation, rebalance } = group
   group.rebalance = null
-  appendAndApply(local, [[`group ${name}`, { protocol, generation, assignment }]], ctx)
+  appendAndApply(local, [[`group ${groupId}`, { protocol, generation, assignment }]], ctx)
   for (const [id, parked] of Object.entries(rebalance!.parked))
     sendAssignment(local, group, id, parked, ctx)
 }
@@ -129,7 +130,7 @@ export function handleGroupHeartbeat(
 
 export function removeClassicMember(
   local: LeaderPartition,
-  name: string,
+  groupId: string,
   group: Group,
   memberId: string,
   ctx: Ctx,
@@ -137,5 +138,5 @@ export function removeClassicMember(
   const { subscriptions, parked } = startRebalance(group, ctx)
   delete subscriptions[memberId]
   delete parked[memberId]
-  completeJoin(local, name, group, ctx)
+  completeJoin(local, groupId, group, ctx)
 }

@@ -16,11 +16,18 @@ export function consumerGroupHeartbeat(
   ctx: Ctx,
 ): void {
   const { topics, owned, header } = request
-  const { group: name, memberId } = request.member
+  const { group: groupId, memberId } = request.member
   const group = admitMember(local, request, ctx, 'kip-848')
   if (group === null) return
   if (!(memberId in group.members))
-    setMember(local, name, group, memberId, { topics, epoch: 0, assigned: [], revoking: [] }, ctx)
+    setMember(
+      local,
+      groupId,
+      group,
+      memberId,
+      { topics, epoch: 0, assigned: [], revoking: [] },
+      ctx,
+    )
   const before = group.members[memberId]!
   const after = reconcileMember(before, owned, group.generation, group.assignment[memberId]!, () =>
     ctx.options.rules.awaitsRevocation
@@ -29,7 +36,7 @@ export function consumerGroupHeartbeat(
         )
       : [],
   )
-  if (after !== before) appendAndApply(local, [[`member ${name} ${memberId}`, after]], ctx)
+  if (after !== before) appendAndApply(local, [[`member ${groupId} ${memberId}`, after]], ctx)
   replyWhenCommitted(
     local,
     { type: 'assigned', generation: after.epoch, partitions: after.assigned, header },
@@ -60,8 +67,10 @@ export function reconcileMember(
       assigned: member.assigned.filter((partition) => wanted.has(partition)),
       revoking,
     }
-  const held = new Set(member.assigned.length === target.length ? [] : getHeldByOthers())
-  const assigned = target.filter((partition) => !held.has(partition))
+  const partitionsHeldByOthers = new Set(
+    member.assigned.length === target.length ? [] : getHeldByOthers(),
+  )
+  const assigned = target.filter((partition) => !partitionsHeldByOthers.has(partition))
   return member.epoch === epoch && assigned.length === member.assigned.length
     ? member
     : { ...member, epoch, assigned, revoking }
@@ -73,7 +82,7 @@ export function reconcileMember(
  */
 export function setMember(
   local: LeaderPartition,
-  name: string,
+  groupId: string,
   group: Group,
   memberId: string,
   member: Member | null,
@@ -91,8 +100,8 @@ export function setMember(
   appendAndApply(
     local,
     [
-      [`member ${name} ${memberId}`, member],
-      [`group ${name}`, { protocol: 'kip-848', generation: group.generation + 1, assignment }],
+      [`member ${groupId} ${memberId}`, member],
+      [`group ${groupId}`, { protocol: 'kip-848', generation: group.generation + 1, assignment }],
     ],
     ctx,
   )

@@ -26,7 +26,10 @@ export function refuse(local: LeaderPartition, header: Header, error: KafkaError
   replyWhenCommitted(local, { type: 'refused', error, header }, ctx)
 }
 
-/** Batches that a coordinator writes for a producer use none of its sequence numbers. */
+/**
+ * Creates the batch header (producer id, epoch, sequence) for entries that a coordinator writes on
+ * a producer's behalf. They use none of the producer's sequence numbers.
+ */
 export function createCoordinatorStamp({
   producerId,
   producerEpoch,

@@ -14,33 +14,33 @@ import { admitMember, renewSession } from './sessions.ts'
 import { type CoordinatorRecord, type Group, getCurrentMembers, getOrCreateGroup } from './state.ts'
 
 export function resumeGroups(local: LeaderPartition, ctx: Ctx): void {
-  for (const [name, { assignment }] of Object.entries(getCoordinator(local).groups))
-    for (const memberId in assignment) renewSession(local, name, memberId, ctx)
+  for (const [groupId, { assignment }] of Object.entries(getCoordinator(local).groups))
+    for (const memberId in assignment) renewSession(local, groupId, memberId, ctx)
 }
 
 function removeMember(
   local: LeaderPartition,
-  name: string,
+  groupId: string,
   group: Group,
   memberId: string,
   ctx: Ctx,
 ): void {
-  if (group.protocol === 'kip-848') setMember(local, name, group, memberId, null, ctx)
-  else removeClassicMember(local, name, group, memberId, ctx)
+  if (group.protocol === 'kip-848') setMember(local, groupId, group, memberId, null, ctx)
+  else removeClassicMember(local, groupId, group, memberId, ctx)
 }
 
 export function expireMember(
   local: LeaderPartition,
   ctx: Ctx,
-  name: string,
+  groupId: string,
   memberId: string,
 ): void {
-  const group = getOrCreateGroup(getCoordinator(local), name)
-  // A member whose request is parked sends no heartbeats.
-  if (group.rebalance?.parked[memberId] !== undefined) renewSession(local, name, memberId, ctx)
+  const group = getOrCreateGroup(getCoordinator(local), groupId)
+  // A member whose join or sync request is being held (`parked`) sends no heartbeats.
+  if (group.rebalance?.parked[memberId] !== undefined) renewSession(local, groupId, memberId, ctx)
   else if (memberId in getCurrentMembers(group)) {
     ctx.note('a member is expelled')
-    removeMember(local, name, group, memberId, ctx)
+    removeMember(local, groupId, group, memberId, ctx)
   }
 }
 
@@ -113,12 +113,14 @@ export function fetchOffsets(
     return
   }
   const { offsets } = getOrCreateGroup(coordinator, group)
-  const known = partitions.filter((partition) => partition in offsets)
+  const partitionsWithOffsets = partitions.filter((partition) => partition in offsets)
   replyWhenCommitted(
     local,
     {
       type: 'offsets',
-      offsets: Object.fromEntries(known.map((partition) => [partition, offsets[partition]!])),
+      offsets: Object.fromEntries(
+        partitionsWithOffsets.map((partition) => [partition, offsets[partition]!]),
+      ),
       header,
     },
     ctx,

@@ -12,6 +12,7 @@ export interface Transaction {
   readonly producerEpoch: number
   /** `prepared`: the outcome is decided. `complete`: all partitions have the marker. */
   readonly status: 'ongoing' | 'prepared' | 'complete'
+  /** Whether the decided outcome is commit rather than abort. */
   readonly commits: boolean
   readonly partitions: readonly string[]
   /**
@@ -28,7 +29,7 @@ export interface Member {
   readonly revoking: readonly string[]
 }
 
-/** A request that waits for other members. */
+/** A join or sync request whose response is held until the other members have caught up. */
 export interface ParkedRequest {
   readonly to: Caller
   readonly header: Header

@@ -130,6 +130,10 @@ function decideOutcome(
   sendMarkers(local, id, ctx)
 }
 
+/**
+ * Sends the decided outcome to every partition that has not yet acknowledged it (`unmarked`), and
+ * schedules a retry.
+ */
 function sendMarkers(local: LeaderPartition, producerId: string, ctx: Ctx): void {
   const { status, producerEpoch, commits } = getTransaction(local, producerId)
   if (status !== 'prepared') return

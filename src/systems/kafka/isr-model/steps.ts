@@ -133,8 +133,8 @@ function getTruncationOffset(
   const last = log.at(-1)
   if (last === undefined) return 0
   if (leader.log.at(-1)?.epoch === last.epoch) return leader.log.length
-  const later = leader.log.findIndex(({ epoch }) => epoch > last.epoch)
-  return later < 0 ? highWatermark : later
+  const laterEpochOffset = leader.log.findIndex(({ epoch }) => epoch > last.epoch)
+  return laterEpochOffset < 0 ? highWatermark : laterEpochOffset
 }
 
 function isFollowerOf(

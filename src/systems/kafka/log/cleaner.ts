@@ -15,9 +15,9 @@ import {
  */
 export function deleteBefore(log: PartitionLog, time: Micros): boolean {
   const { entries } = log
-  const stable = indexForOffset(log, lastStableOffset(log.producers, log.highWatermark))
+  const stableCount = indexForOffset(log, lastStableOffset(log.producers, log.highWatermark))
   let count = 0
-  while (count < stable && entries[count]!.timestamp < time) count++
+  while (count < stableCount && entries[count]!.timestamp < time) count++
   while (count > 0 && entries[count]?.baseOffset === entries[count - 1]!.baseOffset) count--
   if (count === 0) return false
   const deleted = entries.splice(0, count)
@@ -69,14 +69,14 @@ export function compact(log: PartitionLog, now: Micros, horizon: Micros): boolea
  * of each producer's recent batches. Call it with descending indexes.
  */
 function createMustRetainCheck(entries: readonly Entry[], end: number): (index: number) => boolean {
-  const batches = new Map<string, number>()
+  const batchCountByProducer = new Map<string, number>()
   return (index) => {
     const { epoch, stamp, baseOffset } = entries[index]!
     const next = index + 1 < end ? entries[index + 1] : undefined
     if (stamp !== null && next?.baseOffset !== baseOffset) {
-      const later = batches.get(stamp.producerId) ?? 0
-      batches.set(stamp.producerId, later + 1)
-      if (later < maxCachedBatches) return true
+      const laterBatchCount = batchCountByProducer.get(stamp.producerId) ?? 0
+      batchCountByProducer.set(stamp.producerId, laterBatchCount + 1)
+      if (laterBatchCount < maxCachedBatches) return true
     }
     return next?.epoch !== epoch
   }

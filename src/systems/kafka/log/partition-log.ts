@@ -23,11 +23,9 @@ export interface PartitionLog extends Log {
   /** The end offset and high watermark that survive a crash. */
   flushedOffset: number
   flushedWatermark: number
-  /**
-   * The end of the compacted prefix, and the earliest time at which a tombstone in it may be
-   * dropped.
-   */
+  /** The end of the compacted prefix. */
   cleanOffset: number
+  /** The earliest time at which a tombstone in that prefix may be dropped. */
   deleteHorizon: Micros | null
 }
 

@@ -96,13 +96,13 @@ export function admission(
 
 /** Drops the leading transactions whose markers are committed. */
 export function dropStableTransactions({ unstable }: Producers, highWatermark: number): void {
-  let stable = 0
+  let stableCount = 0
   while (
-    stable < unstable.length &&
-    (unstable[stable]!.markerOffset ?? highWatermark) < highWatermark
+    stableCount < unstable.length &&
+    (unstable[stableCount]!.markerOffset ?? highWatermark) < highWatermark
   )
-    stable++
-  if (stable > 0) unstable.splice(0, stable)
+    stableCount++
+  if (stableCount > 0) unstable.splice(0, stableCount)
 }
 
 /** The offset below which all entries are committed and all transactions are decided. */

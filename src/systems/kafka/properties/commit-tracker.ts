@@ -30,8 +30,8 @@ export class CommitTracker {
   /** By partition and offset: the first entry seen below a leader's watermark. */
   private readonly committedLogs = new Map<string, Entry[]>()
   /**
-   * By node: its state and visit count at the last observation, and the partitions that had
-   * changed.
+   * By node: its state and partition access count (`visits`) at the last observation, and the
+   * partitions that had changed.
    */
   private readonly seen: { state: unknown; count: number; partitions: readonly string[] }[]
 
@@ -62,6 +62,8 @@ export class CommitTracker {
       if (visits === 0) return seen.partitions
       seen.state = state
       seen.count = broker.visits
+      // After exactly one access only that partition (`visited`) can have changed; otherwise any
+      // may have.
       seen.partitions = visits === 1 ? [broker.visited] : Object.keys(this.image.partitions)
       for (const partition of seen.partitions) this.commitRecords(broker, partition)
     }
@@ -90,7 +92,8 @@ export class CommitTracker {
 const trackers = new WeakMap<WatchedNodes, CommitTracker>()
 
 /**
- * A property's callbacks for one run. Returning `null` means that the property was not exercised.
+ * A property's callbacks for one run. Each returns `true`, a violation message, or `null` if there
+ * was nothing to check.
  */
 interface PropertyChecks {
   /** Called when a partition may have changed on this broker or controller. */
@@ -117,6 +120,7 @@ export function createCommitProperty(
       trackers.set(nodes, tracker)
       const { partition: checkPartition, node: checkNode, end } = createChecks(tracker, nodes)
       const lastChecked = nodes.map((): readonly string[] => emptyList)
+      // How many checks had something to check, so that a vacuously true property can be reported.
       let exercised = 0
       const toViolation = (result: Answer | null) => {
         if (result === null) return null

@@ -16,6 +16,7 @@ export const readConsistency: Property = createCommitProperty(
   consumerKinds,
   (tracker) => ({
     node({ id, state }) {
+      // `lastRead` is the partition of the consumer's latest fetch response.
       const { positions, lastRead } = state as Member
       const position = positions[lastRead]
       if (!position || position.epoch < 0) return null
@@ -37,6 +38,7 @@ export const oneOwnerForEachPartition: Property = createCommitProperty(
   consumerKinds,
   (tracker) => {
     const owners = new Map<string, NodeView>()
+    // By node index: the assignment (`claim`) that was last checked.
     const claims: unknown[] = []
     const isMember = ({ membership }: Member) =>
       membership !== null &&

@@ -18,8 +18,8 @@ const createInvalidResult = (message: string): HistoryCheckResult => ({
   messages: [message],
 })
 
-const validIf = (wasExercised: boolean): HistoryCheckResult => ({
-  verdict: wasExercised ? 'valid' : 'unknown',
+const validIf = (hadCasesToCheck: boolean): HistoryCheckResult => ({
+  verdict: hadCasesToCheck ? 'valid' : 'unknown',
   messages: [],
 })
 
@@ -54,36 +54,39 @@ export const atomicTransactions: Property = createHistoryProperty(
   'atomic transactions',
   (history) => {
     const operations = parseLogOperations(history)
-    const firstRead = new Map<string, number>()
+    const firstPollByRecord = new Map<string, number>()
     for (const [index, { polls }] of operations.entries())
       for (const received of polls.flat())
-        if (!firstRead.has(describeRecord(received))) firstRead.set(describeRecord(received), index)
+        if (!firstPollByRecord.has(describeRecord(received)))
+          firstPollByRecord.set(describeRecord(received), index)
     const sendCounts = new Map<string, number>()
     for (const { sends } of operations)
       for (const sent of sends)
         sendCounts.set(describeRecord(sent), (sendCounts.get(describeRecord(sent)) ?? 0) + 1)
     // If a value was resent after an abort, it is unknown which send was read.
     const isUniquelyRead = (sent: ObservedRecord) =>
-      sendCounts.get(describeRecord(sent)) === 1 && firstRead.has(describeRecord(sent))
-    const readUpTo = new Map<string, number>()
+      sendCounts.get(describeRecord(sent)) === 1 && firstPollByRecord.has(describeRecord(sent))
+    const lastReadSendByPartition = new Map<string, number>()
     for (const [index, { sends }] of operations.entries())
-      for (const sent of sends) if (isUniquelyRead(sent)) readUpTo.set(sent.log, index)
-    let wasExercised = false
+      for (const sent of sends)
+        if (isUniquelyRead(sent)) lastReadSendByPartition.set(sent.log, index)
+    let hadCasesToCheck = false
     for (const [index, { sends }] of operations.entries()) {
       const received = sends.length > 1 ? sends.find(isUniquelyRead) : undefined
       if (received === undefined) continue
-      wasExercised = true
+      hadCasesToCheck = true
       const missed = sends.find(
         (sent) =>
-          !firstRead.has(describeRecord(sent)) &&
-          (readUpTo.get(sent.log) ?? -1) > firstRead.get(describeRecord(received))!,
+          !firstPollByRecord.has(describeRecord(sent)) &&
+          (lastReadSendByPartition.get(sent.log) ?? -1) >
+            firstPollByRecord.get(describeRecord(received))!,
       )
       if (missed !== undefined)
         return createInvalidResult(
           `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} passed over.`,
         )
     }
-    return validIf(wasExercised)
+    return validIf(hadCasesToCheck)
   },
 )
 
@@ -99,6 +102,8 @@ const checkPipeline = is.options<KafkaPipeline>(
 export function exactlyOnce(pipeline: KafkaPipeline): Property {
   const { from, to, transform = (value) => value } = checkPipeline(pipeline, 'exactlyOnce()')
   return createHistoryProperty('exactly once', (history, isCutShort) => {
+    // By expected output value: how often it must (`min`) and may (`most`) be read, and where it
+    // was.
     const results = new Map<unknown, { min: number; most: number; locations: Set<string> }>()
     const getTally = (value: unknown) =>
       results.get(value) ??

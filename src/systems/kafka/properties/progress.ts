@@ -15,7 +15,9 @@ import { kafkaBroker } from '../kafka.ts'
 import { lastStableOffset } from '../log/producers.ts'
 import { listPartitions } from '../partitions.ts'
 
-/** Every record of every producer is acknowledged or refused. */
+/**
+ * Every producer has started all its records (`isThrough`), and each is acknowledged or refused.
+ */
 export const everySendReturns: Property = eventually(
   'every send returns',
   kafkaProducer,
@@ -47,6 +49,7 @@ function createEndOfRunProperty(
     name,
     type: 'eventually',
     kinds: [],
+    // `exercised` reports how many times the property was evaluated: once, at the end.
     monitor: (nodes) => ({ ended: () => toViolationMessage(predicate(nodes)), exercised: () => 1 }),
   }
 }

@@ -16,7 +16,9 @@ import { rules } from './rules.ts'
 export interface AutoscalerOptions {
   /** The initial backends. */
   readonly servers: readonly NodeId[]
-  /** Backends that it may add; declare them with `later`. */
+  /**
+   * Backends that it may add. Declare them with `later()`, so that they are absent at the start.
+   */
   readonly spare: readonly NodeId[]
   /** The balancers to notify of changes. */
   readonly balancers: readonly NodeId[]
@@ -57,6 +59,7 @@ export interface AutoscalerOptions {
 /** State of an autoscaler. */
 export interface Autoscaler {
   readonly balancers: readonly NodeId[]
+  /** Number of times the autoscaler has started; keeps round numbers unique across restarts. */
   boots: number
   /** The current polling round. */
   lastId: number
@@ -109,6 +112,7 @@ function resolveAutoscalerOptions(options: AutoscalerOptions) {
 }
 
 type Settings = ReturnType<typeof resolveAutoscalerOptions>
+/** `ask` polls the servers' utilisation, and `decide` then resizes the fleet. */
 type Timeout = 'ask' | 'decide'
 type Ctx = Context<ServingMessage, Settings, Timeout>
 
@@ -135,8 +139,10 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = withParsed
       recommendations: [],
     }),
     persistent: ['boots', 'fleet', 'size', 'version', 'removals'],
+    // Timers that follow the monotonic clock.
     steady: ['ask', 'decide'],
     boot(state, ctx) {
+      // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
       // Recent recommendations were lost in the crash, so keep the current size for a full window.
       recordRecommendation(state, state.size, ctx)
@@ -191,8 +197,10 @@ function decide(state: Autoscaler, ctx: Ctx): void {
     ctx.note('a server is added')
   }
   // Drain unresponsive servers first.
-  const isSilent = (server: NodeId) => Number(!(server in state.utilisations))
-  for (const server of serving.sort((a, b) => isSilent(a) - isSilent(b)).slice(retainedCount)) {
+  const isUnresponsive = (server: NodeId) => Number(!(server in state.utilisations))
+  for (const server of serving
+    .sort((a, b) => isUnresponsive(a) - isUnresponsive(b))
+    .slice(retainedCount)) {
     setPhase(state, server, 'draining')
     state.size--
   }

@@ -1,7 +1,10 @@
 import type { Mutant } from '../../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Planted bugs, each breaking one rule of the autoscaler. Pass a key as its `bug` option. */
+/**
+ * Planted bugs, each breaking one rule of the autoscaler. Pass a key as its `bug` option. `rules`
+ * overrides entries of rules.ts, and `violates` names the property that then fails.
+ */
 export const autoscalerBugs = {
   'counts-starting-servers-as-busy': {
     id: 'AS1',

@@ -64,16 +64,19 @@ export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium 
     'mmc',
   )
   const load = getOfferedLoad(queue)
-  const spare = servers - load
+  const spareCapacity = servers - load
   const waits = erlangC(servers, load)
   return {
     utilisation: load / servers,
     waits,
-    mean: spare > 0 ? work * (1 + waits / spare) : Number.POSITIVE_INFINITY,
+    mean: spareCapacity > 0 ? work * (1 + waits / spareCapacity) : Number.POSITIVE_INFINITY,
     percentile(percent) {
       const tailShare = 1 - validatePercentile(percent, 'a percentile') / 100
-      return spare > 0
-        ? findSmallestAbove(0, (time) => getTailProbability(time / work, waits, spare) <= tailShare)
+      return spareCapacity > 0
+        ? findSmallestAbove(
+            0,
+            (time) => getTailProbability(time / work, waits, spareCapacity) <= tailShare,
+          )
         : Number.POSITIVE_INFINITY
     },
   }
@@ -81,15 +84,15 @@ export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium 
 
 /**
  * P(latency > `time`), in units of the mean service time. A request that waits does so for an
- * exponential time with rate `spare`.
+ * exponential time with rate `spareCapacity` (servers minus offered load).
  */
-function getTailProbability(time: number, waits: number, spare: number): number {
+function getTailProbability(time: number, waitProbability: number, spareCapacity: number): number {
   const serviceTail = expNegative(time)
   const waitAndServiceTail =
-    Math.abs(spare - 1) < 1e-7
+    Math.abs(spareCapacity - 1) < 1e-7
       ? (1 + time) * serviceTail
-      : (spare * serviceTail - expNegative(spare * time)) / (spare - 1)
-  return (1 - waits) * serviceTail + waits * waitAndServiceTail
+      : (spareCapacity * serviceTail - expNegative(spareCapacity * time)) / (spareCapacity - 1)
+  return (1 - waitProbability) * serviceTail + waitProbability * waitAndServiceTail
 }
 
 const expNegative = (exponent: number) => (exponent > 700 ? 0 : exp(-exponent))

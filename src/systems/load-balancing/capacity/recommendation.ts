@@ -2,8 +2,8 @@ import type { Rules } from './rules.ts'
 
 /**
  * ⌈servers × measured / target⌉, as in the Kubernetes HorizontalPodAutoscaler. Missing data dampens
- * a change but never reverses it: unresponsive servers count as idle when growing, and as fully
- * busy when shrinking.
+ * a change but never reverses it: unresponsive (`silent`) servers count as idle when growing, and
+ * as fully busy when shrinking.
  */
 export function recommendSize(
   utilisations: readonly number[],

@@ -2,6 +2,10 @@ import type { Context } from '../../../node/context.ts'
 import type { ZabMessage } from './messages.ts'
 import type { ZabSettings } from './options.ts'
 
+/**
+ * `tellAgain` resends a vote; `decide` ends an election; `limit` enforces `initLimit` or
+ * `syncLimit`; `write` completes delayed disk writes.
+ */
 export type Timeout = 'tellAgain' | 'decide' | 'limit' | 'ping' | 'write' | 'snapshot'
 
 export type Ctx = Context<ZabMessage, ZabSettings, Timeout>

@@ -15,9 +15,10 @@ interface Delivery {
 }
 
 /**
- * Builds a property that checks each transaction that a server delivers. A restarted server
- * delivers everything again. A snapshot counts as delivering the transactions first delivered at
- * its positions; `prefixConsistency` checks that its last zxid matches.
+ * Builds a property that checks each transaction that a server delivers. `memory` creates the state
+ * that the property keeps between checks. A restarted server delivers everything again. A snapshot
+ * counts as delivering the transactions first delivered at its positions; `prefixConsistency`
+ * checks that its last zxid matches.
  */
 export function createDeliveryProperty<Memory extends object>(
   name: string,
@@ -33,6 +34,8 @@ export function createDeliveryProperty<Memory extends object>(
   return alwaysWithMemory(
     name,
     zab,
+    // `own` is the caller's state, `delivered` the number of deliveries checked per node, and
+    // `first` the first transaction delivered at each position.
     () => ({ own: memory(), delivered: {} as Record<number, number>, first: [] as Transaction[] }),
     ({ own, delivered, first }, server, node) => {
       const { lastCommitted } = server
@@ -53,7 +56,10 @@ export function createDeliveryProperty<Memory extends object>(
   )
 }
 
-/** Whether a server is a leader that has reached at least the phase `since`. */
-export function isEstablished({ role }: ZabServer, since: Exclude<Phase, 'discovery'>): boolean {
-  return role.type === 'leading' && (role.phase === 'broadcast' || role.phase === since)
+/** Whether a server is a leader that has reached at least `earliestPhase`. */
+export function isEstablished(
+  { role }: ZabServer,
+  earliestPhase: Exclude<Phase, 'discovery'>,
+): boolean {
+  return role.type === 'leading' && (role.phase === 'broadcast' || role.phase === earliestPhase)
 }

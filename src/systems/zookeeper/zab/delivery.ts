@@ -12,6 +12,7 @@ export function deliver(server: ZabServer, upTo: Zxid, ctx: Ctx): void {
     if (isAfter(transaction.zxid, upTo)) break
     const applied = apply(server, transaction, ctx)
     server.lastCommitted++
+    // A waiting client gets its response once `place` transactions are delivered.
     if (role.type === 'leading' && role.waiting[0]?.place === server.lastCommitted)
       ctx.replyTo(role.waiting.shift()!.caller, applied)
   }

@@ -70,6 +70,7 @@ function handleEstablishedPeer(
 ): void {
   const { leader } = vote
   const { settled, votes } = role
+  // `settled` maps each peer that has left the election to its leader.
   settled[ctx.from] = leader
   if (electionEpoch === server.electionEpoch) {
     votes[ctx.from] = vote
@@ -82,6 +83,7 @@ function handleEstablishedPeer(
   leaveElection(server, role, vote, ctx)
 }
 
+/** Starts leading or following. `early` lists the followers that connected during the election. */
 function leaveElection(server: ZabServer, { early }: Looking, vote: Vote, ctx: Ctx): void {
   ctx.cancel('decide')
   ctx.cancel('tellAgain')

@@ -8,7 +8,10 @@ import type { Messages, Vote } from './messages.ts'
 import { installSnapshot } from './snapshots.ts'
 import type { Following, ZabServer } from './state.ts'
 
-/** Starts following a leader, which must synchronize this server within `initLimit` ticks. */
+/**
+ * Starts following a leader, which must synchronize this server within `initLimit` ticks (the
+ * `'limit'` timer).
+ */
 export function follow(server: ZabServer, vote: Vote, ctx: Ctx): void {
   const { tick, initLimit } = ctx.options
   const connection = ctx.connect(vote.leader)

@@ -115,6 +115,7 @@ export const leaderLogCompleteness: Property = createLeaderCompletenessProperty(
 export const processConsistency: Property = alwaysWithMemory(
   'process consistency',
   zab,
+  // `compared` is the history length already checked, by node index.
   () => ({ leaders: {} as Record<number, LeaderHistory>, compared: {} as Record<number, number> }),
   ({ leaders, compared }, server, { id, index }) => {
     const { role, currentEpoch, acceptedEpoch, purged } = server
@@ -146,6 +147,7 @@ export const processConsistency: Property = alwaysWithMemory(
 export const monotonicRead: Property = alwaysWithMemory(
   'monotonic read',
   zab,
+  // `shown` is the committed history of the latest leader.
   () => ({ epoch: 0, shown: { id: '', from: 0, zxids: [] } as LeaderHistory }),
   (memory, server, { id }) => {
     const { currentEpoch, lastCommitted } = server

@@ -14,11 +14,14 @@ import { startElection } from './looking.ts'
 import type { Messages, Vote } from './messages.ts'
 import type { FollowerInfo, Leading, Learner, ZabServer } from './state.ts'
 
-/** Starts leading. A majority must synchronize within `initLimit` ticks. */
+/**
+ * Starts leading. A majority must synchronize within `initLimit` ticks, or the `'limit'` timer
+ * makes this server step down. `earlyFollowers` connected while the election was still running.
+ */
 export function lead(
   server: ZabServer,
   vote: Vote,
-  early: readonly FollowerInfo[],
+  earlyFollowers: readonly FollowerInfo[],
   ctx: Ctx,
 ): void {
   const { tick, initLimit } = ctx.options
@@ -33,11 +36,14 @@ export function lead(
   }
   server.role = role
   ctx.after(tick * initLimit, 'limit')
-  for (const followerInfo of early) addLearner(server, role, followerInfo, ctx)
+  for (const followerInfo of earlyFollowers) addLearner(server, role, followerInfo, ctx)
   chooseEpoch(server, role, ctx)
 }
 
-/** Wraps a handler so that it runs only on a leader, for messages from one of its learners. */
+/**
+ * Wraps a handler so that it runs only on a leader, for messages from one of its learners
+ * (connected followers).
+ */
 export function asLeader<Message>(
   handler: (server: ZabServer, role: Leading, learner: Learner, message: Message, ctx: Ctx) => void,
 ): (server: ZabServer, message: Message, ctx: Ctx) => void {
@@ -56,7 +62,10 @@ export function stepDown(server: ZabServer, { learners, waiting }: Leading, ctx:
   startElection(server, ctx)
 }
 
-/** Handles a request to follow this server, which may still be looking. */
+/**
+ * Handles a request to follow this server. If its election is still running, the request is queued
+ * in `early`.
+ */
 export function handleCEpoch(
   server: ZabServer,
   { acceptedEpoch }: Messages['cEpoch'],
@@ -212,6 +221,7 @@ export function handleRequest(
     value: message,
   }
   history.push(transaction)
+  // Reply to the caller once `place` transactions, ending with this one, are delivered.
   role.waiting.push({ place: logLength(server), caller: ctx.caller })
   const { hearsProposals } = ctx.options.rules
   ctx.broadcast(

@@ -50,8 +50,8 @@ export function broadcastVote(server: ZabServer, role: Looking, ctx: Ctx): void 
 }
 
 /**
- * Resends the vote with exponential backoff, because notifications may be lost and peers may have
- * restarted.
+ * Resends the vote with exponential backoff (`patience` is the current interval), because
+ * notifications may be lost and peers may have restarted.
  */
 export function resendVote(server: ZabServer, ctx: Ctx): void {
   const { role } = server

@@ -52,6 +52,7 @@ export const integrity: Property = createDeliveryProperty(
   'integrity',
   () => ({
     broadcast: {} as Record<string, Transaction>,
+    // By node index: the epoch and history length up to which broadcasts are recorded.
     lengths: {} as Record<number, readonly [number, number]>,
   }),
   ({ broadcast }, { transaction }, server, { id }) => {
@@ -162,6 +163,7 @@ export const globalPrimaryOrder: Property = createDeliveryProperty(
  */
 export const committedLogDurability: Property = createDeliveryProperty(
   'committed log durability',
+  // `kept` is, by node index, the length of the committed prefix that its history has contained.
   () => ({ committed: [] as Zxid[], kept: {} as Record<number, number> }),
   ({ committed }, { transaction, place: position }) => {
     committed[position] ??= transaction.zxid

@@ -8,8 +8,9 @@ export function isSnapshotDue({ lastCommitted, snapshot }: ZabServer, snapCount:
 }
 
 /**
- * Snapshots the delivered state. Transactions since the previous snapshot stay in the history, so
- * that a slightly lagging follower needs no snapshot.
+ * Snapshots the delivered state, together with `held`, the application state of the node that
+ * embeds Zab. Transactions since the previous snapshot stay in the history, so that a slightly
+ * lagging follower needs no snapshot.
  */
 export function takeSnapshot(server: ZabServer, held: unknown): void {
   const { snapshot: previous, lastCommitted: length, replica } = server

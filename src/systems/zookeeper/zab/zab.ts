@@ -59,6 +59,7 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
   persistent: ['acceptedEpoch', 'currentEpoch', 'history', 'purged', 'snapshot'],
   entries: ['snapshot'],
   logs: ['history'],
+  // The fields that the viewer shows on this node's timeline.
   lane: ['role', 'currentEpoch'],
   boot(state, ctx) {
     loadSnapshot(state)
@@ -94,6 +95,7 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     write: flushUnwritten,
     snapshot: (state) => takeSnapshot(state, null),
   },
+  // These timers run on the monotonic clock.
   steady: ['tellAgain', 'decide', 'ping', 'limit', 'write', 'snapshot'],
 })
 

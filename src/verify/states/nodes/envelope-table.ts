@@ -7,12 +7,16 @@ import type { Envelope, LocalRules } from './local-state.ts'
 import { getQueueId } from './segments.ts'
 import type { SharingAnalysis } from './sharing.ts'
 
-/** Interns messages, and stores the routing of each in columns indexed by its id. */
+/**
+ * Interns envelopes (messages with their sender and receiver), and stores the routing of each in
+ * columns indexed by its id.
+ */
 export class EnvelopeTable extends Interned<Envelope> {
   /** Per message: its receiver, and the id of its link. */
   readonly receivers = new GrowingInts()
   readonly links = new GrowingInts()
   private readonly loopbacks = new GrowingInts()
+  /** The variants of each message that differ only in key order or aliasing. */
   readonly layouts = new Layouts<Envelope>(({ message }) => message)
   /** Caches the last message's fingerprint, which a broadcast needs once per recipient. */
   private lastMessage: { readonly message: object; readonly text: string } | null = null
@@ -49,6 +53,7 @@ export class EnvelopeTable extends Interned<Envelope> {
 
   /** Returns the interning key of a message. */
   toText(envelope: Envelope): string {
+    // `over` is the message's connection, if any, and `brings` its segment type there.
     const { from, to, message, over, brings } = envelope
     if (message !== this.lastMessage?.message) {
       const describeSource = () => `the message '${message.type}' of ${this.nodeIds[from]}`

@@ -18,7 +18,7 @@ export type Files = Record<string, ModelFile>
 /**
  * The name of the pseudo-timer for the OS flushing a file without an fsync. Write-backs and fsync
  * completions can happen at any moment, so both are modelled as timers. In a replay they become a
- * `writeBack` fault and a pinned fsync.
+ * `writeBack` fault and an fsync with a fixed duration.
  */
 export const writeBackTimer = 'write back'
 

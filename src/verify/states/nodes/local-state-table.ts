@@ -40,6 +40,7 @@ export class LocalStateTable extends Interned<LocalState> {
   readonly durationsByState: (readonly Micros[])[] = []
   /** Per local state, 1 if a tick can pass. */
   readonly isTickEnabled = new GrowingInts()
+  /** The variants of each state that differ only in key order or aliasing. */
   readonly layouts = new Layouts<LocalState>(({ state }) => state)
   private readonly nodeIds: readonly NodeId[]
   private readonly rules: LocalRules
@@ -109,8 +110,11 @@ export class LocalStateTable extends Interned<LocalState> {
     return { id: this.nodeIds[node]!, index: node, up, state }
   }
 
-  /** Returns the pseudo-timers of the connections that can break at a node. */
-  listBreakTimers(local: number): number[] {
+  /**
+   * Returns one pseudo-timer for each open connection (in `ends`) of a node. Firing it breaks the
+   * connection.
+   */
+  listConnectionBreakTimers(local: number): number[] {
     const open = Object.keys(this.values[local]!.ends?.open ?? {})
     return open.sort().map((connection) => this.timers.intern(`${breakTimer}\n${connection}`))
   }

@@ -38,11 +38,11 @@ export const bootInput = -2
 
 export const tickInput = -3
 
-export const deliverInput = (envelope: number) => 2 * envelope
+export const encodeDeliveryInput = (envelope: number) => 2 * envelope
 
 export const isDelivery = (input: number) => input >= 0 && input % 2 === 0
 
-export const timeoutInput = (timer: number) => 2 * timer + 1
+export const encodeTimeoutInput = (timer: number) => 2 * timer + 1
 
 /** A property violation caused by a step. */
 export interface StepViolation {
@@ -63,9 +63,12 @@ export interface LocalRules {
   readonly isOrdered?: boolean
   /** A message may be delivered more than once. */
   readonly mayDuplicate?: boolean
-  /** States and messages that differ only in their layout are kept apart (see `layouts.ts`). */
+  /**
+   * States and messages that differ only in key order or aliasing are kept apart (see
+   * `layouts.ts`).
+   */
   readonly keepsLayouts?: boolean
-  /** The receive guards, by node name. */
+  /** By node name, the guard that decides whether the node is ready for a message. */
   readonly receives?: VerifyBounds['receives']
   /** How time passes. */
   readonly clock?: VerifyBounds['clock']

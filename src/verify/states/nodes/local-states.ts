@@ -59,8 +59,8 @@ export class LocalStates {
   readonly histories = new Interned<readonly HistoryStep[]>()
   /** Called for every new transition. */
   onTransition: ((transition: number, before: number, input: number) => void) | null = null
-  /** The labels that some handler has noted. */
-  readonly noted = new Set<string>()
+  /** The labels that some handler has passed to `ctx.note`. */
+  readonly notedLabels = new Set<string>()
 
   readonly transitions = new Transitions()
   /** By transition. */
@@ -131,6 +131,8 @@ export class LocalStates {
   /** Whether a message can arrive at a node in a local state. */
   isReadyFor(local: number, envelope: number): boolean {
     const { up, ends } = this.locals.values[local]!
+    // `over` is the packet's connection, and `brings` its segment type; `ends` is the node's
+    // connection state.
     const packet = this.envelopes.values[envelope]!
     if (isFailure(packet)) return ends?.open[packet.over!] !== undefined
     if (!up || (packet.brings ?? 'message') !== 'message') return true
@@ -164,7 +166,10 @@ export class LocalStates {
     return { type: 'timer', label: this.timers.values[(input - 1) / 2]! }
   }
 
-  /** Decodes an input once for each layout, or each shape, of its message. */
+  /**
+   * Decodes an input once for each layout (key order and aliasing) of its message, or once for each
+   * shape (layout ignoring key order).
+   */
   listInputVariants(input: number, variants: 'layouts' | 'shapes'): Stimulus[] {
     if (!isDelivery(input)) return [this.decodeInput(input)]
     const envelopeLayouts = this.envelopes.layouts
@@ -195,7 +200,7 @@ export class LocalStates {
     this.sources.push(local)
     this.inputs.push(input)
     const { notes, settings } = effects
-    for (const label of notes) this.noted.add(label)
+    for (const label of notes) this.notedLabels.add(label)
     const hasNoEffects = violations.length + sent.length + settings.length === 0 && !isUnobserved
     this.transitionEffects.push(
       hasNoEffects ? emptyEffects : { sent, settings, violations, isUnobserved },

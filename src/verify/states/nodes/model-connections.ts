@@ -28,6 +28,11 @@ interface Connect {
 
 /** A node's connections during one of its steps. */
 export class ModelConnections {
+  /**
+   * The connection state after the step so far. `made` and `accepted` hold each peer's latest
+   * connection number; `older` holds, per peer, the highest number of our connections that one of
+   * its own has superseded.
+   */
   readonly ends: Endpoints
   private readonly self: NodeId
   private readonly sent: Outgoing[]
@@ -110,6 +115,7 @@ export class ModelConnections {
     return connection in this.ends.open
   }
 
+  /** Sends a segment of type `brings` on the connection `over`. */
   private sendSegment(over: Connection, brings: SegmentType, message: AnyMessage): void {
     this.sent.push({ to: getPeer(over, this.self), message, over, brings })
   }

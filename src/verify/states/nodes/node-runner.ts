@@ -111,7 +111,8 @@ export class NodeRunner {
   }
 
   /**
-   * Runs one step.
+   * Runs one step. An object is "shared" if other nodes, the options or a constant can reach it
+   * too.
    * @param merged Replacements for some shared objects, which the handler receives uncopied.
    * @throws UsageError if the handler uses a feature that the model checker does not support.
    */
@@ -126,7 +127,7 @@ export class NodeRunner {
     const message = envelope && copyWithShared(envelope.message, envelope, shared, merged)
     const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
     this.checkShared(before, envelope, shared)
-    return this.complete(before, next, effects, shared, violations)
+    return this.completeOutcome(before, next, effects, shared, violations)
   }
 
   /**
@@ -155,6 +156,7 @@ export class NodeRunner {
    */
   private runsUserCode({ node }: LocalState, stimulus: Stimulus): boolean {
     if (stimulus.type !== 'deliver') return stimulus.type !== 'tick'
+    // `over` is the message's connection, if any, and `brings` its segment type there.
     const { brings, over, message } = stimulus.envelope
     return (
       brings !== 'connect' &&
@@ -223,6 +225,7 @@ export class NodeRunner {
     }
     // Rethrow an unsupported-feature error, which the handler may have caught.
     if (ctx.unsupportedError !== null) throw ctx.unsupportedError
+    // The node's connection endpoints.
     const ends = ctx.connections && { ends: ctx.connections.ends }
     const after = {
       ...before,
@@ -293,11 +296,11 @@ export class NodeRunner {
   }
 
   /** Adds the sharing analysis and the violations of step properties. */
-  private complete(
+  private completeOutcome(
     before: LocalState,
     after: LocalState,
     effects: Effects,
-    inherited: readonly object[],
+    previouslyShared: readonly object[],
     violations: readonly StepViolation[],
   ): StepOutcome {
     const messages = mapPacked(effects.sent, ({ message }) => message)
@@ -308,7 +311,10 @@ export class NodeRunner {
           over === undefined && to !== this.ids[before.node] ? [message] : [],
         )
       : []
-    const sharing = this.sharing.analyze([after.state, ...messages, ...duplicates], inherited)
+    const sharing = this.sharing.analyze(
+      [after.state, ...messages, ...duplicates],
+      previouslyShared,
+    )
     const { shared } = sharing[0]!
     const next = shared === after.shared ? after : { ...after, shared }
     const sent = mapPacked(effects.sent, (outgoing, index) =>

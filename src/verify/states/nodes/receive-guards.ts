@@ -6,7 +6,10 @@ import type { EnvelopeTable } from './envelope-table.ts'
 import type { LocalRules, LocalState } from './local-state.ts'
 import type { LocalStateTable } from './local-state-table.ts'
 
-/** Evaluates the guards of `verify.receives`, once per pair of local state and message. */
+/**
+ * Evaluates the guards of `verify.receives`, which decide whether a node is ready for a message,
+ * once per pair of node state (`local`) and message (`envelope`).
+ */
 export class ReceiveGuards implements CallLog {
   readonly name = 'receives'
   private readonly ids: readonly NodeId[]
@@ -47,7 +50,10 @@ export class ReceiveGuards implements CallLog {
     }
   }
 
-  /** Whether each guard has the same result for every layout of its message. */
+  /**
+   * Whether each guard has the same result for every layout (key order and aliasing) of its
+   * message.
+   */
   agreesOnLayouts(): boolean {
     return this.log.every(([local, envelope]) => {
       const envelopes = this.envelopes.layouts.getStructures(envelope)

@@ -112,6 +112,7 @@ export class RecordingContext implements Context, SameKindCheck {
     return this.requireTime('ctx.now')
   }
 
+  /** The monotonic clock, which equals `now` under model checking. */
   get steadyNow(): Micros {
     return this.requireTime('ctx.steadyNow')
   }
@@ -194,7 +195,11 @@ export class RecordingContext implements Context, SameKindCheck {
     for (const node of to) this.send(node, message)
   }
 
-  connect(to: NodeId, ending = disconnected, farEnding = disconnected): Connection {
+  connect(
+    to: NodeId,
+    disconnectMessage = disconnected,
+    peerDisconnectMessage = disconnected,
+  ): Connection {
     if (this.connections === null)
       throw this.reportUnsupported(
         'ctx.connect',
@@ -202,7 +207,7 @@ export class RecordingContext implements Context, SameKindCheck {
       )
     this.indexOf(to, 'connect(to)')
     checkConnect(this.self, to)
-    return this.connections.connect(to, ending, farEnding)
+    return this.connections.connect(to, disconnectMessage, peerDisconnectMessage)
   }
 
   close(connection: Connection): void {

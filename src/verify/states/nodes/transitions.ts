@@ -2,10 +2,10 @@ import { GrowingInts } from '../../order/growing-ints.ts'
 
 /** The length of a row, followed by the offsets of its fields. */
 const rowLength = 4
-const nextAt = 0
-const sendsFromAt = 1
-const sendsEndAt = 2
-const historyAt = 3
+const nextStateOffset = 0
+const sendsStartOffset = 1
+const sendsEndOffset = 2
+const historyOffset = 3
 
 /** The effect of one input at one node on the global state. */
 export interface Transition {
@@ -35,30 +35,30 @@ export class Transitions {
     rows.length += rowLength
     rows.grow(rows.length)
     const { items } = rows
-    items[offset + nextAt] = transition.next
-    items[offset + sendsFromAt] = sends.length
+    items[offset + nextStateOffset] = transition.next
+    items[offset + sendsStartOffset] = sends.length
     for (const envelope of transition.sends) sends.push(envelope)
-    items[offset + sendsEndAt] = sends.length
-    items[offset + historyAt] = transition.history
+    items[offset + sendsEndOffset] = sends.length
+    items[offset + historyOffset] = transition.history
     this.size++
   }
 
   next(transition: number): number {
-    return this.rows.items[rowLength * transition + nextAt]!
+    return this.rows.items[rowLength * transition + nextStateOffset]!
   }
 
   /** Returns the start of a transition's messages in `sends`. */
   sendsFrom(transition: number): number {
-    return this.rows.items[rowLength * transition + sendsFromAt]!
+    return this.rows.items[rowLength * transition + sendsStartOffset]!
   }
 
   /** Returns the end of a transition's messages in `sends`. */
   sendsEnd(transition: number): number {
-    return this.rows.items[rowLength * transition + sendsEndAt]!
+    return this.rows.items[rowLength * transition + sendsEndOffset]!
   }
 
   /** Returns the id of the client's invocations and returns; 0 for none. */
   history(transition: number): number {
-    return this.rows.items[rowLength * transition + historyAt]!
+    return this.rows.items[rowLength * transition + historyOffset]!
   }
 }

@@ -26,15 +26,15 @@ export type ClientHistories = readonly (readonly Entry[])[]
 export class Histories {
   readonly values = new Interned<ClientHistories>()
   readonly initial: number
-  private readonly local: LocalStates
+  private readonly localStates: LocalStates
   private readonly properties: readonly Property[]
   private readonly transitionCache = new PairTable()
   private readonly violations: (readonly StepViolation[])[] = []
 
-  constructor(local: LocalStates, properties: readonly Property[]) {
-    this.local = local
+  constructor(localStates: LocalStates, properties: readonly Property[]) {
+    this.localStates = localStates
     this.properties = properties
-    this.initial = this.intern(local.ids.map(() => []))
+    this.initial = this.intern(localStates.ids.map(() => []))
   }
 
   /** Memory use in bytes, partly estimated. */
@@ -42,23 +42,26 @@ export class Histories {
     return this.values.bytes + this.transitionCache.bytes + this.violations.length * 8
   }
 
-  /** Returns the history after a node's invocations and returns of one step. */
-  next(history: number, node: number, steps: number): number {
-    const cached = this.transitionCache.get(history, steps)
+  /**
+   * Returns the id of the history after one step of a node. `stepListId` identifies the invocations
+   * and returns of that step.
+   */
+  next(historyId: number, node: number, stepListId: number): number {
+    const cached = this.transitionCache.get(historyId, stepListId)
     if (cached >= 0) return cached
-    const next = this.extend(history, node, steps)
-    this.transitionCache.add(history, steps, next)
+    const next = this.extend(historyId, node, stepListId)
+    this.transitionCache.add(historyId, stepListId, next)
     return next
   }
 
-  getViolations(history: number): readonly StepViolation[] {
-    return this.violations[history]!
+  getViolations(historyId: number): readonly StepViolation[] {
+    return this.violations[historyId]!
   }
 
-  private extend(history: number, node: number, steps: number): number {
-    const clients = this.values.values[history]!.map((entries) => [...entries])
+  private extend(historyId: number, node: number, stepListId: number): number {
+    const clients = this.values.values[historyId]!.map((entries) => [...entries])
     const clientOperations = clients[node]!
-    for (const step of this.local.histories.values[steps]!)
+    for (const step of this.localStates.histories.values[stepListId]!)
       if (step.type === 'invoke') {
         const after = clients.map(
           (entries) => entries.findLastIndex(({ outcome }) => outcome !== 'indeterminate') + 1,
@@ -68,11 +71,11 @@ export class Histories {
         const entry = clientOperations[step.operation]
         if (entry === undefined || entry.outcome !== 'indeterminate')
           throw new UsageError(
-            `Expected ctx.complete or ctx.fail once for each number that ctx.invoke(…) gave, got ${step.operation} at ${this.local.ids[node]}${entry === undefined ? '' : ' twice'}.`,
+            `Expected ctx.complete or ctx.fail once for each number that ctx.invoke(…) gave, got ${step.operation} at ${this.localStates.ids[node]}${entry === undefined ? '' : ' twice'}.`,
           )
         if (step.operation !== clientOperations.length - 1)
           throw new UsageError(
-            `Expected each client to have at most one operation in flight when it is verified, but operation ${step.operation} of ${this.local.ids[node]} returned after another was invoked.`,
+            `Expected each client to have at most one operation in flight when it is verified, but operation ${step.operation} of ${this.localStates.ids[node]} returned after another was invoked.`,
           )
         const { outcome, output } = step
         clientOperations[step.operation] = {
@@ -94,7 +97,7 @@ export class Histories {
       this.violations.push(
         this.properties.flatMap(({ name, rule }) => {
           const message =
-            rule?.type === 'history' ? rule.judge(toHistory(clients, this.local.ids)) : null
+            rule?.type === 'history' ? rule.judge(toHistory(clients, this.localStates.ids)) : null
           if (message === undecided)
             throw new UsageError(
               `Expected '${name}' to be decided within its budget, but a history needs more; give it a larger one.`,

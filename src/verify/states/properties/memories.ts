@@ -32,6 +32,7 @@ const scratchCopiesMax = 256
 export class PropertyMemory implements CallLog {
   readonly name: string
   readonly values = new Interned<object>()
+  /** The variants of each memory that differ only in key order or aliasing. */
   readonly layouts = new Layouts<Sharing & { readonly memory: object }>(({ memory }) => memory)
   readonly initial: number
   /** The violation message of the last `next` call, or `null`. */
@@ -44,7 +45,10 @@ export class PropertyMemory implements CallLog {
   private readonly observesNode: readonly boolean[]
   /** From a memory and a local state to a result, or to `dependsOnOthers`. */
   private readonly resultCache = new PairTable()
-  /** The results of observations that read other nodes, by a hash of the memory and all nodes. */
+  /**
+   * The results of observations that read other nodes, by a 64-bit hash (`high`, `low`) of the
+   * memory and all nodes.
+   */
   private readonly contexts = new FingerprintSet()
   private readonly contextResults = new GrowingInts()
   /**
@@ -78,7 +82,7 @@ export class PropertyMemory implements CallLog {
     this.observesNode = local.ids.map((_, node) =>
       property.kinds.includes(local.getSpec(node).kind),
     )
-    this.initial = this.internByKey(rule.memory())
+    this.initial = this.internMemory(rule.memory())
   }
 
   /** Memory use in bytes, partly estimated. */
@@ -93,16 +97,16 @@ export class PropertyMemory implements CallLog {
   }
 
   /**
-   * Returns the memory after a node enters a local state, and sets `message`. The vector is read
-   * only if the result is not cached.
+   * Returns the id of the memory after a node enters the state with id `local`, and sets `message`.
+   * The vector (the encoded global state) is read only if the result is not cached.
    */
   next(memory: number, local: number, current: { readonly vector: Int32Array }): number {
     this.message = null
     this.isEntangled = false
-    const known = this.resultCache.get(memory, local)
-    if (known >= 0) return known
+    const cached = this.resultCache.get(memory, local)
+    if (cached >= 0) return cached
     const result =
-      known < dependsOnOthers ? known : this.findResult(memory, local, current.vector, known)
+      cached < dependsOnOthers ? cached : this.findResult(memory, local, current.vector, cached)
     this.isEntangled = result < 0 || this.resultCache.get(memory, local) === dependsOnOthers
     if (result >= 0) return result
     const { next, message } = this.violations[-3 - result]!
@@ -131,8 +135,8 @@ export class PropertyMemory implements CallLog {
   /** Whether every observation has the same result in every layout of its memory that can occur. */
   agreesOnLayouts(): boolean {
     const { log, layouts } = this
-    for (let known = -1; known < layouts.all.length; ) {
-      known = layouts.all.length
+    for (let layoutCount = -1; layoutCount < layouts.all.length; ) {
+      layoutCount = layouts.all.length
       for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!)
         if (!this.isLayoutIndependentAt(offset)) return false
     }
@@ -158,19 +162,19 @@ export class PropertyMemory implements CallLog {
         const after = clone(memory)
         const isViolated = this.observeNode(after, state.node) !== null
         const readsOthers = others.length === 0 && views.hasReadOthers
-        return { isViolated, readsOthers, next: this.internByKey(after) }
+        return { isViolated, readsOthers, next: this.internMemory(after) }
       }),
     )
     return rest.every((result) => equal(result, first))
   }
 
-  private findResult(memory: number, local: number, vector: Int32Array, known: number): number {
+  private findResult(memory: number, local: number, vector: Int32Array, cached: number): number {
     const { views, contexts, sum, log } = this
     const { node } = this.local.locals.values[local]!
-    this.configurations.sumLocals(vector, 0, this.allNodes, sum)
+    this.configurations.sumLocalHashes(vector, 0, this.allNodes, sum)
     const high = (sum.high + this.values.high.items[memory]! + node) | 0
     const low = (sum.low + this.values.low.items[memory]!) | 0
-    const context = known === dependsOnOthers ? contexts.find(high, low) : -1
+    const context = cached === dependsOnOthers ? contexts.find(high, low) : -1
     if (context >= 0) return this.contextResults.items[context]!
 
     views.load(vector)
@@ -179,11 +183,11 @@ export class PropertyMemory implements CallLog {
     const message = this.observeNode(after, node)
     const isUnchanged = identical(after, this.values.values[memory])
     if (isUnchanged) this.keepScratch(memory, after)
-    const next = isUnchanged ? memory : this.internByKey(after)
+    const next = isUnchanged ? memory : this.internMemory(after)
     const result = message === null ? next : -3 - (this.violations.push({ next, message }) - 1)
 
     const { hasReadOthers } = views
-    if (known !== dependsOnOthers)
+    if (cached !== dependsOnOthers)
       this.resultCache.add(memory, local, hasReadOthers ? dependsOnOthers : result)
     log.push(memory)
     log.push(hasReadOthers ? this.allNodes.length : 1)
@@ -212,8 +216,8 @@ export class PropertyMemory implements CallLog {
    * nodes or is a violation.
    */
   getCached(memory: number, local: number): number | null {
-    const known = this.resultCache.get(memory, local)
-    return known >= 0 ? known : known === -1 ? null : -1
+    const cached = this.resultCache.get(memory, local)
+    return cached >= 0 ? cached : cached === -1 ? null : -1
   }
 
   private keepScratch(memory: number, copy: object): void {
@@ -228,7 +232,7 @@ export class PropertyMemory implements CallLog {
   }
 
   /** Interns a memory, which must not be mutated afterwards. */
-  internByKey(memory: object): number {
+  internMemory(memory: object): number {
     const { values } = this
     const count = values.values.length
     const id = values.getOrAdd(this.toKey(memory), () => clone(memory))

@@ -5,9 +5,9 @@ import { GrowingInts } from '../../order/growing-ints.ts'
 import type { Configurations } from '../configurations.ts'
 import {
   type SuccessorBatch,
-  successorNodeAt,
+  successorNodeOffset,
   successorStride,
-  successorVectorAt,
+  successorVectorOffset,
 } from '../successor-batch.ts'
 import { callPredicate } from '../user-callback.ts'
 import { StateViews } from './state-views.ts'
@@ -19,10 +19,12 @@ import { StateViews } from './state-views.ts'
 export class StateProperty implements CallLog {
   readonly name: string
   private readonly evaluate: () => Answer
+  /** Resolves a vector's entry for a node to that node's state. */
   private readonly configurations: Configurations
   private readonly views: StateViews
   private readonly readsNode: readonly boolean[]
   private readonly nodes: Int32Array
+  /** Scratch space for the cache key: the sum of the 64-bit hashes of the states of `nodes`. */
   private readonly sum = { high: 0, low: 0 }
   private readonly satisfyingSet = new FingerprintSet()
   private readonly violatingSet = new FingerprintSet()
@@ -54,8 +56,8 @@ export class StateProperty implements CallLog {
   findUncached({ items, end }: SuccessorBatch, from: number, vectors: Int32Array): number {
     const { configurations, readsNode, nodes, sum, satisfyingSet } = this
     for (let offset = from; offset < end; offset += successorStride) {
-      if (!readsNode[items[offset + successorNodeAt]!]) continue
-      configurations.sumLocals(vectors, items[offset + successorVectorAt]!, nodes, sum)
+      if (!readsNode[items[offset + successorNodeOffset]!]) continue
+      configurations.sumLocalHashes(vectors, items[offset + successorVectorOffset]!, nodes, sum)
       if (satisfyingSet.find(sum.high, sum.low) < 0) return offset
     }
     return end
@@ -67,13 +69,14 @@ export class StateProperty implements CallLog {
   }
 
   /**
-   * Returns the violation message for the state in `vector` at `start`, or `null` if the predicate
-   * holds. `changed` is the only node that changed since it last held, or -1 if that is unknown.
+   * Returns the violation message for the state encoded in `vector` at `start`, or `null` if the
+   * predicate holds. `changedNode` is the only node that changed since it last held, or -1 if that
+   * is unknown.
    */
-  check(vector: Int32Array, changed: number, start = 0): string | null {
-    if (changed >= 0 && !this.readsNode[changed]) return null
+  check(vector: Int32Array, changedNode: number, start = 0): string | null {
+    if (changedNode >= 0 && !this.readsNode[changedNode]) return null
     const { configurations, nodes, sum } = this
-    configurations.sumLocals(vector, start, nodes, sum)
+    configurations.sumLocalHashes(vector, start, nodes, sum)
     const { high, low } = sum
     if (this.satisfyingSet.find(high, low) >= 0) return null
     this.views.load(start === 0 ? vector : vector.subarray(start))

@@ -5,7 +5,7 @@ import type { LocalState } from '../nodes/local-state.ts'
 /** Reusable node views that present one global state at a time to properties. */
 export class StateViews {
   readonly nodes: WatchedNodes
-  /** The node states by name, as `within` and `mayEnd` receive them. */
+  /** The node states by name, as the user's `within` and `mayEnd` conditions receive them. */
   readonly states: Readonly<Record<string, unknown>>
   /** The node being observed, and whether the property has read any other node. */
   observedNode = -1
@@ -27,7 +27,10 @@ export class StateViews {
     this.states = states
   }
 
-  /** Loads a state vector into the views. */
+  /**
+   * Loads a state vector into the views. Each node's entry is a configuration id, which stands for
+   * its local state plus its pending messages.
+   */
   load(vector: Int32Array): void {
     for (let node = 0; node < this.views.length; node++)
       this.loadNode(this.configurations.getLocal(vector[node]!))
