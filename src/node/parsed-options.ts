@@ -4,6 +4,7 @@ import type { NodeFactory } from './definition.ts'
  * Wraps a node factory so that it validates its options and turns them into settings, once, when
  * the node is declared.
  */
+// @__NO_SIDE_EFFECTS__
 export function withParsedOptions<State, Options, Settings>(
   node: NodeFactory<State, Settings>,
   parseOptions: (options: Options) => Settings,

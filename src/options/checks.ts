@@ -10,7 +10,8 @@
  *     checkOptions(options, 'raft()')
  *
  * A check returns the value or throws a `UsageError`. Given `undefined`, it returns its default
- * (`fallback`), and throws if it has none. A check has no side effects.
+ * (`fallback`), and throws if it has none. A check has no side effects, and the
+ * `NO_SIDE_EFFECTS` annotations let bundlers drop the checks that an HTML report does not use.
  */
 import type { Micros } from '../kernel/time.ts'
 import { invalid, invalidValue, locate, typeTag, unknownOption } from './messages.ts'
@@ -24,6 +25,7 @@ export type Shape<Options> = { readonly [Key in keyof Options]-?: Check<unknown>
 const million = 1_000_000
 
 /** A value that passes a test. `expected` completes the sentence "Expected … to be". */
+// @__NO_SIDE_EFFECTS__
 export function satisfying<Value>(
   expected: string,
   isValid: (input: Value) => boolean,
@@ -39,30 +41,32 @@ export function satisfying<Value>(
 /** Any value: for user data, and for options that are validated elsewhere. */
 export const anything: Check<unknown> = (input) => input
 
-export const boolean = (fallback?: boolean) =>
+export const boolean = /* @__NO_SIDE_EFFECTS__ */ (fallback?: boolean) =>
   satisfying<boolean>('true or false', (input) => typeof input === 'boolean', fallback)
 
-export const string = (fallback?: string) =>
+export const string = /* @__NO_SIDE_EFFECTS__ */ (fallback?: string) =>
   satisfying<string>('a string', (input) => typeof input === 'string', fallback)
 
 /** A string that is not empty, such as a node id. */
-export const name = (fallback?: string) => satisfying<string>('a name', isName, fallback)
+export const name = /* @__NO_SIDE_EFFECTS__ */ (fallback?: string) =>
+  satisfying<string>('a name', isName, fallback)
 
-export const callback = () =>
+export const callback = /* @__NO_SIDE_EFFECTS__ */ () =>
   satisfying<(...parameters: never[]) => unknown>(
     'a function',
     (input) => typeof input === 'function',
   )
 
 /** An integer of at least `min`. */
-export const integer = (fallback?: number, min = 1) =>
+export const integer = /* @__NO_SIDE_EFFECTS__ */ (fallback?: number, min = 1) =>
   satisfying<number>(`a whole number, ${min} or more`, (input) => isInteger(input, min), fallback)
 
 /** An integer of any sign. */
-export const signedInteger = () => satisfying<number>('a whole number', Number.isSafeInteger)
+export const signedInteger = /* @__NO_SIDE_EFFECTS__ */ () =>
+  satisfying<number>('a whole number', Number.isSafeInteger)
 
 /** A finite number of at least `min`. */
-export const number = (fallback?: number, min = 1) =>
+export const number = /* @__NO_SIDE_EFFECTS__ */ (fallback?: number, min = 1) =>
   satisfying<number>(
     `a number, ${min} or more`,
     (input) => Number.isFinite(input) && input >= min,
@@ -70,11 +74,11 @@ export const number = (fallback?: number, min = 1) =>
   )
 
 /** A number above 0, which may be infinite: a rate or a limit. */
-export const positive = (expected = 'a number above 0') =>
+export const positive = /* @__NO_SIDE_EFFECTS__ */ (expected = 'a number above 0') =>
   satisfying<number>(expected, (input) => typeof input === 'number' && input > 0)
 
 /** A time or a duration in µs, of at least `min`. */
-export const time = (fallback?: Micros, min = 1) =>
+export const time = /* @__NO_SIDE_EFFECTS__ */ (fallback?: Micros, min = 1) =>
   satisfying<Micros>(
     `a time in whole µs, ${min} or more, such as ms(100)`,
     (input) => isInteger(input, min),
@@ -82,7 +86,7 @@ export const time = (fallback?: Micros, min = 1) =>
   )
 
 /** A probability or a fraction in millionths, of at least `min`. */
-export const perMillion = (fallback?: number, min = 0) =>
+export const perMillion = /* @__NO_SIDE_EFFECTS__ */ (fallback?: number, min = 0) =>
   satisfying<number>(
     `a share in whole millionths, from ${min} to a million, such as percent(10)`,
     (input) => isInteger(input, min) && input <= million,
@@ -90,7 +94,7 @@ export const perMillion = (fallback?: number, min = 0) =>
   )
 
 /** `[min, max]`, two integers of at least `lowest`. */
-export const range = (example = '[ms(10), ms(50)]', lowest = 1) =>
+export const range = /* @__NO_SIDE_EFFECTS__ */ (example = '[ms(10), ms(50)]', lowest = 1) =>
   satisfying<readonly [min: number, max: number]>(
     `[min, max], whole numbers with ${lowest} ≤ min ≤ max, such as ${example}`,
     (input) =>
@@ -101,6 +105,7 @@ export const range = (example = '[ms(10), ms(50)]', lowest = 1) =>
   )
 
 /** One of the given values. The error suggests the nearest. */
+// @__NO_SIDE_EFFECTS__
 export function oneOf<const Value>(
   values: readonly Value[],
   fallback?: NoInfer<Value>,
@@ -112,6 +117,7 @@ export function oneOf<const Value>(
 }
 
 /** One of a scenario's nodes. The error suggests the nearest. */
+// @__NO_SIDE_EFFECTS__
 export function node(nodes: readonly string[]): Check<string> {
   return (input, where) => {
     if (nodes.includes(input as string)) return input as string
@@ -120,7 +126,7 @@ export function node(nodes: readonly string[]): Check<string> {
 }
 
 /** Distinct names. The list may be empty only if there is a default. */
-export const names = (fallback?: readonly string[]) =>
+export const names = /* @__NO_SIDE_EFFECTS__ */ (fallback?: readonly string[]) =>
   satisfying<readonly string[]>(
     "a list of different names, such as ['n1', 'n2']",
     (input) =>
@@ -132,6 +138,7 @@ export const names = (fallback?: readonly string[]) =>
   )
 
 /** An array of at least `min` items, each of which passes `item`. */
+// @__NO_SIDE_EFFECTS__
 export function list<Item>(
   item: Check<Item>,
   { min = 0, distinct = false }: { readonly min?: number; readonly distinct?: boolean } = {},
@@ -147,6 +154,7 @@ export function list<Item>(
 }
 
 /** An object with arbitrary keys, each of which passes `key`; `{}` by default. */
+// @__NO_SIDE_EFFECTS__
 export function record<Value>(
   value: Check<Value>,
   key?: Check<unknown>,
@@ -162,21 +170,25 @@ export function record<Value>(
 }
 
 /** Also accepts `undefined`. */
+// @__NO_SIDE_EFFECTS__
 export function optional<Value>(check: Check<Value>): Check<Value | undefined> {
   return (input, where) => (input === undefined ? undefined : check(input, where))
 }
 
 /** Also accepts `Infinity`, meaning no limit. */
+// @__NO_SIDE_EFFECTS__
 export function limit(check: Check<number>): Check<number> {
   return (input, where) => (input === Number.POSITIVE_INFINITY ? input : check(input, where))
 }
 
 /** A feature that is off by default: `undefined` and `null` give `null`. */
+// @__NO_SIDE_EFFECTS__
 export function nullable<Value>(check: Check<Value>): Check<Value | null> {
   return (input, where) => (input === undefined || input === null ? null : check(input, where))
 }
 
 /** A union: `ifTrue` checks the values that pass `test`, and `ifFalse` all others. */
+// @__NO_SIDE_EFFECTS__
 export function either<A, B>(
   test: (input: unknown) => boolean,
   ifTrue: Check<A>,
@@ -186,6 +198,7 @@ export function either<A, B>(
 }
 
 /** A discriminated union: the value of the key `tag` selects the check. */
+// @__NO_SIDE_EFFECTS__
 export function variants<Union extends Readonly<Record<Tag, string>>, Tag extends string>(
   tag: Tag,
   checks: Readonly<Record<Union[Tag], Check<unknown>>>,
@@ -202,6 +215,7 @@ export function variants<Union extends Readonly<Record<Tag, string>>, Tag extend
  * returns the object as it was given, without defaults.
  * @param synonyms valid keys by the names that other tools use for them, for suggestions
  */
+// @__NO_SIDE_EFFECTS__
 export function options<Options extends object>(
   shape: Shape<Options>,
   required: readonly (keyof Options & string)[] = [],
@@ -226,6 +240,7 @@ export function options<Options extends object>(
  * An options object that is parsed into settings. Refuses unknown keys, and returns a new object
  * with the result of every check, so a key is required unless its check has a default.
  */
+// @__NO_SIDE_EFFECTS__
 export function settings<Settings>(
   shape: { readonly [Key in keyof Settings]: Check<Settings[Key]> },
 ): Check<Readonly<Settings>> {

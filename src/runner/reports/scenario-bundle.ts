@@ -53,8 +53,15 @@ export async function bundleScenario(
           'defineProgram',
           'keyValueWorkload',
           'registerWorkload',
+          'Object.keys',
+          'Uint16Array.from',
+          'Uint32Array.from',
           // The scenario was already validated when it was loaded.
+          'validateNodeParts',
+          'validateParameters',
           'validateParts',
+          'validateProgramParts',
+          'validateProperty',
         ],
       },
       plugins: [
