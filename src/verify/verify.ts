@@ -29,7 +29,7 @@ const defaultWalks = 1_000
 /**
  * The state limit of the repeated search, without merged layouts, that follows an incomplete audit.
  */
-const exactStatesMax = 10_000
+const repeatedSearchStatesMax = 10_000
 
 /**
  * Model-checks a scenario: explores every order of deliveries, timeouts, losses, duplications,
@@ -207,9 +207,15 @@ function resolveAuditGaps(
 ): Verification {
   if (verification.verdict !== 'verified') return verification
   let openGaps = [...gaps].sort()
-  if ((gaps.has('layouts') || gaps.has('resumed')) && verification.states < exactStatesMax) {
+  // The gaps: 'layouts', not every key order was audited; 'resumed', the steps before a checkpoint
+  // were not audited; 'loopback', surplus copies of a node's message to itself were left out.
+  // Repeating the search closes only the first two.
+  if (
+    (gaps.has('layouts') || gaps.has('resumed')) &&
+    verification.states < repeatedSearchStatesMax
+  ) {
     const reason = 'not every order of keys could be audited'
-    const bounds = { ...options.bounds, states: exactStatesMax }
+    const bounds = { ...options.bounds, states: repeatedSearchStatesMax }
     const exact = repeatWithout({ reduction: 'layout', reason }, scenario, { ...options, bounds })
     if (exact.verdict === 'violated' || exact.verdict === 'shown') return exact
     if (exact.verdict === 'verified') openGaps = openGaps.filter((gap) => gap === 'loopback')
@@ -259,6 +265,7 @@ function confirmCounterexamples(
 function prepareSearch(scenario: Scenario, options: VerifyOptions) {
   const bounds = { ...requireBounds(scenario), ...options.bounds }
   requireSearchable(scenario, bounds)
+  // An empty `swarm` keeps the seed from drawing scenario parameters.
   const { seed, operations } = planOf({ ...scenario, swarm: {} }, options.seed ?? 1)
   return { scenario: { ...scenario, verify: bounds }, bounds, seed, operations }
 }

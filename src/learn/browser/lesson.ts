@@ -57,10 +57,10 @@ export class Lesson {
 
   async run(): Promise<void> {
     this.isRunning.value = true
-    const { judge } = this.exercise
+    const { judge: graderScript } = this.exercise
     const answer = this.text.value
     try {
-      const attempt = await this.attemptRunner.run({ judge, answer })
+      const attempt = await this.attemptRunner.run({ judge: graderScript, answer })
       this.attempt.value = attempt
       if (attempt.verdict.passed) this.store.markDone([this.name])
     } finally {

@@ -42,10 +42,11 @@ export function install(
 ): void {
   const before = state.view
   if (before !== null && !isNewer(view, before)) return
-  // A rebuilt node is admitted by the view that rebuilds it. If this incarnation was admitted
-  // earlier, the rebuild is for a dead one whose heartbeat (`hello`) arrived late. This incarnation
-  // still has its keys, and must keep handing them over in case another node really has lost its
-  // disk.
+  // An incarnation may serve keys once the membership service has *admitted* it. A node that lost
+  // its disk is admitted by the view that *rebuilds* it, that is, sends it all its data again. If
+  // this incarnation was admitted earlier, the rebuild is for a dead one whose heartbeat (`hello`)
+  // arrived late. This incarnation still has its keys, and must keep handing them over in case
+  // another node really has lost its disk.
   const hasKeptData = wasAdmitted && !view.complete && view.rebuilding.includes(state.id)
   state.view = hasKeptData ? { ...view, rebuilding: [] } : view
   dropUnownedKeys(state, view)
@@ -53,6 +54,7 @@ export function install(
   state.handedOver = []
   if (state.emptySources !== undefined) state.emptySources = []
   state.transferred = false
+  // Operations that this node coordinates redo their current quorum phase in the new view.
   restartPhases(state, ctx)
   pull(state, ctx)
 }

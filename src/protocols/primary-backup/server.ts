@@ -94,12 +94,14 @@ const definition = defineNode<
     /** `heard` is the send time of the heartbeat that the master is answering. */
     roles(state, { roles, heard }, ctx) {
       state.leaseUntil = Math.max(state.leaseUntil, heard + (ctx.options.lease ?? ms(150)))
+      // The master numbers its role assignments in increasing order. Adopt only a newer one.
       if (roles.number > (state.roles?.number ?? 0)) adoptRoles(state, roles, ctx)
       sendReadyResponses(state, ctx)
     },
     suspend(state, { number }, ctx) {
       state.suspendedFor = Math.max(state.suspendedFor, number)
-      // The master is asking the incarnation in its roles. A later one has lost that data.
+      // `roles.starts` holds each member's incarnation number at the time of the assignment. Reply
+      // only if this is still that incarnation: a restart loses the data that the master expects.
       if ((state.roles?.starts[ctx.self] ?? 1) === state.starts)
         ctx.reply({ type: 'suspended', number, applied: state.applied })
     },

@@ -36,6 +36,8 @@ export function openSet(
     queues: {},
     stragglers: [],
     durations: [],
+    // Delay scheduling: the locality level of the last launch (0 is node-local), and when the set
+    // began skipping free workers to wait for a closer one.
     level: 0,
     skippingSince: null,
     isHeld: false,
@@ -61,6 +63,7 @@ function addUser(scheduler: Scheduler, name: string, ctx: SchedulerContext): voi
     sets: [],
     starvedSince: null,
     rank: 0,
+    // Breaks ties in rank: the user with the lower `turn` has waited longer and is served first.
     turn: scheduler.turns++,
   }
   insertIntoRanking(scheduler, name, ctx.options)
@@ -107,6 +110,7 @@ export function setStatus(
 function addWaiting(scheduler: Scheduler, set: TaskSet, taskCount: number): void {
   const user = scheduler.users[set.user]!
   user.waiting = addResources(user.waiting, set.demand, taskCount)
+  // `toOffer` lists the workers for the next round of offers. New tasks may fit any of them.
   if (taskCount > 0) scheduler.toOffer = 'all'
 }
 

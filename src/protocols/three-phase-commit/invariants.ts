@@ -44,8 +44,11 @@ export const threePhaseCommitInvariants: readonly Property[] = [
   threePhaseCommitProperties.onlyUndecidedHoldLocks,
   // A site never changes a no vote or forgets a yes vote, even across crashes.
   threePhaseCommitProperties.votesBind,
+  // A client request begins at most one transaction.
   threePhaseCommitProperties.requestsBeginOnce,
+  // No site commits while an operational site is still uncertain.
   threePhaseCommitProperties.nobodyCommitsBeforeOthersCan,
+  // A committable site never becomes uncertain again, and its set of live sites never grows.
   threePhaseCommitProperties.sitesGoForwards,
   onlyFailedSitesAreExcluded,
 ]

@@ -4,6 +4,7 @@ import type { WorkItem, WorkResult } from '../workers/run-worker.ts'
 import type { CodeVersion } from './code-version.ts'
 import { fromJson, toJson } from './json-lines.ts'
 
+/** A failure to shrink. `stall` is the watchdog timeout, in wall-clock ms. */
 export interface ShrinkRequest extends Pick<WorkItem, 'stall' | 'nodes'> {
   readonly failure: FailureRecord
   /** Shrinking budget, in wall-clock ms. */

@@ -41,6 +41,8 @@ export class Departures {
     call: number,
   ): void {
     const departure: Departure = { to, type, message, call, cause: this.recorder.currentEntry }
+    // `durable` is the snapshot that would survive a crash. It is `null` if persisting is instant
+    // and cannot fail, so there is no write to wait for.
     if (from.durable === null) this.depart(from, departure)
     else this.outbox.push(departure)
   }
@@ -105,6 +107,7 @@ export class Departures {
       type,
       'crashed before sending',
       from.index,
+      // `to` may be a connection address. This releases it and returns the recipient's node index.
       this.transmission.discard(to),
       message,
       cause,

@@ -42,6 +42,7 @@ export class InFlight {
 
   /** Drops the messages on links that are now cut. */
   dropCutMessages(): void {
+    // The network may be configured so that messages already in flight survive a new partition.
     if (!this.network.cutsInFlight) return
     const { eventList } = this
     const isCut = (entry: number) =>

@@ -1,8 +1,9 @@
 /** The rule of checkpoint leases that the planted bug breaks. */
 export const rules = {
   /**
-   * A lease must be used or expire before it is replaced, even the leader's own: after a restart,
-   * the former leader finds the lease in its log and uses it.
+   * A lease may be replaced only when it is over (`isOver`): it has expired, or its holder has
+   * completed the checkpoint. That includes the leader's own lease: after a restart, the former
+   * leader finds the lease in its log and takes the checkpoint.
    */
   mayReplace: (isOver: boolean, _isOwn: boolean): boolean => isOver,
 }

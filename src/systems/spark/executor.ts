@@ -40,7 +40,10 @@ function runTask(
   input: readonly Chunk[],
   ctx: Ctx,
 ): Computation<TaskFacts> {
+  // `scale` is the number of simulated bytes per actual record byte.
   const { jobs, parallelism, scale } = ctx.options
+  // Messages cannot carry closures, so rebuild the RDD graph by replaying the driver program with
+  // its first `task.resumed` action results.
   const { graph } = getSessionAfter(
     jobs[task.job]!,
     parallelism,
@@ -49,18 +52,20 @@ function runTask(
   )
   const stepResults: Records[] = []
   const cached: string[] = []
+  // For each computed partition, the amount that it added to each accumulator.
   const updates: Record<string, Sums> = {}
   let cost = 0
   for (const step of task.steps) {
     const rdd = graph.rdds[step.rdd]!
     const name = formatPartitionName(task.job, step)
+    // A step with `slots` reads that range of the task's input chunks instead of computing.
     if ('slots' in step) stepResults.push(concatRecords(input.slice(...step.slots)))
     else {
       const parents = step.parents.map((parent) => stepResults[parent]!)
       const [records, update] = graph.inTask(() => computePartition(rdd, parents, step.partition))
       stepResults.push(records)
-      // An RDD derived from an indeterminate shuffle may add nothing now where it added something
-      // before, so report even an empty update.
+      // After an indeterminate shuffle, a recomputed partition may hold different records. Its
+      // accumulator update may then be empty where an earlier one was not, so report it anyway.
       if (update.length > 0 || rdd.dependsOnChance) updates[name] = update
       if (rdd.type === 'narrow') cost += records.length * (rdd.cost ?? 0)
     }

@@ -27,6 +27,8 @@ export function ForecastCurve({ isByEvent = false }: { isByEvent?: boolean }) {
   const first = samples[0]?.entry ?? 0
   const line = [...points, ...(state === 'running' ? [] : [`${toX(violationEntry)} 0`])].join(' L')
   const last = toX(state === 'running' ? (samples.at(-1)?.entry ?? 0) : violationEntry)
+  // The point after which at least 90% of futures fail. It is drawn only once the estimation has
+  // run to completion (state 'whole').
   const turningPoint = toX(getTransitionEntry(findTurningPoint(samples)))
   return (
     <svg class="outlook" viewBox="0 0 100 100" preserveAspectRatio="none">

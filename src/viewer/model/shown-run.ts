@@ -12,6 +12,7 @@ export interface ShownRun {
   readonly name: string
   readonly recording: Recording
   readonly timeline: Timeline
+  /** Each copy of a message, from sending to delivery or loss. */
   readonly flights: readonly Flight[]
   readonly flightIndex: FlightIndex
   readonly bands: readonly Band[]
@@ -20,6 +21,7 @@ export interface ShownRun {
   readonly rewinder: Rewinder | null
 }
 
+/** @param live the scenario with its code, or `null` if only the recording is available */
 export function createShownRun(
   name: string,
   recording: Recording,

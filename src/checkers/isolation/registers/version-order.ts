@@ -113,11 +113,14 @@ function findCyclicKeys(
   for (const { before, after } of order.steps) graph.add(before, after, WW)
   for (const versions of order.realTime) {
     if (versions === null) continue
+    // Link each version to all later ones through a segment tree of helper vertices (waypoints),
+    // which takes O(log n) edges per version.
     const targets = new TargetTree(graph, versions.latestFirst)
     const indexByVersion = new Map(versions.latestFirst.map((version, i) => [version, i]))
     for (const [version, ownIndex] of indexByVersion)
       targets.addToPrefix(versions.countAfter(version), version, WW, [ownIndex])
   }
+  // `CONTINUATION` edges lead out of those waypoints, so the search for cycles must follow them.
   const builtGraph = graph.build()
   const cyclicKeys = new Set<number>()
   for (const members of listCyclicComponents(
@@ -126,6 +129,8 @@ function findCyclicKeys(
     const key = registry.keys[members[0]!]!
     if (cyclicKeys.has(key)) continue
     cyclicKeys.add(key)
+    // Look for a cycle of write-write edges alone (G0). The graph has no session or real-time
+    // edges, so the order to add is 0 (none) and the `precedes` test is always false.
     const search = new CycleSearch(subgraph(builtGraph, members), () => false)
     const walk = search.findSmallest('G0', 0, budget).walk ?? search.findAnyCycle('G0', 0)!
     findings.add('cyclic-versions', () => {

@@ -63,6 +63,7 @@ export interface DataNode {
 
 export interface ExistingBlock {
   readonly block: Block
+  /** All of the block's records, as one checksummed batch. */
   readonly packet: Packet
 }
 
