@@ -577,10 +577,12 @@ describe('verify', () => {
     expect(refused({ verify: undefined })).toThrow(
       /to declare bounds .* such as verify: \{ crashes: 1/,
     )
-    expect(refused({ handling: ms(1) })).toThrow(/without handling when it is verified/)
-    expect(refused({ storage: { persist: ms(1) } })).toThrow(/without storage when it is verified/)
+    expect(refused({ handling: ms(1) })).toThrow(/not to use handling when it is verified/)
+    expect(refused({ storage: { persist: ms(1) } })).toThrow(
+      /not to use storage when it is verified/,
+    )
     expect(refused({ clocks: { n1: { offset: ms(1) } } })).toThrow(
-      /without clocks when it is verified/,
+      /not to use clocks when it is verified/,
     )
     const secretive: Property = { ...below(3), name: 'secretive' }
     const { rule: _, ...withoutRule } = secretive
