@@ -1,0 +1,17 @@
+import type { Property } from '../checkers/property.ts'
+import type { NodeId } from '../node/context.ts'
+import type { NodeSpec } from '../node/definition.ts'
+
+/** What the cluster function of every system returns, such as `hdfsCluster` or `kafkaCluster`. */
+export interface SystemCluster<Client> {
+  /** The system's nodes, to be spread into a scenario's `nodes`. */
+  readonly nodes: Readonly<Record<NodeId, NodeSpec>>
+  /** The ids of `nodes`, for example as the targets of faults. */
+  readonly servers: readonly NodeId[]
+  /** The options with which a client, as a node or as a part, reaches this cluster. */
+  readonly client: Client
+  /** The invariants that hold under every fault that the system tolerates. */
+  readonly safety: readonly Property[]
+  /** The properties that hold once faults have ended and the system has had time to recover. */
+  readonly liveness: readonly Property[]
+}
