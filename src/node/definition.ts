@@ -10,6 +10,7 @@ import type {
   Suspension,
   Synced,
 } from './context.ts'
+import type { EventDescriber } from './event-describer.ts'
 import type { Pool } from './work.ts'
 
 /** The context in which `operations` generates a client's workload. */
@@ -69,6 +70,8 @@ export interface NodeDefinition {
   readonly isReal?: true
   /** For Node.js programs: runs `handle` without passing the event on to the program. */
   readonly unheard?: <Result>(handle: () => Result) => Result
+  /** Called only by `explain`, before the node first boots, with its `NodeInstance`. */
+  readonly createDescriber?: (instance: object) => EventDescriber
 }
 
 /** One instance of a nested protocol, stored in its parent's state. */
