@@ -79,6 +79,7 @@ const leadingArguments = new Map([
   ...withArguments('boundedMovement', hashRing(members), hashRing(members), ['key']),
   ...withArguments('phiOf', {}, 'n1', 0),
   ...withArguments('httpCall', {}, 'http://n1/'),
+  ...withArguments('runtimeFault', 'n1', 'early-timers'),
   ...withArguments('applyOnce', newReplica(keyValueStore), keyValueStore, 1, { type: 'register' }),
   ...withArguments('pageRankJobs teraSort'),
   ...withArguments('nobodyIsGivenUp', raft),

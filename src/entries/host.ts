@@ -5,6 +5,7 @@
  * `httpCall`, whose request and response are `HttpQuestion` and `HttpAnswer`.
  */
 
+export { runtimeFault } from '../faults/fault.ts'
 export type { ProgramOptions } from '../runtime/launch.ts'
 export { program, type Signal, signal } from '../runtime/program.ts'
 export {

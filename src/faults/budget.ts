@@ -152,6 +152,7 @@ class DownNodeTracker {
       case 'clockJump':
       case 'clockDrift':
       case 'writeBack':
+      case 'runtime':
       // Planned membership changes do not count against the budget.
       case 'add':
       case 'remove':

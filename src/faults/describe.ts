@@ -47,7 +47,8 @@ export function describeFault(fault: Fault): string {
     case 'writeBack':
       return `write ${fault.file} of ${fault.node} back`
     case 'disk':
-      return `disk of ${fault.node}: ${fault.fault}${formatDuration(fault.lasts)}`
+    case 'runtime':
+      return `${fault.type} of ${fault.node}: ${fault.fault}${formatDuration(fault.lasts)}`
     case 'outage':
       return `${fault.fault} ${getKindAndName(fault.place).join(' ')}${formatDuration(fault.lasts)}`
     case 'replay': {

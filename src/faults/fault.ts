@@ -1,6 +1,7 @@
 import type { Micros } from '../kernel/time.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
+import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Delay } from './delay.ts'
@@ -48,6 +49,12 @@ export type Fault<Id extends string = string> =
       readonly type: 'disk'
       readonly node: Id
       readonly fault: DiskFaultKind
+      readonly lasts?: Micros
+    }
+  | {
+      readonly type: 'runtime'
+      readonly node: Id
+      readonly fault: RuntimeFaultKind
       readonly lasts?: Micros
     }
   | Delay<Id>
@@ -309,6 +316,23 @@ export const diskFault = <Id extends string>(
   fault: DiskFaultKind,
   options: DurationOptions = {},
 ): Fault<Id> => ({ type: 'disk', node, fault, ...checkDurationOptions(options, 'diskFault()') })
+/**
+ * Makes a node's Node.js program meet a behaviour of real Node.js that is otherwise not simulated.
+ * `rechunked-tcp` joins and splits the data that it reads, and `early-timers` fires its timers up
+ * to 1 ms early. Other kinds of node are unaffected.
+ * @example
+ * faults: [at(0, runtimeFault('server', 'rechunked-tcp'))]
+ */
+export const runtimeFault = <Id extends string>(
+  node: Id,
+  fault: RuntimeFaultKind,
+  options: DurationOptions = {},
+): Fault<Id> => ({
+  type: 'runtime',
+  node,
+  fault,
+  ...checkDurationOptions(options, 'runtimeFault()'),
+})
 
 /**
  * Flushes one file to disk without an fsync, as the operating system may. Other files stay

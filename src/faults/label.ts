@@ -3,14 +3,15 @@ import type { Fault, Outage } from './fault.ts'
 import { getKindAndName, type LocationKind } from './outage.ts'
 
 /**
- * Returns a fault's kind as shown in reports: its type, refined by partition shape, disk fault kind
- * or location kind.
+ * Returns a fault's kind as shown in reports: its type, refined by partition shape, disk or runtime
+ * fault kind, or location kind.
  */
 export function faultLabel(fault: Fault): string {
   switch (fault.type) {
     case 'partition':
       return partitionLabel(fault.cut.shape)
     case 'disk':
+    case 'runtime':
       return fault.fault
     case 'outage':
       return outageLabel(getKindAndName(fault.place)[0], fault.fault)

@@ -2,6 +2,7 @@ import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 import { parseTime } from '../kernel/time.ts'
 import type { PartitionShape } from '../network/partition.ts'
+import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Fault, TimedFault } from './fault.ts'
 import { parseLinkChange } from './parse-link-change.ts'
@@ -188,6 +189,11 @@ const grammar: readonly GrammarRule[] = [
       node: node!,
       fault: fault as DiskFaultKind,
     }),
+  ),
+  defineRule(
+    'runtime of n1: early-timers',
+    `runtime of (?<node>\\S+): (?<fault>\\S+)${optionalDuration}`,
+    ({ node, fault }) => ({ type: 'runtime', node: node!, fault: fault as RuntimeFaultKind }),
   ),
 ]
 

@@ -3,6 +3,7 @@ import { checkLink } from '../network/link.ts'
 import { listNamedNodes, type PartitionShape } from '../network/partition.ts'
 import type { Location } from '../network/topology.ts'
 import { checkDrift } from '../node/instance/clock.ts'
+import { runtimeFaultKinds } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
@@ -79,6 +80,7 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   clockDrift: is.options({ type, node, drift: checkDrift, lasts }, ['node', 'drift']),
   writeBack: is.options({ type, node, file: is.name() }, ['node', 'file']),
   disk: is.options({ type, node, fault: is.oneOf(diskFaultKinds), lasts }, ['node', 'fault']),
+  runtime: is.options({ type, node, fault: is.oneOf(runtimeFaultKinds), lasts }, ['node', 'fault']),
   outage: is.options({ type, fault: outage, place, lasts }, ['fault', 'place']),
   replay: is.options({ type, from: node, to: node, back: index }),
   alter: is.options(

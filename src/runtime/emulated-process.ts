@@ -7,10 +7,12 @@ import type { EventEmitter } from 'node:events'
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
+import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import { restoreHooks } from '../simulation/determinism-guard.ts'
 import type { LaunchConfig } from './launch.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
+import { TimerClock } from './loop/timer-clock.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
 import { createCodedError } from './system-error.ts'
@@ -111,6 +113,7 @@ export class EmulatedProcess implements JobOwner {
   private armedKind: Task['kind'] | undefined
   private armedAt: Micros = 0
   private readonly clockOrigin: Micros
+  private readonly timerClock: TimerClock
   private clockReads = 0
   private isExiting = false
 
@@ -118,6 +121,7 @@ export class EmulatedProcess implements JobOwner {
     this.host = host
     this.launch = launch
     this.pid = host.ctx.random.int(100, 32_767)
+    this.timerClock = new TimerClock(this.pid)
     this.startedAt = host.ctx.steadyNow
     this.clockOrigin = this.startedAt - this.readNodeClock(0)
   }
@@ -125,6 +129,15 @@ export class EmulatedProcess implements JobOwner {
   /** The monotonic clock, in µs. */
   get steadyNow(): Micros {
     return this.clockOrigin + this.readNodeClock(this.blockedTime)
+  }
+
+  hasFault(kind: RuntimeFaultKind): boolean {
+    return this.host.runtimeFaults?.includes(kind) === true
+  }
+
+  /** Returns when a timer that starts now is due. `delay` is a whole number of ms, in µs. */
+  getTimerDueTime(delay: Micros): Micros {
+    return this.timerClock.getDueTime(this.steadyNow, delay, this.hasFault('early-timers'))
   }
 
   /** Counts a clock read, to detect busy-waiting. */

@@ -1,5 +1,6 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Random } from '../kernel/random.ts'
+import { drawSurvivingPages, type FileWrite } from './page-write-back.ts'
 
 /** The kinds of disk fault. Several may be active at once. */
 export const diskFaultKinds = [
@@ -16,6 +17,13 @@ export const diskFaultKinds = [
   'fsync-lies',
   /** Writes and appends fail. */
   'full',
+  /** A file's unsynced 4 KiB pages reach the disk in any order, so a crash keeps any of them. */
+  'reordered-writes',
+  /**
+   * Only an fsync of a directory makes its entries durable, so a crash can lose a new file that was
+   * synced. It affects only Node.js programs, because `ctx.disk` has no directories.
+   */
+  'lost-names',
 ] as const
 
 /** A kind of disk fault. */
@@ -34,11 +42,6 @@ export interface MountedFileSystem {
   writeBack(file: string): boolean
 }
 
-interface Write {
-  readonly offset: number
-  readonly bytes: Uint8Array
-}
-
 /** Grows by doubling, so that small appends take amortized constant time. */
 function ensureCapacity(bytes: Uint8Array, size: number): Uint8Array {
   if (size <= bytes.length) return bytes
@@ -55,7 +58,7 @@ class File {
   private durable: Uint8Array = new Uint8Array(0)
   private durableSize = 0
   /** Unsynced writes, oldest first. */
-  dirty: Write[] = []
+  dirty: FileWrite[] = []
   /** Number of writes that have left `dirty`, flushed or not. */
   retiredCount = 0
 
@@ -78,7 +81,7 @@ class File {
   }
 
   /** Removes and returns the dirty writes among the file's first `count` writes. */
-  retire(count: number): Write[] {
+  retire(count: number): FileWrite[] {
     const retired = this.dirty.splice(0, Math.max(0, count - this.retiredCount))
     this.retiredCount += retired.length
     return retired
@@ -105,8 +108,8 @@ class File {
 
 /**
  * The files of one node. Writes go to the page cache and are immediately readable. An fsync makes
- * all earlier writes durable. A crash keeps the durable data and, with torn writes, a truncated
- * prefix of the rest.
+ * all earlier writes durable. A crash keeps the durable data. Of the rest, it keeps a truncated
+ * prefix with torn writes, and some of the pages with reordered writes.
  */
 export class DiskImage {
   private readonly files = new Map<string, File>()
@@ -190,7 +193,10 @@ export class DiskImage {
   crash(): void {
     this.mounted?.crash()
     for (const file of this.files.values()) {
-      if (file.dirty.length > 0 && this.faults.has('torn-write')) {
+      if (file.dirty.length > 0 && this.drawReordering()) {
+        for (const { offset, bytes } of drawSurvivingPages(file.dirty, this.random))
+          file.makeDurable(offset, bytes)
+      } else if (file.dirty.length > 0 && this.faults.has('torn-write')) {
         this.environment.recordDiskFault('torn-write')
         const tornIndex = this.random.int(0, file.dirty.length - 1)
         const torn = file.dirty[tornIndex]!
@@ -199,6 +205,17 @@ export class DiskImage {
       }
       file.crash()
     }
+  }
+
+  /**
+   * Decides whether a crash finds a file's unsynced pages written out of order. If writes may also
+   * be torn, each of the two faults gets half of the files.
+   */
+  drawReordering(): boolean {
+    if (!this.faults.has('reordered-writes')) return false
+    if (this.faults.has('torn-write') && this.random.chance(1, 2)) return false
+    this.environment.recordDiskFault('reordered-writes')
+    return true
   }
 
   setRandom(stream: Random): void {

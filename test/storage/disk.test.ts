@@ -245,3 +245,17 @@ describe('a full disk', () => {
     expect(image.effects).toEqual(['full', 'full'])
   })
 })
+
+describe('a crash with reordered writes', () => {
+  it('keeps any of the unsynced pages, and all synced data', () => {
+    const outcomes = Array.from({ length: 30 }, (_, seed) => {
+      const image = disk(`${seed}`)
+      store(image, '-'.repeat(8_192))
+      image.faults.add('reordered-writes')
+      image.write('log', 4_095, bytes('12'))
+      image.crash()
+      return text(image.read('log').slice(4_094, 4_098))
+    })
+    expect(new Set(outcomes)).toEqual(new Set(['----', '-1--', '--2-', '-12-']))
+  })
+})

@@ -65,7 +65,7 @@ export interface ChaosOptions extends Targets, Partial<Budget>, LocationScope {
   /**
    * Additional faults that the protocol is meant to tolerate: `wipe`, `upgrade` (with `upgradeTo`),
    * `clockJump`, `clockDrift`, `silentCorruption`, `replay`, `alter`, `forge`, `torn-write`,
-   * `bit-rot`, `fsync-fails`, `fsync-lies`, `full`.
+   * `bit-rot`, `fsync-fails`, `fsync-lies`, `full`, `reordered-writes`, `lost-names`.
    * @defaultValue none
    */
   readonly include?: readonly OptionalFault[]

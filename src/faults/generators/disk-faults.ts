@@ -22,8 +22,8 @@ export interface DiskFaultOptions extends Targets {
   readonly lastFor: Span
   readonly kinds: readonly DiskFaultKind[]
   /**
-   * If set, half of the `torn-write` and `fsync-lies` faults, which show only after a crash, also
-   * crash the node for this long, in µs.
+   * If set, half of the faults that show only after a crash (`torn-write`, `fsync-lies`,
+   * `reordered-writes`, `lost-names`) also crash the node for this long, in µs.
    */
   readonly crashFor?: Span
   /**
@@ -91,5 +91,5 @@ function stopsNode(kind: DiskFaultKind): boolean {
 }
 
 function needsCrashToShow(kind: DiskFaultKind): boolean {
-  return kind === 'torn-write' || kind === 'fsync-lies'
+  return ['torn-write', 'fsync-lies', 'reordered-writes', 'lost-names'].includes(kind)
 }

@@ -14,6 +14,7 @@ import type {
   WorkItem,
 } from '../node-environment.ts'
 import { getPersistentState, readDurable } from '../persistent-state.ts'
+import type { RuntimeFaultKind } from '../runtime-fault-kinds.ts'
 import { createState, type NodeInput, recoverState, step } from '../step.ts'
 import type { NodeClock } from './clock.ts'
 import type { ClusterView } from './cluster-view.ts'
@@ -51,6 +52,8 @@ export class NodeInstance implements RunningNode {
   /** Detects state changes that properties must see; `null` if no property observes this node. */
   dirtyTracker: News | null = null
   clock: NodeClock | null = null
+  /** The active faults of the emulated Node.js runtime; `null` if there are none. */
+  runtimeFaults: readonly RuntimeFaultKind[] | null = null
   generator: GeneratorRun | null = null
   /** The index of the node it last sent a message to. */
   lastRecipient = 0

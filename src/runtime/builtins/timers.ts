@@ -72,8 +72,10 @@ export class Timeout extends TimerHandle {
   refresh(): this {
     if (this.#callback === null) return this
     const owner = currentProcess()
-    if (this.#task === null) this.#task = owner.schedule('timer', this.#delay, () => this.#fire())
-    else owner.tasks.set(this.#task, owner.steadyNow + this.#delay)
+    const dueAt = owner.getTimerDueTime(this.#delay)
+    if (this.#task === null)
+      this.#task = owner.schedule('timer', dueAt - owner.steadyNow, () => this.#fire())
+    else owner.tasks.set(this.#task, dueAt)
     this.setActive(true)
     return this
   }

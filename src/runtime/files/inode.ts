@@ -1,6 +1,34 @@
+import type { FileWrite } from '../../storage/page-write-back.ts'
 import { UnsyncedChanges } from './unsynced-changes.ts'
 
 const EMPTY_BUFFER = Buffer.alloc(0)
+
+/** A write to a file, or its truncation or extension to `size` bytes. */
+export type ContentChange = FileWrite | { readonly size: number }
+
+/** A name in a directory and its inode, if it exists. */
+export interface Entry {
+  readonly directory: Inode
+  readonly name: string
+  readonly inode: Inode | undefined
+  /** The absolute path, with symbolic links resolved. */
+  readonly path: string
+}
+
+/** Directory entries that are added or removed atomically, such as the two of a rename. */
+export interface NameChange {
+  readonly entries: readonly Entry[]
+}
+
+/** Adds an entry to a directory's listing or, if it has no inode, removes it. */
+export function putEntry(listing: Map<string, Inode>, { name, inode }: Entry): void {
+  if (inode) listing.set(name, inode)
+  else listing.delete(name)
+}
+
+export function makeNamesDurable({ entries }: NameChange): void {
+  for (const entry of entries) putEntry(entry.directory.durableEntries, entry)
+}
 
 export class GrowableBuffer {
   size = 0
@@ -9,6 +37,11 @@ export class GrowableBuffer {
   /** A view, valid until the next change. */
   get bytes(): Buffer {
     return this.storage.subarray(0, this.size)
+  }
+
+  apply(change: ContentChange): void {
+    if ('size' in change) this.resize(change.size)
+    else this.write(change.offset, change.bytes)
   }
 
   write(offset: number, bytes: Uint8Array): void {
@@ -34,7 +67,9 @@ export class Inode {
   readonly number: number
   readonly contents = new GrowableBuffer()
   readonly durableContents = new GrowableBuffer()
-  readonly unsynced = new UnsyncedChanges()
+  readonly unsynced = new UnsyncedChanges<ContentChange>((change) =>
+    this.durableContents.apply(change),
+  )
   entries = new Map<string, Inode>()
   readonly durableEntries = new Map<string, Inode>()
   /** Where a link points. */

@@ -2,8 +2,8 @@ import { constants } from 'node:fs'
 import { posix } from 'node:path'
 import { type EmulatedProcess, perProcess } from '../emulated-process.ts'
 import { createCodedError, createFileError, createInvalidArgTypeError } from '../system-error.ts'
-import { Inode } from './inode.ts'
-import { type Entry, home, type Volume } from './volume.ts'
+import { type Entry, Inode } from './inode.ts'
+import { home, type Volume } from './volume.ts'
 
 const { O_APPEND, O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = constants
 

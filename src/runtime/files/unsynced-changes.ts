@@ -1,69 +1,83 @@
-import type { Random } from '../../kernel/random.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
 
 /** The operating system writes back unsynced changes after this long. */
 const writeBackDelay = seconds(30)
 
-interface Change {
+interface QueuedChange<Change> {
+  readonly change: Change
   /**
    * When the change was made. This is later than its event's time if blocking calls preceded it.
    */
   readonly at: Micros
   durableAt: Micros
-  /**
-   * Applies the change to the durable state. With `tearRandom`, applies only a random prefix (a
-   * torn write).
-   */
-  readonly apply: (tearRandom?: Random) => void
 }
 
-/** A queue of changes that are not yet known to be durable. They reach the disk in order. */
-export class UnsyncedChanges {
-  private changes: Change[] = []
+/** A change that a crash found in the queue. */
+export interface PendingChange<Change> {
+  readonly change: Change
+  /** Whether it was synced, and waited only for an earlier, unsynced change to leave the queue. */
+  readonly isSynced: boolean
+}
+
+/**
+ * A queue of changes that are not yet known to be durable. They are applied to the durable state in
+ * order, each once its time has come.
+ */
+export class UnsyncedChanges<Change> {
+  private queue: QueuedChange<Change>[] = []
   private appliedCount = 0
+  /** Whether a change may have been synced although an earlier one was not. */
+  private hasGaps = false
+  /** Applies a change to the durable state. */
+  private readonly apply: (change: Change) => void
+
+  constructor(apply: (change: Change) => void) {
+    this.apply = apply
+  }
 
   get isEmpty(): boolean {
-    return this.appliedCount === this.changes.length
+    return this.appliedCount === this.queue.length
   }
 
-  add(now: Micros, at: Micros, apply: Change['apply']): void {
+  add(now: Micros, at: Micros, change: Change): void {
     this.applyDurable(now)
-    this.changes.push({ at, durableAt: at + writeBackDelay, apply })
+    this.queue.push({ change, at, durableAt: at + writeBackDelay })
   }
 
-  /** Marks the changes made up to time `changedUpTo` as durable from time `at`. */
-  sync(changedUpTo: Micros, at: Micros): void {
-    const { changes } = this
-    for (let index = changes.length - 1; index >= 0 && changes[index]!.durableAt > at; index--)
-      if (changes[index]!.at <= changedUpTo) changes[index]!.durableAt = at
+  /**
+   * Marks the changes made up to time `changedUpTo` as durable from time `at`.
+   * @param isCovered selects some of the changes; it is called for the newest first
+   */
+  sync(changedUpTo: Micros, at: Micros, isCovered?: (change: Change) => boolean): void {
+    this.hasGaps ||= isCovered !== undefined
+    for (let index = this.queue.length - 1; index >= this.appliedCount; index--) {
+      const queued = this.queue[index]!
+      if (queued.durableAt <= at && !this.hasGaps) return
+      if (queued.at <= changedUpTo && (isCovered?.(queued.change) ?? true))
+        queued.durableAt = Math.min(queued.durableAt, at)
+    }
   }
 
   /** Discards the changes that are not durable at time `at`. */
   drop(at: Micros): void {
-    while (!this.isEmpty && this.changes.at(-1)!.durableAt > at) this.changes.pop()
+    while (!this.isEmpty && this.queue.at(-1)!.durableAt > at) this.queue.pop()
   }
 
-  /**
-   * Keeps a random prefix of the pending changes. With `tearsWrite`, also keeps part of the next
-   * one. Returns true if a write was torn.
-   */
-  crash(now: Micros, random: Random, tearsWrite: boolean): boolean {
+  /** Empties the queue at a crash, and returns the changes whose fate is open, oldest first. */
+  takePending(now: Micros): PendingChange<Change>[] {
     this.applyDurable(now)
-    const pending = this.changes.slice(this.appliedCount).filter(({ at }) => at <= now)
-    this.changes = []
+    const pending = this.queue.slice(this.appliedCount).filter(({ at }) => at <= now)
+    this.queue = []
     this.appliedCount = 0
-    if (pending.length === 0) return false
-    const survivors = random.int(0, tearsWrite ? pending.length - 1 : pending.length)
-    for (const { apply } of pending.slice(0, survivors)) apply()
-    if (tearsWrite) pending[survivors]!.apply(random)
-    return tearsWrite
+    this.hasGaps = false
+    return pending.map(({ change, durableAt }) => ({ change, isSynced: durableAt <= now }))
   }
 
   applyDurable(now: Micros): void {
-    while (!this.isEmpty && this.changes[this.appliedCount]!.durableAt <= now)
-      this.changes[this.appliedCount++]!.apply()
-    if (2 * this.appliedCount <= this.changes.length) return
-    this.changes = this.changes.slice(this.appliedCount)
+    while (!this.isEmpty && this.queue[this.appliedCount]!.durableAt <= now)
+      this.apply(this.queue[this.appliedCount++]!.change)
+    if (2 * this.appliedCount <= this.queue.length) return
+    this.queue = this.queue.slice(this.appliedCount)
     this.appliedCount = 0
   }
 }

@@ -10,32 +10,31 @@ import { imageFolder } from '../loader/project-image.ts'
 import { watchFile } from '../loader/watch-mode.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createFileError, type ErrorCode } from '../system-error.ts'
-import { Inode } from './inode.ts'
+import { drawSurvivingContents, drawSurvivingNames, trackRequiredChanges } from './crash-outcome.ts'
+import {
+  type ContentChange,
+  type Entry,
+  Inode,
+  makeNamesDurable,
+  type NameChange,
+  putEntry,
+} from './inode.ts'
 import { UnsyncedChanges } from './unsynced-changes.ts'
 
 /** The initial working directory of a process. */
 export const home = '/data'
 
-/** A name in a directory and its inode, if it exists. */
-export interface Entry {
-  readonly directory: Inode
-  readonly name: string
-  readonly inode: Inode | undefined
-  /** The absolute path, with symbolic links resolved. */
-  readonly path: string
-}
-
 const MAX_SYMLINK_DEPTH = 40
 
 /**
  * A node's file system, which outlives its processes. Directory changes are journalled: they become
- * durable in order, and any fsync commits them all. A file's contents become durable through an
- * fsync of that file.
+ * durable in order, and any fsync commits them all, unless the disk fault `lost-names` is active. A
+ * file's contents become durable through an fsync of that file.
  */
 export class Volume implements MountedFileSystem {
   private readonly host: NodeInstance
   private readonly launch: LaunchConfig
-  private readonly journal = new UnsyncedChanges()
+  private readonly journal = new UnsyncedChanges<NameChange>(makeNamesDurable)
   private rootInode: Inode | null = null
   private inodeCount = 0
 
@@ -76,19 +75,15 @@ export class Volume implements MountedFileSystem {
 
   /** Adds or removes directory entries. The update is atomic with respect to crashes. */
   updateEntries(...entries: Entry[]): void {
-    const put = (into: Map<string, Inode>, { name, inode }: Entry) =>
-      inode ? into.set(name, inode) : into.delete(name)
     for (const entry of entries) {
       const { directory, name, inode } = entry
       const previous = directory.entries.get(name)
       if (previous) previous.links--
       if (inode) inode.links++
       directory.modifiedAt = now()
-      put(directory.entries, entry)
+      putEntry(directory.entries, entry)
     }
-    this.journal.add(this.host.environment.now, this.time, () => {
-      for (const entry of entries) put(entry.directory.durableEntries, entry)
-    })
+    this.journal.add(this.host.environment.now, this.time, { entries })
   }
 
   /** Returns a view of part of a file. */
@@ -105,24 +100,16 @@ export class Volume implements MountedFileSystem {
   write(inode: Inode, offset: number, data: Uint8Array): void {
     if (data.length === 0) return
     if (this.recordFaultIfActive('full')) throw createFileError('ENOSPC', 'write')
-    const bytes = Buffer.from(data)
-    inode.contents.write(offset, bytes)
-    inode.modifiedAt = now()
-    inode.unsynced.add(this.host.environment.now, this.time, (tearRandom) =>
-      inode.durableContents.write(offset, bytes.subarray(0, tearRandom?.int(0, bytes.length))),
-    )
+    this.changeContents(inode, { offset, bytes: Buffer.from(data) })
   }
 
   truncate(inode: Inode, size: number): void {
-    inode.contents.resize(size)
-    inode.modifiedAt = now()
-    inode.unsynced.add(this.host.environment.now, this.time, () =>
-      inode.durableContents.resize(size),
-    )
+    this.changeContents(inode, { size })
   }
 
   /** Completes an fsync. It does not cover data written after `startedAt`. */
-  sync({ unsynced }: Inode, startedAt: Micros): void {
+  sync(inode: Inode, startedAt: Micros): void {
+    const { unsynced } = inode
     if (this.recordFaultIfActive('fsync-fails')) {
       unsynced.drop(this.time)
       throw createFileError('EIO', 'fsync')
@@ -130,7 +117,9 @@ export class Volume implements MountedFileSystem {
     // 'fsync-lies': the fsync reports success without making anything durable.
     if (this.recordFaultIfActive('fsync-lies')) return
     unsynced.sync(startedAt, this.time)
-    this.journal.sync(startedAt, this.time)
+    if (!this.recordFaultIfActive('lost-names')) this.journal.sync(startedAt, this.time)
+    else if (inode.kind === 'directory')
+      this.journal.sync(startedAt, this.time, trackRequiredChanges([inode]))
   }
 
   /**
@@ -145,18 +134,16 @@ export class Volume implements MountedFileSystem {
     unsynced.applyDurable(time)
     if (unsynced.isEmpty) return false
     unsynced.sync(time, time)
-    this.journal.sync(time, time)
+    if (!this.host.disk.faults.has('lost-names')) this.journal.sync(time, time)
     return true
   }
 
   crash(): void {
     if (this.rootInode === null) return
-    const { environment, disk } = this.host
-    this.journal.crash(environment.now, disk.random, false)
+    this.crashDirectories()
     const reachable = new Set([this.rootInode])
     for (const inode of reachable) {
-      if (inode.unsynced.crash(environment.now, disk.random, disk.faults.has('torn-write')))
-        environment.recordDiskFault('torn-write')
+      this.crashFile(inode)
       inode.contents.resize(0)
       inode.contents.write(0, inode.durableContents.bytes)
       inode.entries = new Map(inode.durableEntries)
@@ -170,6 +157,30 @@ export class Volume implements MountedFileSystem {
   /** The current simulation time including the process's blocking calls, in µs. */
   get time(): Micros {
     return this.host.environment.now + currentProcess().blockedTime
+  }
+
+  private changeContents(inode: Inode, change: ContentChange): void {
+    inode.contents.apply(change)
+    inode.modifiedAt = now()
+    inode.unsynced.add(this.host.environment.now, this.time, change)
+  }
+
+  private crashDirectories(): void {
+    const { environment, disk } = this.host
+    const pending = this.journal.takePending(environment.now)
+    if (pending.length === 0) return
+    const survivors = drawSurvivingNames(pending, disk.random, disk.faults.has('lost-names'))
+    for (const change of survivors) makeNamesDurable(change)
+  }
+
+  private crashFile({ unsynced, durableContents }: Inode): void {
+    const { environment, disk } = this.host
+    const pending = unsynced.takePending(environment.now).map(({ change }) => change)
+    if (pending.length === 0) return
+    const survivors = drawSurvivingContents(pending, disk, () =>
+      environment.recordDiskFault('torn-write'),
+    )
+    for (const change of survivors) durableContents.apply(change)
   }
 
   /** Returns whether a disk fault is active, and if so records that it took effect. */

@@ -1,5 +1,5 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { currentProcess, HandleRef } from '../emulated-process.ts'
+import { currentProcess, HandleRef, perProcess } from '../emulated-process.ts'
 import type { Task } from '../loop/task-queue.ts'
 import { createSocketError, type ErrorCode } from '../system-error.ts'
 import { type Packet, segmentSize, windowSize } from './packets.ts'
@@ -20,6 +20,14 @@ export interface EndpointListener {
 
 const CONNECT_PROBE_INTERVAL = seconds(1)
 
+/** Under the fault `rechunked-tcp`, one read in this many returns only a part of the data. */
+const SPLIT_READ_ONE_IN = 3
+
+/** A separate random stream, so that the fault does not shift the program's own random numbers. */
+const getSplitRandom = perProcess(({ host, pid }) =>
+  host.environment.random(`tcp/${host.id}/${pid}`),
+)
+
 /** The kernel's side of one end of a TCP connection: flow control, keep-alive and half-close. */
 export class Endpoint {
   listener!: EndpointListener
@@ -36,6 +44,8 @@ export class Endpoint {
   private readonly writeHandleRef = new HandleRef()
   private readonly inbox: (string | null)[] = []
   private isReading = true
+  /** Whether a read under the fault `rechunked-tcp` is scheduled. */
+  private isReadScheduled = false
   /** Bytes that were read but not yet reported to the peer in a window update. */
   private unacknowledgedBytes = 0
   private hasReceivedEnd = false
@@ -51,6 +61,8 @@ export class Endpoint {
   }
 
   receive(packet: Packet): void {
+    // Data that arrived before the connection ended is read first.
+    if (this.isReadScheduled && endsConnection(packet)) this.deliverInbox()
     if (this.isClosed) return
     if (packet.type === 'DATA') this.receiveData(packet.bytes)
     else if (packet.type === 'FIN') this.receiveData(null)
@@ -164,7 +176,8 @@ export class Endpoint {
   private receiveData(bytes: string | null): void {
     if (this.hasReceivedEnd) return
     this.hasReceivedEnd = bytes === null
-    if (this.isReading && this.inbox.length === 0) this.deliver(bytes)
+    if (this.isReading && this.inbox.length === 0 && !this.owner.hasFault('rechunked-tcp'))
+      this.deliver(bytes)
     else {
       this.inbox.push(bytes)
       this.drainInbox()
@@ -172,6 +185,39 @@ export class Endpoint {
   }
 
   private drainInbox(): void {
+    if (this.isReadScheduled) return
+    if (this.owner.hasFault('rechunked-tcp')) this.scheduleRead(0)
+    else this.deliverInbox()
+  }
+
+  /** Reads in a later event, so that all packets that wait for the node arrive first. */
+  private scheduleRead(delay: Micros): void {
+    if (!this.isReading || this.inbox.length === 0 || this.isClosed) return
+    this.isReadScheduled = true
+    this.owner.scheduleRequest('system', delay, () => {
+      this.isReadScheduled = false
+      if (!this.isReading || this.inbox.length === 0 || this.isClosed) return
+      try {
+        this.deliver(this.takeRechunked())
+      } finally {
+        this.scheduleRead(1)
+      }
+    })
+  }
+
+  /** Removes all waiting bytes from the inbox, or a random prefix of them, or else the end mark. */
+  private takeRechunked(): string | null {
+    const { inbox } = this
+    if (inbox[0] === null) return inbox.pop() as null
+    const bytes = inbox.splice(0, inbox.length - Number(inbox.at(-1) === null)).join('')
+    const random = getSplitRandom(this.owner)
+    let size = Math.min(bytes.length, segmentSize)
+    if (size > 1 && random.chance(1, SPLIT_READ_ONE_IN)) size = random.int(1, size - 1)
+    if (size < bytes.length) inbox.unshift(bytes.slice(size))
+    return bytes.slice(0, size)
+  }
+
+  private deliverInbox(): void {
     while (this.isReading && this.inbox.length > 0 && !this.isClosed)
       this.deliver(this.inbox.shift() as string | null)
   }
@@ -184,4 +230,8 @@ export class Endpoint {
     }
     this.isReading = this.listener.read(bytes)
   }
+}
+
+function endsConnection({ type }: Packet): boolean {
+  return type === 'RST' || type === 'disconnected'
 }

@@ -12,7 +12,7 @@ export class FaultInjector {
   private readonly target: FaultTarget
   private nextId = 0
   private readonly outages: NodeOutages
-  /** The active slowdowns, drifts and disk faults, oldest first. The latest of a kind wins. */
+  /** Active slowdowns, drifts, disk and runtime faults, oldest first. The latest of a kind wins. */
   private ongoing: { readonly id: number; readonly fault: OngoingFault }[] = []
 
   constructor(target: FaultTarget) {
@@ -44,6 +44,7 @@ export class FaultInjector {
       case 'slow':
       case 'clockDrift':
       case 'disk':
+      case 'runtime':
         this.ongoing = this.ongoing.filter((other) => other.id !== id)
         this.applyOngoing(target.getInstance(fault.node))
         break
@@ -118,6 +119,7 @@ export class FaultInjector {
       case 'slow':
       case 'clockDrift':
       case 'disk':
+      case 'runtime':
         this.ongoing.push({ id, fault })
         this.applyOngoing(target.getInstance(fault.node))
         return true
@@ -165,8 +167,8 @@ export class FaultInjector {
   }
 
   /**
-   * Recomputes a node's slowdown, and its machine's clock drift and disk faults, from the ongoing
-   * faults.
+   * Recomputes a node's slowdown and runtime faults, and its machine's clock drift and disk faults,
+   * from the ongoing faults.
    */
   private applyOngoing(instance: NodeInstance): void {
     const { target } = this
@@ -175,11 +177,14 @@ export class FaultInjector {
     let slowdown = 1
     let drift = machineNodes.map(({ id }) => target.scenario.clocks[id]?.drift).find(Number) ?? 0
     const diskFaults = new Set<DiskFaultKind>()
+    instance.runtimeFaults = null
     for (const { fault } of this.ongoing) {
       if (!names.has(fault.node)) continue
       if (fault.type === 'clockDrift') drift = fault.drift
       else if (fault.type === 'disk') diskFaults.add(fault.fault)
-      else if (fault.node === instance.id) slowdown = fault.factor
+      else if (fault.node !== instance.id) continue
+      else if (fault.type === 'slow') slowdown = fault.factor
+      else instance.runtimeFaults = [...(instance.runtimeFaults ?? []), fault.fault]
     }
     instance.slowdown = slowdown
     target.updateSpeed(instance)
@@ -194,7 +199,7 @@ export class FaultInjector {
   }
 }
 
-type OngoingFault = Extract<Fault, { type: 'slow' | 'clockDrift' | 'disk' }>
+type OngoingFault = Extract<Fault, { type: 'slow' | 'clockDrift' | 'disk' | 'runtime' }>
 
 /** Returns the clock shared by a machine's nodes, creating it if needed. */
 function getSharedClock(machineNodes: readonly NodeInstance[]): NodeClock {

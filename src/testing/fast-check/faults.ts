@@ -34,7 +34,8 @@ export interface FaultChoice<Id extends string = string> {
   /**
    * Additional faults, which the protocol's fault model must allow: `wipe`, `upgrade` (with
    * `upgradeTo`), `clockJump`, `clockDrift`, `silentCorruption`, `replay`, `alter`, `forge`,
-   * `torn-write`, `bit-rot`, `fsync-fails`, `fsync-lies`, `full`. None by default.
+   * `torn-write`, `bit-rot`, `fsync-fails`, `fsync-lies`, `full`, `reordered-writes`, `lost-names`.
+   * None by default.
    */
   readonly include?: NonNullable<ChaosOptions['include']>
   /** Default faults to leave out: `crash`, `pause`, `slow`, `partition`, `clog`, `degrade`. */

@@ -115,6 +115,7 @@ function getBandKind({ type }: Fault): Band['kind'] | null {
     case 'heal':
     case 'clockJump':
     case 'writeBack':
+    case 'runtime':
     case 'outage':
     case 'add':
     case 'remove':

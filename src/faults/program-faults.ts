@@ -1,0 +1,13 @@
+import { runtimeFaultKinds } from '../node/runtime-fault-kinds.ts'
+import { diskFault, type Fault, runtimeFault } from './fault.ts'
+
+/**
+ * Lists the faults that a Node.js program can meet on any healthy machine, and must therefore
+ * tolerate in every scenario. `lost-names` is not among them, because common file systems avoid it.
+ */
+export function listUnavoidableFaults(node: string): Fault[] {
+  return [
+    diskFault(node, 'reordered-writes'),
+    ...runtimeFaultKinds.map((kind) => runtimeFault(node, kind)),
+  ]
+}

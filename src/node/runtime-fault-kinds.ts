@@ -1,0 +1,13 @@
+/**
+ * Behaviours of real Node.js that the emulated runtime shows only under a `runtimeFault`. A correct
+ * program tolerates both at all times.
+ */
+export const runtimeFaultKinds = [
+  /** TCP reads ignore the boundaries of writes: waiting data is joined, and split at any byte. */
+  'rechunked-tcp',
+  /** Timers count whole milliseconds, and so fire up to 1 ms early or late by the clocks. */
+  'early-timers',
+] as const
+
+/** A kind of runtime fault. */
+export type RuntimeFaultKind = (typeof runtimeFaultKinds)[number]
