@@ -66,4 +66,24 @@ export const regressions: Protocol[] = [
       { ...idle, boot: [{ op: 'send', to: 'peers', type: 'b', value: 'zero' }] },
     ],
   },
+  // Two equal states with different orders of keys boot differently under a symmetry.
+  {
+    ...plain,
+    nodes: 3,
+    fuel: 1,
+    persistent: ['record'],
+    faults: [{ type: 'crash', node: 0, at: 1, lasts: 1 }],
+    goal: { type: 'always', reads: 'contents', isAsymmetric: false, forbids: 'the end of the run' },
+    programs: [
+      {
+        ...idle,
+        boot: [
+          { op: 'look', at: 'record' },
+          { op: 'send', to: 'peers', type: 'b', value: 'zero' },
+          { op: 'send', to: 'self', type: 'a', value: 'zero' },
+        ],
+        b: [{ op: 'put', into: 'record', key: 'sender', value: 'zero' }],
+      },
+    ],
+  },
 ]

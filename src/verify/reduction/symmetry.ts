@@ -6,15 +6,11 @@ import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import type { Call } from '../audit/calls.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'
-import {
-  type Envelope,
-  encodeDeliveryInput,
-  encodeTimeoutInput,
-  type LocalState,
-} from '../states/nodes/local-state.ts'
+import type { LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
 import { deriveLowHalf, type Hashes, hashCounter } from '../states/state-hash.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
+import { renameEnvelope, renameLocal, requireEquivariance } from './equivariance.ts'
 import { listPermutations, Renaming } from './renaming.ts'
 import { type Hash64, hashText64 } from './text-hash.ts'
 
@@ -31,7 +27,7 @@ export class Symmetry {
   low = 0
   /** The index of the renaming that gave that fingerprint; -1 for the identity. */
   renaming = -1
-  /** The name of a bound or step property that distinguishes the nodes; `null` if none is known. */
+  /** What distinguishes the nodes, such as a bound or a step property; `null` if nothing does. */
   asymmetry: string | null
   /** By renaming and local state, the renamed state. */
   private readonly renamedStates: LocalState[][]
@@ -71,7 +67,10 @@ export class Symmetry {
     local.onTransition = (transition, before, input) => {
       for (const renaming of renamings) {
         const renamedTransition = requireEquivariance(renaming, local, transition, before, input)
-        this.asymmetry ??= findAsymmetricViolation(local, transition, renamedTransition)
+        this.asymmetry ??=
+          renamedTransition === null
+            ? 'the order of keys'
+            : findAsymmetricViolation(local, transition, renamedTransition)
       }
     }
     this.renamedStates = renamings.map(() => [])
@@ -237,21 +236,6 @@ class RenamedHashTable implements Hashes {
   }
 }
 
-// A value and the list of its shared objects are renamed together, so that the list refers into it.
-function renameLocal(renaming: Renaming, local: LocalState): LocalState {
-  const { node, state, timers, shared } = local
-  return {
-    ...local,
-    node: renaming.to[node]!,
-    ...renaming.apply({ state, timers, ...(shared && { shared }) }),
-  }
-}
-
-function renameEnvelope(renaming: Renaming, { from, to, message, shared }: Envelope): Envelope {
-  const contents = renaming.apply({ message, ...(shared && { shared }) })
-  return { from: renaming.to[from]!, to: renaming.to[to]!, ...contents }
-}
-
 function findAsymmetricBound(
   groups: readonly (readonly string[])[],
   { mayCrash, timeouts, crashes = 0 }: VerifyBounds,
@@ -307,63 +291,5 @@ function normalizeOptions(value: unknown): unknown {
   if (!isObject(value) || classify(value) !== 'record') return value
   return Object.fromEntries(
     Object.entries(value).map(([key, part]) => [key, normalizeOptions(part)]),
-  )
-}
-
-/**
- * Checks that renaming commutes with a transition: the renamed node must do the renamed thing.
- * @returns The renamed transition.
- * @throws UsageError if it behaves differently.
- */
-function requireEquivariance(
-  renaming: Renaming,
-  local: LocalStates,
-  transition: number,
-  before: number,
-  input: number,
-): number {
-  // An input is encoded as `2 * message` or `2 * timer + 1`; it is negative for a boot, crash or
-  // tick.
-  const renamedInput =
-    input < 0
-      ? input
-      : input % 2 === 0
-        ? encodeDeliveryInput(
-            local.envelopes.intern(
-              renameEnvelope(renaming, local.envelopes.values[input / 2]!),
-              false,
-            ),
-          )
-        : encodeTimeoutInput(
-            local.timers.intern(renaming.apply(local.timers.values[(input - 1) / 2]!)),
-          )
-  const source = local.locals.values[before]!
-  const renamedTransition = local.transition(
-    local.locals.intern(renameLocal(renaming, source), false),
-    renamedInput,
-  )
-  const next = local.locals.intern(
-    renameLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
-    false,
-  )
-  const describeSends = (item: number, rename: (envelope: Envelope) => Envelope) =>
-    local.transitionEffects[item]!.sent.map((id) => local.envelopes.values[id]!)
-      .map(rename)
-      .map((envelope) => ({
-        link: `${envelope.from}>${envelope.to}`,
-        id: local.envelopes.intern(envelope, false),
-      }))
-      // Between two nodes, the order in which messages are sent may matter.
-      .sort((a, b) => (a.link < b.link ? -1 : a.link > b.link ? 1 : 0))
-      .map(({ id }) => id)
-      .join()
-  const isSame =
-    local.transitions.next(renamedTransition) === next &&
-    describeSends(renamedTransition, (envelope) => envelope) ===
-      describeSends(transition, (envelope) => renameEnvelope(renaming, envelope))
-  if (isSame) return renamedTransition
-  const [node, target] = [local.ids[source.node]!, local.ids[renaming.to[source.node]!]!]
-  throw new UsageError(
-    `Expected nodes of a symmetry to behave identically when their names are swapped, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,
   )
 }

@@ -1,0 +1,103 @@
+/**
+ * Symmetry reduction is sound only if renaming nodes commutes with every step (equivariance): the
+ * renamed node, given the renamed input, must reach the renamed state and send the renamed messages.
+ */
+import { UsageError } from '../../kernel/errors.ts'
+import {
+  type Envelope,
+  encodeDeliveryInput,
+  encodeTimeoutInput,
+  type LocalState,
+} from '../states/nodes/local-state.ts'
+import type { LocalStates } from '../states/nodes/local-states.ts'
+import type { Stimulus } from '../states/nodes/node-runner.ts'
+import type { Renaming } from './renaming.ts'
+
+// A value and the list of its shared objects are renamed together, so that the list refers into it.
+export function renameLocal(renaming: Renaming, local: LocalState): LocalState {
+  const { node, state, timers, shared } = local
+  return {
+    ...local,
+    node: renaming.to[node]!,
+    ...renaming.apply({ state, timers, ...(shared && { shared }) }),
+  }
+}
+
+export function renameEnvelope(
+  renaming: Renaming,
+  { from, to, message, shared }: Envelope,
+): Envelope {
+  const contents = renaming.apply({ message, ...(shared && { shared }) })
+  return { from: renaming.to[from]!, to: renaming.to[to]!, ...contents }
+}
+
+/**
+ * Checks that renaming commutes with one transition.
+ * @returns The renamed transition, or `null` if the memoized one differs only because it started
+ *   from an equal state with another order of keys.
+ * @throws UsageError if the renamed node behaves differently.
+ */
+export function requireEquivariance(
+  renaming: Renaming,
+  local: LocalStates,
+  transition: number,
+  before: number,
+  input: number,
+): number | null {
+  const source = local.locals.values[before]!
+  const renamedSource = renameLocal(renaming, source)
+  const stimulus = renameStimulus(renaming, local.decodeInput(input))
+  const renamedInput =
+    stimulus.type === 'deliver'
+      ? encodeDeliveryInput(local.envelopes.intern(stimulus.envelope, false))
+      : stimulus.type === 'timer'
+        ? encodeTimeoutInput(local.timers.intern(stimulus.label))
+        : input
+  const renamedTransition = local.transition(
+    local.locals.intern(renamedSource, false),
+    renamedInput,
+  )
+
+  const listSent = (id: number) =>
+    local.transitionEffects[id]!.sent.map((envelope) => local.envelopes.values[envelope]!)
+  const expectedState = local.locals.intern(
+    renameLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
+    false,
+  )
+  const expectedSends = describeSends(
+    local,
+    listSent(transition).map((envelope) => renameEnvelope(renaming, envelope)),
+  )
+  const isExpected = (state: number, sent: readonly Envelope[]) =>
+    state === expectedState && describeSends(local, sent) === expectedSends
+  if (isExpected(local.transitions.next(renamedTransition), listSent(renamedTransition)))
+    return renamedTransition
+
+  // Run the handler on the exact renamed values, bypassing the memoized transition.
+  const { next, sent } = local.runner.run(renamedSource, stimulus)
+  if (isExpected(local.locals.intern(next, false), sent)) return null
+  const [node, target] = [local.ids[source.node]!, local.ids[renamedSource.node]!]
+  throw new UsageError(
+    `Expected nodes of a symmetry to behave identically when their names are swapped, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,
+  )
+}
+
+function renameStimulus(renaming: Renaming, stimulus: Stimulus): Stimulus {
+  if (stimulus.type === 'deliver')
+    return { type: 'deliver', envelope: renameEnvelope(renaming, stimulus.envelope) }
+  return stimulus.type === 'timer'
+    ? { type: 'timer', label: renaming.apply(stimulus.label) }
+    : stimulus
+}
+
+/** Returns a key for a list of messages. It keeps the order of those between the same two nodes. */
+function describeSends(local: LocalStates, sent: readonly Envelope[]): string {
+  return sent
+    .map((envelope) => ({
+      link: `${envelope.from}>${envelope.to}`,
+      id: local.envelopes.intern(envelope, false),
+    }))
+    .sort((a, b) => (a.link < b.link ? -1 : a.link > b.link ? 1 : 0))
+    .map(({ id }) => id)
+    .join()
+}
