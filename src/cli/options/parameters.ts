@@ -1,8 +1,8 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
-import { pinParameters } from '../../simulation/scenario/parameters.ts'
-import type { Parameters, Scenario } from '../../simulation/scenario/scenario.ts'
+import { checkParameters, pinParameters } from '../../simulation/scenario/parameters.ts'
+import type { Parameters } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
 
 /**
@@ -28,23 +28,15 @@ export function applyParamOptions(
   }
   const parameters = Object.fromEntries(values)
   // Saved failures are replayed on this variant, so reject values for which it cannot be built.
-  selectVariant(scenario, { parameters })
-  requireNoOverrides(scenario)
+  checkParameters(scenario, parameters)
+  try {
+    selectVariant(scenario, { parameters })
+  } catch (error) {
+    if (error instanceof UsageError)
+      error.message = `With --param ${args.join(' --param ')}: ${error.message}`
+    throw error
+  }
   return { file: { ...file, parameters }, scenario: pinParameters(scenario, parameters) }
-}
-
-/**
- * Setting a parameter rebuilds the scenario, which would drop the `holds` of
- * `{ ...base, holds: [one] }` and could turn a failure into a pass.
- */
-function requireNoOverrides(scenario: Scenario): void {
-  const { original } = scenario.variable!
-  const keys = Object.keys(scenario) as (keyof Scenario)[]
-  const overridden = keys.filter((key) => key !== 'swarm' && scenario[key] !== original[key])
-  if (overridden.length > 0)
-    throw new UsageError(
-      `Expected --param with a scenario as scenario() returns it, got a copy that overrides ${overridden.join(', ')}. Make these changes inside scenario(), or apply withParameters before them.`,
-    )
 }
 
 /** Converts text to the type of the default value. Text that does not convert is returned as is. */

@@ -1,19 +1,58 @@
+import type { Property } from '../../checkers/property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import type { Parameters, Scenario, Variable } from './scenario.ts'
 
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
- * the candidate values from which each seed draws its parameters.
+ * the candidate values from which each seed draws its parameters. The overrides of a copy, such as
+ * `{ ...base, holds: [one] }`, are kept.
  * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
  */
 export function withParameters(scenario: Scenario, values: Parameters): Scenario {
   checkParameters(scenario, values)
   const { parameters, build } = scenario.variable!
-  const built = build({ ...parameters, ...values })
+  const built = copyOverrides(scenario, build({ ...parameters, ...values }))
   if (scenario.swarm === undefined) return built
   const drawn = Object.entries(scenario.swarm).filter(([name]) => !Object.hasOwn(values, name))
   return { ...built, swarm: Object.fromEntries(drawn) }
+}
+
+/**
+ * Applies to `variant` the fields in which `scenario` differs from what its builder returned. In an
+ * overridden list of properties, the builder's own are replaced by the variant's of the same name.
+ */
+export function copyOverrides(scenario: Scenario, variant: Scenario): Scenario {
+  const { original } = scenario.variable!
+  const overrides = Object.entries(scenario).filter(
+    ([key, value]) => value !== original[key as keyof Scenario],
+  )
+  if (overrides.length === 0) return variant
+  const [originalProperties, variantProperties] = [original, variant].map(listProperties)
+  const selectProperties = (list: 'holds' | 'violates' | 'reaches') => {
+    if (scenario[list] === original[list]) return variant[list]
+    const kept = scenario[list].flatMap((property) =>
+      originalProperties!.includes(property)
+        ? variantProperties!.filter(({ name }) => name === property.name)
+        : property,
+    )
+    const added = variant[list].filter(
+      ({ name }) => ![...originalProperties!, ...kept].some((property) => property.name === name),
+    )
+    return [...kept, ...added]
+  }
+  return {
+    ...variant,
+    ...Object.fromEntries(overrides),
+    variable: variant.variable,
+    holds: selectProperties('holds'),
+    violates: selectProperties('violates'),
+    reaches: selectProperties('reaches'),
+  }
+}
+
+function listProperties({ holds, violates, reaches }: Scenario): Property[] {
+  return [...holds, ...violates, ...reaches]
 }
 
 /**

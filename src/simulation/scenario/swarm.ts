@@ -5,10 +5,9 @@
  * scenario. The drawn values are part of the plan (a run's inputs), and `selectVariant` gives the
  * scenario that a plan runs in.
  */
-import type { Property } from '../../checkers/property.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
-import { checkParameters } from './parameters.ts'
+import { checkParameters, copyOverrides } from './parameters.ts'
 import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
 /** How many variants of one scenario are cached. */
@@ -65,31 +64,7 @@ export function selectVariant(
   const hasChanges = Object.keys(parameters).some(
     (name) => parameters[name] !== variable!.parameters[name],
   )
-  if (!hasChanges) return scenario
-
-  const { original } = variable!
-  const variant = buildVariant(variable!, parameters)
-  const overrides = Object.entries(scenario).filter(
-    ([key, value]) => value !== original[key as keyof Scenario],
-  )
-  const [originalProperties, variantProperties] = [
-    listProperties(original),
-    listProperties(variant),
-  ]
-  const toVariantProperties = (properties: readonly Property[]) =>
-    properties.flatMap((property) =>
-      originalProperties.includes(property)
-        ? variantProperties.filter(({ name }) => name === property.name)
-        : property,
-    )
-  return {
-    ...variant,
-    ...Object.fromEntries(overrides),
-    variable: variant.variable,
-    holds: toVariantProperties(scenario.holds),
-    violates: toVariantProperties(scenario.violates),
-    reaches: toVariantProperties(scenario.reaches),
-  }
+  return hasChanges ? copyOverrides(scenario, buildVariant(variable!, parameters)) : scenario
 }
 
 function buildVariant(
@@ -112,8 +87,4 @@ function buildVariant(
         `The scenario '${original.title}' has the property '${name}' in ${list} with the parameters ${key}, but not with its defaults. Choose defaults that have every property.`,
       )
   return variant
-}
-
-function listProperties({ holds, violates, reaches }: Scenario): Property[] {
-  return [...holds, ...violates, ...reaches]
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import {
+  always,
   cluster,
   defineNode,
   type Parameters,
@@ -20,6 +21,22 @@ it('builds the scenario with default and with overridden values', () => {
   const larger = withParameters(varied, { servers: 4 })
   expect(Object.keys(larger.nodes)).toHaveLength(4)
   expect(larger.variable!.parameters).toEqual({ servers: 4, name: 'n' })
+})
+
+it('keeps the overrides of a copy, and rebuilds the properties that it kept', () => {
+  const property = (name) => always(name, node, () => true)
+  const base = scenario({ servers: 3 }, ({ servers }) => ({
+    title: 'Some servers',
+    nodes: cluster(servers, node()),
+    until: 1,
+    holds: [property('kept'), property('removed'), ...(servers > 3 ? [property('large')] : [])],
+  }))
+  const own = property('own')
+  const larger = withParameters({ ...base, until: 2, holds: [base.holds[0], own] }, { servers: 4 })
+  expect(larger.until).toBe(2)
+  expect(larger.holds.map(({ name }) => name)).toEqual(['kept', 'own', 'large'])
+  expect(larger.holds).not.toContain(base.holds[0])
+  expect(withParameters(larger, { servers: 5 }).holds).toContain(own)
 })
 
 it.each<[typeof plain, Parameters, string]>([

@@ -103,9 +103,10 @@ describe('--param', () => {
 
   it('does not drop the overrides of a copied scenario', async () => {
     const base = counter('holds', 5).replace('export default', 'const base =')
-    command.write('copy.ts', `${base}\nexport default { ...base, until: ms(20) }`)
-    const { code, err } = await run('copy.ts --param step=2')
-    expect([code, err]).toEqual([64, expect.stringContaining('overrides until')])
+    const odd = "always('odd', counter, (all) => all.every(({ count }) => count !== 2))"
+    command.write('copy.ts', `${base}\nexport default { ...base, holds: [${odd}] }`)
+    const { code, out } = await run('copy.ts --param step=2 --no-corpus')
+    expect([code, out]).toEqual([1, expect.stringContaining("'odd' does not hold")])
   })
 })
 
