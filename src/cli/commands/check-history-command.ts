@@ -8,6 +8,7 @@ import type {
 } from '../../runner/workers/check-history-worker.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console } from '../output/console.ts'
+import { pluralize } from '../output/number-format.ts'
 
 export interface CheckHistoryCommandOptions extends HistoryCheckOptions {
   readonly format?: string
@@ -33,7 +34,7 @@ export async function checkHistoryCommand(
     )
   else
     console.log(
-      `${path}: ${operations === null ? '' : `${operations} operations, `}${verdict}\n${explanation}`.trimEnd(),
+      `${path}: ${operations === null ? '' : `${pluralize(operations, 'operation')}, `}${verdict}\n${explanation}`.trimEnd(),
     )
   if (verdict === 'valid') return exitCodes.ok
   return verdict === 'invalid' ? exitCodes.violated : exitCodes.undecided

@@ -65,7 +65,7 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
         : isDuplicate
           ? 'it is saved twice'
           : options.passing && outcome.outcome === 'passes'
-            ? `${outcome.property} holds`
+            ? `'${outcome.property}' holds`
             : null
     if (reason === null) continue
     removed++
@@ -158,11 +158,11 @@ function statusIcon(outcome: SavedOutcome): string {
 function describeOutcome({ outcome, property, message }: SavedOutcome): string {
   switch (outcome) {
     case 'reproduced':
-      return `${property} fails as it did`
+      return `'${property}' still fails`
     case 'drifted':
-      return `${property} fails, in another run than it did`
+      return `'${property}' still fails, but the run has changed`
     case 'passes':
-      return `${property} holds now`
+      return `'${property}' holds now`
     case 'unfit':
       return `cannot be replayed: ${message}`
     case 'undecided':

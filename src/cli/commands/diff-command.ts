@@ -8,6 +8,7 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseSavedFailure } from '../options/run-selection.ts'
 import { console } from '../output/console.ts'
 import { formatDivergence } from '../output/divergence-text.ts'
+import { pluralize } from '../output/number-format.ts'
 
 export interface DiffCommandOptions {
   /** The number of transcript lines to show around the divergence. */
@@ -76,7 +77,7 @@ function formatScriptLines(name: string, lines: readonly string[]): string[] {
   const omitted = lines.length - shown.length
   return [
     ...shown.map((line) => `  only ${name}  ${line}`),
-    ...(omitted > 0 ? [`  only ${name}  … and ${omitted} lines more`] : []),
+    ...(omitted > 0 ? [`  only ${name}  … and ${pluralize(omitted, 'more line')}`] : []),
   ]
 }
 
@@ -93,5 +94,5 @@ function formatRunSummary(
     : /^-?\d+$/.test(name)
       ? `seed ${name}`
       : name
-  return `${label}: ${outcome} after ${formatTime(endedAt)}, ${events} events, hash ${hash}`
+  return `${label}: ${outcome} after ${formatTime(endedAt)}, ${pluralize(events, 'event')}, hash ${hash}`
 }

@@ -75,7 +75,7 @@ async function replay(
   const { file, scenario, failure, seed } = target
   const noLongerFails = failure && until === null && run.verdict === 'passed'
   const lines = [
-    ...(noLongerFails ? [colorize('green', `✓ ${failure.property} holds now.`)] : []),
+    ...(noLongerFails ? [colorize('green', `✓ '${failure.property}' holds now.`)] : []),
     ...run.violations.flatMap((violation, index) =>
       describeViolation(violation, run.causes[index]),
     ),

@@ -9,7 +9,7 @@ import {
 } from '../../runner/campaign-log/log-file.ts'
 import { formatRunName } from '../../runner/distributed/failure-line.ts'
 import { formatColumns } from './columns.ts'
-import { formatCount } from './number-format.ts'
+import { formatCount, pluralize } from './number-format.ts'
 
 /**
  * A failure's status relative to the scenario's previous run. `back` means that it reappeared:
@@ -166,7 +166,7 @@ function formatLoggedFailure(
   { scenario, seeds }: ScenarioSummary,
   { property, seed, count, status }: ScenarioSummary['failures'][number],
 ): string[] {
-  if (status === 'gone') return [`  ${scenario}: ${property} held in ${formatCount(seeds)} seeds`]
+  if (status === 'gone') return [`  ${scenario}: '${property}' held in ${pluralize(seeds, 'seed')}`]
   if (seed === ALL_SEEDS)
     return [`  ${scenario}: '${property}' does not hold of all seeds together`]
   return [

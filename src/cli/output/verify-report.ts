@@ -28,8 +28,8 @@ export function formatProgress(progress: VerifyProgress, elapsedMs: number): str
   const { states, generated, queued, depth, bytes, walks } = progress
   const perSecond = Math.round((generated * 1000) / Math.max(1, elapsedMs))
   const estimate = formatEstimate(progress)
-  const left = walks === null ? `${formatCount(queued)} queued` : `${formatCount(walks)} walks`
-  return `depth ${depth}, ${formatCount(states)} states, ${left}, ${formatCount(generated)} steps (${formatCount(perSecond)}/s), ${formatMegabytes(bytes)}${estimate && `; ${estimate}`}`
+  const left = walks === null ? `${formatCount(queued)} queued` : pluralize(walks, 'walk')
+  return `depth ${depth}, ${pluralize(states, 'state')}, ${left}, ${pluralize(generated, 'step')} (${formatCount(perSecond)}/s), ${formatMegabytes(bytes)}${estimate && `; ${estimate}`}`
 }
 
 /** Formats the estimated size of the state space. Empty if there is no estimate. */

@@ -84,7 +84,7 @@ export class WorkerSession {
     this.controller.abort()
     this.blockingConnection.disconnect()
     worker.log(
-      `Run ${stream.id}: ${this.completedJobs} jobs done.${reason === undefined ? '' : ` Left the run: ${reason}`}`,
+      `Run ${stream.id}: ${this.completedJobs} ${this.completedJobs === 1 ? 'job' : 'jobs'} done.${reason === undefined ? '' : ` Left the run: ${reason}`}`,
     )
     if (reason !== undefined)
       await Promise.allSettled([

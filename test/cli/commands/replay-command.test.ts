@@ -85,7 +85,7 @@ describe('lightcone replay', () => {
     command.write('mended.ts', createScenarioSource(10, 'count'))
     const { code, out } = await command.run(['replay', token, 'mended.ts'])
     expect(code).toBe(3)
-    expect(out).toContain('✓ balls are counted holds now.\npassed')
+    expect(out).toContain("✓ 'balls are counted' holds now.\npassed")
   })
 
   it.each([

@@ -15,6 +15,7 @@ import {
 import { assignGenerations, type ShardingPlan } from '../../../runner/distributed/shards.ts'
 import { type ExitCode, exitCodes } from '../../exit-codes.ts'
 import { parseShard } from '../../options/shard.ts'
+import { pluralize } from '../../output/number-format.ts'
 import type { RunMode } from './run-mode.ts'
 
 /**
@@ -66,7 +67,7 @@ export const runShard: RunMode = async (
     else if (code === exitCodes.ok && (trouble !== null || failed > 0)) code = exitCodes.violated
   }
   if (signal.aborted) {
-    session.warn(`Stopped after ${done} runs: no part is written.`)
+    session.warn(`Stopped after ${pluralize(done, 'run')}: no part is written.`)
     return exitCodes.interrupted
   }
   const lines = serializeShardResult(run, index, slices)
@@ -80,7 +81,7 @@ export const runShard: RunMode = async (
       `${path}.${randomUUID()}.unfinished`,
     )
   session.printReport(
-    `Shard ${index} of ${shards}: ${done} of ${totalRuns} runs, ${failed} failed${path === null ? '' : `, written to ${path}`}. For the verdict:\n  ${formatCommand('merge', 'part-*.jsonl')}`,
+    `Shard ${index} of ${shards}: ${done} of ${pluralize(totalRuns, 'run')}, ${failed} failed${path === null ? '' : `, written to ${path}`}. For the verdict:\n  ${formatCommand('merge', 'part-*.jsonl')}`,
   )
   return code
 }
