@@ -19,6 +19,8 @@ export interface SavedOutcome {
   readonly outcome: ReplayOutcome | 'unfit'
   /** The violation message, or the reason why the replay was inconclusive. */
   readonly message: string | null
+  /** If the replay throws, the error's type and place. */
+  readonly origin?: string
   /** True if the scenario expects this property to be violated. */
   readonly declared: boolean
 }
@@ -36,7 +38,8 @@ export function replaySaved(
     const { outcome, run } = replay(scenario, failure, options)
     const message =
       run.violations.map((violation) => describeViolation(violation, property))[0] ?? null
-    return { ...common, outcome, message, declared }
+    const origin = run.violations.find((violation) => violation.property === property)?.origin
+    return { ...common, outcome, message, ...(origin !== undefined && { origin }), declared }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     return { ...common, outcome: 'unfit', message: error.message, declared }

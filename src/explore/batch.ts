@@ -10,6 +10,7 @@ import { DigestSum } from '../kernel/trace-hash.ts'
 import { dropWarmUp } from '../metrics/series.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { FaultCoveragePoint } from '../simulation/faults/fault-coverage.ts'
+import { identifyFailure } from '../simulation/properties/failure-identity.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
 import type { IgnoredMessages } from '../simulation/recording/statistics.ts'
 import { getFaultContext, type Plan } from '../simulation/scenario/plan.ts'
@@ -27,10 +28,12 @@ export interface Failure {
   /** Virtual time in µs. */
   readonly at: Micros
   readonly message: string
+  /** For a thrown error, its type and place. Different origins are different failures. */
+  readonly origin?: string
   readonly hash: string
   /**
    * The failing plan (the run's faults, operations and other inputs), if it differs from the one
-   * the seed generates. Kept only for each property's first failure.
+   * the seed generates. Kept only for the first seed of each distinct failure.
    */
   readonly plan?: Plan
 }
@@ -80,7 +83,7 @@ export interface Batch {
   readonly perils: readonly FaultCoveragePoint[]
   /** Metrics recorded after the warm-up period. */
   readonly measures: Readonly<Record<string, MetricTally>>
-  /** Unexpected violations, sorted by seed and capped at `failuresMax`. */
+  /** Unexpected violations, sorted by seed: the first `failuresMax`, and any further distinct one. */
   readonly failures: readonly Failure[]
   /** The first occurrence of each expected violation (`scenario.violates`). */
   readonly shown: readonly Failure[]
@@ -135,12 +138,13 @@ function createBatch(scenario: Scenario, { plan, ...run }: Run, isGuided: boolea
   const { seed } = plan
   const expected = new Set(scenario.violates.map(({ name }) => name))
   const violations = run.violations.map(
-    ({ property, node, at, message }): Failure => ({
+    ({ property, node, at, message, origin }): Failure => ({
       seed,
       property,
       node,
       at,
       message,
+      ...(origin !== undefined && { origin }),
       hash: run.hash,
       ...(isGuided && { plan }),
     }),
@@ -258,8 +262,8 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     ),
     perils: mergeFaultCoverage(batches.map(({ perils }) => perils)),
     measures,
-    failures: dropRedundantPlans(sortBySeed(failures).slice(0, failuresMax)),
-    shown: firstPerProperty(sortBySeed(shown)),
+    failures: trimFailures(sortBySeed(failures)),
+    shown: firstPerIdentity(sortBySeed(shown)),
   }
 }
 
@@ -402,22 +406,30 @@ function compareSeeds(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-/** Keeps the plan only for the first failure of each property, because plans are large. */
-function dropRedundantPlans(failures: readonly Failure[]): Failure[] {
-  const first = new Set(firstPerProperty(failures))
-  return failures.map((failure) => {
-    if (failure.plan === undefined || first.has(failure)) return failure
-    const { plan: _, ...rest } = failure
-    return rest
-  })
+/**
+ * Limits the number of failures without losing a distinct one. Only the first of each identity
+ * keeps its plan, because plans are large.
+ */
+function trimFailures(failures: readonly Failure[]): Failure[] {
+  const first = new Set(firstPerIdentity(failures))
+  return failures
+    .filter((failure, index) => index < failuresMax || first.has(failure))
+    .map((failure) => {
+      if (failure.plan === undefined || first.has(failure)) return failure
+      const { plan: _, ...rest } = failure
+      return rest
+    })
 }
 
-/** Returns the first failure of each violated required property. */
+/** Returns the first failure of each violated required property, and of each distinct error. */
 export function firstFailures({ failures }: Batch): Failure[] {
-  return firstPerProperty(failures)
+  return firstPerIdentity(failures)
 }
 
-function firstPerProperty(failures: readonly Failure[]): Failure[] {
+function firstPerIdentity(failures: readonly Failure[]): Failure[] {
   const seen = new Set<string>()
-  return failures.filter(({ property }) => !seen.has(property) && seen.add(property))
+  return failures.filter((failure) => {
+    const identity = identifyFailure(failure)
+    return !seen.has(identity) && seen.add(identity)
+  })
 }

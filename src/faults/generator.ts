@@ -1,7 +1,7 @@
 import { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Location } from '../network/topology.ts'
-import type { TimedFault } from './fault.ts'
+import type { Fault, TimedFault } from './fault.ts'
 
 /** The context that a fault generator receives: the nodes and the time window. */
 export interface FaultOutlook {
@@ -39,6 +39,14 @@ export interface FaultGenerator {
    * budget, the limit on nodes down at once. Absent if there is no budget.
    */
   readonly within?: (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[]
+  /**
+   * The ranges in µs from which a fault's duration (`lasts`) and extra delay (`by`) are drawn.
+   * Shrinking keeps each value within its range, and leaves a value without a range unchanged.
+   */
+  readonly ranges?: (
+    fault: Fault,
+    context: FaultOutlook,
+  ) => { readonly lasts?: Span; readonly by?: Span }
 }
 
 export function listPossibleKinds(

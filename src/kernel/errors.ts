@@ -4,9 +4,15 @@
  * - `missing-option`: a required option or argument was not given.
  * - `invalid-value`: an option or argument has the wrong type, is out of range or conflicts with
  *   another.
+ * - `unknown-node`: a handler named a node that is not in the run.
  * - `invalid-usage`: any other mistake, such as a malformed file or a misused `ctx`.
  */
-export type UsageErrorCode = 'unknown-option' | 'missing-option' | 'invalid-value' | 'invalid-usage'
+export type UsageErrorCode =
+  | 'unknown-option'
+  | 'missing-option'
+  | 'invalid-value'
+  | 'unknown-node'
+  | 'invalid-usage'
 
 /**
  * A mistake by the caller: a bad option, an unknown node, a malformed file. The message says what

@@ -98,6 +98,32 @@ export function bimodal(options: { usual: Latency; tail: Latency; rarely: PerMil
   return { type: 'bimodal', ...fields }
 }
 
+/** Returns the least and greatest value of a latency in µs. The greatest may be infinite. */
+export function getLatencyRange(latency: Latency): [min: Micros, max: Micros] {
+  switch (latency.type) {
+    case 'constant':
+      return [latency.latency, latency.latency]
+    case 'uniform':
+      return [latency.min, latency.max]
+    case 'exponential':
+      return [latency.min, Number.POSITIVE_INFINITY]
+    case 'logNormal':
+      return [1, Number.POSITIVE_INFINITY]
+    case 'bimodal': {
+      const bounds = [...getLatencyRange(latency.usual), ...getLatencyRange(latency.tail)]
+      return [Math.min(...bounds), Math.max(...bounds)]
+    }
+  }
+}
+
+/** Returns a latency's median in µs; for a bimodal one, the median of its usual part. */
+export function getTypicalLatency(latency: Latency): Micros {
+  if (latency.type === 'bimodal') return getTypicalLatency(latency.usual)
+  if (latency.type === 'logNormal') return latency.median
+  // The sampler maps a uniform 32-bit draw to a latency, so the midpoint gives the median.
+  return createLatencySampler(latency)(0x8000_0000)
+}
+
 /** Turns 32 random bits into a latency in µs. */
 export type LatencySampler = (bits: number) => Micros
 

@@ -35,12 +35,14 @@ export class Link {
       departure = start + Math.ceil((size * 1_000_000) / behaviour.bandwidth)
       this.freeAt = departure
     }
-    let arrival = departure + behaviour.latency(draw)
-    if (behaviour.isFifo) {
-      if (arrival < this.lastArrival) arrival = this.lastArrival
-      this.lastArrival = arrival
-    }
-    return arrival
+    const arrival = departure + behaviour.latency(draw)
+    return behaviour.isFifo ? this.keepInOrder(arrival) : arrival
+  }
+
+  /** Postpones an arrival time in µs, if necessary, until the previous message has arrived. */
+  keepInOrder(arrival: Micros): Micros {
+    if (arrival > this.lastArrival) this.lastArrival = arrival
+    return this.lastArrival
   }
 
   /** Queues the second copy of a duplicated message and returns its arrival time. */

@@ -1,11 +1,11 @@
 import { UsageError } from '../kernel/errors.ts'
-import { us } from '../kernel/time.ts'
+import { type Micros, us } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import { withoutUndefined } from '../options/defaults.ts'
 import { invalid } from '../options/messages.ts'
 import { type ConnectionTimeouts, checkTimeouts, defaultTimeouts } from './connection-timeouts.ts'
 import { type Distance, Distances } from './distances.ts'
-import { constant } from './latency.ts'
+import { constant, getTypicalLatency, type Latency } from './latency.ts'
 import { checkLink, defaultLink, Link, linkShape } from './link.ts'
 import { LinkBehaviour, type LinkOptions } from './link-behaviour.ts'
 import { LinkDraws } from './link-draws.ts'
@@ -28,11 +28,14 @@ export interface NetworkOptions extends Partial<LinkOptions> {
   readonly connections?: Partial<ConnectionTimeouts>
 }
 
+const loopbackLatency = constant(us(1))
+const sameMachineLatency = constant(us(5))
+
 /** A node's messages to itself bypass the network, but still take time. */
-const loopback = new LinkBehaviour({ ...defaultLink, latency: constant(us(1)) })
+const loopback = new LinkBehaviour({ ...defaultLink, latency: loopbackLatency })
 
 /** Messages within one machine are never lost, partitioned or clogged. */
-const sameMachine = new LinkBehaviour({ ...defaultLink, latency: constant(us(5)) })
+const sameMachine = new LinkBehaviour({ ...defaultLink, latency: sameMachineLatency })
 
 interface Degradation {
   readonly from: ReadonlySet<number> | null
@@ -113,6 +116,23 @@ export class Network {
     if (this.linkBehaviours !== null)
       return this.linkBehaviours[from * this.nodeCount + to] ?? this.cacheBehaviour(from, to)
     return from === to ? loopback : this.defaultBehaviour
+  }
+
+  /**
+   * Returns the latency that a link has from its machine, the topology or `links`; `null` if it has
+   * the network's default. Degradations do not count.
+   */
+  getOwnLatency(from: number, to: number): Latency | null {
+    if (from === to) return loopbackLatency
+    if (this.distances.areColocated(from, to)) return sameMachineLatency
+    const overrides = this.options.links?.[`${this.nodes[from]}>${this.nodes[to]}`]
+    return overrides?.latency ?? this.distances.getDistance(from, to)?.latency ?? null
+  }
+
+  /** Returns the median of a link's own latency in µs; `fallback` if it has none. */
+  getFixedLatency(from: number, to: number, fallback: Micros): Micros {
+    const latency = this.getOwnLatency(from, to)
+    return latency === null ? fallback : getTypicalLatency(latency)
   }
 
   getLink(from: number, to: number): Link {

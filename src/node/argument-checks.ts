@@ -24,9 +24,21 @@ export function throwUnknownNode(
   given: unknown,
   nodes: readonly NodeId[],
 ): never {
-  throw new UsageError(
+  throw new UnknownNodeError(
     `Expected ctx.${call} at ${self} to name a node (${nodes.join(', ')}), got ${formatValue(given)}.`,
+    given,
   )
+}
+
+/** A handler named a node that is not in the run. */
+export class UnknownNodeError extends UsageError {
+  /** What the handler gave as the node's name. */
+  readonly node: unknown
+
+  constructor(message: string, node: unknown) {
+    super(message, { code: 'unknown-node' })
+    this.node = node
+  }
 }
 
 /** @throws UsageError if a node connects to itself. */

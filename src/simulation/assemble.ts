@@ -35,7 +35,7 @@ import { Connections } from './transport/connections.ts'
 import { Departures } from './transport/departures.ts'
 import { InFlight } from './transport/in-flight.ts'
 import { MessageSender } from './transport/message-sender.ts'
-import { PinnedDeliveries } from './transport/pinned-network.ts'
+import { LinkAwareDeliveries, PinnedDeliveries } from './transport/pinned-network.ts'
 import { Traffic } from './transport/traffic.ts'
 import { Transmission } from './transport/transmission.ts'
 
@@ -67,13 +67,17 @@ export function assembleRun(
 ): RunComponents {
   const indexes = new Map(nodes.map((id, index) => [id, index]))
   const eventList = new EventList(getEventCapacity(scenario, nodes.length))
-  const deliveryPolicy = options.fates ?? createPinnedDeliveries(plan, nodes)
   const timerOverrides =
     options.timers ?? (plan.timers ? new PinnedTimers(plan.timers, nodes) : null)
   const topology = scenario.network.topology ?? null
   const hasMachines = Object.keys(scenario.machines).length > 0
   const locations = hasMachines ? resolveLocations(nodes, scenario.machines, topology) : null
   const network = new Network(nodes, scenario.network, plan.seed, locations)
+  const deliveryPolicy =
+    options.fates ??
+    (plan.network?.keepsLinks
+      ? new LinkAwareDeliveries(plan.network, nodes, network, eventList)
+      : createPinnedDeliveries(plan, nodes))
   const recorder = new RunRecorder(eventList, nodes, options)
   const connections = new Connections(
     eventList,

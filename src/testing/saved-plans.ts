@@ -3,7 +3,6 @@ import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { replay, restrictToFailure } from '../explore/replay/replay.ts'
-import { findUnknownNode } from '../explore/shrink/trial-runner.ts'
 import { faultLabel } from '../faults/label.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
@@ -106,10 +105,10 @@ function replayOwn(
 function lacksAddedNode(scenario: Scenario, exported: Scenario, { run }: ReplayedPlan): boolean {
   return (
     run.violations.length > 0 &&
-    run.violations.every((violation) => {
-      const name = findUnknownNode(violation)
-      return name !== undefined && name in scenario.nodes && !(name in exported.nodes)
-    })
+    run.violations.every(
+      ({ unknownNode: name }) =>
+        name !== undefined && name in scenario.nodes && !(name in exported.nodes),
+    )
   )
 }
 

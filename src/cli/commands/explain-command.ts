@@ -13,6 +13,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { parseTime } from '../../kernel/time.ts'
 import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type { ExplainTask, ShrinkProgress } from '../../runner/workers/explain-worker.ts'
+import { noCrash } from '../../simulation/properties/property-checker.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
@@ -111,7 +112,11 @@ export async function explainCommand(
     const { path, isNew } = saveFailure(options.corpus, record)
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
     const originalPath = corpusPath(options.corpus, original)
-    if (originalPath !== path && !usedOtherSeed && existsSync(originalPath)) {
+    // After a change to the code, a saved plan may throw another error than the one it recorded.
+    const isSameError = () =>
+      property !== noCrash.name ||
+      createFailureRecord(scenario, original.plan, property, origin).message === original.message
+    if (originalPath !== path && !usedOtherSeed && existsSync(originalPath) && isSameError()) {
       removeFailure({ path: originalPath })
       console.log(`Removed ${originalPath}, which it replaces.`)
     }

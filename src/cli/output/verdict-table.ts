@@ -4,6 +4,7 @@ import { formatRunName } from '../../explore/adversary/run-name.ts'
 import { type Batch, evaluateBatch, type Failure, firstFailures } from '../../explore/batch.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import { hasProperties } from '../../simulation/scenario/scenario.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
@@ -246,7 +247,7 @@ export function formatFailureReport(
         ? []
         : [
             `  ${formatCommand('replay', ...args)}`,
-            `  ${formatCommand('explain', ...args, '--property', property, ...getAlsoArgs(batch, property))}`,
+            `  ${formatCommand('explain', ...args, '--property', property, ...getAlsoArgs(batch, failure))}`,
           ]),
     ]
   })
@@ -256,9 +257,9 @@ export function formatFailureReport(
  * If at most 1% of the seeds fail, `explain` is unlikely to find other failures itself, so pass it
  * some.
  */
-function getAlsoArgs({ seeds, failed, failures }: Batch, property: string): string[] {
+function getAlsoArgs({ seeds, failed, failures }: Batch, first: Failure): string[] {
   const others = failures
-    .filter((failure) => failure.property === property && !failure.plan)
+    .filter((failure) => identifyFailure(failure) === identifyFailure(first) && !failure.plan)
     .slice(1, 5)
   return others.length === 0 || 100 * failed > seeds
     ? []

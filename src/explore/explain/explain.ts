@@ -94,7 +94,7 @@ export function explain(
   const singlePropertyScenario = restrictToProperty(scenario, property)
   const annotatedRun = annotateRun(singlePropertyScenario, shrunk.plan, options.sourceOf)
   const violation = annotatedRun.run.violations[0]!
-  const trials = new TrialRunner(scenario, property, options.vitals)
+  const trials = new TrialRunner(scenario, violation, options.vitals)
   const events = [...annotatedRun.run.trace!.events]
   const necessaryEntries = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
   const causalSlice = computeCausalSlice(

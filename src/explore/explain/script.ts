@@ -52,7 +52,10 @@ export function formatScript(scenario: Scenario, plan: Plan): string[] {
     ([name, value]) => `${name}=${value}`,
   )
   if (parameters.length > 0) lines.push(`parameters ${parameters.join(' ')}`)
-  if (network) lines.push(`every message takes ${formatTime(network.latency)}`)
+  if (network)
+    lines.push(
+      `every message takes ${formatTime(network.latency)}${network.keepsLinks ? ", or the median of its link's own latency" : ''}`,
+    )
   else lines.push(`the scenario's random network, with seed ${plan.seed}`)
   for (const { at, seed } of plan.chances ?? [])
     lines.push(`from ${formatTime(at)} on, random draws use seed ${seed}`)

@@ -1,5 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { PinnedNetwork } from '../../simulation/transport/pinned-network.ts'
 import type { TrialRunner } from './trial-runner.ts'
 
 /**
@@ -9,14 +10,14 @@ import type { TrialRunner } from './trial-runner.ts'
  */
 export class ControlCheck {
   private readonly original: Plan
-  /** The latency in µs to use if the plan does not fix one. */
-  private readonly latency: Micros
+  /** The network to use if the plan does not fix one. */
+  private readonly network: PinnedNetwork
   private readonly trials: TrialRunner
 
   /** @param original The plan before shrinking. */
-  constructor(original: Plan, latency: Micros, trials: TrialRunner) {
+  constructor(original: Plan, network: PinnedNetwork, trials: TrialRunner) {
     this.original = original
-    this.latency = latency
+    this.network = network
     this.trials = trials
   }
 
@@ -26,7 +27,7 @@ export class ControlCheck {
    */
   allows(plan: Plan, until?: Micros): boolean {
     const { seed, parameters } = plan
-    const latency = plan.network?.latency ?? this.latency
+    const network = { ...(plan.network ?? this.network), pins: [] }
     const fails = (overrides: Pick<Plan, 'operations' | 'nodes' | 'until'>) =>
       this.trials.fails({
         ...overrides,
@@ -34,7 +35,7 @@ export class ControlCheck {
         ...(parameters && { parameters }),
         faults: [],
         conditions: [],
-        network: { latency, pins: [] },
+        network,
       })
     const { operations, nodes } = plan
     if (!fails({ operations, ...(nodes && { nodes }), ...(until !== undefined && { until }) }))

@@ -1,12 +1,14 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { ControlCheck } from './control-check.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
-import { listFixedLatencies, Shrinker } from './shrinker.ts'
+import { ScenarioLimits } from './scenario-limits.ts'
+import { Shrinker } from './shrinker.ts'
 import { TrialLog } from './trial-log.ts'
 import { TrialRunner } from './trial-runner.ts'
 
@@ -39,8 +41,8 @@ export interface ShrinkOptions {
   readonly progress?: (size: PlanSize, trials: number) => void
   /**
    * Supplies more plans that violate the property, such as those of other seeds. Called only if the
-   * first plan does not shrink to a few lines; the plan that shrinks furthest wins. Receives the
-   * `stop` callback.
+   * first plan does not shrink to a few lines; the plan that shrinks furthest wins. Plans that
+   * throw a different error are ignored. Receives the `stop` callback.
    */
   readonly others?: (stop: () => boolean) => readonly Plan[]
 }
@@ -49,6 +51,9 @@ export interface ShrinkOptions {
 export class ShrinkSession {
   /** Whether the plan is minimal. */
   isDone = false
+  /** Identifies the failure that every candidate must reproduce. */
+  readonly identity: string
+  private readonly limits: ScenarioLimits
   private readonly scenario: Scenario
   private readonly original: Plan
   private readonly property: string
@@ -72,14 +77,19 @@ export class ShrinkSession {
       throw new UsageError(
         `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
       )
-    const { sent = [] } = initialRun
+    const { sent = [], violations } = initialRun
+    const violation = violations.find((candidate) => candidate.property === property)!
+    this.identity = identifyFailure(violation)
+    this.limits = new ScenarioLimits(scenario)
     this.scenario = scenario
     this.original = plan
     this.property = property
     this.options = options
-    this.trials = new TrialRunner(scenario, property, vitals)
-    this.controlTrials = new TrialRunner(scenario, property, vitals, false)
-    this.fixedLatencies = listFixedLatencies(sent)
+    this.trials = new TrialRunner(scenario, violation, vitals)
+    // Without its faults a run may be much busier, or may never settle.
+    const controlEventLimit = 10 * initialRun.events + 10_000
+    this.controlTrials = new TrialRunner(scenario, violation, vitals, controlEventLimit)
+    this.fixedLatencies = this.limits.listFixedLatencies(sent)
     this.messageCount = sent.length
     this.shrinker = this.createShrinker(() => true)
   }
@@ -126,9 +136,14 @@ export class ShrinkSession {
 
   private createShrinker(shouldStop: () => boolean): Shrinker {
     const { scenario, original, fixedLatencies, trials, controlTrials, trialLog, options } = this
-    const control = new ControlCheck(original, fixedLatencies[0]!, controlTrials)
+    const control = new ControlCheck(
+      original,
+      this.limits.createNetwork(fixedLatencies[0]!),
+      controlTrials,
+    )
     return new Shrinker(
       scenario,
+      this.limits,
       original,
       fixedLatencies,
       trials,

@@ -12,7 +12,8 @@ export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
 
 /**
  * Minimizes a failing plan. Removes faults, operations, nodes and network randomness until no
- * single removal keeps the property violated, then rounds the remaining times.
+ * single removal keeps the property violated, then rounds the remaining times within the ranges
+ * that the scenario declares. A thrown error keeps its type and its place in the code.
  * @throws UsageError if the plan does not violate the property.
  * @example
  * const run = simulate(lock, { seed: 7 })
@@ -34,7 +35,12 @@ export function shrink(
   const sessions =
     primary.scriptLength <= shortPlanLength
       ? [primary]
-      : [primary, ...others(stop).map(createSession)]
+      : [
+          primary,
+          ...others(stop)
+            .map(createSession)
+            .filter(({ identity }) => identity === primary.identity),
+        ]
   const shrunk = selectBest(sessions).getResult()
   return { ...shrunk, trials: sessions.reduce((sum, { trialCount }) => sum + trialCount, 0) }
 }

@@ -1,8 +1,9 @@
 // Greedy plan shrinker. It repeats a series of passes until the plan stops changing: shorten the
 // run, remove faults, operations, nodes and pins (fixed delays of individual messages or timers) by
 // delta debugging, and round the remaining times. It then tries further removals under other seeds,
-// and starts over if one succeeds. Invariants: `plan` always violates the property, and a candidate
-// is accepted only if it passes the `ControlCheck` (the removals alone do not cause the failure).
+// and starts over if one succeeds. Invariants: `plan` always shows the original failure and stays
+// within the `ScenarioLimits`, and a candidate is accepted only if it passes the `ControlCheck`
+// (the removals alone do not cause the failure).
 // The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
 import { serialize } from '../../data/serialize.ts'
@@ -13,9 +14,10 @@ import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
-import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
+import { type Pin, toPin } from '../../simulation/transport/pinned-network.ts'
 import type { ControlCheck } from './control-check.ts'
 import { minimise } from './minimise.ts'
+import { isNoFurtherOut, type ScenarioLimits } from './scenario-limits.ts'
 import {
   listFaultVariants,
   listSimplerOperations,
@@ -23,6 +25,7 @@ import {
   listSimplerTimers,
   listSimplerTimes,
 } from './simplifications.ts'
+import { TimerRanges } from './timer-ranges.ts'
 import type { TrialLog } from './trial-log.ts'
 import { restrictToProperty, type TrialRunner } from './trial-runner.ts'
 
@@ -32,6 +35,7 @@ export class Shrinker {
   /** Whether the attempt was stopped before it finished. */
   isStopped = false
   private readonly scenario: Scenario
+  private readonly limits: ScenarioLimits
   private readonly trials: TrialRunner
   private readonly control: ControlCheck
   private readonly trialLog: TrialLog
@@ -49,6 +53,7 @@ export class Shrinker {
 
   constructor(
     scenario: Scenario,
+    limits: ScenarioLimits,
     plan: Plan,
     fixedLatencies: readonly Micros[],
     trials: TrialRunner,
@@ -58,6 +63,7 @@ export class Shrinker {
     onImproved: (plan: Plan) => void,
   ) {
     this.scenario = restrictToProperty(scenario, trials.property)
+    this.limits = limits
     this.plan = plan
     this.trials = trials
     this.control = control
@@ -163,7 +169,7 @@ export class Shrinker {
         ...plan,
         network: { ...network!, pins: network!.pins.toSpliced(index, 1) },
       }))
-    for (const candidate of listEarlierVariants(plan, 2)) candidates.push(() => candidate)
+    for (const candidate of this.listEarlierPlans(2)) candidates.push(() => candidate)
     if (candidates.length === 0) return false
     const attempts = Math.ceil(seedAttemptsMax / candidates.length)
     for (let attempt = 1; attempt <= attempts; attempt++)
@@ -180,7 +186,7 @@ export class Shrinker {
    */
   private tryFixedLatency(): boolean {
     return this.fixedLatencies.some((latency) =>
-      this.accept({ ...this.plan, network: { latency, pins: [] } }),
+      this.accept({ ...this.plan, network: this.limits.createNetwork(latency) }),
     )
   }
 
@@ -214,8 +220,16 @@ export class Shrinker {
   private moveFaultsEarlier(): void {
     while (
       getFirstFaultTime(this.plan) >= lateFaultThreshold &&
-      listEarlierVariants(this.plan, 16).some((plan) => this.accept(plan))
+      this.listEarlierPlans(16).some((plan) => this.accept(plan))
     );
+  }
+
+  /** Returns up to `count` plans with earlier faults; none if the scenario fixes a fault's time. */
+  private listEarlierPlans(count: number): Plan[] {
+    const { plan, limits } = this
+    return plan.faults.some((timed) => limits.isScripted(timed))
+      ? []
+      : listEarlierVariants(plan, count)
   }
 
   private removeOperations(): void {
@@ -257,7 +271,7 @@ export class Shrinker {
     if (sent === undefined) return
     this.accept({
       ...this.plan,
-      network: { latency: computeMedianLatency(sent), pins: sent.map(toPin) },
+      network: this.limits.createNetwork(this.limits.computeMedianLatency(sent), sent.map(toPin)),
     })
   }
 
@@ -286,19 +300,48 @@ export class Shrinker {
   }
 
   /** Excludes variants that end later than the original if `faultsMustEnd` is set. */
-  private listSimplerFaults(timed: TimedFault): TimedFault[] {
+  private listSimplerFaults(index: number): TimedFault[] {
+    const { faults } = this.plan
+    const timed = faults[index]!
     const end = getEndTime(timed)
     const locations = getNodeLocations(this.scenario)
     return listFaultVariants(timed, this.plan.nodes, locations).filter(
-      (variant) => !this.faultsMustEnd || getEndTime(variant) <= end,
+      (variant) =>
+        (!this.faultsMustEnd || getEndTime(variant) <= end) &&
+        this.limits.allowsFault(faults, index, variant),
     )
+  }
+
+  private listSimplerDeliveries(pin: Pin): Pin[] {
+    return listSimplerPins(pin).filter((variant) => this.limits.allowsPin(pin, variant))
+  }
+
+  /** Rounds the pinned timers within the ranges that their nodes asked for. */
+  private simplifyTimers(): void {
+    const { timers = [], nodes = Object.keys(this.scenario.nodes) } = this.plan
+    if (timers.length === 0 || this.stop()) return
+    const ranges = this.trialLog.replayOrCompute(() => {
+      const recorder = new TimerRanges(timers, nodes)
+      this.trials.run(this.plan, { timers: recorder })
+      return timers.map((pin) => recorder.find(pin))
+    })
+    for (const [index, range] of ranges.entries())
+      this.simplify(
+        () => {
+          const pin = this.plan.timers![index]!
+          return listSimplerTimers(pin).filter(
+            ({ after }) => range === undefined || isNoFurtherOut(after, pin.after, range),
+          )
+        },
+        (timer) => ({ ...this.plan, timers: this.plan.timers!.with(index, timer) }),
+      )
   }
 
   /** Rounds times, shortens faults and simplifies pins. */
   private simplifyValues(): void {
     for (const [index] of this.plan.faults.entries())
       this.simplify(
-        () => this.listSimplerFaults(this.plan.faults[index]!),
+        () => this.listSimplerFaults(index),
         (fault) => ({ ...this.plan, faults: this.plan.faults.with(index, fault) }),
       )
     for (const [node, operations] of Object.entries(this.plan.operations))
@@ -315,17 +358,13 @@ export class Shrinker {
         )
     for (const [index] of (this.plan.network?.pins ?? []).entries())
       this.simplify(
-        () => listSimplerPins(this.plan.network!.pins[index]!),
+        () => this.listSimplerDeliveries(this.plan.network!.pins[index]!),
         (pin) => ({
           ...this.plan,
           network: { ...this.plan.network!, pins: this.plan.network!.pins.with(index, pin) },
         }),
       )
-    for (const [index] of (this.plan.timers ?? []).entries())
-      this.simplify(
-        () => listSimplerTimers(this.plan.timers![index]!),
-        (timer) => ({ ...this.plan, timers: this.plan.timers!.with(index, timer) }),
-      )
+    this.simplifyTimers()
   }
 
   private simplify<Part>(simpler: () => readonly Part[], withPart: (part: Part) => Plan): void {
@@ -359,26 +398,3 @@ function listEarlierVariants(plan: Plan, count: number): Plan[] {
 
 /** Approximate number of trials in one call of `tryOtherSeeds`. */
 const seedAttemptsMax = 500
-
-/**
- * Returns candidate constant latencies in µs: round values within the observed range. A slower
- * network could violate properties that hold in the scenario.
- */
-export function listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
-  const latencies = sent
-    .flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals))
-    .sort((a, b) => a - b)
-  const [min = 0, max = ms(1)] = [latencies[0], latencies.at(-1)]
-  const roundLatencies = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
-    (latency) => latency >= Math.floor(min / ms(1)) * ms(1) && latency <= max,
-  )
-  if (roundLatencies.length > 0) return roundLatencies
-  const median = latencies[latencies.length >> 1]!
-  return [Math.floor(median / ms(1)) * ms(1) || median]
-}
-
-/** Returns the median delay in µs, rounded to whole milliseconds and at least 1 ms. */
-function computeMedianLatency(pins: readonly Pin[]): Micros {
-  const arrivals = pins.flatMap(({ arrivals }) => arrivals).sort((a, b) => a - b)
-  return Math.max(1, Math.round((arrivals[arrivals.length >> 1] ?? 0) / ms(1))) * ms(1)
-}

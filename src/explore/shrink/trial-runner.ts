@@ -2,6 +2,7 @@ import { serialize } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { TraceHash } from '../../kernel/trace-hash.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
@@ -11,32 +12,42 @@ import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
 /** The fixed cost of a run, in events. */
 const runOverhead = 1_000
 
-/** Runs candidate plans and reports whether one given property still fails. */
+/** Runs candidate plans and reports whether one given failure still occurs. */
 export class TrialRunner {
   /** How many plans were run. */
   count = 0
   /** Total cost in events, including each run's overhead. */
   cost = 0
   readonly property: string
+  /** The failure's identity; `null` if any violation of the property counts. */
+  private readonly identity: string | null
   private readonly scenario: Scenario
   /** Violation time in µs by plan hash; `null` if the property holds. */
   private readonly cache = new Map<string, Micros | null>()
   /** Limits each run, because a candidate may turn a short failure into a livelock. */
-  private eventLimit = Number.POSITIVE_INFINITY
+  private eventLimit: number
 
   private readonly watchdogOptions: Pick<SimulationOptions, 'vitals'>
-  private readonly isBounded: boolean
+  private readonly hasFixedLimit: boolean
 
   /**
+   * @param failure The violation to reproduce, or a property's name for any violation of it.
    * @param vitals Progress counters shared with a watchdog thread.
-   * @param isBounded Whether to limit each run to a multiple of the event count of the last failing
-   *   run.
+   * @param eventLimit The most events in one run. By default, a multiple of the event count of the
+   *   last failing run.
    */
-  constructor(scenario: Scenario, property: string, vitals?: Int32Array, isBounded = true) {
-    this.isBounded = isBounded
+  constructor(
+    scenario: Scenario,
+    failure: Violation | string,
+    vitals?: Int32Array,
+    eventLimit?: number,
+  ) {
+    this.eventLimit = eventLimit ?? Number.POSITIVE_INFINITY
+    this.hasFixedLimit = eventLimit !== undefined
     this.watchdogOptions = vitals ? { vitals } : {}
-    this.property = property
-    this.scenario = restrictToProperty(scenario, property)
+    this.property = typeof failure === 'string' ? failure : failure.property
+    this.identity = typeof failure === 'string' ? null : identifyFailure(failure)
+    this.scenario = restrictToProperty(scenario, this.property)
   }
 
   fails(plan: Plan): boolean {
@@ -54,11 +65,11 @@ export class TrialRunner {
     const at = run?.violations.find(({ property }) => property === this.property)?.at ?? null
     this.cache.set(key, at)
     // A failure that comes much later than the best so far is no simpler.
-    if (run !== null && this.isBounded) this.eventLimit = 4 * run.events + 1_000
+    if (run !== null && !this.hasFixedLimit) this.eventLimit = 4 * run.events + 1_000
     return at
   }
 
-  /** The run of a plan, if the property fails in it. */
+  /** The run of a plan, if the failure occurs in it. */
   run(plan: Plan, options: SimulationOptions = {}): Run | null {
     this.count++
     this.cost += runOverhead
@@ -66,27 +77,22 @@ export class TrialRunner {
       const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.eventLimit) }
       const run = simulate(bounded, { ...this.watchdogOptions, ...options, plan })
       this.cost += run.events
-      return run.violations.some(
-        (violation) =>
-          violation.property === this.property && !this.isCausedByRemovedNode(violation),
-      )
-        ? run
-        : null
+      return run.violations.some((violation) => this.isSameFailure(violation)) ? run : null
     } catch (error) {
       // An invalid candidate (such as one whose condition reads a removed node) does not count as a
       // failure.
-      if (error instanceof UsageError || error instanceof TypeError) return null
+      if (error instanceof UsageError) return null
       throw error
     }
   }
 
-  /**
-   * Whether a handler threw only because it sent to a node that the plan removed. That is not the
-   * original bug.
-   */
-  private isCausedByRemovedNode(violation: Violation): boolean {
-    const name = findUnknownNode(violation)
-    return name !== undefined && name in this.scenario.nodes
+  private isSameFailure(violation: Violation): boolean {
+    const { property, unknownNode } = violation
+    // Sending to a node that the plan removed is not the original bug, even from the same line.
+    if (unknownNode !== undefined && unknownNode in this.scenario.nodes) return false
+    return this.identity === null
+      ? property === this.property
+      : identifyFailure(violation) === this.identity
   }
 }
 
@@ -99,9 +105,4 @@ export function restrictToProperty(scenario: Scenario, property: string): Scenar
     violates: [],
     reaches: [],
   }
-}
-
-/** If a handler threw because it addressed a node that is not in the run, returns that name. */
-export function findUnknownNode({ message }: Violation): string | undefined {
-  return /to name a node \(.*\), got "([^"]+)"/.exec(message)?.[1]
 }

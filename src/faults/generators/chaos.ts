@@ -130,6 +130,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
     ],
     within: applyBudget,
+    ranges: (_fault, { until }) => ({ lasts: resolveTiming(options, until).lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []

@@ -59,6 +59,7 @@ export function clockSkews(options: ClockSkewOptions): FaultGenerator {
   return {
     name: 'clockSkews',
     kinds,
+    ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('clockSkews', options, context)
       const jumpStream = deriveSubstream(random, 'clockJump')

@@ -30,6 +30,7 @@ export function clogs(options: ClogOptions): FaultGenerator {
     name: 'clogs',
     kinds: ['clog'],
     possible: ({ nodes }) => ((options.nodes ?? nodes).length < 2 ? [] : ['clog']),
+    ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('clogs', options, context)
       if (nodes.length < 2) return []

@@ -70,6 +70,7 @@ export function crashes(options: CrashOptions): FaultGenerator {
     name: 'crashes',
     kinds: by === undefined ? kinds : kinds.map((kind) => outageLabel(by, kind)),
     within: applyBudget,
+    ranges: () => ({ lasts: options.downFor }),
     generate(random, context) {
       const nodes = resolveTargets('crashes', options, context)
       const targets = by === undefined ? nodes : listLocations('crashes', by, nodes, context)

@@ -64,6 +64,7 @@ export function degradations(options: DegradationOptions): FaultGenerator {
   return {
     name: 'degradations',
     kinds: ['degrade'],
+    ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('degradations', options, context)
       if (nodes.length === 0) return []

@@ -60,6 +60,7 @@ export function diskFaults(options: DiskFaultOptions): FaultGenerator {
       ...(crashFor && kinds.some(needsCrashToShow) ? ['crash'] : []),
     ],
     within: applyBudget,
+    ranges: ({ type }) => ({ lasts: type === 'crash' && crashFor ? crashFor : options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('diskFaults', options, context)
       const { until } = context

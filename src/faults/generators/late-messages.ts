@@ -33,13 +33,14 @@ const checkOptions = is.options<LateMessageOptions>({
 export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {
   checkOptions(options, 'lateMessages()')
   const { every = ms(200), by = [ms(10), seconds(2)], duplicates = true } = options
+  const lastFor: Span = [Math.ceil(every / 4), 2 * every]
   return {
     name: 'lateMessages',
     kinds: ['delay'],
+    ranges: () => ({ lasts: lastFor, by }),
     generate(random, context) {
       const nodes = resolveTargets('lateMessages', options, context)
       if (nodes.length === 0) return []
-      const lastFor: Span = [Math.ceil(every / 4), 2 * every]
       return drawWindows(random, { every, lastFor }, context.until).map(({ at, lasts }) => {
         const node = [random.pick(nodes)]
         const fault: Delay = {

@@ -82,6 +82,7 @@ export function partitions(options: PartitionOptions): FaultGenerator {
     kinds: toLabels(shapes),
     possible: (context) =>
       toLabels(listFeasibleShapes(listPartitionTargets(options.nodes ?? context.nodes, context))),
+    ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('partitions', options, context)
       const targets = listPartitionTargets(nodes, context)

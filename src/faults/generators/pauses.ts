@@ -40,6 +40,7 @@ export function pauses(options: PauseOptions): FaultGenerator {
     name: 'pauses',
     kinds: ['pause'],
     within: applyBudget,
+    ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('pauses', options, context)
       const drawn = drawNodeWindows(random, options, nodes, context.until).map(

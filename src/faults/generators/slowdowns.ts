@@ -30,6 +30,7 @@ export function slowdowns(options: SlowdownOptions): FaultGenerator {
   return {
     name: 'slowdowns',
     kinds: ['slow'],
+    ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('slowdowns', options, context)
       return drawNodeWindows(random, options, nodes, context.until).map(({ at, node, lasts }) =>

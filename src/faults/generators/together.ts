@@ -2,6 +2,7 @@ import * as is from '../../options/checks.ts'
 import { filterByGeneratorBudgets } from '../admission.ts'
 import { type Budget, createBudgetFilter } from '../budget.ts'
 import { deriveSubstream, type FaultGenerator, listPossibleKinds } from '../generator.ts'
+import { faultLabel } from '../label.ts'
 import { budgetShape } from './options.ts'
 
 const checkGenerator = is.satisfying<FaultGenerator>(
@@ -30,6 +31,11 @@ export function together(
     ],
     within: (schedule, context) =>
       applySharedBudget(filterByGeneratorBudgets(generators, schedule, context), context),
+    ranges: (fault, context) => {
+      const sources = generators.filter(({ kinds }) => kinds.includes(faultLabel(fault)))
+      // With several sources, it is unknown which one drew the fault.
+      return (sources.length === 1 && sources[0]!.ranges?.(fault, context)) || {}
+    },
     generate(random, context) {
       const drawn = generators.flatMap((generator, index) =>
         generator.generate(deriveSubstream(random, `${index}/${generator.name}`), context),

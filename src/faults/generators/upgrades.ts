@@ -57,6 +57,7 @@ export function upgrades(options: UpgradeOptions): FaultGenerator {
     name: 'upgrades',
     kinds: ['upgrade'],
     within: applyBudget,
+    ranges: () => ({ lasts: lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('upgrades', options, context)
       const drawn: TimedFault[] = []

@@ -63,7 +63,11 @@ export class ScenarioLog {
     pending.seeds.push(...done)
     pending.hash.merge(batch.hash)
     for (const counter of ['games', 'events', 'failed'] as const) pending[counter] += batch[counter]
+    const counted = new Set<string>()
     for (const { property, seed } of firstFailures(batch)) {
+      // The log counts by property, and `no-crash` can have several distinct failures.
+      if (counted.has(property)) continue
+      counted.add(property)
       const count =
         batch.properties[property]?.violated ??
         batch.failures.filter((failure) => failure.property === property).length

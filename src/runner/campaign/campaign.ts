@@ -10,6 +10,7 @@ import {
 import { NoveltyEstimator } from '../../explore/search/novelty-estimator.ts'
 import type { StrategyName } from '../../explore/search/strategy-names.ts'
 import type { Micros } from '../../kernel/time.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInWorker } from '../threads/thread-task.ts'
@@ -36,7 +37,7 @@ export interface CampaignOptions {
   readonly signal: AbortSignal
   /** Called as each task completes, in any order. */
   readonly progress: (increment: Batch, file: ScenarioFile) => void
-  /** Called with the first failure of each property, once no earlier seed can violate it. */
+  /** Called with the first seed of each distinct failure, once no earlier seed can show it. */
   readonly onFailure?: (failure: Failure, loaded: LoadedScenario) => void
 }
 
@@ -88,6 +89,7 @@ export class Campaign {
    * total would take quadratic time.
    */
   private readonly partialSums: Batch[] = []
+  /** The identities of the failures found so far. */
   private readonly violated = new Set<string>()
   /** The hang or nondeterminism that ended the campaign, if any. */
   trouble: RunError | null = null
@@ -173,8 +175,8 @@ export class Campaign {
     while (partialSums.length > 1 && 2 * partialSums.at(-1)!.seeds >= partialSums.at(-2)!.seeds)
       partialSums.push(mergeBatches(...partialSums.splice(-2)))
     for (const failure of firstFailures(batch)) {
-      if (!this.violated.has(failure.property)) options.onFailure?.(failure, this.loaded)
-      this.violated.add(failure.property)
+      if (!this.violated.has(identifyFailure(failure))) options.onFailure?.(failure, this.loaded)
+      this.violated.add(identifyFailure(failure))
     }
     if (this.isSaturated || trouble !== null) this.finished.abort()
     return batch

@@ -9,6 +9,7 @@ import { version } from '../../corpus/version.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInlineOrInWorker } from '../threads/main-thread.ts'
@@ -65,25 +66,29 @@ export function saveFailures(
   )
 }
 
-/** Returns true if a saved failure already violates this property. */
+/** Returns true if a saved failure already reproduces this failure. */
 export function isKnown(
   replayed: readonly SavedOutcome[],
   scenario: string,
-  property: string,
+  failure: Failure,
 ): boolean {
   return replayed.some(
-    (entry) => entry.scenario === scenario && entry.property === property && isStillFailing(entry),
+    (entry) =>
+      entry.scenario === scenario &&
+      identifyFailure(entry) === identifyFailure(failure) &&
+      isStillFailing(entry),
   )
 }
 
 /** Saves a failure unless a saved one already reproduces it. Returns the lines to print. */
 export function saveIfNew(
   { file, scenario }: LoadedScenario,
-  { seed, property, plan }: Failure,
+  found: Failure,
   replayed: readonly SavedOutcome[],
   folder: string,
 ): string[] {
-  if (isKnown(replayed, file.name, property)) return []
+  if (isKnown(replayed, file.name, found)) return []
+  const { seed, property, plan } = found
   const origin = { engine: version, scenario: file.name }
   try {
     const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, origin)

@@ -3,6 +3,7 @@ import type { Redis } from 'ioredis'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { firstFailures } from '../../explore/batch.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import type { Workers } from '../campaign/dispatcher.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { WorkItem, WorkResult } from '../workers/run-worker.ts'
@@ -140,7 +141,7 @@ export class QueueWorkers implements Workers {
   async run({ file, ...run }: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     const result = (await this.submit(file, { run }, signal)) as WorkResult
     for (const failure of firstFailures(result.batch)) {
-      const key = `${file.path} ${failure.property}`
+      const key = `${file.path} ${identifyFailure(failure)}`
       if (!this.reportedFailures.has(key))
         this.options.session.warn(formatFailureLine(file.name, failure))
       this.reportedFailures.add(key)

@@ -1,7 +1,9 @@
 import { type Ending, type Monitor, type Property, undecided } from '../../checkers/property.ts'
+import { describeErrorOrigin } from '../../kernel/error-origin.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { mapPacked } from '../../kernel/map-packed.ts'
 import type { Micros } from '../../kernel/time.ts'
+import { UnknownNodeError } from '../../node/argument-checks.ts'
 import type { News } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
@@ -235,6 +237,9 @@ export class PropertyChecker {
       event,
       message: message + hint,
       ...(stack !== undefined && { stack }),
+      origin: describeErrorOrigin(error),
+      ...(error instanceof UnknownNodeError &&
+        typeof error.node === 'string' && { unknownNode: error.node }),
     })
   }
 

@@ -13,21 +13,23 @@ export interface Violation {
   readonly message: string
   /** The stack trace, if a handler threw. */
   readonly stack?: string
+  /**
+   * If a handler threw, the error's type and its place in your code, such as
+   * `TypeError at lock.ts:12:5`. Errors with different origins count as different failures.
+   */
+  readonly origin?: string
+  /** If a handler threw because it named a node that is not in the run, that name. */
+  readonly unknownNode?: string
 }
 
 /** Returns a violation whose message is computed on first access. */
 export function withLazyMessage(violation: Violation, computeMessage: () => string): Violation {
-  const { property, node, at, event, stack } = violation
   let cached: string | null = null
   return {
-    property,
-    node,
-    at,
-    event,
+    ...violation,
     get message() {
       cached ??= computeMessage()
       return cached
     },
-    ...(stack !== undefined && { stack }),
   }
 }

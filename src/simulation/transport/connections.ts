@@ -53,13 +53,7 @@ export class Connections {
     this.recorder = recorder
     this.nodes = nodes
     this.lastAddress = nodes.length
-    this.transport = new Transport(
-      eventList,
-      recorder,
-      network,
-      nodes.length,
-      pinned?.latency ?? null,
-    )
+    this.transport = new Transport(eventList, recorder, network, nodes.length, pinned)
     this.pinned = pinned
     this.seed = seed
   }

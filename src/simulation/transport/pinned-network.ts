@@ -1,5 +1,6 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, us } from '../../kernel/time.ts'
+import type { Network } from '../../network/network.ts'
 import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
 
 /** Fixes the delivery of one message, overriding the network's random decision. */
@@ -28,6 +29,12 @@ export interface Pin {
 export interface PinnedNetwork {
   readonly latency: Micros
   readonly pins: readonly Pin[]
+  /**
+   * Whether the scenario's special links still apply: a link within a machine, of a topology or of
+   * `links` takes the median of its own latency, and a FIFO link stays in order.
+   * @defaultValue false
+   */
+  readonly keepsLinks?: boolean
 }
 
 /** The delay of each copy of a message, and whether the first is corrupted. */
@@ -63,11 +70,7 @@ export class PinnedDeliveries implements DeliveryPolicy {
    * @throws UsageError if a pin is malformed or names an unknown node.
    */
   constructor(latency: Micros | null, pins: readonly Pin[], nodes: readonly NodeId[]) {
-    const isValidTime = (value: Micros) => Number.isSafeInteger(value) && value >= 0
-    if (latency !== null && !isValidTime(latency))
-      throw new UsageError(
-        `Expected the latency of a pinned network in whole µs, 0 or more, got ${latency}.`,
-      )
+    if (latency !== null) checkLatency(latency)
     this.defaultDecision = latency === null ? null : { arrivals: [latency] }
     this.counts = new LinkMessageCounter(nodes.length)
     for (const pin of pins) {
@@ -94,6 +97,48 @@ export class PinnedDeliveries implements DeliveryPolicy {
       (from === to && this.defaultDecision !== null ? this.loopbackDecision : this.defaultDecision)
     )
   }
+}
+
+/** The delivery policy of a pinned network with `keepsLinks`. */
+export class LinkAwareDeliveries implements DeliveryPolicy {
+  private readonly pins: PinnedDeliveries
+  private readonly latency: Micros
+  private readonly network: Network
+  private readonly clock: { readonly now: Micros }
+
+  constructor(
+    { latency, pins }: PinnedNetwork,
+    nodes: readonly NodeId[],
+    network: Network,
+    clock: { readonly now: Micros },
+  ) {
+    checkLatency(latency)
+    this.pins = new PinnedDeliveries(null, pins, nodes)
+    this.latency = latency
+    this.network = network
+    this.clock = clock
+  }
+
+  next(from: number, to: number): DeliveryDecision {
+    const { network } = this
+    const { now } = this.clock
+    const decision = this.pins.next(from, to) ?? {
+      arrivals: [network.getFixedLatency(from, to, this.latency)],
+    }
+    if (!network.getBehaviour(from, to).isFifo || network.isBlocked(from, to)) return decision
+    const link = network.getLink(from, to)
+    const arrivals = decision.arrivals.map((delay) => link.keepInOrder(now + delay) - now)
+    return { ...decision, arrivals }
+  }
+}
+
+const isValidTime = (value: Micros) => Number.isSafeInteger(value) && value >= 0
+
+function checkLatency(latency: Micros): void {
+  if (!isValidTime(latency))
+    throw new UsageError(
+      `Expected the latency of a pinned network in whole µs, 0 or more, got ${latency}.`,
+    )
 }
 
 /** A sent message with its delivery decision. */

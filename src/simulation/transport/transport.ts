@@ -8,6 +8,7 @@ import type { MessageDelays } from '../faults/message-delays.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { ConnectionEnd, Segment, SegmentPayload } from './connection-end.ts'
+import type { PinnedNetwork } from './pinned-network.ts'
 import type { Traffic } from './traffic.ts'
 
 /** The payload of a `segment` entry: a transport-level event at one end of a connection. */
@@ -48,21 +49,21 @@ export class Transport {
   private readonly recorder: RunRecorder
   private readonly network: Network
   private readonly nodeCount: number
-  /** The fixed latency of a pinned network in µs; otherwise `null`. */
-  private readonly latency: Micros | null
+  /** `null` for a random network. */
+  private readonly pinned: PinnedNetwork | null
 
   constructor(
     eventList: EventList,
     recorder: RunRecorder,
     network: Network,
     nodes: number,
-    latency: Micros | null,
+    pinned: PinnedNetwork | null,
   ) {
     this.eventList = eventList
     this.recorder = recorder
     this.network = network
     this.nodeCount = nodes
-    this.latency = latency
+    this.pinned = pinned
   }
 
   /** Starts the handshake of a new connection. */
@@ -164,8 +165,8 @@ export class Transport {
     if (this.isCut(from, to)) return null
     if (end.pinned !== null) return end.pinned.nextArrival(now, kind === 'probe')
     const behaviour = this.network.getBehaviour(from, to)
-    let arrival = now + (this.latency ?? behaviour.latency(draw))
-    if (this.latency === null) {
+    let arrival = now + (this.getFixedLatency(from, to) ?? behaviour.latency(draw))
+    if (this.pinned === null) {
       // The checksum detects corruption, so a corrupted segment is dropped.
       const fault = behaviour.loses(draw) ? 'loss' : behaviour.corrupts(draw) ? 'corruption' : null
       if (fault !== null) {
@@ -188,6 +189,13 @@ export class Transport {
     arrival = Math.max(arrival, this.latestArrivals.get(pair) ?? 0)
     this.latestArrivals.set(pair, arrival)
     return arrival
+  }
+
+  /** Returns a link's latency in a pinned network, in µs; `null` for a random network. */
+  private getFixedLatency(from: number, to: number): Micros | null {
+    if (this.pinned === null) return null
+    const { latency, keepsLinks } = this.pinned
+    return keepsLinks ? this.network.getFixedLatency(from, to, latency) : latency
   }
 
   /** Handles the arrival of the oldest in-flight segment. */
@@ -247,7 +255,12 @@ export class Transport {
       end.isWaiting = true
       const { random, instance, peer } = end
       const behaviour = this.network.getBehaviour(peer.instance.index, instance.index)
-      this.schedule(this.latency ?? behaviour.latency(random.word()), 'waited', end)
+      this.schedule(
+        this.getFixedLatency(peer.instance.index, instance.index) ??
+          behaviour.latency(random.word()),
+        'waited',
+        end,
+      )
     }
   }
 
@@ -286,7 +299,8 @@ export class Transport {
     if (!end.isAlive || this.isCut(from, instance.index)) this.retransmit(end)
     else
       this.schedule(
-        this.latency ?? this.network.getBehaviour(from, instance.index).latency(random.word()),
+        this.getFixedLatency(from, instance.index) ??
+          this.network.getBehaviour(from, instance.index).latency(random.word()),
         'reset',
         end,
       )

@@ -62,8 +62,7 @@ export async function runOnQueue(
   }
   const shrinking = new Set<Promise<unknown>>()
   const onFailure = (failure: Failure, loaded: LoadedScenario) => {
-    if (shrinkBudgetMs === 0 || isKnown(session.replayed, loaded.file.name, failure.property))
-      return
+    if (shrinkBudgetMs === 0 || isKnown(session.replayed, loaded.file.name, failure)) return
     const pending: Promise<unknown> = shrink(failure, loaded).then(() => shrinking.delete(pending))
     shrinking.add(pending)
   }

@@ -1,0 +1,147 @@
+// Keeps a shrunk plan within what its scenario allows. Otherwise the counterexample could rely on a
+// fault or a latency that the scenario excludes, and still fail once the real bug is fixed.
+// Anything may be removed. A value may change only within its declared range or, if it is already
+// outside (as in a hand-written plan), towards that range.
+
+import { equal } from '../../data/equal.ts'
+import { filterByGeneratorBudgets } from '../../faults/admission.ts'
+import type { TimedFault } from '../../faults/fault.ts'
+import type { FaultGenerator, FaultOutlook, Span } from '../../faults/generator.ts'
+import { faultLabel } from '../../faults/label.ts'
+import { type Micros, ms } from '../../kernel/time.ts'
+import { getLatencyRange } from '../../network/latency.ts'
+import { defaultLink } from '../../network/link.ts'
+import { Network } from '../../network/network.ts'
+import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
+import { getFaultContext } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Pin, PinnedNetwork, SentMessage } from '../../simulation/transport/pinned-network.ts'
+
+/** Decides which simplifications of a plan its scenario could have produced. */
+export class ScenarioLimits {
+  private readonly scenario: Scenario
+  private readonly generators: readonly FaultGenerator[]
+  private readonly context: FaultOutlook
+  private readonly nodes: readonly string[]
+  private readonly network: Network
+  /** The latency range of links that have no latency of their own. */
+  private readonly latencyRange: Span
+  /** Whether some link has its own latency or delivers in order. */
+  private readonly hasSpecialLinks: boolean
+
+  constructor(scenario: Scenario) {
+    const { network, faults } = scenario
+    const locations = Object.values(getNodeLocations(scenario))
+    this.scenario = scenario
+    this.generators = faults.filter((source) => 'generate' in source)
+    this.context = getFaultContext(scenario)
+    this.nodes = Object.keys(scenario.nodes)
+    this.network = new Network(this.nodes, network, 'limits', locations)
+    this.latencyRange = getLatencyRange(network.latency ?? defaultLink.latency)
+    this.hasSpecialLinks =
+      network.topology !== undefined ||
+      network.links !== undefined ||
+      network.order === 'fifo' ||
+      new Set(locations.map(({ machine }) => machine)).size < locations.length
+  }
+
+  /** Whether the scenario prescribes this fault with this time, so that neither may change. */
+  isScripted({ at, fault }: TimedFault): boolean {
+    if (fault.type === 'delay' && fault.where !== undefined) return true
+    return this.scenario.faults.some(
+      (source) => 'at' in source && source.at === at && equal(source.fault, fault),
+    )
+  }
+
+  /** Whether the fault at `index` of a schedule may be replaced by `variant`. */
+  allowsFault(schedule: readonly TimedFault[], index: number, variant: TimedFault): boolean {
+    const current = schedule[index]!
+    // Reducing an outage to one of its nodes removes the faults of the others.
+    if (variant.fault.type !== current.fault.type) return true
+    if (this.isScripted(current)) return false
+    return (
+      this.allowsTimes(current, variant) &&
+      this.countOverBudget(schedule.with(index, variant)) <= this.countOverBudget(schedule)
+    )
+  }
+
+  /** Whether a pin (a message's fixed arrival times) may be replaced by `variant`. */
+  allowsPin(current: Pin, variant: Pin): boolean {
+    const [from, to] = [this.nodes.indexOf(current.from), this.nodes.indexOf(current.to)]
+    const latency = this.network.getOwnLatency(from, to)
+    const range = latency === null ? this.latencyRange : getLatencyRange(latency)
+    return (
+      variant.arrivals.length < current.arrivals.length ||
+      variant.arrivals.every((delay, copy) => isNoFurtherOut(delay, current.arrivals[copy]!, range))
+    )
+  }
+
+  /** Returns a network without randomness, which keeps the scenario's special links. */
+  createNetwork(latency: Micros, pins: readonly Pin[] = []): PinnedNetwork {
+    return { latency, pins, ...(this.hasSpecialLinks && { keepsLinks: true }) }
+  }
+
+  /**
+   * Returns constant latencies to try in µs: round values within the range that the run used. A
+   * slower network could violate properties that hold in the scenario.
+   */
+  listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
+    const delays = listDelays(sent)
+    const [min = 0, max = ms(1)] = [delays[0], delays.at(-1)]
+    const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
+      (latency) => latency >= roundDownToMs(min) && latency <= max,
+    )
+    const median = delays[delays.length >> 1]!
+    const candidates = round.length > 0 ? round : [roundDownToMs(median) || median]
+    return [...new Set(candidates.map((latency) => this.clampLatency(latency)))]
+  }
+
+  /** Returns the median delay in µs, in whole milliseconds if the scenario allows that. */
+  computeMedianLatency(sent: readonly SentMessage[]): Micros {
+    const delays = listDelays(sent)
+    const median = delays[delays.length >> 1] ?? 0
+    return this.clampLatency(Math.max(1, Math.round(median / ms(1))) * ms(1))
+  }
+
+  private clampLatency(latency: Micros): Micros {
+    const [min, max] = this.latencyRange
+    return Math.min(max, Math.max(min, latency))
+  }
+
+  /** Checks a fault's duration and extra delay against the generators that can produce it. */
+  private allowsTimes({ fault: current }: TimedFault, { fault: variant }: TimedFault): boolean {
+    const sources = this.generators.filter(({ kinds }) => kinds.includes(faultLabel(current)))
+    if (sources.length === 0) return true
+    const getTime = (fault: object, field: string) =>
+      (fault as Record<string, Micros | undefined>)[field] ?? Number.POSITIVE_INFINITY
+    return sources.some((generator) => {
+      const ranges = generator.ranges?.(current, this.context) ?? {}
+      return (['lasts', 'by'] as const).every((field) => {
+        const time = getTime(current, field)
+        return isNoFurtherOut(getTime(variant, field), time, ranges[field] ?? [time, time])
+      })
+    })
+  }
+
+  /** Counts the faults that exceed a generator's limit on nodes that are down at once. */
+  private countOverBudget(schedule: readonly TimedFault[]): number {
+    const admitted = filterByGeneratorBudgets(this.generators, schedule, this.context)
+    return schedule.length - admitted.length
+  }
+}
+
+/** Whether `value` is within the range, or between the range and `current`. */
+export function isNoFurtherOut(value: Micros, current: Micros, [min, max]: Span): boolean {
+  return value >= Math.min(min, current) && value <= Math.max(max, current)
+}
+
+/** Returns the delays of the messages between different nodes in µs, ascending. */
+function listDelays(sent: readonly SentMessage[]): Micros[] {
+  return sent
+    .flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals))
+    .sort((a, b) => a - b)
+}
+
+function roundDownToMs(time: Micros): Micros {
+  return Math.floor(time / ms(1)) * ms(1)
+}

@@ -1,0 +1,24 @@
+import type { Span } from '../../faults/generator.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Delay, NodeId } from '../../node/context.ts'
+import { PinnedTimers, type TimerPin } from '../../simulation/scenario/timer-pins.ts'
+
+/** Applies a plan's timer pins, and records the range of delays that each timer was set with. */
+export class TimerRanges extends PinnedTimers {
+  private readonly rangesByTimer = new Map<string, Span[]>()
+
+  override next(node: NodeId, timer: string, key: string, delay: Micros, range?: Delay): Micros {
+    if (range !== undefined) {
+      const label = `${node}\n${timer}\n${key}`
+      const ranges = this.rangesByTimer.get(label) ?? []
+      ranges.push(typeof range === 'number' ? [range, range] : range)
+      this.rangesByTimer.set(label, ranges)
+    }
+    return super.next(node, timer, key, delay)
+  }
+
+  /** The range in µs that the node asked for; `undefined` for an fsync or a timer never set. */
+  find({ node, timer, key = '', nth }: TimerPin): Span | undefined {
+    return this.rangesByTimer.get(`${node}\n${timer}\n${key}`)?.[nth - 1]
+  }
+}

@@ -1,0 +1,12 @@
+import type { Violation } from './violation.ts'
+
+/**
+ * Returns a key that is equal for two violations of the same bug: the property and, for a thrown
+ * error, its type and place.
+ */
+export function identifyFailure({
+  property,
+  origin,
+}: Pick<Violation, 'property' | 'origin'>): string {
+  return origin === undefined ? property : `${property}: ${origin}`
+}

@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest'
+import { always } from '../../../src/checkers/always.ts'
+import { ScenarioLimits } from '../../../src/explore/shrink/scenario-limits.ts'
+import { shrink } from '../../../src/explore/shrink/shrink.ts'
+import { at, crash } from '../../../src/faults/fault.ts'
+import { crashes } from '../../../src/faults/generators/crashes.ts'
+import { ms } from '../../../src/kernel/time.ts'
+import { constant, uniform } from '../../../src/network/latency.ts'
+import { defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { simulate } from '../../../src/simulation/simulate.ts'
+import { countedBoots, fewBoots } from './counted-boots.ts'
+
+type Empty = Record<never, never>
+
+/** Node `a` sends 1 and 2 to every other node. */
+const peer = defineNode<{ got: number[] }, { type: 'number'; value: number }>('peer', {
+  initial: () => ({ got: [] }),
+  boot(_state, ctx) {
+    if (ctx.self === 'a') for (const value of [1, 2]) ctx.broadcast({ type: 'number', value })
+  },
+  on: {
+    number(state, { value }) {
+      state.got.push(value)
+    },
+  },
+})
+const silent = always('nothing arrives', peer, (peers) => peers.every(({ got }) => !got.length))
+const pair = { title: 'A pair', nodes: { a: peer(), b: peer() }, until: ms(500) }
+
+describe('a shrunk plan', () => {
+  it("keeps a crash within its generator's range", () => {
+    const faults = [crashes({ every: ms(60), downFor: [ms(2), ms(5)] })]
+    const world = { ...countedBoots, faults }
+    const { plan } = shrink(world, planOf(world, 1), fewBoots.name)
+    expect(plan.faults).toMatchObject([{ fault: { type: 'crash', lasts: ms(2) } }])
+  })
+
+  it('keeps the time and duration of a fault that the scenario lists', () => {
+    const faults = [at(123_456, crash('n', { lasts: 7_890 }))]
+    const world = { ...countedBoots, faults }
+    expect(shrink(world, planOf(world, 1), fewBoots.name).plan.faults).toEqual(faults)
+  })
+
+  it('does not move a crash to where too many nodes would be down', () => {
+    const faults = [crashes({ every: ms(60), downFor: [ms(1), ms(50)], atMost: 1 })]
+    const limits = new ScenarioLimits(scenario({ ...pair, faults }))
+    const [first, second] = ['a', 'b'].map((node) => crash(node, { lasts: ms(20) }))
+    const schedule = [at(0, first!), at(ms(47), second!)]
+    expect(limits.allowsFault(schedule, 1, at(ms(30), second!))).toBe(true)
+    expect(limits.allowsFault(schedule, 1, at(ms(10), second!))).toBe(false)
+  })
+
+  it.each([
+    ['within a machine', { machines: { m: { nodes: ['a', 'b'] } } }, 5],
+    ['with its own latency', { network: { links: { 'a>b': { latency: constant(77) } } } }, 77],
+    ['with a narrow range', { network: { latency: uniform(1_200, 1_400) } }, 1_200],
+  ] as const)('keeps the latency of a link %s', (_name, options, latency) => {
+    const world = scenario({ ...pair, ...options, holds: [silent] })
+    const { plan, run } = shrink(world, planOf(world, 1), silent.name)
+    expect(plan.network?.pins).toEqual([])
+    expect(run.violations[0]!.at).toBe(latency)
+  })
+
+  it('does not round a delay to less than the network allows', () => {
+    const limits = new ScenarioLimits(scenario({ ...pair, network: { latency: uniform(20, 90) } }))
+    const pin = { from: 'a', to: 'b', nth: 1, arrivals: [33] }
+    const allows = (delay: number) => limits.allowsPin(pin, { ...pin, arrivals: [delay] })
+    expect([0, 20, 90, 100].map(allows)).toEqual([false, true, true, false])
+  })
+
+  it('cannot reorder a FIFO link', () => {
+    const inOrder = always('in order', peer, (peers) => peers.every(({ got }) => got[0] !== 2))
+    const world = scenario({ ...pair, network: { order: 'fifo' }, holds: [inOrder] })
+    const pins = [{ from: 'a', to: 'b', nth: 1, arrivals: [ms(4)] }]
+    const network = new ScenarioLimits(world).createNetwork(ms(1), pins)
+    const run = (keepsLinks: boolean) =>
+      simulate(world, { plan: { ...planOf(world, 1), network: { ...network, keepsLinks } } })
+    expect([run(network.keepsLinks!).verdict, run(false).verdict]).toEqual(['passed', 'violated'])
+  })
+
+  it('keeps a pinned timer within the range that its node asked for', () => {
+    const sleeper = defineNode<{ isAwake: boolean }, { type: 'none' }, Empty, 'alarm'>('sleeper', {
+      initial: () => ({ isAwake: false }),
+      boot: (_state, ctx) => ctx.after([ms(100), ms(900_000)], 'alarm'),
+      timeout: {
+        alarm(state) {
+          state.isAwake = true
+        },
+      },
+    })
+    const sleeps = always('sleeps', sleeper, ([node]) => !node?.isAwake)
+    const world = scenario({ title: 'A', nodes: { n: sleeper() }, until: ms(200), holds: [sleeps] })
+    const timers = [{ node: 'n', timer: 'alarm', nth: 1, after: 123_456 }]
+    const { plan } = shrink(world, { ...planOf(world, 1), timers }, sleeps.name)
+    expect(plan.timers).toMatchObject([{ after: ms(100) }])
+  })
+})
