@@ -81,7 +81,7 @@ describe('the identity of a failure', () => {
     )
     const failures = firstFailures(mergeBatches(...batches))
     expect(failures.map(({ seed }) => seed)).toEqual(['1', 'alone'])
-    expect(failures[0]!.origin).toMatch(/^Error at same-failure\.test\.ts:\d+:\d+$/)
+    expect(failures[0]!.origin).toMatch(/^Error at trial-runner\.test\.ts:\d+:\d+$/)
   })
 
   it('names the node that a handler could not address', () => {
