@@ -126,13 +126,13 @@ class PinScript {
       // If the network redelivers messages, `findSentMessage` can still match a consumed one.
       if (sent && type !== 'duplicate') sent.isConsumed = true
     }
-    for (const { to, message, over } of step.sent) {
+    for (const { to, message, call, over } of step.sent) {
       if (over !== undefined) {
         this.connections.send(node, to, over, now)
         continue
       }
       const nth = this.increment(`${node}>${to}`)
-      const messageKey = toMessageKey(node, to, message)
+      const messageKey = toMessageKey(node, to, message, call)
       this.messages.push({
         messageKey,
         at: now,
@@ -156,8 +156,8 @@ class PinScript {
   }
 
   /** Finds the sent message for a step: preferably an undelivered copy, or else any copy. */
-  private findSentMessage({ from, node, message }: Step): SentMessage | undefined {
-    const messageKey = toMessageKey(from!, node, message)
+  private findSentMessage({ from, node, message, call }: Step): SentMessage | undefined {
+    const messageKey = toMessageKey(from!, node, message, call)
     return (
       this.messages.find((sent) => !sent.isConsumed && sent.messageKey === messageKey) ??
       this.messages.find((sent) => sent.messageKey === messageKey)
@@ -171,6 +171,6 @@ class PinScript {
   }
 }
 
-function toMessageKey(from: NodeId, to: NodeId, message: unknown): string {
-  return `${from}>${to} ${stateFingerprint(message, () => 'a message')} ${describeLayout(message)}`
+function toMessageKey(from: NodeId, to: NodeId, message: unknown, call = 0): string {
+  return `${from}>${to} ${call} ${stateFingerprint(message, () => 'a message')} ${describeLayout(message)}`
 }

@@ -223,9 +223,10 @@ class PathFinder implements SuccessorVisitor {
       sent: sent
         .map((id) => local.envelopes.values[id]!)
         .filter((envelope) => !isFailure(envelope))
-        .map(({ to, message, over }) => ({
+        .map(({ to, message, call, over }) => ({
           to: local.ids[to]!,
           message,
+          ...(call && { call }),
           ...(over !== undefined && { over }),
         })),
       settings,

@@ -2,6 +2,7 @@ import type { Property } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 import { formatTime } from '../kernel/time.ts'
+import { wakeUpTimer } from '../node/generator/generator-run.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
@@ -28,11 +29,11 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
       )
     if (definition.isReal)
       throw new UsageError(
-        `Expected the nodes of '${title}' to be made by defineNode when it is verified, but ${id} (${kind}) is a real program, whose memory can't be copied; run it over many seeds instead.`,
+        `Expected the nodes of '${title}' to be made by defineNode or defineProgram when it is verified, but ${id} (${kind}) is a real program, whose memory can't be copied; run it over many seeds instead.`,
       )
-    if (definition.run !== null)
+    if (definition.run !== null && (bounds.symmetry ?? []).length > 0)
       throw new UsageError(
-        `Expected the nodes of '${title}' to be made by defineNode when it is verified, but ${id} (${kind}) is a program, which can't be copied while it is suspended; write its steps as handlers.`,
+        `Expected no symmetry where '${title}' is verified, because ${id} (${kind}) is a generator, whose requests are numbered in the order of the nodes; leave symmetry out.`,
       )
   }
   const sharedMachine = Object.entries(machines).find(
@@ -60,7 +61,11 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
  */
 function requireKnownTimers({ title, nodes }: Scenario, { mayFire = [] }: VerifyBounds): void {
   const timers = [
-    ...new Set(Object.values(nodes).flatMap(({ definition }) => [...definition.timeout.keys()])),
+    ...new Set(
+      Object.values(nodes).flatMap(({ definition }) =>
+        definition.run === null ? [...definition.timeout.keys()] : wakeUpTimer,
+      ),
+    ),
   ]
   const unknownTimer: unknown = Array.isArray(mayFire)
     ? mayFire.find((name) => !timers.includes(name))

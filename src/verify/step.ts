@@ -45,6 +45,8 @@ export interface Happening {
   /** For a message: its sender. */
   readonly from?: NodeId
   readonly message?: AnyMessage
+  /** For a generator's request: its id. The reply has the negated id. */
+  readonly call?: number
   /** For a timeout: the timer's name, then a newline and its key if it has one. */
   readonly timer?: string
   /** For a disk step: the file. */
@@ -65,6 +67,7 @@ export interface Step extends Happening {
   readonly sent: readonly {
     readonly to: NodeId
     readonly message: AnyMessage
+    readonly call?: number
     readonly over?: Connection
   }[]
   /** The timers that the handler set, in order. */
@@ -88,8 +91,8 @@ export function decodeAction(
     return { type: 'break', node: to, over: timers.values[detail]!.split('\n')[1]! }
   const name = stepTypes[type]!
   if (isMessageStep(type)) {
-    const { from, message, over, brings } = envelopes.values[detail]!
-    const endpoints = { node: to, from: ids[from]! }
+    const { from, message, call, over, brings } = envelopes.values[detail]!
+    const endpoints = { node: to, from: ids[from]!, ...(call && { call }) }
     if (over === undefined) return { type: name, ...endpoints, message }
     if (brings === 'connect') return { type: 'accept', ...endpoints, over }
     return { type: brings === 'message' ? name : 'disconnect', ...endpoints, message, over }

@@ -554,7 +554,7 @@ describe('verify', () => {
     },
   )
 
-  it('rejects generator nodes, properties without a rule, and scenarios without bounds or with clocks or delays', () => {
+  it('rejects symmetry with generator nodes, properties without a rule, and scenarios without bounds or with clocks or delays', () => {
     const program = defineProgram<Counter, { type: 'go' }>('program', {
       initial: () => ({ value: 0 }),
       *run(_state, ctx) {
@@ -571,8 +571,8 @@ describe('verify', () => {
           ...parts,
         }),
       )
-    expect(refused({ nodes: { n1: program() } })).toThrow(
-      /made by defineNode .* n1 \(program\) is a program/,
+    expect(refused({ nodes: cluster(2, program()), verify: { symmetry: [['n1', 'n2']] } })).toThrow(
+      /no symmetry .* n1 \(program\) is a generator/,
     )
     expect(refused({ verify: undefined })).toThrow(
       /to declare bounds .* such as verify: \{ crashes: 1/,

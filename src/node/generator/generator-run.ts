@@ -6,7 +6,15 @@ import type { RunningNode } from '../node-environment.ts'
 import { GeneratorTape } from './generator-tape.ts'
 import { UnstartedWaits } from './unstarted-waits.ts'
 
-const wakeUpTimer = 'wake-up'
+/** The one timer of a generator node, for sleeps and for the timeouts of other waits. */
+export const wakeUpTimer = 'wake-up'
+
+/** What a generator needs from its node. The simulator and the model checker each provide one. */
+interface GeneratorNode extends Pick<RunningNode, 'spec' | 'state' | 'ctx' | 'localNow'> {
+  readonly environment: Pick<RunningNode['environment'], 'rewindable' | 'tracksWaitLocations'> & {
+    fsync(node: GeneratorNode, file: string, completion: string): void
+  }
+}
 
 /** One incarnation of a generator node: the generator, its current suspension and its mailbox. */
 export class GeneratorRun {
@@ -19,7 +27,7 @@ export class GeneratorRun {
    * Tracks blocking operations that were created but not started, to detect a forgotten `yield*`.
    */
   readonly waits: UnstartedWaits
-  private instance: RunningNode
+  private instance: GeneratorNode
   private body: Generator<Suspension, void, unknown> | null = null
   /**
    * The current suspension. `answer` waits for the reply to `ctx.call`, and `answers` for the
@@ -29,7 +37,7 @@ export class GeneratorRun {
   private replies: { from: NodeId; message: AnyMessage }[] = []
   private readonly mailbox: { from: NodeId; caller: Caller; message: AnyMessage }[] = []
 
-  constructor(instance: RunningNode) {
+  constructor(instance: GeneratorNode) {
     this.instance = instance
     this.waits = new UnstartedWaits(instance.spec.kind, instance.environment.tracksWaitLocations)
     this.tape = instance.environment.rewindable
@@ -37,8 +45,17 @@ export class GeneratorRun {
       : null
   }
 
-  attach(instance: RunningNode): void {
+  attach(instance: GeneratorNode): void {
     this.instance = instance
+  }
+
+  get mailboxSize(): number {
+    return this.mailbox.length
+  }
+
+  /** Whether the generator has returned or thrown. */
+  get hasEnded(): boolean {
+    return this.waitingFor === null
   }
 
   markDiskUsed(): void {

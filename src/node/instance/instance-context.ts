@@ -20,6 +20,7 @@ import type {
   Wait,
 } from '../context.ts'
 import { operationIndexes } from '../generator/unstarted-waits.ts'
+import * as waits from '../generator/waits.ts'
 import { type NodeEnvironment, type RunningNode, submitWork } from '../node-environment.ts'
 import type { SameKindCheck } from '../parts/part-context.ts'
 import type { Cost, Load, SettledCost } from '../work.ts'
@@ -31,7 +32,9 @@ import { InstanceDisk } from './instance-disk.ts'
  * written as a generator function, results are also appended to `generator.tape`, a recording from
  * which a copy of the run recreates the generator.
  */
-export class InstanceContext implements Context, ProgramContext, RoutedConnect, SameKindCheck {
+export class InstanceContext
+  implements Context, ProgramContext, RoutedConnect, SameKindCheck, waits.WaitContext
+{
   readonly self: NodeId
   /**
    * The fields of its {@link ClusterView}, inlined to save a cache miss per node in large clusters.
@@ -241,7 +244,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   addNode(node: NodeId | NodeKind<unknown>, delay: Delay = 0): NodeId | null {
     const { instance, environment } = this
     const drawnDelay = typeof delay === 'number' ? delay : this.random.int(delay[0], delay[1])
-    validateWait(drawnDelay, 'the delay of ctx.addNode(node, delay)')
+    waits.validateWait(drawnDelay, 'the delay of ctx.addNode(node, delay)')
     const index = environment.addNode(instance, node, drawnDelay)
     instance.generator?.tape?.numbers.push(index)
     return this.allNodes[index] ?? null
@@ -277,11 +280,11 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
   // this.
 
   sleep(delay: Micros | Arrivals): Wait<void> {
-    return this.runSleep(this.trackWait(operationIndexes.sleep), delay)
+    return waits.sleep(this, this.trackWait(operationIndexes.sleep), delay)
   }
 
   call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
-    return this.runCall(this.trackWait(operationIndexes.call), to, message, timeout)
+    return waits.call(this, this.trackWait(operationIndexes.call), to, message, timeout)
   }
 
   gather(
@@ -289,16 +292,16 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     message: AnyMessage,
     enough: number,
     timeout: Micros,
-  ): Wait<{ from: NodeId; message: AnyMessage }[]> {
-    return this.runGather(this.trackWait(operationIndexes.gather), to, message, enough, timeout)
+  ): Wait<waits.Replies> {
+    return waits.gather(this, this.trackWait(operationIndexes.gather), to, message, enough, timeout)
   }
 
-  receive(timeout?: Micros): Wait<{ from: NodeId; caller: Caller; message: AnyMessage } | null> {
-    return this.runReceive(this.trackWait(operationIndexes.receive), timeout)
+  receive(timeout?: Micros): Wait<waits.Received | null> {
+    return waits.receive(this, this.trackWait(operationIndexes.receive), timeout)
   }
 
   fsync(file: string): Wait<boolean> {
-    return this.runFsync(this.trackWait(operationIndexes.fsync), file)
+    return waits.fsync(this, this.trackWait(operationIndexes.fsync), file)
   }
 
   work(cost: Cost): Wait<boolean>
@@ -320,70 +323,6 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     return typeof cost === 'object' && 'type' in cost
       ? createLatencySampler(cost)(this.random.bits())
       : cost
-  }
-
-  private *runSleep(waitId: number, delay: Micros | Arrivals): Wait<void> {
-    this.startWait(waitId)
-    if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
-    yield { type: 'sleep', delay }
-  }
-
-  private *runCall(
-    waitId: number,
-    to: NodeId,
-    message: AnyMessage,
-    timeout: Micros,
-  ): Wait<AnyMessage | null> {
-    this.startWait(waitId)
-    validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
-    return (yield {
-      // Suspend until the reply arrives.
-      type: 'answer',
-      call: this.sendRequest(to, message),
-      timeout,
-    }) as AnyMessage | null
-  }
-
-  private *runGather(
-    waitId: number,
-    to: readonly NodeId[],
-    message: AnyMessage,
-    enough: number,
-    timeout: Micros,
-  ): Wait<{ from: NodeId; message: AnyMessage }[]> {
-    this.startWait(waitId)
-    validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
-    if (!Number.isInteger(enough))
-      throw new UsageError(
-        `Expected enough of ctx.gather to be a number of answers, got ${enough}.`,
-      )
-    const calls = new Set<number>()
-    for (const node of to) calls.add(this.sendRequest(node, message))
-    // Never wait for more replies than there are requests.
-    enough = Math.min(enough, calls.size)
-    if (enough <= 0) return []
-    return (yield { type: 'answers', calls, enough, timeout }) as {
-      from: NodeId
-      message: AnyMessage
-    }[]
-  }
-
-  private *runReceive(
-    waitId: number,
-    timeout?: Micros,
-  ): Wait<{ from: NodeId; caller: Caller; message: AnyMessage } | null> {
-    this.startWait(waitId)
-    if (timeout !== undefined) validateWait(timeout, 'ctx.receive(timeout)')
-    return (yield { type: 'receive', timeout: timeout ?? null }) as {
-      from: NodeId
-      caller: Caller
-      message: AnyMessage
-    } | null
-  }
-
-  private *runFsync(waitId: number, file: string): Wait<boolean> {
-    this.startWait(waitId)
-    return (yield { type: 'fsync', file }) as boolean
   }
 
   private *runWork(waitId: number, cost: Cost): Wait<boolean> {
@@ -408,7 +347,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
       : this.instance.generator.waits.create(operationIndex)
   }
 
-  private startWait(waitId: number): void {
+  startWait(waitId: number): void {
     this.instance.generator?.waits.start(waitId)
   }
 
@@ -423,8 +362,7 @@ export class InstanceContext implements Context, ProgramContext, RoutedConnect, 
     return this.stream
   }
 
-  /** Sends a request and returns its call id. */
-  private sendRequest(to: NodeId, message: AnyMessage): number {
+  sendRequest(to: NodeId, message: AnyMessage): number {
     const { instance, environment } = this
     const call = environment.newCall()
     instance.generator?.tape?.numbers.push(call)
@@ -444,9 +382,4 @@ function throwNoPeers(self: NodeId): never {
   throw new UsageError(
     `Expected ctx.randomPeer() at a node that has peers, got ${self}, the only one of its kind; check ctx.peers.length first.`,
   )
-}
-
-function validateWait(time: Micros, where: string): void {
-  if (!Number.isSafeInteger(time) || time < 0)
-    throw new UsageError(`Expected ${where} in whole µs, 0 or more (write ms(150)), got ${time}.`)
 }

@@ -59,12 +59,20 @@ function findIdentityDependentHandler(
     const message = stimulus.type === 'deliver' ? stimulus.envelope.message : undefined
     // Skip a constant message without nested objects: it is common, and handlers dispatch on its
     // type.
-    if (stateObjects.length === 0 && messageObjects.every((object) => object === message)) continue
+    const isGenerator = before.generator !== undefined
+    if (
+      !isGenerator &&
+      stateObjects.length === 0 &&
+      messageObjects.every((object) => object === message)
+    )
+      continue
     const handler = `${before.node} ${message?.type ?? input} ${stateObjects.length > 0}`
     const count = counts.get(handler) ?? 0
     counts.set(handler, count + 1)
     if (count >= sampleInterval && count % sampleInterval !== 0) continue
     const merged = new Map([
+      // A generator matches the objects of all its inputs itself, as it replays them.
+      ...(isGenerator ? external.map((object) => [object, object] as const) : []),
       ...matchEqualObjects(stateObjects, external),
       ...matchEqualObjects(messageObjects, [...external, ...stateObjects]),
     ])

@@ -54,14 +54,15 @@ export class EnvelopeTable extends Interned<Envelope> {
   /** Returns the interning key of a message. */
   toText(envelope: Envelope): string {
     // `over` is the message's connection, if any, and `brings` its segment type there.
-    const { from, to, message, over, brings } = envelope
+    const { from, to, message, call, over, brings } = envelope
     if (message !== this.lastMessage?.message) {
       const describeSource = () => `the message '${message.type}' of ${this.nodeIds[from]}`
       this.lastMessage = { message, text: stateFingerprint(message, describeSource) }
     }
     const { text } = this.lastMessage
     const layout = this.rules.keepsLayouts ? describeLayout(message, envelope) : ''
-    return `${from}>${to} ${text}${over === undefined ? '' : ` ${brings} ${over}`}${layout}`
+    const connection = over === undefined ? '' : ` ${brings} ${over}`
+    return `${from}>${to} ${text}${connection}${layout}${call === undefined ? '' : ` #${call}`}`
   }
 
   /** Whether a message goes over a connection. */

@@ -96,7 +96,14 @@ export class LocalStateTable extends Interned<LocalState> {
     const layout = this.rules.keepsLayouts ? describeLayout(state, local) : ''
     const labels =
       timers.length === 0 ? '[]' : JSON.stringify(timers.length === 1 ? timers : timers.toSorted())
-    return `${time}${node} ${up} ${invoked} ${labels} ${text}${disk}${connections}${layout}`
+    return `${time}${node} ${up} ${invoked} ${labels} ${text}${disk}${connections}${layout}${this.describeGenerator(local)}`
+  }
+
+  /** The layout is always included: the audit cannot see a generator's local variables. */
+  private describeGenerator({ node, calls, generator }: LocalState): string {
+    if (calls === undefined) return ''
+    const text = stateFingerprint([generator], () => `the inputs of ${this.nodeIds[node]}`)
+    return ` ${calls} ${text}${describeLayout(generator)}`
   }
 
   /** Returns the duration of a timer that is set in a local state, in µs. */

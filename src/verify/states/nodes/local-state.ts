@@ -1,6 +1,7 @@
 import type { Micros } from '../../../kernel/time.ts'
 import type { Location } from '../../../network/topology.ts'
 import type { VerifyBounds } from '../../../simulation/scenario/verify-bounds.ts'
+import type { InputLog } from '../generators/input-log.ts'
 import type { Files } from './files.ts'
 import type { Endpoints, Packet } from './segments.ts'
 import type { Sharing } from './sharing.ts'
@@ -20,6 +21,10 @@ export interface LocalState extends Sharing {
   readonly files?: Files
   /** Its connection endpoints; absent if connections are not modelled. */
   readonly ends?: Endpoints
+  /** For a generator node: the number of requests that it has sent. It survives crashes. */
+  readonly calls?: number
+  /** For a generator node that is suspended: the inputs that recreate the generator. */
+  readonly generator?: InputLog | undefined
 }
 
 /** Some fields of a node's state. */

@@ -216,7 +216,8 @@ export class LocalStates {
   private isHandled(envelope: number): boolean {
     if (!this.rules.dropsUnhandled || this.envelopes.isOnConnection(envelope)) return true
     const { to, message } = this.envelopes.values[envelope]!
-    return (this.specs[to]!.definition.on.get(message.type) ?? ignore) !== ignore
+    const { run, on } = this.specs[to]!.definition
+    return run !== null || (on.get(message.type) ?? ignore) !== ignore
   }
 
   /** False for a repeated message in a set network. */

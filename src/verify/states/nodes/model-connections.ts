@@ -62,8 +62,10 @@ export class ModelConnections {
     return connection
   }
 
-  send(connection: Connection, message: AnyMessage): void {
-    if (this.isOpen(connection)) this.sendSegment(connection, 'message', message)
+  send(connection: Connection, message: AnyMessage, call: number): void {
+    if (!this.isOpen(connection)) return
+    this.sendSegment(connection, 'message', message)
+    if (call !== 0) this.sent.push({ ...this.sent.pop()!, call })
   }
 
   close(connection: Connection): void {

@@ -18,6 +18,8 @@ import {
 } from '../../../node/step.ts'
 import { withDeterminismGuard } from '../../../simulation/determinism-guard.ts'
 import { noCrash } from '../../../simulation/properties/property-checker.ts'
+import { GeneratorContext } from '../generators/generator-context.ts'
+import { GeneratorStep } from '../generators/generator-step.ts'
 import { advanceOneTick, roundToTicks } from './clock.ts'
 import {
   completeFsync,
@@ -56,6 +58,15 @@ export interface StepOutcome {
 interface Copies {
   readonly state: Record<string, unknown>
   readonly message: AnyMessage | undefined
+  readonly merged?: ReadonlyMap<object, object> | undefined
+}
+
+/** The result of running a node's code. */
+interface Execution extends Pick<StepOutcome, 'next' | 'violations'> {
+  /** A generator discarded the message, as it does a late reply. */
+  readonly isDiscarded?: true
+  /** For a generator, which makes its own copies: those that were shared before the step. */
+  readonly inherited?: readonly object[]
 }
 
 /** Computes one step of one node. It changes neither the state nor the message that it is given. */
@@ -82,9 +93,10 @@ export class NodeRunner {
     this.specs = Object.values(nodes)
     this.rules = rules
     this.stepProperties = properties.filter(({ rule }) => rule?.type === 'step')
-    this.contexts = this.ids.map(
-      (id) => new RecordingContext(id, nodes, operations[id] ?? [], rules.locations),
-    )
+    this.contexts = this.ids.map((id, node) => {
+      const ContextClass = this.isGenerator(node) ? GeneratorContext : RecordingContext
+      return new ContextClass(id, nodes, operations[id] ?? [], rules.locations)
+    })
     withDeterminismGuard(() => {
       for (const [node, ctx] of this.contexts.entries()) {
         this.sharing.addExternal([ctx.options, ctx.operations, ctx.nodes, ctx.peers])
@@ -93,6 +105,10 @@ export class NodeRunner {
         this.sharing.addResult(state)
       }
     })
+  }
+
+  isGenerator(node: number): boolean {
+    return this.specs[node]!.definition.run !== null
   }
 
   /** Creates the local state of a node before its first boot, with some fields overridden. */
@@ -125,14 +141,22 @@ export class NodeRunner {
     const shared: object[] = []
     const state = copyWithShared(before.state, before, shared, merged) as Copies['state']
     const message = envelope && copyWithShared(envelope.message, envelope, shared, merged)
-    const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
+    const copies = { state, message, merged }
+    const { next, violations, isDiscarded, inherited } = this.execute(
+      before,
+      stimulus,
+      copies,
+      effects,
+    )
+    if (isDiscarded) return this.runUnobserved(before, stimulus, effects)
     this.checkShared(before, envelope, shared)
-    return this.completeOutcome(before, next, effects, shared, violations)
+    return this.completeOutcome(before, next, effects, inherited ?? shared, violations)
   }
 
   /**
    * Runs the handler and the step properties on instrumented copies, and discards the results.
-   * @returns False if the handler threw.
+   * @returns False if the handler threw, or if the node is a generator, whose local variables
+   *   cannot be instrumented.
    * @throws UsageError if the handler uses a feature that the model checker does not support.
    */
   runInstrumented(
@@ -141,6 +165,7 @@ export class NodeRunner {
     copy: <Value>(value: Value) => Value,
   ): boolean {
     if (!this.runsUserCode(before, stimulus)) return true
+    if (this.isGenerator(before.node)) return false
     const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const state = copy(before.state) as Copies['state']
     const message = stimulus.type === 'deliver' ? copy(stimulus.envelope.message) : undefined
@@ -154,13 +179,15 @@ export class NodeRunner {
    * False for steps that neither handlers nor properties observe: a tick, an incoming connection,
    * or a message without a handler.
    */
-  private runsUserCode({ node }: LocalState, stimulus: Stimulus): boolean {
+  private runsUserCode({ node, generator }: LocalState, stimulus: Stimulus): boolean {
     if (stimulus.type !== 'deliver') return stimulus.type !== 'tick'
     // `over` is the message's connection, if any, and `brings` its segment type there.
     const { brings, over, message } = stimulus.envelope
     return (
       brings !== 'connect' &&
-      (over !== undefined || this.specs[node]!.definition.on.has(message.type))
+      (over !== undefined ||
+        generator !== undefined ||
+        this.specs[node]!.definition.on.has(message.type))
     )
   }
 
@@ -176,7 +203,7 @@ export class NodeRunner {
     stimulus: Stimulus,
     copies: Copies,
     effects: Effects,
-  ): Pick<StepOutcome, 'next' | 'violations'> {
+  ): Execution {
     return withDeterminismGuard(() =>
       stimulus.type === 'crash'
         ? { next: this.crash({ ...before, state: copies.state }, effects), violations: [] }
@@ -201,17 +228,24 @@ export class NodeRunner {
   private handle(
     before: LocalState,
     stimulus: Stimulus,
-    { state, message }: Copies,
+    copies: Copies,
     effects: Effects,
-  ): Pick<StepOutcome, 'next' | 'violations'> {
+  ): Execution {
     const { node } = before
-    const { kind, definition } = this.specs[node]!
+    const spec = this.specs[node]!
+    const { kind, definition } = spec
     const ctx = this.contexts[node]!
     const files = clone(before.files ?? {})
+    // A generator that has returned ignores every input, like a node without handlers.
+    const generator =
+      ctx instanceof GeneratorContext && (!before.up || before.generator !== undefined)
+        ? new GeneratorStep(spec, ctx, before, copies.merged && [...copies.merged.values()])
+        : null
+    const { state } = generator ?? copies
     ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))
     if (this.rules.hasDisks)
       ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
-    const input = this.prepareInput(stimulus, message, ctx, files)
+    const input = this.prepareInput(stimulus, copies.message, ctx, files)
     this.runs++
     if (this.progressCounters !== null) {
       this.progressCounters[0]!++
@@ -219,7 +253,13 @@ export class NodeRunner {
     }
     const violations: StepViolation[] = []
     try {
-      if (input !== null) step(definition, state, input, ctx)
+      if (input !== null && generator === null) step(definition, state, input, ctx)
+      else if (input !== null) {
+        const envelope = stimulus.type === 'deliver' ? stimulus.envelope : undefined
+        const isTaken = generator!.take(input, envelope)
+        if (!isTaken && ctx.connection === '')
+          return { next: before, violations, isDiscarded: true }
+      }
     } catch (error) {
       violations.push({ property: noCrash.name, ...describeCrash(ctx.self, kind, error) })
     }
@@ -234,13 +274,18 @@ export class NodeRunner {
       invoked: effects.invoked,
       ...withFiles(files),
       ...ends,
+      ...(generator && { generator: generator.nextLog, calls: (ctx as GeneratorContext).calls }),
     }
     // Effects from before the exception are kept; then the node crashes.
     if (violations.length > 0) return { next: this.crash(after, effects), violations }
     const timers = listDiskTimers(files)
     for (const [label, duration] of effects.timers)
       if (!isDiskTimer(label)) timers.push(this.encodeTimerFor(kind, label, duration))
-    return { next: { ...after, timers }, violations }
+    return {
+      next: { ...after, timers },
+      violations,
+      ...(generator && { inherited: generator.shared }),
+    }
   }
 
   /**
@@ -258,7 +303,8 @@ export class NodeRunner {
       return { type: 'message', name: message.type, message }
     }
     if (stimulus.type === 'deliver') {
-      const { from, over, brings = 'message' } = stimulus.envelope
+      const { from, call = 0, over, brings = 'message' } = stimulus.envelope
+      ctx.callId = call
       const message =
         brings === 'message' ? copy! : ctx.connections!.end(over!, (copy as Disconnected).reason)
       return receive(this.ids[from]!, message, over)
@@ -282,7 +328,7 @@ export class NodeRunner {
 
   /** Drops volatile state, timers and connections, leaving the state that a restart begins with. */
   private crash(before: LocalState, effects: Effects): LocalState {
-    const { files = {}, ...rest } = before
+    const { files = {}, generator: _, ...rest } = before
     const spec = this.specs[before.node]!
     const state = recoverState(
       spec,
@@ -305,12 +351,14 @@ export class NodeRunner {
   ): StepOutcome {
     const messages = mapPacked(effects.sent, ({ message }) => message)
     // A duplicated message is shared between its deliveries, like a broadcast between its
-    // recipients.
-    const duplicates = this.rules.mayDuplicate
-      ? effects.sent.flatMap(({ to, over, message }) =>
-          over === undefined && to !== this.ids[before.node] ? [message] : [],
-        )
-      : []
+    // recipients. A generator may keep any message that it sends in a local variable.
+    const duplicates = this.isGenerator(before.node)
+      ? messages
+      : this.rules.mayDuplicate
+        ? effects.sent.flatMap(({ to, over, message }) =>
+            over === undefined && to !== this.ids[before.node] ? [message] : [],
+          )
+        : []
     const sharing = this.sharing.analyze(
       [after.state, ...messages, ...duplicates],
       previouslyShared,
@@ -326,11 +374,12 @@ export class NodeRunner {
 
   private toEnvelope(
     from: number,
-    { to, message, over, brings }: Outgoing,
+    { to, message, call, over, brings }: Outgoing,
     sharing?: Sharing,
   ): Envelope {
     // Field by field: a rest pattern or a spread takes many times as long.
-    const envelope = { from, to: this.ids.indexOf(to), message, shared: sharing?.shared }
+    const plain = { from, to: this.ids.indexOf(to), message, shared: sharing?.shared }
+    const envelope = call === undefined ? plain : { ...plain, call }
     return over === undefined ? envelope : { ...envelope, over, ...(brings && { brings }) }
   }
 

@@ -63,6 +63,8 @@ export class RecordingContext implements Context, SameKindCheck {
   readonly operations: readonly unknown[]
   from: NodeId
   connection: Connection = ''
+  /** The call id of the message being handled; 0 unless a generator sent it as a request. */
+  callId = 0
   effects: Effects
   /** The error for an unsupported feature, kept here because the handler may swallow it. */
   unsupportedError: UsageError | null = null
@@ -101,6 +103,7 @@ export class RecordingContext implements Context, SameKindCheck {
     this.connections = connections
     this.from = this.self
     this.connection = ''
+    this.callId = 0
     this.unsupportedError = null
   }
 
@@ -165,7 +168,7 @@ export class RecordingContext implements Context, SameKindCheck {
   }
 
   get caller(): Caller {
-    return { node: this.connection || this.from, call: 0 }
+    return { node: this.connection || this.from, call: this.callId }
   }
 
   locate(node: NodeId): Location {
@@ -173,20 +176,24 @@ export class RecordingContext implements Context, SameKindCheck {
   }
 
   send(to: NodeId, message: AnyMessage): void {
+    this.post(to, message, 0)
+  }
+
+  protected post(to: NodeId, message: AnyMessage, call: number): void {
     const isOnConnection = this.connections !== null && isConnection(to)
     if (!isOnConnection) this.indexOf(to, 'send(to, …)')
     checkMessage(message)
     // Not a copy: as in a run, the recipient sees what the handler does to it afterwards.
-    if (isOnConnection) this.connections!.send(to, message)
-    else this.effects.sent.push({ to, message })
+    if (isOnConnection) this.connections!.send(to, message, call)
+    else this.effects.sent.push(call === 0 ? { to, message } : { to, message, call })
   }
 
   reply(message: AnyMessage): void {
-    this.send(this.connection || this.from, message)
+    this.post(this.connection || this.from, message, 0 - this.callId)
   }
 
   replyTo(caller: Caller, message: AnyMessage): void {
-    this.send(caller.node, message)
+    this.post(caller.node, message, 0 - caller.call)
   }
 
   broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {

@@ -12,6 +12,8 @@ export type SegmentType = 'connect' | 'message' | 'close' | 'crash' | 'break'
  */
 export interface Packet {
   readonly message: AnyMessage
+  /** The id of a generator's request, negated in its reply; absent for other messages. */
+  readonly call?: number
   readonly over?: Connection
   readonly brings?: SegmentType
 }

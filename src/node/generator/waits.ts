@@ -1,0 +1,84 @@
+/**
+ * The blocking operations of a generator node's `ctx`, shared by the simulator and the model
+ * checker. Each yields a `Suspension`, which `GeneratorRun` carries out. `waitId` comes from
+ * `UnstartedWaits`.
+ */
+import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Arrivals } from '../arrivals.ts'
+import type { AnyMessage, Caller, NodeId, Wait } from '../context.ts'
+
+/** What the blocking operations need from a context. */
+export interface WaitContext {
+  /** Records that the generator has started a wait with `yield*`. */
+  startWait(waitId: number): void
+  /** Sends a request and returns its call id, which the reply carries negated. */
+  sendRequest(to: NodeId, message: AnyMessage): number
+}
+
+export type Replies = { from: NodeId; message: AnyMessage }[]
+
+export interface Received {
+  from: NodeId
+  caller: Caller
+  message: AnyMessage
+}
+
+export function* sleep(ctx: WaitContext, waitId: number, delay: Micros | Arrivals): Wait<void> {
+  ctx.startWait(waitId)
+  if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
+  yield { type: 'sleep', delay }
+}
+
+export function* call(
+  ctx: WaitContext,
+  waitId: number,
+  to: NodeId,
+  message: AnyMessage,
+  timeout: Micros,
+): Wait<AnyMessage | null> {
+  ctx.startWait(waitId)
+  validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
+  const reply = yield { type: 'answer', call: ctx.sendRequest(to, message), timeout }
+  return reply as AnyMessage | null
+}
+
+export function* gather(
+  ctx: WaitContext,
+  waitId: number,
+  to: readonly NodeId[],
+  message: AnyMessage,
+  enough: number,
+  timeout: Micros,
+): Wait<Replies> {
+  ctx.startWait(waitId)
+  validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
+  if (!Number.isInteger(enough))
+    throw new UsageError(`Expected enough of ctx.gather to be a number of answers, got ${enough}.`)
+  const calls = new Set<number>()
+  for (const node of to) calls.add(ctx.sendRequest(node, message))
+  // Never wait for more replies than there are requests.
+  enough = Math.min(enough, calls.size)
+  if (enough <= 0) return []
+  return (yield { type: 'answers', calls, enough, timeout }) as Replies
+}
+
+export function* receive(
+  ctx: WaitContext,
+  waitId: number,
+  timeout?: Micros,
+): Wait<Received | null> {
+  ctx.startWait(waitId)
+  if (timeout !== undefined) validateWait(timeout, 'ctx.receive(timeout)')
+  return (yield { type: 'receive', timeout: timeout ?? null }) as Received | null
+}
+
+export function* fsync(ctx: WaitContext, waitId: number, file: string): Wait<boolean> {
+  ctx.startWait(waitId)
+  return (yield { type: 'fsync', file }) as boolean
+}
+
+export function validateWait(time: Micros, where: string): void {
+  if (!Number.isSafeInteger(time) || time < 0)
+    throw new UsageError(`Expected ${where} in whole µs, 0 or more (write ms(150)), got ${time}.`)
+}

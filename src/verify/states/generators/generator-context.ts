@@ -1,0 +1,92 @@
+import type { Micros } from '../../../kernel/time.ts'
+import type { Arrivals } from '../../../node/arrivals.ts'
+import type { AnyMessage, Connection, Disk, NodeId, Wait } from '../../../node/context.ts'
+import { operationIndexes, type UnstartedWaits } from '../../../node/generator/unstarted-waits.ts'
+import * as waits from '../../../node/generator/waits.ts'
+import { RecordingContext } from '../nodes/recording-context.ts'
+
+/** What `ctx.connect` or `ctx.disk.read` returned. */
+export type ContextResult = Connection | Uint8Array
+
+/**
+ * The context of a generator node under model checking. While earlier inputs are replayed, it has
+ * no connections or files, and returns the results that they gave originally.
+ */
+export class GeneratorContext extends RecordingContext implements waits.WaitContext {
+  /** The number of requests that the node has sent, in all its incarnations. */
+  calls = 0
+  /** The results of this incarnation so far. */
+  results: ContextResult[] = []
+  /** The results that remain to be replayed; `null` outside a replay. */
+  replayed: Iterator<ContextResult> | null = null
+  unstartedWaits!: UnstartedWaits
+
+  /** One object for all steps, because a generator may keep it in a variable. */
+  private readonly replayableDisk: Disk = {
+    append: (file, bytes) => this.replayed !== null || super.disk.append(file, bytes),
+    write: (file, offset, bytes) => this.replayed !== null || super.disk.write(file, offset, bytes),
+    read: (file) => this.record(() => super.disk.read(file)).slice(),
+    fsync: (file, completion) => {
+      if (this.replayed === null) super.disk.fsync(file, completion)
+    },
+  }
+
+  override get disk(): Disk {
+    return this.replayableDisk
+  }
+
+  override connect(to: NodeId): Connection {
+    return this.record(() => super.connect(to))
+  }
+
+  protected override post(to: NodeId, message: AnyMessage, call: number): void {
+    if (this.replayed === null) super.post(to, message, call)
+    else this.effects.sent.push({ to, message })
+  }
+
+  sleep(delay: Micros | Arrivals): Wait<void> {
+    return waits.sleep(this, this.trackWait(operationIndexes.sleep), delay)
+  }
+
+  call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
+    return waits.call(this, this.trackWait(operationIndexes.call), to, message, timeout)
+  }
+
+  gather(
+    to: readonly NodeId[],
+    message: AnyMessage,
+    enough: number,
+    timeout: Micros,
+  ): Wait<waits.Replies> {
+    return waits.gather(this, this.trackWait(operationIndexes.gather), to, message, enough, timeout)
+  }
+
+  receive(timeout?: Micros): Wait<waits.Received | null> {
+    return waits.receive(this, this.trackWait(operationIndexes.receive), timeout)
+  }
+
+  fsync(file: string): Wait<boolean> {
+    return waits.fsync(this, this.trackWait(operationIndexes.fsync), file)
+  }
+
+  startWait(waitId: number): void {
+    this.unstartedWaits.start(waitId)
+  }
+
+  sendRequest(to: NodeId, message: AnyMessage): number {
+    // As in a run, no two requests have the same id, even from different nodes.
+    const call = this.calls++ * this.nodes.length + this.nodes.indexOf(this.self) + 1
+    this.post(to, message, call)
+    return call
+  }
+
+  private trackWait(operationIndex: number): number {
+    return this.unstartedWaits.create(operationIndex)
+  }
+
+  private record<Result extends ContextResult>(compute: () => Result): Result {
+    const result = this.replayed === null ? compute() : (this.replayed.next().value as Result)
+    this.results.push(result)
+    return result
+  }
+}
