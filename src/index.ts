@@ -79,6 +79,12 @@ export { convergent, type Replicated } from './checkers/replicas/convergent.ts'
 export { serializable } from './checkers/serializable.ts'
 export { sometimes } from './checkers/sometimes.ts'
 export { type Sums, summed } from './checkers/summed.ts'
+export {
+  type MessageLimitOptions,
+  messageLimit,
+  type TracePropertyOptions,
+  traceProperty,
+} from './checkers/trace-property.ts'
 // Debugging failures: diff, explain, shrink
 export {
   type Difference,
@@ -148,6 +154,12 @@ export { type SlowdownOptions, slowdowns } from './faults/generators/slowdowns.t
 export { together } from './faults/generators/together.ts'
 export { type UpgradeOptions, upgrades } from './faults/generators/upgrades.ts'
 export { parseFault, parseTimedFault } from './faults/parse.ts'
+export {
+  type FaultTrigger,
+  type FaultTriggerOptions,
+  faultTrigger,
+  type TriggerContext,
+} from './faults/trigger.ts'
 // Time, sizes and randomness
 export { type Bytes, gigabits, kilobytes, megabits, megabytes } from './kernel/bytes.ts'
 export { UsageError, type UsageErrorCode } from './kernel/errors.ts'
@@ -193,6 +205,7 @@ export type {
 export { cluster, defineNode, defineProgram, later } from './node/define-node.ts'
 export type { NodeFactory, NodeSpec, Outlook } from './node/definition.ts'
 export type { NodeParts, ProgramParts } from './node/definition-fields.ts'
+export type { Output, Send } from './node/effects.ts'
 export type { Hardware, MachineHardware } from './node/hardware.ts'
 export { hmac } from './node/hmac.ts'
 export type { ClockOptions } from './node/instance/clock.ts'
@@ -281,6 +294,11 @@ export type { FaultCoverageKind, FaultCoveragePoint } from './simulation/faults/
 // Runs
 export { noCrash, type PropertyReport } from './simulation/properties/property-checker.ts'
 export type { Violation } from './simulation/properties/violation.ts'
+export type { MessagePattern, ScriptContext, ScriptWait } from './simulation/reactions/script.ts'
+export {
+  type ScriptedScenarioOptions,
+  scriptedScenario,
+} from './simulation/reactions/scripted-scenario.ts'
 export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
 export { scenario } from './simulation/scenario/define-scenario.ts'
 export { withParameters } from './simulation/scenario/parameters.ts'

@@ -51,6 +51,8 @@ const leadingArguments = new Map([
     everyTransferReturns everyRangeOperationReturns everyKeyIsServed everyStoreOperationReturns
     everyServerIsSynchronized delayMessages lateMessages`),
   ...withArguments('defineNode defineProgram newEndpoint readHistory', 'a'),
+  ...withArguments('traceProperty messageLimit faultTrigger', 'a'),
+  ...withArguments('scriptedScenario'),
   ...withArguments('crash pause wipe isolate removeNode', 'n1'),
   ...withArguments('slow clockDrift', 'n1', 2),
   ...withArguments('upgrade diskFault', 'n1', 'full'),

@@ -145,6 +145,8 @@ export interface Property {
   readonly type: 'always' | 'eventually' | 'history' | 'sometimes' | 'distribution'
   /** The node kinds whose changes the monitor receives. */
   readonly kinds: readonly string[]
+  /** Set for properties that read outputs and messages instead of states. */
+  readonly readsTrace?: true
   /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**

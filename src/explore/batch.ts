@@ -278,9 +278,10 @@ export function allowedFaults(scenario: Scenario): string[] {
   const networkFaults = (['loss', 'duplication', 'corruption'] as const).filter((kind) =>
     links.some((options) => (options[kind] ?? 0) > 0),
   )
-  const listed = faults.flatMap((source) =>
-    'generate' in source ? listPossibleKinds(source, context) : [faultLabel(source.fault)],
-  )
+  const listed = faults.flatMap((source) => {
+    if ('generate' in source) return listPossibleKinds(source, context)
+    return 'fault' in source ? [faultLabel(source.fault)] : []
+  })
   const possible = listed.filter((kind) => context.nodes.length >= (nodesMinByKind[kind] ?? 1))
   return [...new Set([...possible, ...networkFaults])]
 }

@@ -17,6 +17,15 @@ export function checkMessage(message: AnyMessage): void {
     )
 }
 
+/** @throws UsageError unless the output has a type. */
+export function checkOutput(value: AnyMessage): void {
+  const type: unknown = value?.type
+  if (typeof type !== 'string' || type === '')
+    throw new UsageError(
+      `Expected ctx.output(record) with a type, such as { type: 'decided', value }, got ${formatValue(value)}.`,
+    )
+}
+
 /** @param call How the context was called, such as `send(to, …)`. */
 export function throwUnknownNode(
   self: NodeId,

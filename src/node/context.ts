@@ -154,6 +154,13 @@ export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = 
    */
   note(label: string): void
   /**
+   * Reports a fact to the outside, such as `{ type: 'decided', value }`, for `traceProperty`,
+   * `faultTrigger` and the trace. Like a message, it is released once the handler's persistent
+   * fields are durable. It does not affect the run's hash.
+   * @throws UsageError unless the record has a `type`.
+   */
+  output<Value extends AnyMessage>(value: Value): void
+  /**
    * Records a metric sample, for tables, charts and properties. Values with the unit `'µs'` are
    * displayed as times: `ctx.measure('latency', ctx.now - since, 'µs')`.
    * @throws UsageError if the value is not a finite number.

@@ -114,6 +114,8 @@ export interface NodeSpec<State = unknown> extends NodeKind<State> {
   readonly options: unknown
   /** Set if the node is absent at the start of the run. */
   readonly isLater?: true
+  /** For a scripted peer: the node kind whose `ctx.peers` include it. */
+  readonly peerOf?: string
 }
 
 /** Creates a `NodeSpec` from options. It also serves as the `NodeKind` in properties. */

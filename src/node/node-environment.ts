@@ -99,6 +99,8 @@ export interface NodeEnvironment extends DiskEnvironment {
   getHandlers(spec: NodeSpec): MessageHandlers
   /** Records a labelled event (`ctx.note`). */
   note(instance: RunningNode, label: string): void
+  /** Emits an output (`ctx.output`) of the node, or of its nested protocol named `part`. */
+  output(instance: RunningNode, value: AnyMessage, part: string): void
   /**
    * Adds a line of a Node.js program's output to the recorded trace, without affecting the trace
    * hash or the statistics.

@@ -1,5 +1,5 @@
 import { clone } from '../data/clone.ts'
-import { type ConditionalFault, isIntrusion, type States } from '../faults/fault.ts'
+import { isIntrusion, type States } from '../faults/fault.ts'
 import { mapPacked } from '../kernel/map-packed.ts'
 import { Network } from '../network/network.ts'
 import type { NodeId } from '../node/context.ts'
@@ -24,6 +24,9 @@ import { SimulatedEnvironment } from './loop/simulated-environment.ts'
 import { MachineScheduler } from './loop/work-scheduler.ts'
 import { Observer } from './properties/observer.ts'
 import { PropertyChecker } from './properties/property-checker.ts'
+import { EffectFeed } from './reactions/effect-feed.ts'
+import { RunControls } from './reactions/run-controls.ts'
+import { hasReactions, reactsToSends, startReactions } from './reactions/start-reactions.ts'
 import { Gauges } from './recording/gauges.ts'
 import { RunRecorder } from './recording/run-recorder.ts'
 import type { Plan } from './scenario/plan.ts'
@@ -53,6 +56,8 @@ export interface RunComponents extends LoopComponents {
   readonly faultCoverage: FaultCoverageTracker | null
   /** Node states by id, if conditional faults need them. */
   readonly states: States | null
+  /** `null` unless the scenario has fault triggers or a script. */
+  readonly controls: RunControls | null
 }
 
 /**
@@ -117,7 +122,7 @@ export function assembleRun(
     timerOverrides,
     seed: plan.seed,
   })
-  const views = createClusterViews(nodes, (id) => scenario.nodes[id]!.kind)
+  const views = createClusterViews(nodes, scenario.nodes)
   const instances = withDeterminismGuard(() =>
     mapPacked(views, (view, index) => createInstance(scenario, plan, environment, index, view)),
   )
@@ -140,9 +145,8 @@ export function assembleRun(
     hasMachines ? assignMachines(nodes, scenario.machines) : null,
   )
   const checker = new PropertyChecker(scenario, instances)
-  const conditions = mapPacked(
-    plan.conditions,
-    (index) => scenario.faults[index] as ConditionalFault,
+  const conditions = mapPacked(plan.conditions, (index) => scenario.faults[index]!).filter(
+    (source) => 'when' in source,
   )
   if ([...plan.faults, ...conditions].some(({ fault }) => isIntrusion(fault)))
     transmission.enableIntruder(intruder)
@@ -205,6 +209,18 @@ export function assembleRun(
   // Scheduled before the heal, so that they come first at equal times.
   for (const { at, fault } of plan.faults) eventList.schedule(at, entryKinds.fault, -1, fault)
   if (scenario.healAt !== null) eventList.schedule(scenario.healAt, entryKinds.heal, -1, null)
+  let controls: RunControls | null = null
+  const readsSends = checker.reads('onSend') || reactsToSends(scenario)
+  if (options.record || readsSends || checker.reads('onOutput') || hasReactions(scenario)) {
+    const feed = new EffectFeed(eventList, recorder, interceptor ?? null)
+    environment.attachFeed(feed, readsSends)
+    observer.feed = feed
+    feed.readers.push(observer)
+    if (hasReactions(scenario)) {
+      controls = new RunControls(scenario, eventList, recorder, transmission, feed, instances)
+      startReactions(scenario, plan, controls)
+    }
+  }
   return {
     eventList,
     recorder,
@@ -225,6 +241,7 @@ export function assembleRun(
     connections,
     faultCoverage,
     states,
+    controls,
   }
 }
 

@@ -33,6 +33,8 @@ export interface Interceptor {
   handle(instance: NodeInstance, event: InterceptedEvent, proceed: () => void): void
   /** Called for each message that a node sends; returns the message that is sent in its place. */
   send(...args: SendArguments): AnyMessage
+  /** Whether the running handler's outputs and messages are to be hidden from their readers. */
+  isSuppressing?(): boolean
 }
 
 export class InterceptedEnvironment extends SimulatedEnvironment {

@@ -1,6 +1,6 @@
 import type { History } from '../checkers/history.ts'
 import { cloneGraph, type GraphCopy } from '../data/clone.ts'
-import type { Fault, States } from '../faults/fault.ts'
+import type { Fault, States, TimedFault } from '../faults/fault.ts'
 import { validateFault } from '../faults/validate.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
@@ -63,6 +63,8 @@ export interface Run {
    * the run without network randomness.
    */
   readonly sent?: readonly SentMessage[]
+  /** If the scenario has fault triggers or a script: the faults that they injected, in order. */
+  readonly triggered?: readonly TimedFault[]
   /** With `perils`: the run's fault coverage. */
   readonly perils?: readonly FaultCoveragePoint[]
   /** With `record`: the run's trace. */
@@ -343,6 +345,7 @@ export class Simulation {
       traffic,
       connections,
       faultCoverage,
+      controls,
     } = this.components
     // A run that was stepped until no events remained is complete, even if its last event came
     // before the end time.
@@ -385,6 +388,7 @@ export class Simulation {
       measures: recorder.measures,
       history,
       plan,
+      ...(controls && { triggered: controls.injected.filter(({ at }) => at <= this.now) }),
       ...(sent && { sent: sent.all }),
       ...(faultCoverage && { perils: faultCoverage.getCoverage(this.hosts) }),
       ...(journal && {

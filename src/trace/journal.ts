@@ -3,7 +3,8 @@ import type { Micros } from '../kernel/time.ts'
 
 /**
  * The kinds of journal entry. `synced` is a completed fsync, `worked` a completed `ctx.work`,
- * `held` a message that a fault delays, and `note` a label from `ctx.note`.
+ * `held` a message that a fault delays, `note` a label from `ctx.note`, and `output` a record from
+ * `ctx.output`.
  */
 export const eventKinds = [
   'boot',
@@ -23,6 +24,7 @@ export const eventKinds = [
   'return',
   'violation',
   'worked',
+  'output',
 ] as const
 
 /** The kind of a trace event. */

@@ -16,6 +16,12 @@ export function formatMessage(message: unknown, lengthMax?: number): string {
   return formatWithPayload(part === undefined ? type : `${type} ${part}`, innerPayload, lengthMax)
 }
 
+/** Formats the detail of an `output` event: `decided {value: 1}`, or `raft: leads {term: 2}`. */
+export function formatOutput(detail: unknown, lengthMax?: number): string {
+  const { part, value } = detail as { readonly part: string; readonly value: unknown }
+  return `${part === '' ? '' : `${part}: `}${formatMessage(value, lengthMax)}`
+}
+
 function formatWithPayload(type: string, payload: object, lengthMax?: number): string {
   return Object.keys(payload).length === 0 ? type : `${type} ${shortJson(payload, lengthMax)}`
 }

@@ -2,7 +2,7 @@ import { describeFault } from '../faults/describe.ts'
 import type { Fault } from '../faults/fault.ts'
 import { formatTime } from '../kernel/time.ts'
 import type { TraceEvent } from './journal.ts'
-import { formatMessage } from './message-text.ts'
+import { formatMessage, formatOutput } from './message-text.ts'
 import { shortJson } from './short-json.ts'
 import { formatViolationEvent } from './violation-text.ts'
 
@@ -52,6 +52,8 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       return '✂ all faults healed'
     case 'note':
       return `${node}  note: ${String(detail)}`
+    case 'output':
+      return `${node}  outputs ${formatOutput(detail)}`
     case 'invoke':
       return `${node}  asks for ${shortJson(detail)}`
     case 'return':

@@ -120,8 +120,12 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
 /**
  * The model checker needs a property's `rule`: its declarative form, which keeps no private state.
  */
-function requireRule({ name, rule }: Property, title: string): void {
+function requireRule({ name, rule, readsTrace }: Property, title: string): void {
   if (name === noCrash.name) return
+  if (readsTrace)
+    throw new UsageError(
+      `Expected no property over outputs or messages where '${title}' is verified, because the model checker keeps only states and client histories, got '${name}'; check it with run, or write it over states with alwaysWithMemory.`,
+    )
   if (rule === undefined)
     throw new UsageError(
       `Expected the properties of '${title}' to be made by always, alwaysStep, alwaysWithMemory, eventually, sometimes, linearizable or serializable when it is verified, but '${name}' keeps private state that the model checker cannot track; leave it out, or write it with alwaysWithMemory.`,

@@ -46,7 +46,7 @@ class GroupsMonitor implements Monitor {
   /** The number of checks skipped because nothing had changed. They count as passed checks. */
   private skippedChecks = 0
   private healedAt: number | null = null
-  private violatedMonitor: Monitor | null = null
+  private violation: { group: string; monitor: Monitor; message: string } | null = null
 
   constructor(property: Property, specs: Specs, nodes: WatchedNodes) {
     this.property = property
@@ -69,6 +69,15 @@ class GroupsMonitor implements Monitor {
       if (message !== null) return message
     }
     return null
+  }
+
+  /** Called for a change that is not checked now, because it is not yet durable. */
+  missed(node: NodeView): void {
+    const { kind } = node as NodeView & { readonly kind: string }
+    if (this.property.kinds.includes(kind)) this.monitors.get('')?.missed?.(node)
+    else
+      for (const { group, view } of this.groups.listParts(node))
+        this.monitors.get(group)?.missed?.(view)
   }
 
   /** Called when a node joins or leaves the cluster. */
@@ -94,7 +103,11 @@ class GroupsMonitor implements Monitor {
   }
 
   explained(): string {
-    return this.violatedMonitor?.explained?.() ?? ''
+    const { group, monitor, message } = this.violation!
+    return (
+      prefixWithGroup(group, monitor.explained?.() ?? message) ||
+      `${this.property.name} does not hold`
+    )
   }
 
   /** The number of checks that could have failed. */
@@ -144,7 +157,7 @@ class GroupsMonitor implements Monitor {
       const message = check(monitor)
       if (message === undecided) isUndecided = true
       else if (message !== null) {
-        this.violatedMonitor = monitor
+        this.violation = { group, monitor, message }
         return prefixWithGroup(group, message)
       }
     }
@@ -198,7 +211,8 @@ function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
           return true
         },
       }
-    // A rule with a history variable (memory): keep one per group.
+    // A rule with a history variable (memory): keep one per group. Its `ending` is left out, since
+    // only runs call that, through `GroupsMonitor.ended`.
     case 'memory':
       return {
         type: 'memory',

@@ -156,6 +156,7 @@ export function runWithSuppression(
         if (isDropped && !isNodeJsProgram) instance.state = before
       }
     },
+    isSuppressing: () => isSuppressing,
     send(from, to, type, original, call) {
       const message = messages === 'copied' ? cloneGraph(original).copy : original
       if (isSuppressing) suppressed.add(message)

@@ -3,7 +3,7 @@ import type { Fault } from '../../faults/fault.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import { getDisconnectReason } from '../../node/connection.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { formatMessage } from '../../trace/message-text.ts'
+import { formatMessage, formatOutput } from '../../trace/message-text.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import { formatRequester } from '../../trace/transcript.ts'
 import { formatViolationEvent } from '../../trace/violation-text.ts'
@@ -58,6 +58,8 @@ export function formatEventSummary(
       return `over: ${describeFault(detail as Fault)}`
     case 'note':
       return `${node} notes: ${String(detail)}`
+    case 'output':
+      return `${node} outputs ${formatOutput(detail, payloadLengthMax)}`
     case 'heal':
       return 'all faults healed'
     case 'crash':

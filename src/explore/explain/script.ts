@@ -110,6 +110,7 @@ function describeOperation(operation: unknown): string {
 
 function describeCondition({ faults }: Scenario, index: number): string {
   const source = faults[index]
+  if (source !== undefined && 'trigger' in source) return source.name
   if (source === undefined || !('when' in source))
     return `the fault ${index} of the scenario, which is not conditional`
   const { when, delay, fault } = source

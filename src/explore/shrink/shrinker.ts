@@ -7,7 +7,8 @@
 // The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
 import { serialize } from '../../data/serialize.ts'
-import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
+import type { TimedFault } from '../../faults/fault.ts'
+import { sortByTime } from '../../faults/generator.ts'
 import { extendsAnyFault, getEndTime, isRecovery } from '../../faults/recovery.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
@@ -95,6 +96,7 @@ export class Shrinker {
     for (;;) {
       const before = serialize(this.plan)
       this.shortenRun()
+      this.replaceTriggers()
       this.removeFaults()
       this.moveFaultsEarlier()
       this.removeOperations()
@@ -140,9 +142,10 @@ export class Shrinker {
    * recoveries never fire.
    */
   private listWorstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
-    const conditionalFaults = conditions.map(
-      (index) => (this.scenario.faults[index] as ConditionalFault).fault,
-    )
+    const conditionalFaults = conditions.flatMap((index) => {
+      const source = this.scenario.faults[index]!
+      return 'when' in source ? [source.fault] : []
+    })
     const worst = conditionalFaults.map((fault) => ({
       at: isRecovery(fault) ? Number.POSITIVE_INFINITY : 0,
       fault,
@@ -199,6 +202,24 @@ export class Shrinker {
       const { plan, scenario } = this
       const simpler = listSimplerTimes(plan.until ?? scenario.until).filter((time) => time > 0)
       if (!simpler.some((until) => this.accept({ ...plan, until }))) return
+    }
+  }
+
+  /**
+   * Replaces fault triggers with the timed faults that they injected, so that each can be removed
+   * or shortened separately.
+   */
+  private replaceTriggers(): void {
+    const { plan, scenario } = this
+    const conditions = plan.conditions.filter((index) => !('trigger' in scenario.faults[index]!))
+    if (conditions.length === plan.conditions.length) return
+    const triggered = this.trialLog.replayOrCompute(() => this.trials.run(plan)?.triggered) ?? []
+    // A timed fault precedes the other events of its instant, whereas a triggered one follows its
+    // cause. One µs later, it does too.
+    for (const shift of [1, 0]) {
+      const timed = triggered.map(({ at, fault }) => ({ at: at + shift, fault }))
+      if (this.accept({ ...plan, conditions, faults: sortByTime([...plan.faults, ...timed]) }))
+        return
     }
   }
 

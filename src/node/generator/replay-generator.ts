@@ -114,6 +114,7 @@ class ReplayEnvironment implements NodeEnvironment {
   setTimer(): void {}
   fsync(): void {}
   note(): void {}
+  output(): void {}
   measure(): void {}
   complete(): void {}
   fail(): void {}

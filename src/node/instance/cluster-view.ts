@@ -27,12 +27,12 @@ export function isOfKind(sameKindNodes: readonly NodeId[], node: NodeId): boolea
 
 export function createClusterViews(
   nodes: readonly NodeId[],
-  getKind: (node: NodeId) => string,
+  specs: Readonly<Record<NodeId, { readonly kind: string; readonly peerOf?: string }>>,
 ): ClusterView[] {
   const kinds = new Map<string, NodeId[]>()
   const views: ClusterView[] = []
   for (const node of nodes) {
-    const name = getKind(node)
+    const name = specs[node]!.peerOf ?? specs[node]!.kind
     const sameKindNodes = kinds.get(name) ?? []
     views.push({ nodes, sameKindNodes, at: sameKindNodes.length })
     sameKindNodes.push(node)

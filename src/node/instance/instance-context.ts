@@ -3,7 +3,7 @@ import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { createLatencySampler } from '../../network/latency.ts'
 import type { Location } from '../../network/topology.ts'
-import { checkDelay } from '../argument-checks.ts'
+import { checkDelay, checkOutput } from '../argument-checks.ts'
 import { type Arrivals, nextArrival } from '../arrivals.ts'
 import { connectionName, disconnected, type RoutedConnect } from '../connection.ts'
 import type {
@@ -256,6 +256,11 @@ export class InstanceContext
 
   note(label: string): void {
     this.environment.note(this.instance, label)
+  }
+
+  output(value: AnyMessage, part = ''): void {
+    checkOutput(value)
+    this.environment.output(this.instance, value, part)
   }
 
   measure(name: string, value: number, unit = ''): void {

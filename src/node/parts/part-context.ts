@@ -218,6 +218,14 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     this.parentContext.note(label)
   }
 
+  /** @param innerPart The path of the protocol nested in this one that emitted the output. */
+  output(value: AnyMessage, innerPart = ''): void {
+    const { kind, id } = this.name
+    const path = id === '' ? kind : `${kind}/${id}`
+    const parent: Pick<PartContext, 'output'> = this.parentContext
+    parent.output(value, innerPart === '' ? path : `${path}/${innerPart}`)
+  }
+
   measure(name: string, value: number, unit?: string): void {
     this.parentContext.measure(name, value, unit)
   }

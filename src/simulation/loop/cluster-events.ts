@@ -12,6 +12,7 @@ import type { ActiveFault, FaultTarget } from '../faults/fault-target.ts'
 import type { Intruder } from '../faults/intruder.ts'
 import type { HeldMessage, MessageDelays } from '../faults/message-delays.ts'
 import type { Observer } from '../properties/observer.ts'
+import type { TimerTarget } from '../reactions/run-controls.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Connections } from '../transport/connections.ts'
@@ -138,6 +139,12 @@ export class ClusterEvents implements FaultTarget {
     }
     if (kind === entryKinds.releaseHeldMessage) {
       this.delays.release(payload as HeldMessage)
+      return
+    }
+    if (kind === entryKinds.reactionTimer) {
+      const target = payload as TimerTarget
+      this.recorder.currentEntry = -1
+      target.onTimer()
       return
     }
     if (kind === entryKinds.fault) {

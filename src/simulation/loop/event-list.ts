@@ -34,6 +34,8 @@ export const entryKinds = {
   sampleGauges: 19,
   // A message held by a `delay` fault is due.
   releaseHeldMessage: 20,
+  // The timer of a fault trigger or a script is due.
+  reactionTimer: 21,
 } as const
 
 /**

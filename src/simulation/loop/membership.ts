@@ -133,7 +133,7 @@ export class Membership {
   private computeViews(): (ClusterView | null)[] {
     const present = this.instances.filter(({ isMember }) => isMember)
     const ids = present.map(({ id }) => id)
-    const views = createClusterViews(ids, (id) => this.scenario.nodes[id]!.kind)
+    const views = createClusterViews(ids, this.scenario.nodes)
     const viewsByIndex = new Array<ClusterView | null>(this.instances.length).fill(null)
     for (const [position, { index }] of present.entries()) viewsByIndex[index] = views[position]!
     return viewsByIndex

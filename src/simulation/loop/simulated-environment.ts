@@ -13,6 +13,8 @@ import type {
   StorageLatencies,
 } from '../../node/node-environment.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
+import type { EffectFeed } from '../reactions/effect-feed.ts'
+import { ReportingSender } from '../reactions/reporting-sender.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { TimerPolicy } from '../scenario/timer-pins.ts'
 import type { Connections } from '../transport/connections.ts'
@@ -54,7 +56,9 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private readonly seed: string
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
-  private readonly messageSender: MessageSender
+  private messageSender: Pick<MessageSender, 'send'>
+  /** `null` unless outputs are read or recorded. */
+  private feed: EffectFeed | null = null
   private readonly transmission: Transmission
   private readonly connections: Connections
   private readonly handlers = new Map<NodeSpec, MessageHandlers>()
@@ -91,6 +95,18 @@ export class SimulatedEnvironment implements NodeEnvironment {
   attach(instances: readonly NodeInstance[], membership: Membership): void {
     this.instances = instances
     this.membership = membership
+  }
+
+  /** Passes outputs to a feed, and also sent messages if `includesSends` is set. */
+  attachFeed(feed: EffectFeed, includesSends: boolean): void {
+    this.feed = feed
+    if (includesSends)
+      this.messageSender = new ReportingSender(
+        this.messageSender,
+        feed,
+        this.connections,
+        this.nodes,
+      )
   }
 
   get now(): Micros {
@@ -234,6 +250,10 @@ export class SimulatedEnvironment implements NodeEnvironment {
 
   note(instance: NodeInstance, label: string): void {
     this.recorder.note(instance.index, label)
+  }
+
+  output(instance: NodeInstance, value: AnyMessage, part: string): void {
+    this.feed?.holdOutput(instance, value, part)
   }
 
   print(instance: NodeInstance, line: string): void {

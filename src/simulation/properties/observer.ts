@@ -2,15 +2,19 @@ import type { History } from '../../checkers/history.ts'
 import type { ConditionalFault, States } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { dropWarmUp } from '../../metrics/series.ts'
+import type { Output, Send } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { EffectFeed, EffectReader } from '../reactions/effect-feed.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { NodeWatcher } from '../simulation-options.ts'
 import type { PropertyChecker } from './property-checker.ts'
 
 /** Forwards node state changes to the property checker, conditional faults and the `watch` hook. */
-export class Observer {
+export class Observer implements EffectReader {
+  /** The nodes' outputs and sent messages; `null` unless they are read or recorded. */
+  feed: EffectFeed | null = null
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private readonly checker: PropertyChecker
@@ -45,12 +49,13 @@ export class Observer {
 
   /** Whether a conditional fault or a tool needs to see changes that no property reads. */
   get seesEveryChange(): boolean {
-    return this.conditions.length > 0 || this.listener !== null
+    return this.conditions.length > 0 || this.listener !== null || this.feed !== null
   }
 
   onStateChange(instance: NodeInstance): void {
     const { dirtyTracker } = instance
     const dirtyMask = dirtyTracker === null ? 0 : this.checker.getDirtyMask(instance, dirtyTracker)
+    if (this.feed !== null) this.feed.release(instance)
     if (dirtyMask !== 0) this.checkProperties(instance, dirtyMask)
     this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
     if (this.conditions.length > 0) this.checkConditions()
@@ -67,6 +72,17 @@ export class Observer {
    */
   onUncheckedChange(instance: NodeInstance): void {
     this.checker.onUncheckedChange(instance)
+    this.feed?.awaitWrite(instance)
+  }
+
+  onOutput(output: Output): void {
+    this.checker.onOutput(output, this.recorder.events)
+    this.recordViolations()
+  }
+
+  onSend(send: Send): void {
+    this.checker.onSend(send, this.recorder.events)
+    this.recordViolations()
   }
 
   onMembershipChange(instance: NodeInstance): void {

@@ -1,9 +1,12 @@
-import { type Ending, type Monitor, type Property, undecided } from '../../checkers/property.ts'
+import { type Ending, type Property, undecided } from '../../checkers/property.ts'
+import type { TraceMonitor } from '../../checkers/trace-property.ts'
 import { describeErrorOrigin } from '../../kernel/error-origin.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { mapPacked } from '../../kernel/map-packed.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { UnknownNodeError } from '../../node/argument-checks.ts'
+import type { Output, Send } from '../../node/effects.ts'
+
 import type { News } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
@@ -38,7 +41,7 @@ export interface PropertyReport {
 interface TrackedProperty {
   readonly property: Property
   /** The property's per-run checker. */
-  readonly monitor: Monitor
+  readonly monitor: TraceMonitor
   /** Whether a violation is expected, and so does not stop the run. */
   readonly expected: boolean
   /**
@@ -217,6 +220,29 @@ export class PropertyChecker {
     }
     this.refreshActive()
     return this.violations.length > before
+  }
+
+  /** Whether some property has the given callback for outputs or for sent messages. */
+  reads(callback: 'onOutput' | 'onSend'): boolean {
+    return this.properties.some(({ monitor }) => monitor[callback] !== undefined)
+  }
+
+  onOutput(output: Output, event: number): void {
+    for (const tracked of this.properties) {
+      const { monitor } = tracked
+      if (tracked.violated || monitor.onOutput === undefined) continue
+      const message = callMonitor(tracked, () => monitor.onOutput!(output))
+      if (message !== null) this.addViolation(tracked, output.node, output.at, event, message)
+    }
+  }
+
+  onSend(send: Send, event: number): void {
+    for (const tracked of this.properties) {
+      const { monitor } = tracked
+      if (tracked.violated || monitor.onSend === undefined) continue
+      const message = callMonitor(tracked, () => monitor.onSend!(send))
+      if (message !== null) this.addViolation(tracked, send.from, send.at, event, message)
+    }
   }
 
   /** Records a violation of `no-crash`. */

@@ -6,6 +6,7 @@ import type { Micros } from '../../kernel/time.ts'
 import { TraceHash } from '../../kernel/trace-hash.ts'
 import type { Measures } from '../../metrics/series.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
+import type { Output } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../../trace/journal.ts'
 import { abbreviateValue } from '../abbreviate-value.ts'
@@ -228,6 +229,11 @@ export class RunRecorder {
   note(node: number, label: string): void {
     this.counters.countNote(label)
     this.addJournalEntry('note', node, -1, label)
+  }
+
+  recordOutput(node: number, { part, incarnation, value }: Output): void {
+    if (this.journal !== null)
+      this.addJournalEntry('output', node, -1, { part, incarnation, value })
   }
 
   invoke(instance: NodeInstance, input: unknown): number {

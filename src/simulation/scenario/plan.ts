@@ -8,7 +8,7 @@ import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import type { Pin, PinnedNetwork } from '../transport/pinned-network.ts'
 import { getNodeLocations } from './node-locations.ts'
-import type { Parameters, Scenario } from './scenario.ts'
+import type { FaultSource, Parameters, Scenario } from './scenario.ts'
 import { drawParameters, selectVariant } from './swarm.ts'
 import { PinnedTimers, type TimerPin } from './timer-pins.ts'
 
@@ -34,7 +34,7 @@ export interface Plan {
   readonly parameters?: Parameters
   /** The timed faults, sorted by time. */
   readonly faults: readonly TimedFault[]
-  /** The enabled conditional faults, as indexes into the scenario's `faults`. */
+  /** The enabled conditional faults and fault triggers, as indexes into the scenario's `faults`. */
   readonly conditions: readonly number[]
   /** Each client's workload, by node id. */
   readonly operations: Readonly<Record<string, readonly unknown[]>>
@@ -92,7 +92,9 @@ export function createPlanWithout(
   const scenario = drawn ? selectVariant(declared, drawn) : declared
   const ids = Object.keys(scenario.nodes)
   const faults = drawFaults(scenario, label, omitted)
-  const conditions = scenario.faults.flatMap((source, index) => ('when' in source ? index : []))
+  const conditions = scenario.faults.flatMap((source, index) =>
+    isConditional(source) ? index : [],
+  )
   const initialNodes = ids.filter((id) => !scenario.nodes[id]!.isLater)
   const operations: Record<string, readonly unknown[]> = {}
   for (const id of ids) {
@@ -106,6 +108,11 @@ export function createPlanWithout(
     })
   }
   return { seed: label, ...drawn, faults, conditions, operations }
+}
+
+/** Whether a source decides during the run when to inject its faults. */
+function isConditional(source: FaultSource): boolean {
+  return 'when' in source || 'trigger' in source
 }
 
 /** Returns a seed's timed faults, both explicit and generated, sorted by time. */
@@ -196,7 +203,7 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
   }
   for (const index of plan.conditions) {
     const source = scenario.faults[index]
-    if (source === undefined || !('when' in source))
+    if (source === undefined || !isConditional(source))
       throw invalid(
         `Expected plan.conditions to be indexes of conditional faults in the scenario's faults, got ${JSON.stringify(index)}.`,
       )

@@ -1,6 +1,7 @@
 import type { Property } from '../../checkers/property.ts'
 import type { ConditionalFault, States, TimedFault } from '../../faults/fault.ts'
 import type { FaultGenerator } from '../../faults/generator.ts'
+import type { FaultTrigger } from '../../faults/trigger.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NetworkOptions } from '../../network/network.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -8,6 +9,7 @@ import type { Hardware } from '../../node/hardware.ts'
 import type { ClockOptions } from '../../node/instance/clock.ts'
 import type { MachineOptions } from '../../node/machine.ts'
 import type { StorageLatencies } from '../../node/node-environment.ts'
+import type { ScriptSource } from '../reactions/script.ts'
 import type { VerifyBounds } from './verify-bounds.ts'
 
 /** Options for metrics. */
@@ -32,11 +34,13 @@ export type StatesOfNodes<N extends Nodes> = {
   readonly [Id in keyof N]: N[Id] extends NodeSpec<infer State> ? State : never
 }
 
-/** A source of faults: scheduled, conditional, or generated from the seed. */
+/** A source of faults: scheduled, conditional, generated from the seed, or chosen during the run. */
 export type FaultSource<Id extends string = string, S = States> =
   | TimedFault<Id>
   | ConditionalFault<Id, S>
   | FaultGenerator
+  | FaultTrigger
+  | ScriptSource
 
 /** The argument of {@link scenario}. */
 export interface ScenarioParts<N extends Nodes> {

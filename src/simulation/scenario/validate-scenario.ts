@@ -120,6 +120,8 @@ function checkFaultSource(value: unknown, where: string): unknown {
       value,
     )
   if ('generate' in value) return is.callback()(value.generate, locate(where, 'generate'))
+  // `faultTrigger` and `scriptedScenario` have validated what they return.
+  if ('trigger' in value || 'script' in value) return value
   const time = is.time(undefined, 0)
   const fault = is.anything
   return 'at' in value
@@ -137,7 +139,7 @@ function validateFaults(
   const locations = () =>
     resolveLocations(ids, parts.machines ?? {}, parts.network?.topology ?? null)
   for (const [index, source] of (parts.faults ?? []).entries()) {
-    if ('generate' in source) continue
+    if (!('fault' in source)) continue
     const where = formatPath(`faults[${index}]`)
     validateFault(source.fault, ids, versions, where, locations)
     if ('at' in source && healAt !== undefined && source.at >= healAt)

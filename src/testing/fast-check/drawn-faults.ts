@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
+import type { TimedFault } from '../../faults/fault.ts'
 import { isRecovery } from '../../faults/recovery.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
@@ -29,7 +29,10 @@ export function drawnConditions(
   { faults }: Scenario,
   armed: readonly number[],
 ): fc.Arbitrary<number[]> {
-  const isRequired = (index: number) => isRecovery((faults[index] as ConditionalFault).fault)
+  const isRequired = (index: number) => {
+    const source = faults[index]!
+    return 'when' in source && isRecovery(source.fault)
+  }
   return largeSubsequences(armed.filter((index) => !isRequired(index))).map((selected) =>
     armed.filter((index) => isRequired(index) || selected.includes(index)),
   )

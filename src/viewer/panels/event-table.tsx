@@ -104,5 +104,5 @@ function getRowClass(kind: EventKind): string {
   if (kind === 'violation' || kind === 'crash' || kind === 'lost' || kind === 'corrupted')
     return 'bad'
   if (kind === 'fault' || kind === 'fault-end' || kind === 'heal') return 'fault'
-  return kind === 'note' || kind === 'invoke' || kind === 'return' ? 'client' : ''
+  return ['note', 'output', 'invoke', 'return'].includes(kind) ? 'client' : ''
 }

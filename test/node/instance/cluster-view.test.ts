@@ -52,9 +52,12 @@ const askers = (method: 'randomPeer' | 'pick', seed: number) => {
 
 describe('a cluster view', () => {
   it('shares one list among all nodes of a kind', () => {
-    const [a, x, b, y] = createClusterViews(['a', 'x', 'b', 'y'], (node) =>
-      node < 'x' ? 'letter' : 'unknown',
-    )
+    const [a, x, b, y] = createClusterViews(['a', 'x', 'b', 'y'], {
+      a: { kind: 'server' },
+      x: { kind: 'client' },
+      b: { kind: 'server' },
+      y: { kind: 'client' },
+    })
     const nodes = ['a', 'x', 'b', 'y']
     expect([a, x, b, y]).toEqual([
       { nodes, sameKindNodes: ['a', 'b'], at: 0 },

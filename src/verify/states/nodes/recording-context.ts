@@ -9,6 +9,7 @@ import {
   checkEmptyBroadcast,
   checkMeasurement,
   checkMessage,
+  checkOutput,
   throwUnknownNode,
 } from '../../../node/argument-checks.ts'
 import type { Arrivals } from '../../../node/arrivals.ts'
@@ -241,6 +242,11 @@ export class RecordingContext implements Context, SameKindCheck {
 
   note(label: string): void {
     this.effects.notes.push(label)
+  }
+
+  /** Outputs are not part of the state, and properties that read them are refused. */
+  output(value: AnyMessage): void {
+    checkOutput(value)
   }
 
   /** Measurements are not part of the state. */

@@ -54,6 +54,7 @@ export function paintMark(
       context.stroke()
       break
     case 'note':
+    case 'output':
       context.moveTo(x, y - 3)
       context.lineTo(x, y - 13)
       context.lineTo(x + 7, y - 10.5)

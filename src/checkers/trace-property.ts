@@ -1,0 +1,169 @@
+import type { Bytes } from '../kernel/bytes.ts'
+import type { AnyMessage } from '../node/context.ts'
+import type { AnyRecord, Output, Send } from '../node/effects.ts'
+import * as is from '../options/checks.ts'
+import { formatMessage } from '../trace/message-text.ts'
+import {
+  type Answer,
+  type Ending,
+  type Monitor,
+  type Property,
+  requireAnswer,
+  toViolationMessage,
+} from './property.ts'
+
+/**
+ * The callbacks of {@link traceProperty}. Each returns `true` if the property still holds, `false`
+ * or a message if it is violated, and `null` if the event is irrelevant to it.
+ */
+export interface TracePropertyOptions<
+  Memory,
+  Value extends AnyMessage = AnyRecord,
+  Message extends AnyMessage = AnyRecord,
+> {
+  /** Creates the data that the property keeps during one run. */
+  readonly memory: () => Memory
+  /** Called for each `ctx.output` of any node, in order. */
+  readonly onOutput?: (memory: Memory, output: Output<Value>) => Answer | null
+  /** Called for each message that any node sends, once per recipient, in order. */
+  readonly onSend?: (memory: Memory, send: Send<Message>) => Answer | null
+  /** Called when the run ends, with the client history. */
+  readonly atEnd?: (memory: Memory, ending: Ending) => Answer | null
+  /**
+   * Set it if `atEnd` requires that something has happened. Runs that were cut short then skip
+   * `atEnd`, and shrinking keeps the run's length and its servers.
+   * @defaultValue false
+   */
+  readonly liveness?: boolean
+}
+
+/** A monitor that also receives outputs and sent messages. */
+export interface TraceMonitor extends Monitor {
+  onOutput?(output: Output): string | null
+  onSend?(send: Send): string | null
+}
+
+const checkOptions = is.options<TracePropertyOptions<unknown>>(
+  {
+    memory: is.callback(),
+    onOutput: is.callback(),
+    onSend: is.callback(),
+    atEnd: is.callback(),
+    liveness: is.boolean(),
+  },
+  ['memory'],
+)
+
+/**
+ * A black-box property: it reads the nodes' outputs, their messages and the client history, but no
+ * state. `verify` refuses it.
+ * @throws UsageError for invalid options.
+ * @example
+ * traceProperty('one leader per term', {
+ *   memory: () => new Map<unknown, string>(),
+ *   onOutput(leaders, { node, value }) {
+ *     if (value.type !== 'leads') return null
+ *     if (!leaders.has(value.term)) leaders.set(value.term, node)
+ *     return leaders.get(value.term) === node || `two nodes lead term ${value.term}`
+ *   },
+ * })
+ */
+export function traceProperty<
+  Memory,
+  Value extends AnyMessage = AnyRecord,
+  Message extends AnyMessage = AnyRecord,
+>(name: string, options: TracePropertyOptions<Memory, Value, Message>): Property {
+  is.name()(name, 'the first argument of traceProperty(name, …)')
+  const { onOutput, onSend, atEnd, liveness } = checkOptions(options, 'traceProperty()')
+  is.ensure(
+    (onOutput ?? onSend ?? atEnd) !== undefined,
+    `Expected traceProperty('${name}', …) to have onOutput, onSend or atEnd, got none.`,
+  )
+  return {
+    name,
+    type: liveness ? 'eventually' : 'always',
+    kinds: [],
+    readsTrace: true,
+    monitor(): TraceMonitor {
+      const memory = options.memory()
+      let checkCount = 0
+      const toMessage = (answer: Answer | null) => {
+        if (answer === null) return null
+        checkCount++
+        return toViolationMessage(requireAnswer(answer, name))
+      }
+      return {
+        ...(onOutput && {
+          onOutput(output) {
+            const message = toMessage(onOutput(memory, output))
+            return message === '' ? `${output.node} output ${formatMessage(output.value)}` : message
+          },
+        }),
+        ...(onSend && {
+          onSend(send) {
+            const message = toMessage(onSend(memory, send))
+            return message === '' ? describeSend(send) : message
+          },
+        }),
+        ended: (ending) => (atEnd ? toMessage(atEnd(memory, ending)) : null),
+        exercised: () => checkCount,
+      }
+    },
+  }
+}
+
+/** Formats a sent message: `n1 sent vote {term: 2} to n2`. */
+export function describeSend({ from, to, message }: Send): string {
+  return `${from} sent ${formatMessage(message)} to ${to}`
+}
+
+/** The options of {@link messageLimit}. At least one of `count` and `bytes` is required. */
+export interface MessageLimitOptions<Message extends AnyMessage = AnyRecord> {
+  /** The most messages in a run. A broadcast counts once per recipient. */
+  readonly count?: number
+  /** The most bytes in a run. */
+  readonly bytes?: Bytes
+  /**
+   * Selects the messages that count, for example by type, sender or time.
+   * @defaultValue all messages
+   */
+  readonly where?: (send: Send<Message>) => boolean
+}
+
+const checkLimitOptions = is.options<MessageLimitOptions>({
+  count: is.integer(undefined, 0),
+  bytes: is.number(undefined, 0),
+  where: is.callback(),
+})
+
+/**
+ * Limits the number or the total size of the messages that nodes send. `verify` refuses it.
+ * @throws UsageError for invalid options.
+ * @example
+ * messageLimit('a cheap election', { count: 60, where: ({ at }) => at < seconds(1) })
+ */
+export function messageLimit<Message extends AnyMessage = AnyRecord>(
+  name: string,
+  options: MessageLimitOptions<Message>,
+): Property {
+  const { count, bytes, where } = checkLimitOptions(options, 'messageLimit()')
+  is.ensure(
+    (count ?? bytes) !== undefined,
+    `Expected messageLimit('${name}', …) to have count or bytes, got neither.`,
+  )
+  return traceProperty(name, {
+    memory: () => ({ count: 0, bytes: 0 }),
+    onSend(total, send) {
+      if (where !== undefined && !where(send)) return null
+      total.count++
+      if (count !== undefined && total.count > count)
+        return `more than ${count} messages; the last: ${describeSend(send)}`
+      if (bytes === undefined) return true
+      total.bytes += send.bytes
+      return (
+        total.bytes <= bytes ||
+        `${total.bytes} bytes in ${total.count} messages, more than ${bytes}; the last: ${describeSend(send)}`
+      )
+    },
+  })
+}

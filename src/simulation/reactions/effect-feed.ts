@@ -1,0 +1,147 @@
+/**
+ * Passes the nodes' outputs and sent messages to their readers: the trace, properties, fault
+ * triggers and scripts. A run without readers has no feed.
+ *
+ * An effect is held until its handler has ended and the handler's persistent writes are durable,
+ * and is dropped if the node crashes before that. Readers therefore never see a claim that a crash
+ * could take back unnoticed. The feed schedules no events and adds nothing to the trace hash.
+ */
+import { clone } from '../../data/clone.ts'
+import type { Bytes } from '../../kernel/bytes.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { AnyMessage, NodeId } from '../../node/context.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import type { AnyRecord, Output, Send } from '../../node/effects.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { getMessageSize } from '../../node/sizes.ts'
+import type { Interceptor } from '../interceptor.ts'
+import type { EventList } from '../loop/event-list.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+
+/** A consumer of the feed. */
+export interface EffectReader {
+  onOutput(output: Output): void
+  onSend(send: Send): void
+}
+
+/** An effect that has not been released yet. */
+interface HeldEffect {
+  readonly instance: NodeInstance
+  readonly incarnation: number
+  /** The index, in the recorded trace, of the event that produced it. */
+  readonly cause: number
+  readonly record: AnyMessage
+  /** The recipient of a message; `null` for an output. */
+  readonly to: NodeId | null
+  readonly call: number
+  readonly part: string
+  /** When its handler's writes are durable, in µs; −1 if there are none to wait for. */
+  durableAt: Micros
+}
+
+export class EffectFeed {
+  readonly readers: EffectReader[] = []
+  private held: HeldEffect[] = []
+  private readonly latestOutputs = new Map<string, Output>()
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly interceptor: Pick<Interceptor, 'isSuppressing'> | null
+
+  constructor(eventList: EventList, recorder: RunRecorder, interceptor: Interceptor | null) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.interceptor = interceptor
+  }
+
+  /** Returns the most recently released output of a type. */
+  getLatest(type: string): Output | undefined {
+    return this.latestOutputs.get(type)
+  }
+
+  holdOutput(instance: NodeInstance, value: AnyMessage, part: string): void {
+    // Copied, because an output often refers to state that the node goes on to change.
+    this.hold(instance, clone(value), null, 0, part)
+  }
+
+  holdSend(instance: NodeInstance, to: NodeId, message: AnyMessage, call: number): void {
+    this.hold(instance, message, to, call, '')
+  }
+
+  /** Keeps the effects of the handler that just ended until its writes are durable. */
+  awaitWrite(instance: NodeInstance): void {
+    for (const effect of this.held)
+      if (effect.instance === instance && effect.durableAt < 0)
+        effect.durableAt = instance.busyUntil
+  }
+
+  /** Releases a node's effects that are due, and drops those from before a crash. */
+  release(instance: NodeInstance): void {
+    const { held, recorder } = this
+    if (held.length === 0) return
+    this.held = []
+    const { currentEntry } = recorder
+    for (const effect of held) {
+      if (effect.incarnation !== effect.instance.incarnation) continue
+      if (effect.instance !== instance || effect.durableAt > this.eventList.now) {
+        this.held.push(effect)
+        continue
+      }
+      const { record, to, call, part, cause } = effect
+      recorder.currentEntry = cause
+      if (to === null) this.publishOutput(instance, record, part)
+      else this.publishSend(instance, to, record, call)
+    }
+    recorder.currentEntry = currentEntry
+  }
+
+  publishOutput(instance: NodeInstance, value: AnyMessage, part: string): void {
+    const { id: node, index, incarnation } = instance
+    const output = { node, at: this.eventList.now, incarnation, part, value: value as AnyRecord }
+    this.recorder.recordOutput(index, output)
+    this.latestOutputs.set(value.type, output)
+    for (const reader of this.readers) reader.onOutput(output)
+  }
+
+  publishSend(instance: NodeInstance, to: NodeId, message: AnyMessage, call: number): void {
+    const send = new LazySizeSend(instance, to, this.eventList.now, message as AnyRecord, call)
+    for (const reader of this.readers) reader.onSend(send)
+  }
+
+  private hold(
+    instance: NodeInstance,
+    record: AnyMessage,
+    to: NodeId | null,
+    call: number,
+    part: string,
+  ): void {
+    if (this.interceptor?.isSuppressing?.()) return
+    const { incarnation } = instance
+    const cause = this.recorder.currentEntry
+    this.held.push({ instance, incarnation, cause, record, to, call, part, durableAt: -1 })
+  }
+}
+
+/** Measures the message only if a reader asks, since that costs more than delivering it. */
+class LazySizeSend implements Send {
+  readonly from: NodeId
+  readonly to: NodeId
+  readonly at: Micros
+  readonly incarnation: number
+  readonly message: AnyRecord
+  readonly call: number
+  private readonly spec: NodeSpec
+
+  constructor(sender: NodeInstance, to: NodeId, at: Micros, message: AnyRecord, call: number) {
+    this.from = sender.id
+    this.to = to
+    this.at = at
+    this.incarnation = sender.incarnation
+    this.message = message
+    this.call = call
+    this.spec = sender.spec
+  }
+
+  get bytes(): Bytes {
+    return getMessageSize(this.spec, this.message)
+  }
+}

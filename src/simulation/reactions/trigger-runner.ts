@@ -1,0 +1,83 @@
+import type { Fault } from '../../faults/fault.ts'
+import type { FaultTrigger, TriggerContext, TriggerResult } from '../../faults/trigger.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Output, Send } from '../../node/effects.ts'
+import type { EffectReader } from './effect-feed.ts'
+import type { RunControls, TimerTarget } from './run-controls.ts'
+
+/** Evaluates one fault trigger during one run. */
+export class TriggerRunner implements EffectReader, TimerTarget {
+  private readonly source: FaultTrigger
+  private readonly controls: RunControls
+  private readonly random: Random
+  /** The earliest time in µs of the next firing. */
+  private readyAt: Micros
+  /** The number of firings so far, including skipped ones. */
+  private matches = 0
+
+  constructor(source: FaultTrigger, controls: RunControls, random: Random) {
+    const { onTimer, start, every } = source.trigger
+    this.source = source
+    this.controls = controls
+    this.random = random
+    this.readyAt = start ?? (onTimer === undefined ? 0 : every!)
+    if (onTimer !== undefined) controls.setTimer(this.readyAt, this)
+  }
+
+  onOutput(output: Output): void {
+    const { onOutput } = this.source.trigger
+    if (onOutput !== undefined) this.evaluate((context) => onOutput(output, context))
+  }
+
+  onSend(send: Send): void {
+    const { onSend } = this.source.trigger
+    if (onSend !== undefined) this.evaluate((context) => onSend(send, context))
+  }
+
+  onTimer(): void {
+    const { onTimer, every } = this.source.trigger
+    this.evaluate(onTimer!)
+    if (every !== undefined && !this.isSpent())
+      this.controls.setTimer(this.controls.now + every, this)
+  }
+
+  private isSpent(): boolean {
+    const { skip = 0, times = Number.POSITIVE_INFINITY, delay = 0 } = this.source.trigger
+    return this.matches >= skip + times || this.controls.isHealedAt(this.controls.now + delay)
+  }
+
+  private evaluate(choose: (context: TriggerContext) => TriggerResult): void {
+    const { controls, source } = this
+    const { now } = controls
+    if (now < this.readyAt || this.isSpent()) return
+    const faults = this.chooseFaults(choose)
+    const { skip = 0, every = 0, delay = 0 } = source.trigger
+    if (faults.length === 0 || ++this.matches <= skip) return
+    this.readyAt = now + every
+    for (const fault of faults)
+      controls.inject(fault, now + delay, `the result of faultTrigger('${source.name}')`)
+  }
+
+  private chooseFaults(choose: (context: TriggerContext) => TriggerResult): readonly Fault[] {
+    const { controls, random } = this
+    try {
+      const result = choose({
+        now: controls.now,
+        random,
+        get states() {
+          return Object.fromEntries(controls.instances.map(({ id, state }) => [id, state]))
+        },
+        isUp: (node) => controls.getInstance(node).up,
+        latest: (type) => controls.feed.getLatest(type),
+      })
+      return [result || []].flat()
+    } catch (error) {
+      throw new UsageError(
+        `Expected faultTrigger('${this.source.name}') to return a fault or null, but it threw ${String(error)}.`,
+        { cause: error },
+      )
+    }
+  }
+}
