@@ -7,6 +7,8 @@ import type { Fault, TimedFault } from './fault.ts'
 export interface FaultOutlook {
   /** The nodes of the system under test, excluding clients. */
   readonly nodes: readonly string[]
+  /** The clients, which a generator targets only if its `nodes` option names them. */
+  readonly clients?: readonly string[]
   /**
    * Faults must start and end before this time in µs: the scenario's `healAt` (when all faults are
    * healed), or else the end of the run.

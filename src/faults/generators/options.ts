@@ -8,7 +8,7 @@ import type { FaultTiming } from './fault-windows.ts'
 /** The option that selects a generator's target nodes. */
 export interface Targets {
   /**
-   * The nodes to inject faults into.
+   * The nodes to inject faults into. They may be clients.
    * @defaultValue all nodes except clients
    */
   readonly nodes?: readonly string[]
@@ -72,13 +72,9 @@ export function resolveTargets(
   context: FaultOutlook,
 ): readonly string[] {
   if (nodes === undefined) return context.nodes
+  const known = [...context.nodes, ...(context.clients ?? [])]
   for (const node of nodes)
-    if (!context.nodes.includes(node))
-      throw invalidValue(
-        `${generator}({ nodes })`,
-        `among ${context.nodes.join(', ')}`,
-        node,
-        context.nodes,
-      )
+    if (!known.includes(node))
+      throw invalidValue(`${generator}({ nodes })`, `among ${known.join(', ')}`, node, known)
   return nodes
 }

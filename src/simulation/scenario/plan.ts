@@ -146,6 +146,7 @@ export function getFaultContext(scenario: Scenario): FaultOutlook {
   const servers = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
   return {
     nodes: servers,
+    clients: Object.keys(nodes).filter((id) => nodes[id]!.definition.client),
     later: servers.filter((id) => nodes[id]!.isLater),
     until: healAt ?? until,
     locate: (node) => getNodeLocations(scenario)[node]!,
