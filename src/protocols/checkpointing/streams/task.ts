@@ -96,8 +96,8 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
 const checkOptions = is.options<StreamTaskOptions>(
   {
     manager: is.name(),
-    inputs: is.names(),
-    outputs: is.names(),
+    inputs: is.names([]),
+    outputs: is.names([]),
     cost: is.time(),
     barriers: is.oneOf(['aligned', 'unaligned']),
     bug: is.oneOf(Object.keys(streamBugs)),
@@ -112,12 +112,13 @@ const checkOptions = is.options<StreamTaskOptions>(
  * @throws UsageError for invalid options.
  */
 export const streamTask = withParsedOptions(task, (options: StreamTaskOptions) => {
-  const { inputs, outputs } = checkOptions(options, 'streamTask()')
+  const { inputs = [], outputs = [], ...others } = checkOptions(options, 'streamTask()')
   is.ensure(
-    (inputs ?? outputs) !== undefined,
+    inputs.length + outputs.length > 0,
     'Expected streamTask() to have inputs, outputs or both.',
   )
-  return options
+  // The handlers recognize sources and sinks by the absence of a list.
+  return { ...others, ...(inputs.length > 0 && { inputs }), ...(outputs.length > 0 && { outputs }) }
 })
 
 /** Drops messages of other attempts, and all messages after a failure in this one. */
