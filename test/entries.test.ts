@@ -41,7 +41,7 @@ const leadingArguments = new Map([
     intactLogs orderedSequential casRegisterModel counterModel keyValueModel multiRegisterModel
     mutexModel queueModel registerModel casWorkload counterWorkload keyValueWorkload listAppendWorkload
     lockWorkload queueWorkload registerWorkload setWorkload flexible breakIt findTheBug fillIn repair predict
-    hdfsCluster kafka exactlyOnce mesh goodputRecovers mg1Mean mmc serversFor twoChoicesMean
+    hdfsCluster cassandraCluster kafkaCluster kafka exactlyOnce mesh goodputRecovers mg1Mean mmc serversFor twoChoicesMean
     mapReduceCluster mapReduceJob haltonPi invertedIndex wordCount searchCluster sparkCluster
     payments spreadingWork tokenRing rollbackIsBounded streamGoesOn maxMinFairness sharingIncentive
     everyKeyValueOperationReturns everyWorkerHasItsTurns everyOperationReturns chainIsWhole

@@ -15,6 +15,7 @@ export {
   cassandraClient,
   everyCassandraOperationReturns,
 } from '../systems/cassandra/client.ts'
+export { cassandraCluster } from '../systems/cassandra/cluster.ts'
 export type { Consistency } from '../systems/cassandra/consistency.ts'
 export { type Nodetool, type NodetoolOptions, nodetool } from '../systems/cassandra/nodetool.ts'
 export type { CassandraOptions } from '../systems/cassandra/options.ts'

@@ -35,6 +35,7 @@ export {
   type KafkaTransactionalProducerOptions,
   kafkaTransactionalProducer,
 } from '../systems/kafka/clients/transactional-producer.ts'
+export { kafkaCluster } from '../systems/kafka/cluster.ts'
 export type { KafkaController } from '../systems/kafka/controller/state.ts'
 export {
   type IsrModelOptions,

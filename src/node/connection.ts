@@ -88,3 +88,13 @@ export function getPeer(connection: Connection, self: NodeId): NodeId {
     `Expected ${self} to use connections of its own, from ctx.connect(to) or ctx.connection, got ${JSON.stringify(connection)}.`,
   )
 }
+
+/**
+ * Whether a message is passing through limited bandwidth on a connection, in either direction. A
+ * message arrives whole, so this stands for the bytes that would restart a socket's timeout.
+ */
+export function isTransferring(ctx: object, connection: Connection): boolean {
+  // The model checker has no bandwidth, and its context lacks the method.
+  const { isTransferring } = ctx as { isTransferring?(connection: Connection): boolean }
+  return isTransferring?.call(ctx, connection) ?? false
+}

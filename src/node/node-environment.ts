@@ -73,6 +73,8 @@ export interface NodeEnvironment extends DiskEnvironment {
   close(from: RunningNode, connection: Connection): void
   /** @throws UsageError for an unknown node. */
   locate(from: RunningNode, node: NodeId): Location
+  /** Whether a message of a connection is passing through limited bandwidth. */
+  isTransferring(connection: Connection): boolean
   /**
    * Adds a node after `delay` µs. Returns its index, or −1 if none is left.
    * @throws UsageError if no such node is declared.

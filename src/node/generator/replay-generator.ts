@@ -87,6 +87,10 @@ class ReplayEnvironment implements NodeEnvironment {
     return this.environment.locate(from, node)
   }
 
+  isTransferring(connection: string): boolean {
+    return this.environment.isTransferring(connection)
+  }
+
   random(label: string): Random {
     return this.environment.random(label)
   }

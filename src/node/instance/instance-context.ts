@@ -138,6 +138,10 @@ export class InstanceContext
     return this.environment.locate(this.instance, node)
   }
 
+  isTransferring(connection: Connection): boolean {
+    return this.environment.isTransferring(connection)
+  }
+
   get caller(): Caller {
     return { node: this.connection === '' ? this.from : this.connection, call: this.callId }
   }

@@ -4,6 +4,7 @@ import type { NodeDefinition, PartInstance } from '../definition.ts'
 import { ignore } from '../ignore.ts'
 import type { PartMessage } from './part-context.ts'
 import type { ParentState, PartKind } from './part-kind.ts'
+import { getRecognizer, shareAmongParts } from './shared-messages.ts'
 import { runWithTaskQueue } from './task-queue.ts'
 
 type MessageSize = NodeDefinition['sizes'] extends ReadonlyMap<string, infer Size> ? Size : never
@@ -74,6 +75,7 @@ export function composeDefinition(
         (state: unknown, message: AnyMessage, ctx: Context) =>
           runWithTaskQueue(ctx, () => part.hear(state, message, ctx)),
       )
+  for (const part of kinds.filter(({ isSingle }) => isSingle)) addSharedHandlers(on, part)
   return {
     ...parent,
     sizes: new Map([...parent.sizes, ...kinds.flatMap(listPrefixedSizes)]),
@@ -153,14 +155,30 @@ function emptyBootHandler(): void {}
 
 /** Lists the message types that exactly one singleton nested protocol handles. */
 function listUnambiguousTypes(kinds: readonly PartKind[]): [type: string, part: PartKind][] {
-  const single = kinds.filter(({ isSingle }) => isSingle)
-  const countHandlers = (type: string) =>
-    single.filter(({ definition }) => definition.on.has(type)).length
-  return single.flatMap((part) =>
-    [...part.definition.on.keys()]
-      .filter((type) => countHandlers(type) === 1)
-      .map((type) => [type, part] as const),
-  ) as [string, PartKind][]
+  const handled = kinds
+    .filter(({ isSingle }) => isSingle)
+    .flatMap((part) =>
+      [...part.definition.on]
+        .filter(([, handler]) => getRecognizer(handler) === undefined)
+        .map(([type]): [string, PartKind] => [type, part]),
+    )
+  return handled.filter(([type]) => handled.filter(([other]) => other === type).length === 1)
+}
+
+/** Routes the messages that a part recognizes to it, and to other parts that do. */
+function addSharedHandlers(on: Map<string, Handler>, part: PartKind): void {
+  for (const [type, handler] of part.definition.on) {
+    const recognizes = getRecognizer(handler)
+    if (recognizes === undefined) continue
+    const previous = on.get(type) as ((...given: unknown[]) => void) | undefined
+    const isPreviousShared = getRecognizer(previous) !== undefined
+    const route = (state: unknown, message: AnyMessage, ctx: Context) => {
+      const isRecognized = recognizes(message)
+      if (isPreviousShared || !isRecognized) previous?.(state, message, ctx)
+      if (isRecognized) runWithTaskQueue(ctx, () => part.hear(state, message, ctx))
+    }
+    on.set(type, shareAmongParts(registerWrapper(handler, route as Handler), recognizes))
+  }
 }
 
 /** Lists a nested protocol's message sizes under their prefixed types. */

@@ -2,7 +2,13 @@ import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location } from '../../network/topology.ts'
 import type { Arrivals } from '../arrivals.ts'
-import { disconnected, getPeer, isConnection, type RoutedConnect } from '../connection.ts'
+import {
+  disconnected,
+  getPeer,
+  isConnection,
+  isTransferring,
+  type RoutedConnect,
+} from '../connection.ts'
 import type {
   AnyMessage,
   Caller,
@@ -242,6 +248,10 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     this.parentContext.fail(operation, reason)
   }
 
+  isTransferring(connection: Connection): boolean {
+    return isTransferring(this.parentContext, connection)
+  }
+
   isSameKind(node: NodeId): boolean {
     return (this.parentContext as Context & SameKindCheck).isSameKind(node)
   }
@@ -259,6 +269,11 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     const type = `${kind}.${message?.type}`
     return id === '' ? { type, message } : { type, part: id, message }
   }
+}
+
+/** The return address of the parent node, or `null` if the protocol runs as a node of its own. */
+export function getParentAddress(ctx: Pick<Context, 'self'>): PartCaller | null {
+  return ctx instanceof PartContext ? { node: ctx.self, call: 0, asker: 'holder' } : null
 }
 
 /** Combines an instance id and a timer key. Ids never contain spaces. */

@@ -151,6 +151,10 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return this.locations[index]!
   }
 
+  isTransferring(connection: string): boolean {
+    return this.connections.isTransferring(connection)
+  }
+
   connect(
     from: NodeInstance,
     to: NodeId,

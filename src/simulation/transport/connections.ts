@@ -64,6 +64,11 @@ export class Connections {
     this.transport.traffic = traffic
   }
 
+  /** Whether a message of a connection is passing through limited bandwidth. */
+  isTransferring(connection: Connection): boolean {
+    return this.transport.traffic?.isTransferring(connection) ?? false
+  }
+
   /**
    * Opens a connection. The notices are the messages that each end receives when it disconnects.
    * Returns its sequence number between the two nodes.

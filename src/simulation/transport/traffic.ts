@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import { assignFairRates, type Flow, Pipe } from '../../network/fair-shares.ts'
 import type { Network } from '../../network/network.ts'
-import type { AnyMessage } from '../../node/context.ts'
+import type { AnyMessage, Connection } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { assignMachines, type Machine } from '../../node/machine.ts'
 import { getMessageSize } from '../../node/sizes.ts'
@@ -178,6 +178,11 @@ export class Traffic {
   dropCutTransfers(): void {
     if (this.network.cutsInFlight)
       this.dropStreams('cut in flight', ({ from, to }) => this.network.isBlocked(from, to))
+  }
+
+  /** Whether a message of a connection is being transferred, in either direction. */
+  isTransferring(connection: Connection): boolean {
+    return [...this.streams.values()].some(({ end }) => end?.connection === connection)
   }
 
   /** Lists the types of the connectionless messages still being transferred. */

@@ -52,6 +52,7 @@ import {
   takeAgreedRing,
 } from './ring-changes.ts'
 import { type CassandraNode, type Ctx, endRequest, respond, type Timeout } from './state.ts'
+import { validateStatement } from './statements.ts'
 import { dropUnownedKeys, streamKeysTo } from './streaming.ts'
 import {
   coordinateTransaction,
@@ -72,6 +73,8 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     hints: {},
     hintCount: 0,
     paxos: {},
+    acceptedBallots: {},
+    executedCalls: {},
     repaired: {},
     repair: null,
     hasLeft: false,
@@ -82,8 +85,19 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     lastTimestamp: 0,
     gossip: createGossipState(),
   }),
-  persistent: ['generation', 'ring', 'rows', 'hints', 'hintCount', 'paxos', 'repaired', 'hasLeft'],
-  logs: ['rows', 'hints', 'paxos'],
+  persistent: [
+    'generation',
+    'ring',
+    'rows',
+    'hints',
+    'hintCount',
+    'paxos',
+    'acceptedBallots',
+    'executedCalls',
+    'repaired',
+    'hasLeft',
+  ],
+  logs: ['rows', 'hints', 'paxos', 'acceptedBallots', 'executedCalls'],
   boot(state, ctx) {
     state.generation++
     if (!ctx.options.bootstrap) state.ring ??= createInitialRing([ctx.self, ...ctx.peers])
@@ -105,10 +119,12 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     delete: whenReady(coordinateWrite),
     mutation: handleMutation,
     readRepair: handleMutation,
-    mutated(state, { request: name }, ctx) {
+    mutated(state, { request: id }, ctx) {
+      // The id of a read repair may have a suffix.
+      const name = id.split('/')[0]!
       const request = state.requests[name]
       if (request?.type === 'write') handleWriteAck(state, name, request, ctx)
-      else if (request?.type === 'read') handleReadRepairAck(state, name, request, ctx)
+      else if (request?.type === 'read') handleReadRepairAck(state, name, id, request, ctx)
     },
     read: handleRead,
     readResponse: handleReadResponse,
@@ -183,13 +199,20 @@ export const cassandra: NodeFactory<CassandraNode, CassandraOptions> = Object.as
 )
 
 /**
- * Wraps a statement handler so that it replies `unavailable` while the node has no ring or has
- * left.
+ * Wraps a statement handler so that it validates the statement, drops duplicates, and replies
+ * `unavailable` while the node has no ring or has left.
  */
 function whenReady<S extends Statement>(
   coordinate: (state: CassandraNode, statement: S, ctx: Ctx) => void,
 ) {
   return (state: CassandraNode, statement: S, ctx: Ctx) => {
+    if (ctx.from !== ctx.self) validateStatement(statement, ctx.from)
+    // The network may duplicate a datagram. Only those of `ctx.call` have an id to recognize it by.
+    if (statement.type !== 'select' && ctx.connection === '' && ctx.caller.call !== 0) {
+      const id = `${ctx.from} ${ctx.caller.call}`
+      if (state.executedCalls[id]) return
+      state.executedCalls[id] = true
+    }
     if (state.ring === null || state.hasLeft) ctx.reply({ type: 'unavailable' })
     else coordinate(state, statement, ctx)
   }
@@ -216,7 +239,10 @@ function installRing(state: CassandraNode, ring: Ring, ctx: Ctx): void {
   state.moving.knownTo = []
   state.moving.streamed = []
   trackRingMembers(state, ring, ctx)
-  if (ring.moving === null) dropUnownedKeys(state, ctx)
+  // A node may skip the ring that ends one change, and see the start of the next.
+  if (ring.moving?.reads !== 'new') dropUnownedKeys(state, ctx)
+  // A repair compares the replicas of one ring. The operator's next attempt starts it again.
+  state.repair = null
   for (const [name, request] of Object.entries(state.requests))
     if (request.type === 'write') sendWrite(state, name, request, ctx)
     else if (request.type === 'read') sendRead(state, name, request, ctx)

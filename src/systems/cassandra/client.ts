@@ -3,7 +3,7 @@ import type { CasRegisterInput } from '../../checkers/models/cas-register.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
 import type { Disconnected } from '../../node/connection.ts'
-import type { Connection, Context, NodeId } from '../../node/context.ts'
+import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
@@ -25,7 +25,9 @@ export type CassandraInput = CasRegisterInput | Transaction<ReadWrite>
 /** Options of `cassandraClient`. */
 export interface CassandraClientOptions extends PaceOptions {
   /** Coordinators to contact. The client moves to the next one when a request fails. */
-  readonly nodes: readonly NodeId[]
+  readonly servers?: readonly NodeId[]
+  /** @deprecated Use `servers`. */
+  readonly nodes?: readonly NodeId[]
   /**
    * Consistency level of all statements.
    * @defaultValue `'QUORUM'`
@@ -82,10 +84,14 @@ export interface CassandraClient extends ClientProgress {
     statement: Statement | null
     attempts: number
   } | null
+  /** The statements of a parent node. The first is in flight, and has been sent `attempts` times. */
+  requests: { readonly statement: Statement; readonly caller: Caller; attempts: number }[]
 }
 
+type Settings = CassandraClientOptions & { readonly servers: readonly NodeId[] }
+
 type Message = Statement | StatementResponse | Disconnected
-type Ctx = Context<Message, CassandraClientOptions, 'next' | 'timeout'>
+type Ctx = Context<Message, Settings, 'next' | 'timeout'>
 
 interface PlannedOperation {
   readonly after: Micros
@@ -95,18 +101,19 @@ interface PlannedOperation {
 /** The only column that the client reads and writes. */
 const column = 'value'
 
-const definition = defineNode<CassandraClient, Message, CassandraClientOptions, 'next' | 'timeout'>(
+const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'timeout'>(
   'cassandra-client',
   {
     client: true,
     initial(options) {
       return {
-        favourite: options.nodes[0]!,
+        favourite: options.servers[0]!,
         over: 0,
         planned: options.operations ?? 10,
         connection: null,
         lastTimestamp: 0,
         current: null,
+        requests: [],
       }
     },
     operations(options, random, { self }) {
@@ -120,15 +127,18 @@ const definition = defineNode<CassandraClient, Message, CassandraClientOptions, 
     boot(state, ctx) {
       state.planned = ctx.operations.length
       // Clients start at different nodes, as they would behind a load balancer.
-      state.favourite = ctx.random.pick(ctx.options.nodes)
+      state.favourite = ctx.random.pick(ctx.options.servers)
       scheduleNextOperation(state, ctx)
     },
     on: {
-      selected: (state, { columns }, ctx) => completeStep(state, columns[column] ?? null, ctx),
-      written: (state, _message, ctx) => completeStep(state, null, ctx),
-      compared: (state, { isApplied }, ctx) => completeStep(state, isApplied, ctx),
-      unavailable: (state, _message, ctx) => fail(state, 'unavailable', ctx),
-      timedOut: (state, _message, ctx) => retryOrAbandon(state, ctx),
+      select: enqueueStatement,
+      update: enqueueStatement,
+      delete: enqueueStatement,
+      selected: handleResponse,
+      written: handleResponse,
+      compared: handleResponse,
+      unavailable: handleResponse,
+      timedOut: handleResponse,
       disconnected(state, _message, ctx) {
         if (ctx.connection === state.connection) retryOrAbandon(state, ctx)
       },
@@ -151,29 +161,36 @@ const definition = defineNode<CassandraClient, Message, CassandraClientOptions, 
   },
 )
 
-const checkOptions = is.options<CassandraClientOptions>(
-  {
-    nodes: is.list(is.name(), { min: 1 }),
-    consistency: checkConsistency,
-    reads: checkConsistency,
-    serial: is.boolean(),
-    attempts: is.integer(),
-    ...paceShape,
-    workload: checkWorkload,
-    operations: is.integer(undefined, 0),
-    timeout: is.time(),
-    bug: (bug) => selectRules(bug as string),
-  },
-  ['nodes'],
-)
+const checkOptions = is.options<CassandraClientOptions>({
+  servers: is.list(is.name(), { min: 1 }),
+  nodes: is.list(is.name(), { min: 1 }),
+  consistency: checkConsistency,
+  reads: checkConsistency,
+  serial: is.boolean(),
+  attempts: is.integer(),
+  ...paceShape,
+  workload: checkWorkload,
+  operations: is.integer(undefined, 0),
+  timeout: is.time(),
+  bug: (bug) => selectRules(bug as string),
+})
 
 /**
  * A sequential Cassandra client. Like real drivers, it assigns write timestamps itself. An
  * operation that gets no response may or may not have taken effect.
+ *
+ * As a node it runs its workload. As a part it runs the statements of its parent, one at a time,
+ * and gives each one response.
+ * @throws UsageError if an option is invalid.
  */
-export const cassandraClient = withParsedOptions(definition, (options: CassandraClientOptions) =>
-  checkOptions(options, 'cassandraClient()'),
-)
+export const cassandraClient = withParsedOptions(definition, (options: CassandraClientOptions) => {
+  const { servers, nodes } = checkOptions(options, 'cassandraClient()')
+  is.ensure(
+    (servers === undefined) !== (nodes === undefined),
+    "Expected cassandraClient({ servers }), such as servers: ['n1', 'n2'], or its former name nodes, but not both.",
+  )
+  return { ...options, servers: (servers ?? nodes)! }
+})
 
 /** Liveness: once the cluster has healed, every client operation returns or is abandoned. */
 export const everyCassandraOperationReturns = (
@@ -207,23 +224,68 @@ function toStatement(step: Step, state: CassandraClient, ctx: Ctx): Statement {
   }
   const set = { [column]: step[2] }
   if (serial) return { type: 'update', key, set, if: {}, consistency }
-  state.lastTimestamp = Math.max(ctx.now, state.lastTimestamp + 1)
-  return { type: 'update', key, set, consistency, timestamp: state.lastTimestamp }
+  return { type: 'update', key, set, consistency, timestamp: nextTimestamp(state, ctx) }
 }
 
-/** Sends the next statement of the current operation to the current coordinator. */
+function nextTimestamp(state: CassandraClient, ctx: Ctx): Micros {
+  state.lastTimestamp = Math.max(ctx.now, state.lastTimestamp + 1)
+  return state.lastTimestamp
+}
+
+/** A retried write keeps its client-assigned timestamp, which makes it idempotent. */
+const isIdempotent = (statement: Statement) =>
+  statement.type !== 'update' || statement.if === undefined
+
+/** Queues a statement of the parent node. */
+function enqueueStatement(state: CassandraClient, statement: Statement, ctx: Ctx): void {
+  is.ensure(
+    state.planned === 0,
+    `Expected statements for ${ctx.self} only if it is a part or has operations: 0.`,
+  )
+  const needsTimestamp =
+    statement.type !== 'select' && statement.timestamp === undefined && isIdempotent(statement)
+  state.requests.push({
+    statement: needsTimestamp ? { ...statement, timestamp: nextTimestamp(state, ctx) } : statement,
+    caller: ctx.caller,
+    attempts: 0,
+  })
+  if (state.requests.length === 1) sendStatement(state, ctx)
+}
+
+/** Sends the current operation's next statement, or the parent's first, to the coordinator. */
 function sendStatement(state: CassandraClient, ctx: Ctx): void {
-  const current = state.current!
-  current.statement ??= toStatement(toSteps(current.input)[current.outputs.length]!, state, ctx)
-  current.attempts++
+  const { current } = state
+  if (current !== null)
+    current.statement ??= toStatement(toSteps(current.input)[current.outputs.length]!, state, ctx)
+  const pending = current ?? state.requests[0]!
+  pending.attempts++
   state.connection ??= ctx.connect(state.favourite)
   ctx.after(ctx.options.timeout ?? seconds(3), 'timeout')
-  ctx.send(state.connection, current.statement)
+  ctx.send(state.connection, pending.statement!)
+}
+
+function handleResponse(state: CassandraClient, response: StatementResponse, ctx: Ctx): void {
+  const pending = state.current ?? state.requests[0]
+  if (pending === undefined || ctx.connection !== state.connection) return
+  if (response.type === 'timedOut') retryOrAbandon(state, ctx)
+  else if (response.type === 'unavailable') {
+    switchCoordinator(state, ctx)
+    // An earlier attempt at a write may have taken effect, whatever this coordinator says.
+    const isInDoubt = pending.attempts > 1 && pending.statement!.type !== 'select'
+    abandon(state, isInDoubt ? 'timedOut' : 'unavailable', ctx)
+  } else if (state.current === null) answerParent(state, response, ctx)
+  else if (response.type === 'selected') completeStep(state, response.columns[column] ?? null, ctx)
+  else completeStep(state, response.type === 'compared' ? response.isApplied : null, ctx)
+}
+
+function answerParent(state: CassandraClient, response: StatementResponse, ctx: Ctx): void {
+  ctx.replyTo(state.requests.shift()!.caller, response)
+  if (state.requests.length > 0) sendStatement(state, ctx)
+  else ctx.cancel('timeout')
 }
 
 function completeStep(state: CassandraClient, output: unknown, ctx: Ctx): void {
-  const { current } = state
-  if (current === null || ctx.connection !== state.connection) return
+  const current = state.current!
   const { operation, input, outputs } = current
   outputs.push(output)
   current.statement = null
@@ -242,40 +304,39 @@ function completeStep(state: CassandraClient, output: unknown, ctx: Ctx): void {
   endOperation(state, ctx)
 }
 
-/** Handles a statement that definitely had no effect. */
-function fail(state: CassandraClient, reason: string, ctx: Ctx): void {
-  const { current } = state
-  if (current === null || ctx.connection !== state.connection) return
-  const completedSteps = toSteps(current.input).slice(0, current.outputs.length)
-  if (completedSteps.every(([f]) => f === 'r')) ctx.fail(current.operation, reason)
+/** Handles an attempt with an unknown outcome. */
+function retryOrAbandon(state: CassandraClient, ctx: Ctx): void {
   switchCoordinator(state, ctx)
-  endOperation(state, ctx)
+  const pending = state.current ?? state.requests[0]
+  if (pending === undefined) return
+  const { attempts = 1, bug } = ctx.options
+  if (pending.attempts < attempts && selectRules(bug).mayRepeat(isIdempotent(pending.statement!)))
+    sendStatement(state, ctx)
+  else abandon(state, 'timedOut', ctx)
 }
 
 /**
- * Handles a statement with an unknown outcome. If it is not retried, the operation stays open
- * unless it is read-only.
+ * Gives up a statement that had no effect (`unavailable`) or an unknown one (`timedOut`). Its
+ * operation fails only if none of its writes can have happened, and otherwise stays open.
  */
-function retryOrAbandon(state: CassandraClient, ctx: Ctx): void {
+function abandon(state: CassandraClient, type: 'unavailable' | 'timedOut', ctx: Ctx): void {
   const { current } = state
-  switchCoordinator(state, ctx)
-  if (current === null) return
-  const { attempts = 1, bug } = ctx.options
-  // A retried write keeps its client-assigned timestamp, which makes it idempotent.
-  const isIdempotent = !(current.statement?.type === 'update' && current.statement.if !== undefined)
-  if (current.attempts < attempts && selectRules(bug).mayRepeat(isIdempotent)) {
-    sendStatement(state, ctx)
+  if (current === null) {
+    answerParent(state, { type }, ctx)
     return
   }
-  if (toSteps(current.input).every(([f]) => f === 'r')) ctx.fail(current.operation, 'timed out')
+  const steps = toSteps(current.input)
+  const mayHaveRun = type === 'unavailable' ? steps.slice(0, current.outputs.length) : steps
+  if (mayHaveRun.every(([f]) => f === 'r'))
+    ctx.fail(current.operation, type === 'unavailable' ? type : 'timed out')
   endOperation(state, ctx)
 }
 
 function switchCoordinator(state: CassandraClient, ctx: Ctx): void {
-  const { nodes } = ctx.options
+  const { servers } = ctx.options
   if (state.connection !== null) ctx.close(state.connection)
   state.connection = null
-  state.favourite = nodes[(nodes.indexOf(state.favourite) + 1) % nodes.length]!
+  state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!
 }
 
 function endOperation(state: CassandraClient, ctx: Ctx): void {

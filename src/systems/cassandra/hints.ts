@@ -1,7 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Messages } from './messages.ts'
-import type { Row } from './rows.ts'
-import { type CassandraNode, type Ctx, isUp } from './state.ts'
+import { type CassandraNode, type Ctx, isUp, type WriteRequest } from './state.ts'
 
 /**
  * Stores a write for a replica that missed it, unless the replica has been down longer than the
@@ -10,14 +9,17 @@ import { type CassandraNode, type Ctx, isUp } from './state.ts'
 export function storeHint(
   state: CassandraNode,
   node: NodeId,
-  key: string,
-  row: Row,
+  { key, row, receivedAt }: WriteRequest,
   ctx: Ctx,
 ): boolean {
   const since = state.gossip.down[node]
   if (!ctx.options.hintedHandoff) return false
   if (since !== undefined && ctx.steadyNow - since > ctx.options.hintWindow) return false
-  state.hints[`${node}/${++state.hintCount}`] = { node, key, row, storedAt: ctx.now }
+  // A value must expire before any tombstone that followed it is purged, even if the replica took
+  // a whole timeout to miss it.
+  const hasValue = Object.values(row.cells).some(({ value }) => value !== null)
+  const storedAt = hasValue ? receivedAt : ctx.now
+  state.hints[`${node}/${++state.hintCount}`] = { node, key, row, storedAt }
   ctx.note('a write is kept as a hint')
   return true
 }

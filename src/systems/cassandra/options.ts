@@ -71,7 +71,8 @@ export type CassandraSettings = Required<Omit<CassandraOptions, 'bug'>> & { read
 
 const isCount = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 1
 
-const checkOptions = is.options<CassandraOptions>({
+/** The checks of a server's options. */
+export const cassandraShape: is.Shape<CassandraOptions> = {
   replication: is.satisfying(
     'a whole number of replicas, 1 or more, or one for each site, such as { east: 3, west: 2 }',
     (value) => {
@@ -93,7 +94,9 @@ const checkOptions = is.options<CassandraOptions>({
   onlyPurgeRepairedTombstones: is.boolean(),
   bootstrap: is.boolean(),
   bug: is.anything,
-})
+}
+
+const checkOptions = is.options(cassandraShape)
 
 /**
  * Validates the options and fills in defaults.

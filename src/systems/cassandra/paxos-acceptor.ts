@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
 import type { Messages, PaxosRegisters, ProposalRequest } from './messages.ts'
 import { applyWrite, checkRingEpoch } from './replica.ts'
@@ -28,33 +29,53 @@ export function handlePrepare(
 ): void {
   const { request, epoch, key, ballot } = message
   if (!checkRingEpoch(state, epoch, ctx)) return
-  const registers = state.paxos[key] ?? emptyRegisters
+  const registers = getField(state.paxos, key) ?? emptyRegisters
   if (!mayPromise(registers, ballot)) {
     ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
     return
   }
   const { accepted, committed } = registers
-  state.paxos[key] = { promised: ballot, accepted, committed }
+  setField(state.paxos, key, { promised: ballot, accepted, committed })
   ctx.reply({
     type: 'paxosPromise',
     request,
     ballot,
     accepted,
     committed,
-    row: state.rows[key] ?? emptyRow,
+    row: getField(state.rows, key) ?? emptyRow,
   })
 }
 
+/** How many ballots of accepted writes a replica remembers per key. */
+const ACCEPTED_BALLOTS_MAX = 8
+
+/**
+ * Accepts a proposal unless a higher ballot is promised. A coordinator whose write every replica
+ * rejects runs the statement again, so a rejection must prove that the replica never accepted the
+ * write. A duplicate of an accepted proposal is therefore acknowledged again, and a proposal that
+ * is too old to tell gets no reply.
+ */
 export function handlePropose(state: CassandraNode, message: ProposalRequest, ctx: Ctx): void {
   const { request, epoch, key, proposal } = message
   if (!checkRingEpoch(state, epoch, ctx)) return
   const { ballot } = proposal
-  const registers = state.paxos[key] ?? emptyRegisters
-  if (!mayPromise(registers, ballot)) {
-    ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
+  const registers = getField(state.paxos, key) ?? emptyRegisters
+  const recent = getField(state.acceptedBallots, key) ?? []
+  const isDuplicate = recent.some((other) => compareBallots(other, ballot) === 0)
+  if (mayPromise(registers, ballot)) {
+    const { committed } = registers
+    setField(state.paxos, key, { promised: ballot, accepted: proposal, committed })
+    if (proposal.row !== null && !isDuplicate)
+      setField(state.acceptedBallots, key, [...recent, ballot].slice(-ACCEPTED_BALLOTS_MAX))
+  } else if (!isDuplicate) {
+    const mayBeForgotten =
+      proposal.row !== null &&
+      recent.length === ACCEPTED_BALLOTS_MAX &&
+      compareBallots(ballot, recent[0]!) < 0
+    if (!mayBeForgotten)
+      ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
     return
   }
-  state.paxos[key] = { promised: ballot, accepted: proposal, committed: registers.committed }
   ctx.reply({ type: 'paxosAccepted', request, ballot })
 }
 
@@ -63,13 +84,13 @@ export function handleCommit(state: CassandraNode, message: ProposalRequest, ctx
   const { request, epoch, key, proposal } = message
   if (!checkRingEpoch(state, epoch, ctx)) return
   const { ballot, row } = proposal
-  const { promised, accepted, committed } = state.paxos[key] ?? emptyRegisters
+  const { promised, accepted, committed } = getField(state.paxos, key) ?? emptyRegisters
   if (compareBallots(ballot, committed?.ballot ?? null) > 0)
-    state.paxos[key] = {
+    setField(state.paxos, key, {
       promised,
       accepted: compareBallots(accepted?.ballot ?? null, ballot) > 0 ? accepted : null,
       committed: proposal,
-    }
+    })
   applyWrite(state, key, row!, ctx)
   ctx.reply({ type: 'paxosCommitted', request, ballot })
 }

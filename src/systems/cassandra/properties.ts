@@ -1,16 +1,19 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import type { History, Operation } from '../../checkers/history.ts'
-import { createHistoryProperty } from '../../checkers/history-property.ts'
-import type { RegisterInput } from '../../checkers/models/register.ts'
+import { createHistoryProperty, type HistoryCheckResult } from '../../checkers/history-property.ts'
 import type { Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
+import type { Micros } from '../../kernel/time.ts'
 import { cassandra } from './cassandra.ts'
+import type { CassandraInput } from './client.ts'
+import type { CassandraNode } from './state.ts'
 
 /** A read or write of one key that completed or may have taken effect. */
 interface Access {
   readonly process: string
   readonly value: string
   readonly invoked: number
+  readonly invokedAt: Micros
   /** `Infinity` for a write that timed out. */
   readonly returned: number
 }
@@ -29,38 +32,57 @@ interface KeyHistory {
 
 const fingerprintValue = (value: unknown) => fingerprint(value ?? null)
 
+type Step = readonly [f: 'r' | 'w', key: unknown, value: unknown]
+
+/** The reads that an operation completed, and the writes that it may have made. */
+function listSteps({ input, output, outcome }: Operation<CassandraInput>): readonly Step[] {
+  if (outcome === 'failed') return []
+  const isOk = outcome === 'ok'
+  switch (input?.f) {
+    case 'read':
+      return isOk ? [['r', input.key, output]] : []
+    case 'write':
+      return [['w', input.key, input.value]]
+    case 'cas':
+      return output === false ? [] : [['w', input.key, input.value[1]]]
+    case 'txn':
+      return isOk ? (output as Step[]) : input.value.filter(([f]) => f === 'w')
+    default:
+      // An operation of another system in the same scenario.
+      return []
+  }
+}
+
 function groupByKey(history: History): Iterable<KeyHistory> {
   const keys = new Map<string, KeyHistory>()
-  for (const {
-    process,
-    input,
-    output,
-    outcome,
-    invoked,
-    returned,
-  } of history as readonly RegisterOperation[]) {
-    const isRead = input.f === 'read'
-    if (outcome === 'failed' || (isRead && outcome !== 'ok')) continue
-    const name = fingerprintValue(input.key)
-    const key = keys.get(name) ?? { writes: [], reads: [] }
-    keys.set(name, key)
-    const value = fingerprintValue(isRead ? output : input.value)
-    key[isRead ? 'reads' : 'writes'].push({
-      process,
-      value,
-      invoked,
-      returned: returned ?? Infinity,
-    })
+  for (const operation of history as History<CassandraInput>) {
+    const { process, invoked, invokedAt = 0, returned } = operation
+    for (const [f, name, value] of listSteps(operation)) {
+      if (f !== 'r' && f !== 'w') continue
+      const key = keys.get(fingerprintValue(name)) ?? { writes: [], reads: [] }
+      keys.set(fingerprintValue(name), key)
+      key[f === 'r' ? 'reads' : 'writes'].push({
+        process,
+        value: fingerprintValue(value),
+        invoked,
+        invokedAt,
+        returned: returned ?? Infinity,
+      })
+    }
   }
   return keys.values()
 }
 
-type RegisterOperation = Operation<RegisterInput>
+/** The writes that a read of their value identifies: no other wrote it, nor is it the initial one. */
+function filterUniqueWrites(writes: readonly Access[]): Access[] {
+  const counts = new Map([['null', 1]])
+  for (const { value } of writes) counts.set(value, (counts.get(value) ?? 0) + 1)
+  return writes.filter(({ value }) => counts.get(value) === 1)
+}
 
 /**
  * Builds a property: no read returns a value whose write ended before the start of a write that
- * must be visible to the read. Assumes unique values and, because the last write wins, synchronized
- * clocks.
+ * must be visible to the read. Because the last write wins, it assumes synchronized clocks.
  */
 function createNoStaleReadsProperty(
   name: string,
@@ -114,7 +136,7 @@ export const quorumReadsSeeQuorumWrites: Property = createNoStaleReadsProperty(
 export const monotonicQuorumReads: Property = createNoStaleReadsProperty(
   'monotonic quorum reads',
   (key) => {
-    const writes = new Map(key.writes.map((write) => [write.value, write]))
+    const writes = new Map(filterUniqueWrites(key.writes).map((write) => [write.value, write]))
     return key.reads.flatMap(({ process, value, returned }) => {
       const write = writes.get(value)
       return write === undefined
@@ -134,60 +156,103 @@ export const deletedDataStaysDeleted: Property = createNoStaleReadsProperty(
 const getClientName = (process: string) => process.replace(/#\d+$/, '')
 
 /**
- * Strict linearizability (Aguilera & Frølund, "Strict linearizability and the power of aborting",
- * 2003): an abandoned write that a later read missed never appears. Plain linearizability would
- * treat it as still in flight. Assumes unique values, and client timeouts longer than the
- * coordinators'.
+ * @param lastProposedAt When a coordinator last had a write in progress, by its value. A write that
+ * its client has abandoned can take effect until then, for example if the coordinator was paused.
  */
-export const missedWritesNeverAppear: Property = createHistoryProperty(
-  'what was missed never appears',
-  (history) => {
-    const violations: string[] = []
-    let checkedCount = 0
-    for (const { writes, reads } of groupByKey(history))
-      for (const write of writes) {
-        if (write.returned !== Infinity) continue
-        const abandonedAt = history.find(
-          ({ process, invoked }) =>
-            invoked > write.invoked && getClientName(process) === getClientName(write.process),
-        )?.invoked
-        const missed = reads.find(
-          ({ invoked, value }) => invoked > (abandonedAt ?? Infinity) && value !== write.value,
+function checkMissedWrites(
+  history: History,
+  lastProposedAt: ReadonlyMap<string, Micros>,
+): HistoryCheckResult {
+  const violations: string[] = []
+  let checkedCount = 0
+  for (const { writes, reads } of groupByKey(history))
+    for (const write of filterUniqueWrites(writes)) {
+      if (write.returned !== Infinity) continue
+      const abandonedAt = history.find(
+        ({ process, invoked }) =>
+          invoked > write.invoked && getClientName(process) === getClientName(write.process),
+      )?.invoked
+      const missed = reads.find(
+        ({ invoked, invokedAt, value }) =>
+          invoked > (abandonedAt ?? Infinity) &&
+          invokedAt > (lastProposedAt.get(write.value) ?? -1) &&
+          value !== write.value,
+      )
+      if (missed === undefined) continue
+      checkedCount++
+      const found = reads.find(
+        ({ invoked, value }) => invoked > missed.returned && value === write.value,
+      )
+      if (found !== undefined)
+        violations.push(
+          `${found.process} read ${found.value}, which ${write.process} had given up, after ${missed.process} had read ${missed.value} instead`,
         )
-        if (missed === undefined) continue
-        checkedCount++
-        const found = reads.find(
-          ({ invoked, value }) => invoked > missed.returned && value === write.value,
-        )
-        if (found !== undefined)
-          violations.push(
-            `${found.process} read ${found.value}, which ${write.process} had given up, after ${missed.process} had read ${missed.value} instead`,
-          )
-      }
-    const verdict = violations.length > 0 ? 'invalid' : checkedCount > 0 ? 'valid' : 'unknown'
-    return { verdict, messages: violations.slice(0, 3) }
-  },
-)
+    }
+  const verdict = violations.length > 0 ? 'invalid' : checkedCount > 0 ? 'valid' : 'unknown'
+  return { verdict, messages: violations.slice(0, 3) }
+}
 
-/** No replica overwrites a newer write with an older one. Assumes unique values. */
+const createMissedWritesProperty = (lastProposedAt: ReadonlyMap<string, Micros>) =>
+  createHistoryProperty('what was missed never appears', (history) =>
+    checkMissedWrites(history, lastProposedAt),
+  )
+
+/**
+ * Strict linearizability (Aguilera & Frølund, "Strict linearizability and the power of aborting",
+ * 2003): once both the client and the coordinator have given up a write, and a later read has
+ * missed it, it never appears. Plain linearizability would treat it as still in flight. Only writes
+ * of unique values are checked.
+ */
+export const missedWritesNeverAppear: Property = {
+  ...createMissedWritesProperty(new Map()),
+  kinds: [cassandra.kind],
+  optionalKinds: [cassandra.kind],
+  monitor(nodes) {
+    const lastProposedAt = new Map<string, Micros>()
+    return {
+      ...createMissedWritesProperty(lastProposedAt).monitor(nodes),
+      changed({ state }, now) {
+        for (const request of Object.values((state as CassandraNode).requests))
+          if (request.type === 'propose' && request.statement.type === 'update')
+            for (const value of Object.values(request.statement.set))
+              lastProposedAt.set(fingerprintValue(value), now)
+        return null
+      },
+    }
+  },
+}
+
+interface WriteTimes {
+  /** The timestamps that coordinators have sent to replicas. */
+  readonly issued: Record<Micros, true>
+  /** The first timestamp seen for each key, column and value. */
+  readonly first: Record<string, Micros>
+  /** Each replica's cells: their timestamp, and the time at which a client wrote them. */
+  readonly held: Record<string, { timestamp: Micros; writtenAt: Micros; write: string }>
+}
+
+/** No replica overwrites a newer write with an older one, even if that has a new timestamp. */
 export const newerWritesStay: Property = alwaysWithMemory(
   'a newer write stays',
   cassandra,
-  (): { written: Record<string, number>; held: Record<string, string> } => ({
-    written: {},
-    held: {},
-  }),
-  ({ written, held }, { rows }, { id }) => {
+  (): WriteTimes => ({ issued: {}, first: {}, held: {} }),
+  ({ issued, first, held }, { rows, requests }, { id }) => {
+    for (const request of Object.values(requests)) {
+      if (request.type === 'read') continue
+      const row = request.type === 'write' ? request.row : request.proposal?.row
+      for (const { timestamp } of Object.values(row?.cells ?? {})) issued[timestamp] = true
+    }
     for (const [key, { cells }] of Object.entries(rows))
       for (const [column, { value, timestamp }] of Object.entries(cells)) {
-        if (value === null) continue
-        const write = fingerprint([key, column, value])
-        const cellId = fingerprint([id, key, column])
-        written[write] ??= timestamp
+        const cellId = `${id} ${key.length} ${key} ${column}`
         const before = held[cellId]
-        held[cellId] = write
-        if (before !== undefined && written[before]! > written[write]!)
-          return `${id} had ${before}, and now has ${write}, which was written earlier`
+        if (value === null || before?.timestamp === timestamp) continue
+        const write = fingerprint([key, column, value])
+        first[write] ??= timestamp
+        const writtenAt = issued[timestamp] ? timestamp : first[write]
+        held[cellId] = { timestamp, writtenAt, write }
+        if (before !== undefined && before.writtenAt > writtenAt && before.write !== write)
+          return `${id} had ${before.write}, and now has ${write}, which was written earlier`
       }
     return true
   },

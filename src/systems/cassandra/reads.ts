@@ -35,6 +35,7 @@ export function coordinateRead(
     sentTo: [],
     responses: {},
     repaired: null,
+    abandonedRepairs: 0,
   }
   const requestId = registerRequest(state, readRequest)
   ctx.after(ctx.options.timeout, 'timeout', requestId)
@@ -54,6 +55,7 @@ export function sendRead(
   const up = findLiveReplicas(state, key, ctx)
   readRequest.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site)
   readRequest.responses = {}
+  if (readRequest.repaired !== null) readRequest.abandonedRepairs++
   readRequest.repaired = null
   if (!isMet(readRequest.needs, up, locate)) {
     respond(readRequest.caller, { type: 'unavailable' }, ctx)
@@ -149,18 +151,27 @@ function reconcileRows(
   const stale = Object.keys(responses).filter((node) => !upToDate.includes(node))
   readRequest.repaired = { row, by: upToDate }
   ctx.note('a read repairs a replica')
-  ctx.broadcast({ type: 'readRepair', request: requestId, epoch, key, row }, stale)
+  ctx.broadcast(
+    { type: 'readRepair', request: getRepairId(requestId, readRequest), epoch, key, row },
+    stale,
+  )
   if (isMet(needs, upToDate, createNodeLocator(ctx)) || !ctx.options.rules.waitsForRepair())
     endRead(state, requestId, row, ctx)
 }
 
+/** Each repair of a read has its own id, because they may write different rows. */
+const getRepairId = (requestId: string, { abandonedRepairs }: ReadRequest): string =>
+  abandonedRepairs === 0 ? requestId : `${requestId}/${abandonedRepairs}`
+
 export function handleReadRepairAck(
   state: CassandraNode,
   requestId: string,
+  repairId: string,
   readRequest: ReadRequest,
   ctx: Ctx,
 ): void {
   const { repaired, needs } = readRequest
+  if (repairId !== getRepairId(requestId, readRequest)) return
   if (repaired === null || repaired.by.includes(ctx.from)) return
   repaired.by.push(ctx.from)
   if (isMet(needs, repaired.by, createNodeLocator(ctx)))
@@ -181,7 +192,13 @@ export function retrySpeculatively(state: CassandraNode, ctx: Ctx, requestId: st
       if ((responses[node]?.row ?? null) === null)
         ctx.send(node, { type: 'read', request: requestId, epoch, key, isDigest: false })
     } else if (!repaired.by.includes(node))
-      ctx.send(node, { type: 'readRepair', request: requestId, epoch, key, row: repaired.row })
+      ctx.send(node, {
+        type: 'readRepair',
+        request: getRepairId(requestId, readRequest),
+        epoch,
+        key,
+        row: repaired.row,
+      })
   }
 }
 

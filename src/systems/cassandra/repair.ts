@@ -1,7 +1,8 @@
+import { getField, setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import { buildMerkleTree, findDifferingLeaves, leafForKey } from './merkle-tree.ts'
 import type { Messages } from './messages.ts'
-import { applyWrite, checkRingEpoch, purgeTombstones } from './replica.ts'
+import { applyWrite, checkRingEpoch, isReplica, purgeTombstones } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { digestRow, latestDeletionTime, type Row } from './rows.ts'
 import { type CassandraNode, type Ctx, getLayout, type Repair, respond } from './state.ts'
@@ -27,6 +28,7 @@ function beginRound(
   const others = ring.members.filter((member) => member !== ctx.self)
   state.repair = { ...params, name, hasLearned: false, digests, waitsFor: others, differing: {} }
   ctx.broadcast({ type: 'validation', repair: name, epoch: ring.epoch }, others)
+  if (others.length === 0) completePeer(state, state.repair, ctx)
 }
 
 /** Digests of the local rows whose primary replica is `primary`. */
@@ -99,7 +101,9 @@ function collectRowsInLeaves(
 export function handleSync(state: CassandraNode, message: Messages['sync'], ctx: Ctx): void {
   const { repair, leaves, rows } = message
   const localRows = collectRowsInLeaves(state, leaves, ctx.from, ctx.from, ctx)
-  for (const [key, row] of Object.entries(rows)) applyWrite(state, key, row, ctx)
+  // The message may be older than the ring.
+  for (const [key, row] of Object.entries(rows))
+    if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
   ctx.reply({ type: 'synced', repair, rows: localRows })
 }
 
@@ -108,7 +112,8 @@ export function handleSynced(state: CassandraNode, message: Messages['synced'], 
   if (repair === null) return
   for (const [key, row] of Object.entries(message.rows)) {
     applyWrite(state, key, row, ctx)
-    repair.hasLearned ||= digestRow(state.rows[key] ?? row) !== repair.digests[key]
+    repair.hasLearned ||=
+      digestRow(getField(state.rows, key) ?? row) !== getField(repair.digests, key)
   }
   ctx.note('a repair finds a difference')
   completePeer(state, repair, ctx)
@@ -131,7 +136,7 @@ function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
   }
   const layout = getLayout(state.ring!, ctx)
   const agreed = Object.entries(repair.digests).filter(([key]) => {
-    const row = state.rows[key]
+    const row = getField(state.rows, key)
     const others = layout.replicasOf(key).natural.slice(1)
     return (
       row !== undefined &&
@@ -151,8 +156,8 @@ export function markRepaired(
   ctx: Ctx,
 ): void {
   for (const [key, digest] of Object.entries(digests)) {
-    if (state.rows[key] === undefined) continue
-    state.repaired[key] = digest
+    if (!Object.hasOwn(state.rows, key)) continue
+    setField(state.repaired, key, digest)
     purgeTombstones(state, ctx, key)
   }
 }

@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Messages, Mutation } from './messages.ts'
 import {
@@ -12,10 +13,10 @@ import { type CassandraNode, type Ctx, getLayout } from './state.ts'
 
 /** Merges a write into the local row; the newer version of each cell wins. */
 export function applyWrite(state: CassandraNode, key: string, row: Row, ctx: Ctx): void {
-  const existing = state.rows[key]
+  const existing = getField(state.rows, key)
   const updated = mergeRows(existing ?? emptyRow, row)
   if (updated === existing || updated === emptyRow) return
-  state.rows[key] = updated
+  setField(state.rows, key, updated)
   schedulePurge(key, updated, ctx)
 }
 
@@ -27,7 +28,7 @@ function schedulePurge(key: string, row: Row, ctx: Ctx): void {
 }
 
 export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): void {
-  const row = state.rows[key]
+  const row = getField(state.rows, key)
   const deletedAt = row === undefined ? null : latestDeletionTime(row)
   if (deletedAt === null) return
   if (!isGraceOver(deletedAt, ctx)) {
@@ -36,12 +37,15 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
   }
   const { onlyPurgeRepairedTombstones, rules } = ctx.options
   // Retried when a repair confirms that all replicas have the tombstone.
-  if (onlyPurgeRepairedTombstones && !rules.mayPurge(state.repaired[key] === digestRow(row!)))
+  if (
+    onlyPurgeRepairedTombstones &&
+    !rules.mayPurge(getField(state.repaired, key) === digestRow(row!))
+  )
     return
   delete state.repaired[key]
   const rest = withoutTombstones(row!)
   if (rest === null) delete state.rows[key]
-  else state.rows[key] = rest
+  else setField(state.rows, key, rest)
   ctx.note('a tombstone goes')
 }
 
@@ -83,8 +87,14 @@ export function handleMutation(
 export function handleRead(state: CassandraNode, message: Messages['read'], ctx: Ctx): void {
   const { request, epoch, key, isDigest } = message
   if (!checkRingEpoch(state, epoch, ctx)) return
-  const row = state.rows[key] ?? emptyRow
+  const row = getField(state.rows, key) ?? emptyRow
   ctx.reply({ type: 'readResponse', request, digest: digestRow(row), row: isDigest ? null : row })
+}
+
+/** Whether this node receives the key's writes under its current ring. */
+export function isReplica({ ring }: CassandraNode, key: string, ctx: Ctx): boolean {
+  const { natural, pending } = getLayout(ring!, ctx).replicasOf(key)
+  return natural.includes(ctx.self) || pending.includes(ctx.self)
 }
 
 /** Applies a hint, unless this node no longer replicates the key. */
@@ -94,7 +104,6 @@ export function handleHint(
   ctx: Ctx,
 ): void {
   if (state.ring === null) return
-  const { natural, pending } = getLayout(state.ring, ctx).replicasOf(key)
-  if (natural.includes(ctx.self) || pending.includes(ctx.self)) applyWrite(state, key, row, ctx)
+  if (isReplica(state, key, ctx)) applyWrite(state, key, row, ctx)
   ctx.reply({ type: 'hinted', hint })
 }

@@ -1,4 +1,5 @@
 import { formatValue } from '../../data/format.ts'
+import { getField, setField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { keyHash } from '../../protocols/consistent-hashing/placement/hashes/key-hash.ts'
 import { Word64 } from '../../protocols/consistent-hashing/placement/hashes/word64.ts'
@@ -34,7 +35,7 @@ export const emptyRow: Row = Object.freeze({ deletion: null, cells: Object.freez
 export function createUpdate(columns: Columns, timestamp: Micros, now: Micros): Row {
   const cells: Record<string, Cell> = {}
   for (const [name, value] of Object.entries(columns))
-    cells[name] = { value, timestamp, deletedAt: value === null ? now : null }
+    setField(cells, name, { value, timestamp, deletedAt: value === null ? now : null })
   return { deletion: null, cells }
 }
 
@@ -48,14 +49,14 @@ export function mergeRows(row: Row, other: Row): Row {
   let isNew = deletion !== row.deletion
   for (const name of Object.keys(row.cells)) {
     const cell = row.cells[name]!
-    if (deletion === null || cell.timestamp > deletion.timestamp) cells[name] = cell
+    if (deletion === null || cell.timestamp > deletion.timestamp) setField(cells, name, cell)
   }
   for (const name of Object.keys(other.cells)) {
     const cell = other.cells[name]!
-    const existing = cells[name]
+    const existing = getField(cells, name)
     if (deletion !== null && cell.timestamp <= deletion.timestamp) continue
     if (existing !== undefined && !supersedes(cell, existing)) continue
-    cells[name] = cell
+    setField(cells, name, cell)
     isNew = true
   }
   return isNew ? { deletion, cells } : row
@@ -74,7 +75,7 @@ function supersedes(cell: Cell, existing: Cell): boolean {
 export function liveColumns({ cells }: Row): Columns {
   const values: Record<string, unknown> = {}
   for (const name of Object.keys(cells).sort())
-    if (cells[name]!.value !== null) values[name] = cells[name]!.value
+    if (cells[name]!.value !== null) setField(values, name, cells[name]!.value)
   return values
 }
 

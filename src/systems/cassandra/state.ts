@@ -29,6 +29,10 @@ export interface CassandraNode {
   hintCount: number
   /** Paxos acceptor state, by key. */
   paxos: Record<string, PaxosRegisters>
+  /** The ballots of the latest writes that this acceptor accepted, oldest first, by key. */
+  acceptedBallots: Record<string, readonly Ballot[]>
+  /** The ids of the `ctx.call` datagrams whose writes this node has coordinated. */
+  executedCalls: Record<string, true>
   /** Digests of rows with tombstones that all replicas have. */
   repaired: Record<string, number>
   /** The node has been decommissioned. */
@@ -49,6 +53,7 @@ export interface Hint {
   readonly node: NodeId
   readonly key: string
   readonly row: Row
+  /** The hint expires `gcGrace` after this time. */
   readonly storedAt: Micros
 }
 
@@ -106,6 +111,8 @@ export interface WriteRequest {
   readonly key: string
   readonly row: Row
   readonly consistency: Consistency
+  /** When the statement arrived, on the wall clock. */
+  readonly receivedAt: Micros
   /** `null` once the client has its response. */
   caller: Caller | null
   /** The acknowledgements that the consistency level requires. */
@@ -127,6 +134,8 @@ export interface ReadRequest {
   responses: Record<NodeId, { readonly digest: number; readonly row: Row | null }>
   /** Set after a digest mismatch: the merged row, and the replicas that have it. */
   repaired: { readonly row: Row; readonly by: NodeId[] } | null
+  /** How many of its read repairs a ring change has interrupted. */
+  abandonedRepairs: number
 }
 
 /** Coordinator state of an in-flight lightweight transaction. */

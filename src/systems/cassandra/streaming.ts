@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import { compareBallots } from '../../protocols/paxos/ballot.ts'
 import type { Messages, PaxosRegisters } from './messages.ts'
@@ -9,13 +10,16 @@ import { type CassandraNode, type Ctx, getLayout } from './state.ts'
 export function streamKeysTo(state: CassandraNode, to: NodeId, ctx: Ctx): void {
   const { epoch } = state.ring!
   const gained = keysToStream(state, to, ctx)
-  const rows = Object.fromEntries(
-    gained.flatMap((key) => (state.rows[key] ? [[key, state.rows[key]]] : [])),
-  )
-  const paxos = Object.fromEntries(
-    gained.flatMap((key) => (state.paxos[key] ? [[key, state.paxos[key]]] : [])),
-  )
-  ctx.send(to, { type: 'stream', epoch, rows, paxos })
+  const pickGained = <Value>(byKey: Record<string, Value>) =>
+    Object.fromEntries(
+      gained.filter((key) => Object.hasOwn(byKey, key)).map((key) => [key, byKey[key]!]),
+    )
+  ctx.send(to, {
+    type: 'stream',
+    epoch,
+    rows: pickGained(state.rows),
+    paxos: pickGained(state.paxos),
+  })
 }
 
 /**
@@ -41,7 +45,7 @@ export function applyStream(state: CassandraNode, message: Messages['stream'], c
   if (epoch !== state.ring?.epoch) return false
   for (const [key, row] of Object.entries(rows)) applyWrite(state, key, row, ctx)
   for (const [key, registers] of Object.entries(paxos))
-    state.paxos[key] = mergeRegisters(state.paxos[key] ?? registers, registers)
+    setField(state.paxos, key, mergeRegisters(getField(state.paxos, key) ?? registers, registers))
   return true
 }
 
@@ -61,7 +65,7 @@ function mergeRegisters(a: PaxosRegisters, b: PaxosRegisters): PaxosRegisters {
  */
 export function dropUnownedKeys(state: CassandraNode, ctx: Ctx): void {
   const layout = getLayout(state.ring!, ctx)
-  for (const records of [state.rows, state.paxos, state.repaired])
+  for (const records of [state.rows, state.paxos, state.acceptedBallots, state.repaired])
     for (const key of Object.keys(records))
       if (!isSystemKey(key) && !layout.replicasOf(key).natural.includes(ctx.self))
         delete records[key]

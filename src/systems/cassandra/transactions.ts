@@ -1,4 +1,5 @@
 import { equal } from '../../data/equal.ts'
+import { getField } from '../../data/kind.ts'
 import { ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
@@ -64,6 +65,9 @@ function prepare(
   transaction: PaxosRequest,
   ctx: Ctx,
 ): void {
+  // After a ring change the timer of an earlier back-off may be running. It would start yet another
+  // ballot, even after the write has been proposed.
+  ctx.cancel('back-off', requestId)
   const { key } = transaction.statement
   const locate = createNodeLocator(ctx)
   const { site } = locate(ctx.self)
@@ -189,7 +193,9 @@ function handlePromiseQuorum(
 }
 
 function matchesCondition(condition: Columns, columns: Columns): boolean {
-  return Object.entries(condition).every(([name, value]) => equal(columns[name] ?? null, value))
+  return Object.entries(condition).every(([name, value]) =>
+    equal(getField(columns, name) ?? null, value),
+  )
 }
 
 function propose(

@@ -31,6 +31,7 @@ export function coordinateWrite(
     key,
     row,
     consistency,
+    receivedAt: ctx.now,
     caller: ctx.caller,
     needs: [],
     sentTo: [],
@@ -61,6 +62,7 @@ export function sendWrite(
   const replicas = [...natural, ...pending]
   const up = replicas.filter((node) => isUp(state, node))
   const down = replicas.filter((node) => !isUp(state, node))
+  const isFirstAttempt = writeRequest.needs.length === 0
   writeRequest.needs = requiredAcks(
     consistency,
     layout.factors,
@@ -69,7 +71,9 @@ export function sendWrite(
     locate,
   )
   writeRequest.acknowledgedBy = []
+  // `unavailable` promises that nothing was done, which no longer holds after a ring change.
   if (
+    isFirstAttempt &&
     writeRequest.caller !== null &&
     // `whoHas` lists the nodes that count as acknowledgements; hints count only at level ANY.
     !isMet(writeRequest.needs, ctx.options.rules.whoHas(up, down, consistency), locate)
@@ -78,6 +82,7 @@ export function sendWrite(
     endRequest(state, requestId, ctx)
     return
   }
+  writeRequest.hintedFor = writeRequest.hintedFor.filter((node) => replicas.includes(node))
   for (const node of down) storeHintOnce(state, writeRequest, node, ctx)
   writeRequest.sentTo = up
   ctx.broadcast({ type: 'mutation', request: requestId, epoch: state.ring!.epoch, key, row }, up)
@@ -91,8 +96,7 @@ function storeHintOnce(
   ctx: Ctx,
 ): void {
   if (writeRequest.hintedFor.includes(node)) return
-  if (storeHint(state, node, writeRequest.key, writeRequest.row, ctx))
-    writeRequest.hintedFor.push(node)
+  if (storeHint(state, node, writeRequest, ctx)) writeRequest.hintedFor.push(node)
 }
 
 export function handleWriteAck(
@@ -101,8 +105,10 @@ export function handleWriteAck(
   writeRequest: WriteRequest,
   ctx: Ctx,
 ): void {
-  if (writeRequest.acknowledgedBy.includes(ctx.from)) return
-  writeRequest.acknowledgedBy.push(ctx.from)
+  const { sentTo, acknowledgedBy } = writeRequest
+  // A late acknowledgement may come from a replica of an earlier ring, which will drop the key.
+  if (!sentTo.includes(ctx.from) || acknowledgedBy.includes(ctx.from)) return
+  acknowledgedBy.push(ctx.from)
   checkWriteProgress(state, requestId, writeRequest, ctx)
 }
 

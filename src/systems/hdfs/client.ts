@@ -1,4 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+import { isTransferring } from '../../node/connection.ts'
+import type { Connection } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
@@ -84,6 +87,10 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
     nameNodeReply: handleNameNodeReply,
     pipelineAck: handlePipelineAck,
     blockData: handleBlockData,
+    readProgress({ inputs }, _message, ctx) {
+      const input = inputs[ctx.connection]
+      if (input !== undefined) input.since = ctx.steadyNow
+    },
     disconnected(state, _message, ctx) {
       handlePipelineAck(state, { failed: ctx.from }, ctx)
       handleReadFailure(state, ctx.connection, ctx)
@@ -188,6 +195,19 @@ function handleNameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply']
   else handleCallResult(state, state.outputs[asker.path]!, call, reply.result!, ctx)
 }
 
+/** Like a socket's timeout, this one limits silence: a long wait starts again while bytes flow. */
+function hasTimedOut(
+  wait: { since: Micros },
+  connection: Connection,
+  timeout: Micros,
+  ctx: Ctx,
+): boolean {
+  const elapsed = ctx.steadyNow - wait.since
+  if (2 * elapsed <= timeout || !isTransferring(ctx, connection)) return elapsed > timeout
+  wait.since = ctx.steadyNow
+  return false
+}
+
 /** Periodically times out slow DataNodes and renews the client's leases. */
 function checkTimeouts(state: HdfsClient, ctx: Ctx): void {
   const { options, steadyNow } = ctx
@@ -195,13 +215,17 @@ function checkTimeouts(state: HdfsClient, ctx: Ctx): void {
   const outputs = Object.values(state.outputs)
   state.isWatching = false
   if (inputs.length + outputs.length > 0) ensureWatchTimer(state, ctx)
-  for (const [connection, { since }] of inputs)
-    if (steadyNow - since > options.timeout) handleReadFailure(state, connection, ctx)
+  for (const [connection, input] of inputs)
+    if (hasTimedOut(input, connection, options.timeout, ctx))
+      handleReadFailure(state, connection, ctx)
   for (const output of outputs) {
     if (output.isCalling || output.pipeline === null) continue
-    const { isSetUp, unacknowledged, since, nodes } = output.pipeline
+    const { isSetUp, unacknowledged, connection, nodes } = output.pipeline
     const isWaiting = !isSetUp || unacknowledged.length > 0
-    if (isWaiting && steadyNow - since > ackTimeout(options, nodes.length))
+    if (
+      isWaiting &&
+      hasTimedOut(output.pipeline, connection!, ackTimeout(options, nodes.length), ctx)
+    )
       dropNode(state, output, nodes[0]!, ctx)
   }
   if (

@@ -3,6 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { type MachineOptions, racks } from '../../node/machine.ts'
 import { invalid } from '../../options/messages.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { type Block, createBacklog, cutPacket, enqueue, type Packet, withPacket } from './blocks.ts'
 import { createDataNode } from './data-node/data-node.ts'
 import type { DataNode, ExistingBlock } from './data-node/state.ts'
@@ -24,16 +25,18 @@ import {
   type Settings,
 } from './options.ts'
 import { chooseTargets } from './placement.ts'
+import { hdfsLiveness } from './properties/liveness.ts'
+import { hdfsSafety, singleWriter } from './properties/safety.ts'
 import type { HdfsClientOptions } from './requests.ts'
 
 /** The parts of a scenario that make a cluster, and the options of its clients. */
-export interface HdfsCluster<Id extends NodeId = NodeId, Standby extends boolean = false> {
+export interface HdfsCluster<Id extends NodeId = NodeId, Standby extends boolean = false>
+  extends Omit<SystemCluster<HdfsClientOptions>, 'nodes'> {
   readonly nodes: Record<Id, NodeSpec<DataNode>> &
     Record<Standby extends true ? 'nn1' | 'nn2' : 'nn1', NodeSpec<NameNode>> &
     Record<Standby extends true ? 'jn1' | 'jn2' | 'jn3' : never, NodeSpec<JournalNode>>
   /** One machine per DataNode, with the same name. */
   readonly machines: Record<string, MachineOptions<Id>>
-  readonly client: HdfsClientOptions
 }
 
 /**
@@ -72,6 +75,9 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
         createDataNode({ ...settings, existing }),
       ]),
     ]),
+    servers: [...nameNodes, ...journalNodes, ...dataNodes],
+    safety: journalNodes.length > 0 ? [...hdfsSafety, singleWriter] : hdfsSafety,
+    liveness: hdfsLiveness,
     machines: racks(options.racks),
     client: { nameNodes, packetSize, heartbeat, timeout, softLimit },
   }

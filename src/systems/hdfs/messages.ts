@@ -166,6 +166,8 @@ export type HdfsMessage =
   // Reading and copying.
   | { readonly type: 'readBlock'; readonly block: Block; readonly isUnderConstruction: boolean }
   | { readonly type: 'blockData'; readonly packets: readonly Packet[] | null }
+  /** The DataNode's disk is still reading the block. It stands for a trickle of data. */
+  | { readonly type: 'readProgress' }
   | { readonly type: 'checksumError'; readonly id: BlockId }
   | {
       readonly type: 'copyRead'

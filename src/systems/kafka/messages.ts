@@ -140,6 +140,8 @@ export type KafkaApplicationMessage =
       readonly partition: string
       readonly records: readonly ConsumedRecord[]
     }
+  /** With `manualAck`: the `records` that end at `offset` have been processed. */
+  | { readonly type: 'recordsProcessed'; readonly partition: string; readonly offset: number }
 
 export type Message =
   | QuorumMessage

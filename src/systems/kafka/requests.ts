@@ -73,6 +73,8 @@ export type Request =
       readonly readsCommitted: boolean
       /** Maximum number of log entries to read. */
       readonly most: number
+      /** Distinguishes consumers that are parts of the same node. */
+      readonly clientId?: number
     }
   | { readonly type: 'listOffsets'; readonly readsCommitted: boolean }
   | { readonly type: 'initTransactions'; readonly producerId: string }

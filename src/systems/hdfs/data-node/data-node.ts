@@ -46,6 +46,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       nameNodes: {},
       receivers: {},
       connections: {},
+      reads: {},
       temporary: {},
       recoveries: {},
       audit: [],
@@ -72,7 +73,10 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       packetWritten: handlePacketWritten,
       pipelineAck: handlePipelineAck,
       readBlock,
-      blockData: (_state, read, ctx) => ctx.reply(read),
+      blockData(state, read, ctx) {
+        delete state.reads[ctx.connection]
+        ctx.reply(read)
+      },
       checksumError: (state, { id }, ctx) => verifyReplica(state, id, ctx),
       copyRead: (_state, { block, packets, target }, ctx) =>
         ctx.send(ctx.connect(target), { type: 'transferBlock', block, packets }),
@@ -86,6 +90,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       updateReplicaUnderRecovery,
       replicaRecoveryInfo: handleRecoveryInfo,
       disconnected(state, _message, ctx) {
+        delete state.reads[ctx.connection]
         if (state.nameNodes[ctx.from] === ctx.connection) delete state.nameNodes[ctx.from]
         else handlePipelineDisconnect(state, ctx)
       },
@@ -97,6 +102,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
           if (state.nameNodes[node] === undefined) register(state, node, ctx)
         sendToNameNodes(state, { type: 'sendHeartbeat' }, ctx)
         checkPipelines(state, ctx)
+        reportSlowReads(state, ctx)
       },
       report(state, ctx) {
         ctx.after(ctx.options.reportEvery, 'report')
@@ -201,7 +207,16 @@ function readBlock(
     readFromDisk(state, block.id, ctx),
     isUnderConstruction ? replica.visible : block.length,
   )
+  state.reads[ctx.connection] = ctx.steadyNow
   ctx.work({ disk: totalBytes(packets) }, { type: 'blockData', packets })
+}
+
+/** Keeps readers from timing out while a slow disk is still serving them. */
+function reportSlowReads({ reads }: DataNode, ctx: Ctx): void {
+  const { timeout, heartbeat } = ctx.options
+  for (const [connection, since] of Object.entries(reads))
+    if (ctx.steadyNow - since > Math.max(timeout / 2, timeout - 2 * heartbeat))
+      ctx.send(connection, { type: 'readProgress' })
 }
 
 /**

@@ -1,9 +1,5 @@
-import {
-  type Answer,
-  filterByKind,
-  type Property,
-  toViolationMessage,
-} from '../../../checkers/property.ts'
+import { createEndOfRunProperty } from '../../../checkers/end-of-run.ts'
+import { type Answer, filterByKind, type Property } from '../../../checkers/property.ts'
 import { areIntact, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import { listFilesBelow } from '../name-node/directories.ts'
@@ -23,64 +19,48 @@ interface FinalState {
   }[]
 }
 
-/**
- * Builds a property that is checked when the run ends. A plain `eventually` would be satisfied by
- * the healthy initial cluster.
- */
-function createEndOfRunProperty(
+/** Builds a property of the Active and the DataNodes' disks at the end of the run. */
+function createFinalStateProperty(
   name: string,
   predicate: (finalState: FinalState) => Answer,
 ): Property {
-  return {
-    name,
-    type: 'eventually',
-    kinds: [],
-    monitor: (nodes) => ({
-      ended() {
-        const actives = filterByKind(nodes, nameNode).filter(({ state }) => state.role === 'active')
-        const active = actives.sort((a, b) => b.state.epoch - a.state.epoch)[0]?.state
-        if (active === undefined) return 'no NameNode is active'
-        const { blocks, files, excluded } = active.namespace
-        const inServiceNodes = filterByKind(nodes, dataNode).filter(
-          ({ id, up }) => up && !excluded[id],
+  return createEndOfRunProperty(name, (nodes) => {
+    const actives = filterByKind(nodes, nameNode).filter(({ state }) => state.role === 'active')
+    const active = actives.sort((a, b) => b.state.epoch - a.state.epoch)[0]?.state
+    if (active === undefined) return 'no NameNode is active'
+    const { blocks, files, excluded } = active.namespace
+    const inServiceNodes = filterByKind(nodes, dataNode).filter(({ id, up }) => up && !excluded[id])
+    const finalBlocks = Object.values(blocks).filter(hasFinalLength)
+    const replicaRacksByBlock = new Map(
+      finalBlocks.map(({ id, file }) => [
+        id,
+        { id, replication: files[file]!.replication, racks: [] as string[] },
+      ]),
+    )
+    for (const { state } of inServiceNodes)
+      for (const [id, { generationStamp, packets }] of Object.entries(state.replicas))
+        if (
+          blocks[id]?.generationStamp === generationStamp &&
+          blocks[id].length === countRecords(packets) &&
+          areIntact(packets)
         )
-        const finalBlocks = Object.values(blocks).filter(hasFinalLength)
-        const replicaRacksByBlock = new Map(
-          finalBlocks.map(({ id, file }) => [
-            id,
-            { id, replication: files[file]!.replication, racks: [] as string[] },
-          ]),
-        )
-        for (const { state } of inServiceNodes)
-          for (const [id, { generationStamp, packets }] of Object.entries(state.replicas))
-            if (
-              blocks[id]?.generationStamp === generationStamp &&
-              blocks[id].length === countRecords(packets) &&
-              areIntact(packets)
-            )
-              replicaRacksByBlock.get(id)?.racks.push(state.rack)
-        return toViolationMessage(
-          predicate({
-            active,
-            racks: inServiceNodes.map(({ state }) => state.rack),
-            blocks: [...replicaRacksByBlock.values()],
-          }),
-        )
-      },
-      // How many times the property was evaluated: once, at the end.
-      exercised: () => 1,
-    }),
-  }
+          replicaRacksByBlock.get(id)?.racks.push(state.rack)
+    return predicate({
+      active,
+      racks: inServiceNodes.map(({ state }) => state.rack),
+      blocks: [...replicaRacksByBlock.values()],
+    })
+  })
 }
 
 /** At the end of the run there is an Active, and it has left safe mode. */
-export const safeModeEnds: Property = createEndOfRunProperty(
+export const safeModeEnds: Property = createFinalStateProperty(
   'safe mode ends',
   ({ active }) => active.safeMode === null || 'the Active is still in safe mode',
 )
 
 /** At the end of the run every file is closed, by its writer or by lease recovery. */
-export const everyFileGetsClosed: Property = createEndOfRunProperty(
+export const everyFileGetsClosed: Property = createFinalStateProperty(
   'every file gets closed',
   ({ active }) => {
     const { root, holders } = active.namespace
@@ -93,7 +73,7 @@ export const everyFileGetsClosed: Property = createEndOfRunProperty(
  * At the end of the run each block has exactly its replication factor of good replicas, or one on
  * every remaining DataNode.
  */
-export const everyBlockRegainsItsFactor: Property = createEndOfRunProperty(
+export const everyBlockRegainsItsFactor: Property = createFinalStateProperty(
   'every block regains its factor',
   ({ blocks, racks }) => {
     const violating = blocks.find(
@@ -107,7 +87,7 @@ export const everyBlockRegainsItsFactor: Property = createEndOfRunProperty(
 )
 
 /** At the end of the run each replicated block spans two racks, if two remain. */
-export const survivesTheLossOfARack: Property = createEndOfRunProperty(
+export const survivesTheLossOfARack: Property = createFinalStateProperty(
   'survives the loss of any one rack',
   ({ blocks, racks }) => {
     const needed = Math.min(2, new Set(racks).size)

@@ -39,10 +39,11 @@ export function handleConsumerFetch(
       header,
     })
   else {
-    local.replica.readers[ctx.from] = { to: ctx.caller, request }
+    const consumer = request.clientId === undefined ? ctx.from : `${ctx.from} ${request.clientId}`
+    local.replica.readers[consumer] = { to: ctx.caller, request }
     if (position.offset < getReadableEnd(local, request, ctx))
-      completeConsumerFetch(local, ctx.from, ctx)
-    else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${ctx.from}`)
+      completeConsumerFetch(local, consumer, ctx)
+    else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${consumer}`)
   }
 }
 

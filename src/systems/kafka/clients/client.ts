@@ -1,9 +1,10 @@
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import type { NodeParts } from '../../../node/definition-fields.ts'
+import { shareAmongParts } from '../../../node/parts/shared-messages.ts'
 import * as is from '../../../options/checks.ts'
 import { invalid } from '../../../options/messages.ts'
-import type { Message } from '../messages.ts'
+import type { Message, Messages } from '../messages.ts'
 import { listPartitions } from '../partitions.ts'
 import {
   anyBroker,
@@ -50,6 +51,12 @@ export function defineClient<
       } else answered(state, pending, reply, ctx)
     },
   )
+  // A node may have several clients as parts. Each ignores the correlation ids of the others.
+  shareAmongParts(
+    response,
+    (message) => (message as Partial<Messages['done']>).header?.slot !== undefined,
+  )
+  shareAmongParts(leaderFound, () => true)
   const responseTypes = [
     'done',
     'refused',
@@ -89,7 +96,7 @@ export function defineClient<
     steady: ['call', ...Object.keys(parts.timeout ?? {})],
   })
   const factory = (options: Options) => ({ kind, definition, options: settings(options) })
-  return Object.assign(factory, { kind }) as NodeFactory<State, Options>
+  return Object.assign(factory, { kind, definition }) as NodeFactory<State, Options>
 }
 
 /** @throws UsageError if the cluster has no such topic. */

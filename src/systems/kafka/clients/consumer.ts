@@ -1,7 +1,8 @@
 import { setField } from '../../../data/kind.ts'
-import type { Micros } from '../../../kernel/time.ts'
+import { type Micros, seconds } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
+import { getParentAddress } from '../../../node/parts/part-context.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
 import { invalid } from '../../../options/messages.ts'
@@ -47,8 +48,17 @@ export interface KafkaConsumerOptions extends KafkaClientOptions, KafkaReadingOp
    * @defaultValue never
    */
   readonly stopAt?: Micros
-  /** An application node to which all `records` are forwarded. */
+  /**
+   * An application node to which all `records` are forwarded, as datagrams that may be lost unless
+   * `manualAck` is set. A consumer that is a part gives them to its parent instead.
+   */
   readonly forwardTo?: NodeId
+  /**
+   * Commit the offset of `records`, and fetch more from their partition, only after the application
+   * has sent `recordsProcessed`. Forwarded records are resent every second until then.
+   * @defaultValue false
+   */
+  readonly manualAck?: boolean
   /** Records the metric `<measure> end to end`: the age of records on arrival. */
   readonly measure?: string
   /** A planted bug of the cooperative assignor, by its name in `kafkaBugs`. */
@@ -84,6 +94,7 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
         processing: is.time(undefined, 0),
         stopAt: is.time(undefined, 0),
         forwardTo: is.string(),
+        manualAck: is.boolean(),
         measure: is.string(),
         bug: is.oneOf(assignorBugs),
         ...commonClientShape,
@@ -98,7 +109,13 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
   return { protocol: 'eager', ...parsed, rules: selectKafkaRules(bug) }
 }
 
-/** A Kafka consumer, standalone or in a group. */
+/** How long forwarded records wait for `recordsProcessed` before they are sent again. */
+const resendInterval = seconds(1)
+
+/**
+ * A Kafka consumer, standalone or in a group. As a part, it passes `records` to its parent's
+ * `answered` before it commits their offset, so each record is delivered at least once.
+ */
 export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = defineClient<
   KafkaConsumer,
   KafkaConsumerOptions,
@@ -113,7 +130,12 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
     table: group === undefined && offsetReset !== 'latest' ? {} : null,
   }),
   ready(state, ctx) {
-    const { topics, group, stopAt, fetchFrom } = ctx.options
+    const { topics, group, stopAt, fetchFrom, forwardTo, manualAck } = ctx.options
+    if (getParentAddress(ctx) !== null) state.clientId = state.correlation
+    else if (manualAck && forwardTo === undefined)
+      throw invalid(
+        `Expected ${ctx.self}, a kafkaConsumer({ manualAck }), to be a part or to have forwardTo, so that someone can acknowledge its records.`,
+      )
     if (fetchFrom !== undefined) is.oneOf(state.brokers)(fetchFrom, `fetchFrom of ${ctx.self}`)
     const partitions = listTopicPartitions(state, topics, ctx)
     // Reset the assignment in the history, so that rereading after a crash is not reported as going
@@ -130,7 +152,22 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
       consume(state, pending.partition, handleReadResponse(state, pending, response, ctx), ctx)
     else handleGroupResponse(state, pending, response, ctx)
   },
+  on: {
+    recordsProcessed(state, { partition, offset }, ctx) {
+      const pending = state.unacknowledged[partition]
+      // A duplicate, or the partition has been revoked and its next owner reads the records again.
+      if (pending === undefined || pending.records.at(-1)!.offset !== offset) return
+      delete state.unacknowledged[partition]
+      ctx.cancel('resend', partition)
+      if (state.membership !== null) state.uncommitted[partition] = pending.reached
+      pollAfterProcessing(state, partition, ctx)
+    },
+  },
   timeout: {
+    resend({ unacknowledged }, ctx, partition) {
+      const pending = unacknowledged[partition]
+      if (pending !== undefined) deliver(partition, pending.records, ctx)
+    },
     heartbeat: sendHeartbeat,
     poll: (state, ctx, partition) => poll(state, partition, ctx),
     stop: leaveGroup,
@@ -144,10 +181,16 @@ function consume(
   ctx: Ctx<Settings>,
 ): void {
   if (records.length === 0) return
-  const { processing = 0, forwardTo, measure } = ctx.options
+  const { topics, manualAck, measure } = ctx.options
+  // The history renames a node whose operations overlap, as those of a parent and its parts may.
+  // Under its new name, the member must again be known to share its partitions with others.
+  if (state.clientId !== null && state.membership !== null)
+    ctx.complete(ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, topics, ctx) }))
   ctx.complete(ctx.invoke({ f: 'poll', value: [['poll']] }), [toHistoryPoll(partition, records)])
   state.consumed += records.length
-  if (state.membership !== null) state.uncommitted[partition] = getOffsetToCommit(state, partition)
+  const reached = getOffsetToCommit(state, partition)
+  if (manualAck) state.unacknowledged[partition] = { records, reached }
+  else if (state.membership !== null) state.uncommitted[partition] = reached
   for (const { key, value, timestamp } of records) {
     if (measure !== undefined) ctx.measure(`${measure} end to end`, ctx.now - timestamp, 'µs')
     if (key === null || state.table === null) continue
@@ -155,7 +198,23 @@ function consume(
     if (value === null) delete table[key]
     else setField(table, key, value)
   }
-  if (forwardTo !== undefined) ctx.send(forwardTo, { type: 'records', partition, records })
+  deliver(partition, records, ctx)
+  if (!manualAck) pollAfterProcessing(state, partition, ctx)
+}
+
+/** Hands records to the application: the `forwardTo` node, or else the parent. */
+function deliver(partition: string, records: readonly ConsumedRecord[], ctx: Ctx<Settings>): void {
+  const { forwardTo, manualAck } = ctx.options
+  const message = { type: 'records', partition, records } as const
+  const parent = getParentAddress(ctx)
+  if (forwardTo !== undefined) {
+    ctx.send(forwardTo, message)
+    if (manualAck) ctx.after(resendInterval, 'resend', partition)
+  } else if (parent !== null) ctx.replyTo(parent, message)
+}
+
+function pollAfterProcessing(state: KafkaConsumer, partition: string, ctx: Ctx<Settings>): void {
+  const { processing = 0 } = ctx.options
   if (processing === 0) poll(state, partition, ctx)
   else ctx.after(processing, 'poll', partition)
 }

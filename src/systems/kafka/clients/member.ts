@@ -48,6 +48,8 @@ export const createMemberState = (): Member => ({
   ...createClientState(),
   positions: {},
   lastRead: '',
+  clientId: null,
+  unacknowledged: {},
   membership: null,
   claim: { owned: [], generation: 0 },
   uncommitted: {},

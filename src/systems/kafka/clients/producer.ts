@@ -160,7 +160,7 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
 
 /**
  * A Kafka producer. It sends its planned records and any that other nodes pass to it in `send`
- * messages.
+ * messages. As a part it has no planned records, and answers each `send` of its parent.
  */
 export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = defineClient<
   KafkaProducer,

@@ -33,6 +33,16 @@ export interface Reader extends Client {
   readonly positions: Record<string, Position | null>
   /** The partition of the last fetch response, so that properties can check only that partition. */
   lastRead: string
+  /** Distinguishes consumers that are parts of the same node; `null` for a node of its own. */
+  clientId: number | null
+  /**
+   * By partition: the records that the application has yet to acknowledge, and the offset to commit
+   * when it does. The partition is not fetched until then.
+   */
+  readonly unacknowledged: Record<
+    string,
+    { readonly records: readonly ConsumedRecord[]; readonly reached: CommittedOffset }
+  >
 }
 
 type ReaderCtx = Ctx<KafkaReadingOptions>
@@ -73,6 +83,7 @@ export function releasePartitions(
   for (const partition of partitions) {
     cancelCall(reader, partition, 'read', ctx)
     delete reader.positions[partition]
+    delete reader.unacknowledged[partition]
   }
 }
 
@@ -117,12 +128,20 @@ export function getOffsetToCommit(
 export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
   const position = reader.positions[partition]
   if (!position || findCall(reader, partition, 'read') !== undefined) return
+  if (partition in reader.unacknowledged) return
+  const { clientId } = reader
   const { isolation, maxPollRecords: most = 500, fetchFrom: replica = null } = ctx.options
   sendRequest(
     reader,
     partition,
     'read',
-    { type: 'fetch', position, readsCommitted: isolation === 'read_committed', most },
+    {
+      type: 'fetch',
+      position,
+      readsCommitted: isolation === 'read_committed',
+      most,
+      ...(clientId !== null && { clientId }),
+    },
     ctx,
     { replica },
   )

@@ -27,6 +27,8 @@ export class CommitTracker {
   readonly image = createEmptyImage()
   readonly metadata: Entry[] = []
   readonly groups = new Map<string, GroupRecord>()
+  /** The consumer that was last assigned each partition, by group and partition. */
+  readonly owners = new Map<string, NodeView>()
   /** By partition and offset: the first entry seen below a leader's watermark. */
   private readonly committedLogs = new Map<string, Entry[]>()
   /**
@@ -89,7 +91,11 @@ export class CommitTracker {
   }
 }
 
-const trackers = new WeakMap<WatchedNodes, CommitTracker>()
+/**
+ * The tracker of each run, by its first broker. Consumers that are parts have monitors of their own,
+ * which see a different list of nodes and no changes of brokers.
+ */
+const trackers = new WeakMap<object, CommitTracker>()
 
 /**
  * A property's callbacks for one run. Each returns `true`, a violation message, or `null` if there
@@ -116,8 +122,9 @@ export function createCommitProperty(
     kinds: [...new Set([kafkaBroker.kind, kafkaController.kind, ...kinds])],
     optionalKinds: kinds,
     monitor(nodes) {
-      const tracker = trackers.get(nodes) ?? new CommitTracker(nodes)
-      trackers.set(nodes, tracker)
+      const run = filterByKind(nodes, kafkaBroker)[0] ?? nodes
+      const tracker = trackers.get(run) ?? new CommitTracker(nodes)
+      trackers.set(run, tracker)
       const { partition: checkPartition, node: checkNode, end } = createChecks(tracker, nodes)
       const lastChecked = nodes.map((): readonly string[] => emptyList)
       // How many checks had something to check, so that a vacuously true property can be reported.
@@ -128,8 +135,9 @@ export function createCommitProperty(
         return toViolationMessage(result)
       }
       return {
-        changed({ index }) {
-          const node = nodes[index]!
+        changed(view) {
+          const node = view as WatchedNodes[number]
+          const { index } = node
           const partitions = tracker.observe(node)
           if (checkPartition === undefined)
             return checkNode !== undefined && kinds.includes(node.kind)

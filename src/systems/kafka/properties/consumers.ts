@@ -1,7 +1,13 @@
-import { filterByKind, type NodeView, type Property } from '../../../checkers/property.ts'
+import {
+  filterByKind,
+  type NodeView,
+  type Property,
+  type WatchedNodes,
+} from '../../../checkers/property.ts'
 import { equal } from '../../../data/equal.ts'
 import { formatValue } from '../../../data/format.ts'
-import { kafkaConsumer } from '../clients/consumer.ts'
+import type { ParentState } from '../../../node/parts/part-kind.ts'
+import { type KafkaConsumer, kafkaConsumer } from '../clients/consumer.ts'
 import type { Member } from '../clients/member.ts'
 import { kafkaProcessor } from '../clients/processor.ts'
 import type { Entry } from '../log/log.ts'
@@ -9,6 +15,17 @@ import { createProducerState, isAborted, replayProducers } from '../log/producer
 import { createCommitProperty, formatEntry } from './commit-tracker.ts'
 
 const consumerKinds = [kafkaConsumer, kafkaProcessor]
+
+/** Lists the consumers of a run, whether they are nodes or parts of nodes. */
+export function listConsumers(nodes: WatchedNodes): { id: string; state: KafkaConsumer }[] {
+  const nested = nodes.flatMap(({ id, state }) =>
+    Object.values((state as Partial<ParentState>).parts ?? {})
+      .map((instances) => instances?.['']?.state as Partial<KafkaConsumer> | undefined)
+      .filter((part): part is KafkaConsumer => part?.readsCommitted !== undefined)
+      .map((part) => ({ id, state: part })),
+  )
+  return [...filterByKind(nodes, kafkaConsumer), ...nested]
+}
 
 /** Consumers read only committed records. */
 export const readConsistency: Property = createCommitProperty(
@@ -37,9 +54,9 @@ export const oneOwnerForEachPartition: Property = createCommitProperty(
   'one owner for each partition',
   consumerKinds,
   (tracker) => {
-    const owners = new Map<string, NodeView>()
-    // By node index: the assignment (`claim`) that was last checked.
-    const claims: unknown[] = []
+    const { owners } = tracker
+    // The assignment (`claim`) of each member that was last checked.
+    const claims = new Map<NodeView, unknown>()
     const isMember = ({ membership }: Member) =>
       membership !== null &&
       membership.memberId in (tracker.groups.get(membership.group)?.assignment ?? {})
@@ -47,8 +64,8 @@ export const oneOwnerForEachPartition: Property = createCommitProperty(
       node(node) {
         const member = node.state as Member
         // Partitions are only gained by a new assignment.
-        if (claims[node.index] === member.claim || !isMember(member)) return null
-        claims[node.index] = member.claim
+        if (claims.get(node) === member.claim || !isMember(member)) return null
+        claims.set(node, member.claim)
         const { group } = member.membership!
         for (const partition in member.positions) {
           const previousOwner = owners.get(`${group} ${partition}`) ?? node
@@ -86,7 +103,7 @@ export const readersEndWithLatestValues: Property = createCommitProperty(
   (tracker, nodes) => ({
     end() {
       let result: true | null = null
-      for (const { id, state } of filterByKind(nodes, kafkaConsumer))
+      for (const { id, state } of listConsumers(nodes))
         for (const [partition, position] of Object.entries(state.positions)) {
           const committed = tracker.committed(partition)
           if (state.table === null || position?.offset !== committed.length) continue

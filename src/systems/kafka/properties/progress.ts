@@ -1,19 +1,14 @@
 import { each } from '../../../checkers/each.ts'
+import { createEndOfRunProperty } from '../../../checkers/end-of-run.ts'
 import { eventually } from '../../../checkers/eventually.ts'
-import {
-  type Answer,
-  filterByKind,
-  type Property,
-  toViolationMessage,
-  type WatchedNodes,
-} from '../../../checkers/property.ts'
-import { kafkaConsumer } from '../clients/consumer.ts'
+import { filterByKind, type Property } from '../../../checkers/property.ts'
 import { kafkaProcessor } from '../clients/processor.ts'
 import { kafkaProducer } from '../clients/producer.ts'
 import { kafkaTransactionalProducer } from '../clients/transactional-producer.ts'
 import { kafkaBroker } from '../kafka.ts'
 import { lastStableOffset } from '../log/producers.ts'
 import { listPartitions } from '../partitions.ts'
+import { listConsumers } from './consumers.ts'
 
 /**
  * Every producer has started all its records (`isThrough`), and each is acknowledged or refused.
@@ -36,23 +31,6 @@ export const everyTransactionEnds: Property = eventually(
     ({ isThrough, begun }, { id }) => isThrough || `${id} has not got beyond transaction ${begun}`,
   ),
 )
-
-/**
- * Builds a property that is checked when the run ends. A plain `eventually` would be satisfied by a
- * cluster that has not yet detected a fault.
- */
-function createEndOfRunProperty(
-  name: string,
-  predicate: (nodes: WatchedNodes) => Answer,
-): Property {
-  return {
-    name,
-    type: 'eventually',
-    kinds: [],
-    // `exercised` reports how many times the property was evaluated: once, at the end.
-    monitor: (nodes) => ({ ended: () => toViolationMessage(predicate(nodes)), exercised: () => 1 }),
-  }
-}
 
 /**
  * At the end of the run each partition has a leader, all replicas in sync, and no open reassignment
@@ -84,10 +62,7 @@ export const partitionsRecover: Property = createEndOfRunProperty('partitions re
  */
 export const groupsConverge: Property = createEndOfRunProperty('groups converge', (nodes) => {
   const groups = new Map<string, { generation: number; owners: Map<string, number> }>()
-  for (const { id, state } of [
-    ...filterByKind(nodes, kafkaConsumer),
-    ...filterByKind(nodes, kafkaProcessor),
-  ]) {
+  for (const { id, state } of [...listConsumers(nodes), ...filterByKind(nodes, kafkaProcessor)]) {
     if (state.membership === null) continue
     const { group, generation } = state.membership
     const summary = groups.get(group) ?? { generation, owners: new Map<string, number>() }

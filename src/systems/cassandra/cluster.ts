@@ -1,0 +1,46 @@
+import type { NodeId } from '../../node/context.ts'
+import { cluster } from '../../node/define-node.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { cassandra } from './cassandra.ts'
+import {
+  acceptorsKeepPromises,
+  hintsAreDelivered,
+  ringChangesEnd,
+  ringsAgree,
+} from './invariants.ts'
+import { type CassandraOptions, cassandraShape } from './options.ts'
+import { newerWritesStay } from './properties.ts'
+import type { CassandraNode } from './state.ts'
+
+interface ClusterOptions extends Omit<CassandraOptions, 'bootstrap'> {
+  /**
+   * Number of founding members, named `n1`, `n2`, ….
+   * @defaultValue 3
+   */
+  readonly servers?: number
+}
+
+const { bootstrap: _bootstrap, ...serverShape } = cassandraShape
+const checkOptions = is.options<ClusterOptions>({ ...serverShape, servers: is.integer() })
+
+/**
+ * Creates the founding members of a Cassandra cluster. What clients may observe depends on their
+ * consistency levels, so `safety` covers only the servers.
+ * @throws UsageError if an option is invalid.
+ */
+export function cassandraCluster(options: ClusterOptions = {}): SystemCluster<{
+  readonly servers: readonly NodeId[]
+}> & { readonly nodes: Readonly<Record<`n${number}`, NodeSpec<CassandraNode>>> } {
+  const { servers: count = 3, ...serverOptions } = checkOptions(options, 'cassandraCluster()')
+  const nodes = cluster(count, cassandra(serverOptions))
+  const servers = Object.keys(nodes)
+  return {
+    nodes,
+    servers,
+    client: { servers },
+    safety: [newerWritesStay, ringsAgree, acceptorsKeepPromises],
+    liveness: [ringChangesEnd, hintsAreDelivered],
+  }
+}

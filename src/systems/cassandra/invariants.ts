@@ -1,0 +1,103 @@
+// Properties of the servers alone. They hold whatever consistency levels the clients use.
+
+import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
+import { createEndOfRunProperty } from '../../checkers/end-of-run.ts'
+import { type Answer, filterByKind, type Property } from '../../checkers/property.ts'
+import { equal } from '../../data/equal.ts'
+import { formatValue } from '../../data/format.ts'
+import { compareBallots } from '../../protocols/paxos/ballot.ts'
+import { cassandra } from './cassandra.ts'
+import type { PaxosRegisters } from './messages.ts'
+import type { Ring } from './ring.ts'
+import type { CassandraNode } from './state.ts'
+
+/** All nodes that know an epoch have the same ring for it, and no node returns to an earlier one. */
+export const ringsAgree: Property = alwaysWithMemory(
+  'rings agree',
+  cassandra,
+  () => ({ rings: {} as Record<number, Ring>, epochs: {} as Record<string, number> }),
+  ({ rings, epochs }, { ring }, { id }) => {
+    const epoch = ring?.epoch ?? 0
+    const before = epochs[id] ?? 0
+    if (epoch < before) return `${id} went back from the ring of epoch ${before} to ${epoch}`
+    if (ring === null || epoch === before) return true
+    epochs[id] = epoch
+    rings[epoch] ??= ring
+    return (
+      equal(rings[epoch], ring) ||
+      `${id} has the ring ${formatValue(ring)}, and another node had ${formatValue(rings[epoch])}`
+    )
+  },
+)
+
+/**
+ * An acceptor's promise for a key never decreases, even in a crash, and it accepts nothing below
+ * it. Ring changes move these registers between nodes, so each epoch is checked separately.
+ */
+export const acceptorsKeepPromises: Property = alwaysWithMemory(
+  'acceptors keep their promises',
+  cassandra,
+  (): Record<string, { epoch: number; paxos: Record<string, PaxosRegisters> }> => ({}),
+  (seen, { ring, paxos }, { id }) => {
+    const epoch = ring?.epoch ?? 0
+    const earlier = seen[id]
+    seen[id] = { epoch, paxos: { ...paxos } }
+    if (earlier?.epoch !== epoch) return true
+    for (const [key, before] of Object.entries(earlier.paxos)) {
+      const after = Object.hasOwn(paxos, key) ? paxos[key]! : null
+      if (after === before) continue
+      if (after === null || compareBallots(after.promised, before.promised) < 0)
+        return `${id} forgot its promise of ${formatValue(before.promised)} for ${key}`
+      const ballot = after.accepted?.ballot ?? null
+      const isNew = ballot !== null && compareBallots(ballot, before.accepted?.ballot ?? null) !== 0
+      // While the ring changes, older proposals also arrive by streaming.
+      if (isNew && ring?.moving === null && compareBallots(ballot, before.promised) < 0)
+        return `${id} accepted ${formatValue(ballot)} for ${key} after promising ${formatValue(before.promised)}`
+    }
+    return true
+  },
+)
+
+/** Builds a property that every running member of the ring must satisfy at the end of the run. */
+function createMemberProperty(
+  name: string,
+  check: (state: CassandraNode, id: string, running: ReadonlySet<string>, ring: Ring) => Answer,
+): Property {
+  return createEndOfRunProperty(name, (nodes) => {
+    const servers = filterByKind(nodes, cassandra).filter(
+      ({ up, isThere, state }) => up && isThere !== false && !state.hasLeft,
+    )
+    const running = new Set(servers.map(({ id }) => id))
+    const [latest] = servers
+      .flatMap(({ state }) => state.ring ?? [])
+      .sort((a, b) => b.epoch - a.epoch)
+    if (latest === undefined) return 'no running node has a ring'
+    for (const { id, state } of servers) {
+      const answer = check(state, id, running, latest)
+      if (answer !== true) return answer
+    }
+    return true
+  })
+}
+
+/** At the end of the run no join or leave is pending, and all nodes have the latest ring. */
+export const ringChangesEnd: Property = createMemberProperty(
+  'ring changes end',
+  ({ ring, moving }, id, _running, latest) => {
+    if (latest.moving !== null) return `${latest.moving.node} has yet to ${latest.moving.type}`
+    if (ring?.epoch !== latest.epoch) return `${id} lacks the ring of epoch ${latest.epoch}`
+    if (!ring.members.includes(id)) return `${id} has not begun to join`
+    return moving.commands.length === 0 || `${id} has not begun to leave`
+  },
+)
+
+/** At the end of the run no running node is considered down, and it has received its hints. */
+export const hintsAreDelivered: Property = createMemberProperty(
+  'nodes are seen up and get their hints',
+  ({ gossip, hints }, id, running) => {
+    const suspect = Object.keys(gossip.down).find((node) => running.has(node))
+    if (suspect !== undefined) return `${id} considers ${suspect} down`
+    const hint = Object.values(hints).find(({ node }) => running.has(node))
+    return hint === undefined || `${id} still has a hint for ${hint.node}`
+  },
+)

@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { cassandraClient, cassandraCluster } from '../../src/entries/cassandra.ts'
+import { hdfsClient, hdfsCluster } from '../../src/entries/hdfs.ts'
+import { kafkaCluster, kafkaProducer } from '../../src/entries/kafka.ts'
+import { defineNode, part, scenario, seconds, simulate } from '../../src/index.ts'
+import type { NodeFactory } from '../../src/node/definition.ts'
+import type { SystemCluster } from '../../src/problems/system-cluster.ts'
+
+interface System {
+  readonly cluster: SystemCluster<object>
+  readonly client: NodeFactory<unknown, never>
+  /** The client's required options besides `cluster.client`. */
+  readonly options?: object
+  readonly request: { readonly type: string; readonly [field: string]: unknown }
+  /** The type of the reply. */
+  readonly reply: string
+}
+
+/** The systems that follow docs/systems/README.md, by the name of their cluster function. */
+const systems: Record<string, System> = {
+  cassandraCluster: {
+    cluster: cassandraCluster(),
+    client: cassandraClient,
+    request: { type: 'update', key: 'k', set: { value: 1 }, consistency: 'QUORUM' },
+    reply: 'written',
+  },
+  hdfsCluster: {
+    cluster: hdfsCluster({ racks: { r1: ['d1', 'd2'], r2: ['d3'] } }),
+    client: hdfsClient,
+    request: { type: 'put', path: '/a', records: [1] },
+    reply: 'done',
+  },
+  kafkaCluster: {
+    cluster: kafkaCluster({ topics: { orders: {} } }),
+    client: kafkaProducer,
+    options: { topic: 'orders' },
+    request: { type: 'send', value: 1 },
+    reply: 'sent',
+  },
+}
+
+describe.each(Object.entries(systems))('%s', (name, system) => {
+  const { nodes, servers, safety, liveness } = system.cluster
+
+  it('names its servers', () => {
+    expect(servers).toEqual(Object.keys(nodes))
+  })
+
+  it('has safety and liveness properties', () => {
+    expect(safety.length).toBeGreaterThan(0)
+    expect(safety.filter(({ type }) => type === 'eventually')).toEqual([])
+    expect(new Set(liveness.map(({ type }) => type))).toEqual(new Set(['eventually']))
+  })
+
+  it("answers a request from a user's node once, and keeps its properties", () => {
+    const replies: string[] = []
+    const client = part('client', system.client, {
+      options: () => ({ ...system.cluster.client, ...system.options }) as never,
+      answered(_state, { type }: { type: string }) {
+        replies.push(type)
+      },
+    })
+    const application = defineNode<object, never>('application', {
+      initial: () => ({}),
+      parts: [client],
+      boot: (state, ctx) => client.ask(state, ctx, system.request),
+    })
+    const embedded = scenario({
+      title: name,
+      nodes: { ...nodes, application: application() },
+      until: seconds(20),
+      holds: [...safety, ...liveness],
+    })
+    expect(simulate(embedded, { seed: 1 }).violations).toEqual([])
+    expect(replies).toEqual([system.reply])
+  })
+
+  it('is in the manual', () => {
+    expect(readFileSync('docs/systems/README.md', 'utf8')).toContain(`| \`${name}(`)
+  })
+})
