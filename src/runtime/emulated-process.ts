@@ -9,6 +9,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
 import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import { restoreHooks } from '../simulation/determinism-guard.ts'
+import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
 import type { LaunchConfig } from './launch.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
@@ -96,6 +97,8 @@ export class EmulatedProcess implements JobOwner {
   readonly perProcessValues: unknown[] = Array(perProcessValueCount).fill(null)
   /** Output buffers to flush before virtual time advances. */
   readonly pendingFlushes: { flush(): void }[] = []
+  /** Collects descriptions of the process's I/O for `explain`; `null` in an ordinary run. */
+  readonly describer: ProgramDescriber | null
   readonly pid: number
   readonly startedAt: Micros
   /** The program's `process` object, created on first access. */
@@ -120,6 +123,8 @@ export class EmulatedProcess implements JobOwner {
   constructor(host: NodeInstance, launch: LaunchConfig) {
     this.host = host
     this.launch = launch
+    this.describer = findDescriber(host)
+    this.jobs.tracker = this.describer?.noteProcessStart(launch.image) ?? null
     this.pid = host.ctx.random.int(100, 32_767)
     this.timerClock = new TimerClock(this.pid)
     this.startedAt = host.ctx.steadyNow
@@ -299,7 +304,10 @@ export class EmulatedProcess implements JobOwner {
   }
 
   private end(exitReason: ExitReason): void {
-    if ('error' in exitReason) restoreRealPaths(this.launch.image, exitReason.error)
+    if ('error' in exitReason && exitReason.error instanceof Error && !this.hasExited) {
+      const asyncFrames = this.describer?.notes.calls?.getAsyncFrames(exitReason.error)
+      restoreRealPaths(this.launch.image, exitReason.error, asyncFrames)
+    }
     this.exitReason ??= exitReason
     this.hasExited = true
   }

@@ -23,7 +23,9 @@ class ProbeReports {
   /** Starts a turn (one event of the process's node) and applies the deferred reports. */
   beginTurn(state: Record<string, unknown>): void {
     this.state = state
-    if (this.deferred.length > 0) for (const report of this.deferred.splice(0)) report()
+    if (this.deferred.length === 0) return
+    this.owner.describer?.notes.addCause({ text: 'returns from its synchronous calls' })
+    for (const report of this.deferred.splice(0)) report()
   }
 
   refreshExposedState(): void {
@@ -36,6 +38,7 @@ class ProbeReports {
   }
 
   submit(report: () => void): void {
+    if (!this.owner.hasExited) this.owner.describer?.noteProbeCall()
     if (this.owner.blockedTime > 0) this.deferred.push(report)
     else report()
   }
@@ -81,6 +84,7 @@ function serializeExposed(value: unknown): string {
 export const probe: typeof Probe = {
   isSimulated: true,
   invoke(input) {
+    currentProcess().describer?.noteProbeCall()
     const { ctx } = currentProcess().host
     const operation = ctx.invoke(toPlainData(input))
     const createFinisher = (method: 'complete' | 'fail') => (value: unknown) => {

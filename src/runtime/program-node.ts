@@ -8,6 +8,7 @@ import { restoreHooks } from '../simulation/determinism-guard.ts'
 import { getModules } from './builtins/module-registry.ts'
 import { getOutput } from './builtins/standard-streams.ts'
 import { getImmediates } from './builtins/timers.ts'
+import { ProgramDescriber } from './describe/program-describer.ts'
 import { EmulatedProcess } from './emulated-process.ts'
 import { Volume } from './files/volume.ts'
 import type { LaunchConfig } from './launch.ts'
@@ -118,6 +119,7 @@ export function createProgramNode<State>(
     boot,
     on,
     timeout,
+    createDescriber: (instance: NodeInstance) => new ProgramDescriber(instance),
     hashProgram: () => hashProgram(launch.entry),
   }
   return { kind, definition: definition as unknown as NodeDefinition, options: {} }
@@ -132,7 +134,10 @@ function handleSignal(
   { signal }: { readonly signal: string },
   { instance }: SimulatedContext,
 ): void {
-  runEventLoopTurn(state, instance, (proc) => proc.jobs.run(() => proc.signal(signal)))
+  runEventLoopTurn(state, instance, (proc) => {
+    proc.describer?.notes.addCause({ text: `gets ${signal}` })
+    proc.jobs.run(() => proc.signal(signal))
+  })
 }
 
 function handlePacket(state: unknown, packet: Packet, ctx: SimulatedContext): void {
@@ -190,9 +195,10 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
     throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
   const code = exitReason.by === 'exit' ? exitReason.code : 1
-  host.ctx.note(
-    exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`,
-  )
+  const text =
+    exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`
+  host.ctx.note(text)
+  proc.describer?.noteProcessEnd(exitReason.by === 'error' ? `${text}: ${exitReason.error}` : text)
   if (isSupervised) {
     getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')

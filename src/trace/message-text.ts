@@ -1,3 +1,4 @@
+import { formatTcpData } from './packet-text.ts'
 import { shortJson } from './short-json.ts'
 
 /**
@@ -6,6 +7,14 @@ import { shortJson } from './short-json.ts'
  */
 export function formatMessage(message: unknown, lengthMax?: number): string {
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }
+  // The TCP data of a Node.js program.
+  if (
+    type === 'DATA' &&
+    'bytes' in payload &&
+    Object.keys(payload).length === 1 &&
+    typeof payload.bytes === 'string'
+  )
+    return `DATA ${formatTcpData(payload.bytes, lengthMax)}`
   const { part, message: inner } = payload
   const isEnvelope =
     typeof inner === 'object' &&

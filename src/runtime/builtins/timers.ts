@@ -52,6 +52,10 @@ export class Timeout extends TimerHandle {
   readonly #repeats: boolean
   #task: Task | null = null
   #id = 0
+  /** Reports to `explain` that the timer has fired. */
+  readonly #onFired: ((earliness: number) => void) | undefined
+  /** When the timer would fire without the fault `early-timers`. */
+  #exactDueAt = 0
 
   constructor(callback: unknown, delay: unknown, args: unknown[] = [], repeats = false) {
     super()
@@ -61,6 +65,10 @@ export class Timeout extends TimerHandle {
     this.#args = args
     this.#delay = (requested >= 1 && requested <= 0x7fff_ffff ? Math.trunc(requested) : 1) * 1_000
     this.#repeats = repeats
+    this.#onFired = currentProcess().describer?.trackTimer(
+      repeats ? 'setInterval' : 'setTimeout',
+      this.#delay,
+    )
     this.refresh()
     if (repeats) this.#task!.period = this.#delay
   }
@@ -73,6 +81,7 @@ export class Timeout extends TimerHandle {
     if (this.#callback === null) return this
     const owner = currentProcess()
     const dueAt = owner.getTimerDueTime(this.#delay)
+    this.#exactDueAt = owner.steadyNow + this.#delay
     if (this.#task === null)
       this.#task = owner.schedule('timer', dueAt - owner.steadyNow, () => this.#fire())
     else owner.tasks.set(this.#task, dueAt)
@@ -94,6 +103,7 @@ export class Timeout extends TimerHandle {
 
   #fire(): void {
     this.setActive(false)
+    this.#onFired?.(this.#exactDueAt - this.#task!.at)
     try {
       this.#callback!(...this.#args)
     } finally {

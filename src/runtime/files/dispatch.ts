@@ -37,8 +37,13 @@ function sampleLatency(ioKind: 'read' | 'write' | 'fsync'): Micros {
   return host.environment.storage[ioKind] || host.disk.random.int(...launch.diskLatency)
 }
 
-export function callSync(name: string, args: unknown[]): unknown {
+function startOperation(name: string, args: unknown[], isSync: boolean): IoSteps {
   const steps = fsOperations[name]!(...args)
+  return currentProcess().describer?.files.track(name, args, steps, isSync) ?? steps
+}
+
+export function callSync(name: string, args: unknown[]): unknown {
+  const steps = startOperation(name, args, true)
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done) return step.value
     currentProcess().block(
@@ -60,7 +65,7 @@ const RESULT_FIELD_NAMES: Record<string, readonly [string, string]> = {
 export function callWithCallback(name: string, args: unknown[], callback: Callback): void {
   if (name === 'read' && !ArrayBuffer.isView(args[1]))
     args.splice(1, 0, Object(args[1]).buffer ?? Buffer.alloc(16_384))
-  const steps = fsOperations[name]!(...args)
+  const steps = startOperation(name, args, false)
   const advance = (isFirst = false): void => {
     const [error, step] = toCallbackArgs(() => steps.next()) as [
       unknown,

@@ -1,5 +1,6 @@
 import { promisify } from 'node:util'
 import { requireFunction, toCallbackArgs } from '../builtins/callbacks.ts'
+import { currentProcess } from '../emulated-process.ts'
 import { callSync, callWithCallback, callWithPromise, fsOperations } from './dispatch.ts'
 import { createReadStream, createWriteStream, ReadStream, WriteStream } from './file-streams.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
@@ -32,7 +33,11 @@ export const fs = {
   WriteStream,
   createReadStream,
   createWriteStream,
-  existsSync: (path?: Path) => Boolean(toCallbackArgs(() => getOpenFiles().peek(path!))[1]),
+  existsSync(path?: Path): boolean {
+    const exists = Boolean(toCallbackArgs(() => getOpenFiles().peek(path!))[1])
+    currentProcess().describer?.files.noteExistenceCheck(path, exists)
+    return exists
+  },
   exists: Object.assign(
     (path: Path, callback: (exists: boolean) => void) =>
       callWithCallback('access', [path], (error) => callback(!error)),

@@ -4,6 +4,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { DiskFaultKind, MountedFileSystem } from '../../storage/disk.ts'
 import { epoch, now } from '../builtins/clocks.ts'
+import { findDescriber } from '../describe/program-describer.ts'
 import { currentProcess } from '../emulated-process.ts'
 import type { LaunchConfig } from '../launch.ts'
 import { imageFolder } from '../loader/project-image.ts'
@@ -83,7 +84,9 @@ export class Volume implements MountedFileSystem {
       directory.modifiedAt = now()
       putEntry(directory.entries, entry)
     }
-    this.journal.add(this.host.environment.now, this.time, { entries })
+    const change = { entries }
+    this.journal.add(this.host.environment.now, this.time, change)
+    currentProcess().describer?.files.noteChange(change, this.time)
   }
 
   /** Returns a view of part of a file. */
@@ -141,15 +144,15 @@ export class Volume implements MountedFileSystem {
   crash(): void {
     if (this.rootInode === null) return
     this.crashDirectories()
-    const reachable = new Set([this.rootInode])
-    for (const inode of reachable) {
-      this.crashFile(inode)
+    const reachable = new Map([[this.rootInode, '']])
+    for (const [inode, path] of reachable) {
+      this.crashFile(inode, path)
       inode.contents.resize(0)
       inode.contents.write(0, inode.durableContents.bytes)
       inode.entries = new Map(inode.durableEntries)
-      for (const child of inode.entries.values()) {
+      for (const [name, child] of inode.entries) {
         child.links = reachable.has(child) ? child.links + 1 : 1
-        reachable.add(child)
+        reachable.set(child, `${path}/${name}`)
       }
     }
   }
@@ -163,6 +166,7 @@ export class Volume implements MountedFileSystem {
     inode.contents.apply(change)
     inode.modifiedAt = now()
     inode.unsynced.add(this.host.environment.now, this.time, change)
+    currentProcess().describer?.files.noteChange(change, this.time)
   }
 
   private crashDirectories(): void {
@@ -171,9 +175,12 @@ export class Volume implements MountedFileSystem {
     if (pending.length === 0) return
     const survivors = drawSurvivingNames(pending, disk.random, disk.faults.has('lost-names'))
     for (const change of survivors) makeNamesDurable(change)
+    const changes = pending.map(({ change }) => change)
+    findDescriber(this.host)?.files.noteNamesAfterCrash(changes, survivors)
   }
 
-  private crashFile({ unsynced, durableContents }: Inode): void {
+  private crashFile(inode: Inode, path: string): void {
+    const { unsynced, durableContents } = inode
     const { environment, disk } = this.host
     const pending = unsynced.takePending(environment.now).map(({ change }) => change)
     if (pending.length === 0) return
@@ -181,6 +188,7 @@ export class Volume implements MountedFileSystem {
       environment.recordDiskFault('torn-write'),
     )
     for (const change of survivors) durableContents.apply(change)
+    findDescriber(this.host)?.files.noteContentsAfterCrash({ path, inode }, pending, survivors)
   }
 
   /** Returns whether a disk fault is active, and if so records that it took effect. */

@@ -52,8 +52,10 @@ export function compileProgramFile(path: string, forceModule = false): Compiled 
       translate(path, read, forceModule),
     )
     const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
-    const findSource = (position: Position) =>
-      map?.find(undoShift(value.shifts, position)) ?? position
+    const findSource = (position: Position) => {
+      const unshifted = undoShift(value.shifts, position)
+      return map?.find(unshifted) ?? unshifted
+    }
     // The extra block lets an ES module declare its own `require` or `__dirname`.
     const code = value.isModule
       ? `function*(${moduleParameters}){"use strict";{${value.code}\n}}`
@@ -100,17 +102,18 @@ function translate(path: string, inputs: InputTracker, forceModule: boolean): Tr
     const { code } = compile(path, source, 'await', inputs)
     return { code, dependencies: [], hasComputedDependencies: false, shifts: [] }
   }
+  const isOwn = !isInstalled(path)
   if (mayBeScript(path, inputs)) {
     const script = parse(source, 'commonjs')
     if (script.error === undefined && !script.hasModuleSyntax)
-      return lower(source, script.program, { isStrict: false })
+      return lower(source, script.program, { isStrict: false, tracksShifts: isOwn, isOwn })
   }
   const compiled = compile(path, source, 'await', inputs, forceModule)
   const { program, error } = parse(compiled.code, compiled.isModule ? 'module' : 'commonjs')
   if (error === undefined)
     return {
       ...compiled,
-      ...lower(compiled.code, program, { isStrict: compiled.isModule, tracksShifts: true }),
+      ...lower(compiled.code, program, { isStrict: compiled.isModule, tracksShifts: true, isOwn }),
     }
   const generated = findPosition(compiled.code, error.labels.at(-1)?.start ?? 0)
   const { line, column } = new PositionMap(path, compiled.mappings).find(generated)

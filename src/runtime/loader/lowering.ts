@@ -49,8 +49,10 @@ export interface Lowered {
 interface LoweringOptions {
   /** Whether the code is in strict mode without a `use strict` directive. */
   readonly isStrict: boolean
-  /** Whether to find `shifts`, which only code with a source map needs. */
+  /** Whether to find `shifts`, which a package without a source map does not need. */
   readonly tracksShifts?: boolean
+  /** Whether the file is the user's own, whose `await`s `explain` must be able to locate. */
+  readonly isOwn?: boolean
 }
 
 /**
@@ -76,6 +78,7 @@ class Lowering {
   hasComputedDependencies = false
   private readonly source: string
   private readonly tracksShifts: boolean
+  private readonly isOwn: boolean
   private isStrict: boolean
   /** True inside a sloppy-mode function, whose `this` is the global object in a plain call. */
   private mayHaveGlobalThis = false
@@ -92,10 +95,11 @@ class Lowering {
   constructor(
     source: string,
     program: SyntaxNode,
-    { isStrict, tracksShifts = false }: LoweringOptions,
+    { isStrict, tracksShifts = false, isOwn = false }: LoweringOptions,
   ) {
     this.source = source
     this.tracksShifts = tracksShifts
+    this.isOwn = isOwn
     this.isStrict = isStrict || hasUseStrict(program)
     this.freeIdentifiers = findFreeVariables(program)
   }
@@ -136,7 +140,7 @@ class Lowering {
         return this.lowerBlock(node)
       case 'AwaitExpression':
         // `$lc.same` is the identity function. Bare parentheses could continue the previous line.
-        return ` $lc.same(yield(${this.lowerOperand(node)}))`
+        return ` $lc.same(yield${this.locateAwait(node)}(${this.lowerOperand(node)}))`
       case 'YieldExpression':
         if (!this.isInAsyncGenerator) break
         if (node.delegate) return `yield new $lc.Iteration(${this.lowerOperand(node)})`
@@ -302,7 +306,7 @@ class Lowering {
     const assigned = `${this.lowerNode(left, node)}=$each.value`
     return [
       `{const $each=new $lc.Iteration(${this.lowerNode(right, node)});`,
-      `try{${this.source.slice(labeled.start, node.start)}while($each.accept(yield $each.next())){`,
+      `try{${this.source.slice(labeled.start, node.start)}while($each.accept(yield${this.locateAwait(node)}($each.next()))){`,
       left.type === 'VariableDeclaration' ? `${assigned};` : `(${assigned});`,
       this.lineBreaksOutside(node, left, right, body),
       this.lowerNode(body, node),
@@ -310,10 +314,17 @@ class Lowering {
     ].join('')
   }
 
+  /** Returns the function to call with the awaited value, if any. Its frame points at `node`. */
+  private locateAwait(node: SyntaxNode): string {
+    const isStaticImport = node.argument?.callee?.name === '$lcLink'
+    return this.isOwn && !isStaticImport ? ` $lc.${markOffset(node.start)}awaited` : ''
+  }
+
   private lowerOperand(node: SyntaxNode): string {
-    return node.argument
-      ? this.lineBreaksOutside(node, node.argument) + this.lowerNode(node.argument, node)
-      : 'void 0'
+    if (!node.argument) return 'void 0'
+    const text = this.lowerNode(node.argument, node)
+    const mark = this.tracksShifts ? markOffset(node.argument.start) : ''
+    return this.lineBreaksOutside(node, node.argument) + mark + text
   }
 
   /** Returns a range of the source with the nodes in it lowered. */

@@ -5,7 +5,7 @@
 
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import type { ImportKind } from '../../compiler/resolve.ts'
-import type { Coroutine } from '../loop/coroutines.ts'
+import { type Coroutine, track } from '../loop/coroutines.ts'
 import {
   createPendingPromise,
   EmulatedPromise,
@@ -117,7 +117,13 @@ export class ProgramModules {
         this.global,
         this.strictGlobal,
       )
-      if (isModule) this.evaluate(instance, body as Coroutine, 'next', undefined)
+      if (isModule)
+        this.evaluate(
+          instance,
+          source.compiled.hasTopLevelAwait ? track(body as Coroutine, '') : (body as Coroutine),
+          'next',
+          undefined,
+        )
       else instance.loaded = true
     } catch (error) {
       delete this.cache[virtualPath]

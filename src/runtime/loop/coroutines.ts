@@ -1,3 +1,4 @@
+import { jobs } from './jobs.ts'
 import {
   createPendingPromise,
   EmulatedPromise,
@@ -19,17 +20,23 @@ type IteratorMethods = Partial<Record<IteratorMethod, (value?: unknown) => unkno
 const asyncFunctionPrototype = Object.getPrototypeOf(async () => {})
 const asyncGeneratorFunctionPrototype = Object.getPrototypeOf(async function* () {})
 
+/** Returns the coroutine itself, except while a failure is explained. */
+export function track(coroutine: Coroutine, name: string): Coroutine {
+  return jobs.tracker === null ? coroutine : jobs.tracker.track(coroutine, name)
+}
+
 /** Runs a lowered async function and returns its promise. */
 export function spawn(
   body: Body,
   receiver?: unknown,
   args: ArrayLike<unknown> = [],
+  name = '',
 ): EmulatedPromise {
   const promise = createPendingPromise()
   let coroutine: Coroutine | undefined
   const resume = (value: unknown, isThrown = false): void => {
     try {
-      coroutine ??= Reflect.apply(body, receiver, args) as Coroutine
+      coroutine ??= track(Reflect.apply(body, receiver, args), name)
       const step = isThrown ? coroutine.throw(value) : coroutine.next(value)
       if (step.done) resolveWith(promise, step.value)
       else whenSettled(step.value, resume, fail)
@@ -208,10 +215,12 @@ function wrap(
   name = body.name,
   lexicalThis?: () => unknown,
 ): unknown {
-  const start = isGenerator ? generate : spawn
+  const start: (...parameters: Required<Parameters<typeof spawn>>) => unknown = isGenerator
+    ? generate
+    : spawn
   const asyncFunction = {
     [name](this: unknown, ...args: unknown[]) {
-      return start(body, lexicalThis === undefined ? this : lexicalThis(), args)
+      return start(body, lexicalThis === undefined ? this : lexicalThis(), args, name)
     },
   }[name]!
   if (body.length > 0) Object.defineProperty(asyncFunction, 'length', { value: body.length })
@@ -233,6 +242,11 @@ export const coroutines = {
    * has no semicolon.
    */
   same: (value: unknown) => value,
+  /** Receives each value that the user's own code awaits, so that `explain` can locate the wait. */
+  awaited(value: unknown): unknown {
+    jobs.tracker?.noteAwait()
+    return value
+  },
   /** Replaces the lowered method `home[name]` with an async function. */
   method(home: Record<string, unknown>, name: string, isGenerator: boolean): void {
     home[name] = wrap(home[name] as Body, isGenerator)

@@ -24,6 +24,14 @@ class JobQueue {
   }
 }
 
+/** Follows the calls of async functions while a failure is explained. */
+export interface AsyncTracker {
+  /** Wraps the body of a call, a generator that yields each awaited value. */
+  track(body: Generator<unknown, unknown, unknown>, name: string): typeof body
+  /** Called just before the user's own code suspends at an `await`. */
+  noteAwait(): void
+}
+
 /** The process that owns the queues. */
 export interface JobOwner {
   readonly hasExited: boolean
@@ -45,6 +53,7 @@ export class Jobs {
   readonly rejections = new Map<object, unknown>()
   readonly owner: JobOwner
   context: AsyncContext = null
+  tracker: AsyncTracker | null = null
 
   constructor(owner: JobOwner) {
     this.owner = owner

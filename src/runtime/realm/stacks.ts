@@ -25,14 +25,12 @@ export function formatProgramStack(
 /**
  * Rewrites the stack of an error that escapes its program to real paths, so that an editor can open
  * them.
+ * @param moreFrames lines to append
  */
-export function restoreRealPaths(image: ProjectImage, error: unknown): void {
-  if (error instanceof Error && typeof error.stack === 'string')
-    Reflect.set(
-      error,
-      'stack',
-      error.stack.replace(/(?<=^ {4}at (?:.* \()?)\/.*?(?=:\d+:\d+)/gm, (path) =>
-        image.realPath(path),
-      ),
-    )
+export function restoreRealPaths(image: ProjectImage, error: Error, moreFrames = ''): void {
+  if (typeof error.stack !== 'string') return
+  const stack = error.stack.replace(/(?<=^ {4}at (?:.* \()?)\/.*?(?=:\d+:\d+)/gm, (path) =>
+    image.realPath(path),
+  )
+  Reflect.set(error, 'stack', stack + moreFrames)
 }

@@ -6,6 +6,7 @@ import { type Packet, segmentSize, windowSize } from './packets.ts'
 
 /** Delivers packets to the peer exactly once and in order. */
 export interface Wire {
+  readonly connection: string
   send(packet: Packet): void
   close(): void
 }
@@ -158,7 +159,8 @@ export class Endpoint {
   }
 
   private enqueue(bytes: string): void {
-    const { pendingFlushes } = currentProcess()
+    const { pendingFlushes, describer } = currentProcess()
+    describer?.sockets.noteWrite(this.wire.connection)
     if (this.outbox === '') pendingFlushes.push(this)
     this.outbox += bytes
   }
@@ -198,7 +200,9 @@ export class Endpoint {
       this.isReadScheduled = false
       if (!this.isReading || this.inbox.length === 0 || this.isClosed) return
       try {
-        this.deliver(this.takeRechunked())
+        const bytes = this.takeRechunked()
+        if (bytes !== null) this.owner.describer?.sockets.noteRechunked(bytes)
+        this.deliver(bytes)
       } finally {
         this.scheduleRead(1)
       }

@@ -103,6 +103,7 @@ class Ports {
   }
 
   private dispatch(packet: Packet, node: NodeId, connection: Connection): void {
+    this.owner.describer?.sockets.noteReceived(packet, node, connection)
     const endpoint = this.endpoints.get(connection)
     if (packet.type !== 'SYN' && packet.type !== 'UDP') {
       this.owner.jobs.context = endpoint?.context ?? null
@@ -127,6 +128,7 @@ class Ports {
   ): void {
     const handler = this.tcp.findHandler(port, from)
     if (handler === undefined) {
+      this.owner.describer?.sockets.noteRefused(connection)
       wire.close()
       return
     }
@@ -145,7 +147,9 @@ class Ports {
   /** The two ends of a loopback connection are identified by a number and its negation. */
   private createWire(node: NodeId, connection: Connection): Wire {
     const { ctx, id } = this.owner.host
+    const activity = this.owner.describer?.sockets
     const send = (packet: Packet) => {
+      activity?.noteSent(packet, node, connection)
       if (node !== id) ctx.send(connection, packet)
       else
         this.owner.scheduleRequest('system', loopbackLatency, () =>
@@ -154,10 +158,11 @@ class Ports {
     }
     const close = () => {
       this.endpoints.delete(connection)
+      if (!this.owner.hasExited) activity?.noteClosed(connection)
       if (node !== id) ctx.close(connection)
       else send({ type: 'disconnected', reason: 'closed' })
     }
-    return { send, close }
+    return { connection, send, close }
   }
 }
 

@@ -13,7 +13,7 @@ import {
   scenario,
   seconds,
 } from '../../src/index.ts'
-import { inlineProgram, runAndGetOutput } from './inline-programs.ts'
+import { inlineProgram, runAndGetOutput } from '../runtime/inline-programs.ts'
 
 /** Returns the distinct outputs of `read` after `write` and a crash, over 40 seeds. */
 function listCrashOutcomes(write: string, read: string, faults: readonly Fault<'n1'>[]): string[] {

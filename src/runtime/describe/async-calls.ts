@@ -1,0 +1,151 @@
+// Tracks the calls of a process's async functions while a failure is explained. The current call is
+// kept in the async context, like a value of `AsyncLocalStorage`, so that I/O which a package starts
+// many callbacks later is still attributed to the line of the user's code that asked for it.
+
+import { formatTime, type Micros } from '../../kernel/time.ts'
+import type { ProjectImage } from '../loader/project-image.ts'
+import type { Coroutine } from '../loop/coroutines.ts'
+import { type AsyncTracker, jobs } from '../loop/jobs.ts'
+import { type CallSite, captureCallSites, formatCallSite, readCodeAt } from './call-sites.ts'
+
+/** One call of an async function. */
+interface AsyncCall {
+  readonly name: string
+  readonly caller: AsyncCall | undefined
+  /** Its latest `await` and the time of it; `null` before the first, and in a package's code. */
+  waiting: { readonly site: CallSite; readonly since: Micros } | null
+  /** Counts the calls of its function from 1; 0 until it awaits. */
+  number: number
+  /** Whether another call of its function was in progress at the same time. */
+  isConcurrent: boolean
+}
+
+/** What the async context holds. */
+interface Flow {
+  readonly call: AsyncCall | undefined
+  /** The line of the user's code that started the current chain of callbacks. */
+  readonly site: CallSite | undefined
+}
+
+/** Where an action of a program comes from. */
+export interface Origin extends Flow {
+  /** The package code that performed the action; absent if the user's code did. */
+  readonly packageSite: CallSite | undefined
+}
+
+/** The async calls of one process. */
+export class AsyncCalls implements AsyncTracker {
+  /** The unfinished calls of the user's functions that have awaited. */
+  private readonly unfinished = new Set<AsyncCall>()
+  private readonly countByName = new Map<string, number>()
+  /** The `await`s at which each error was rethrown, as stack frames. */
+  private readonly asyncFrames = new WeakMap<object, string>()
+  private readonly image: ProjectImage
+  private readonly getTime: () => Micros
+
+  constructor(image: ProjectImage, getTime: () => Micros) {
+    this.image = image
+    this.getTime = getTime
+  }
+
+  track(coroutine: Coroutine, name: string): Coroutine {
+    const caller = this.flow?.call
+    const call: AsyncCall = { name, caller, waiting: null, number: 0, isConcurrent: false }
+    const resume = (method: 'next' | 'throw') => (input: unknown) => {
+      const outer = this.flow
+      let isSuspended = false
+      if (method === 'throw') this.addAsyncFrame(input, call)
+      this.flow = { call, site: undefined }
+      try {
+        const step = coroutine[method](input)
+        isSuspended = !step.done
+        return step
+      } finally {
+        if (!isSuspended) this.unfinished.delete(call)
+        this.flow = outer
+      }
+    }
+    return { next: resume('next'), throw: resume('throw') } as Coroutine
+  }
+
+  noteAwait(): void {
+    const call = this.flow?.call
+    const [site] = captureCallSites(this.image)
+    if (call === undefined || site === undefined) return
+    if (call.waiting === null) {
+      call.number = (this.countByName.get(call.name) ?? 0) + 1
+      this.countByName.set(call.name, call.number)
+      for (const other of this.unfinished)
+        if (other.name === call.name) other.isConcurrent = call.isConcurrent = true
+      this.unfinished.add(call)
+    }
+    call.waiting = { site, since: this.getTime() }
+  }
+
+  /** Returns the origin of the running code. The callbacks that it schedules inherit it. */
+  captureOrigin(): Origin {
+    const sites = captureCallSites(this.image)
+    const call = this.flow?.call
+    const site =
+      sites.find(({ isOwn }) => isOwn) ?? this.flow?.site ?? findOwnCall(call)?.waiting?.site
+    this.flow = { call, site }
+    // The first package frames are often wrappers, such as graceful-fs.
+    const packageSites = sites[0]?.isOwn ? [] : sites.filter(({ isOwn }) => !isOwn)
+    const packageSite = packageSites.find(({ source }) => !source.path.includes('graceful-fs'))
+    return { call, site, packageSite }
+  }
+
+  /** Lists the `await`s in the user's code that have not resumed, the longest waiting first. */
+  listPendingAwaits(): string[] {
+    return [...this.unfinished]
+      .sort((a, b) => a.waiting!.since - b.waiting!.since)
+      .map((call) => {
+        const { site, since } = call.waiting!
+        const where = [formatCallSite(site), formatCall(call)].filter(Boolean).join(' in ')
+        return `\`${readCodeAt(site)}\` at ${where}, since ${formatTime(since)}`
+      })
+  }
+
+  /** Returns the stack frames of the `await`s through which an error has passed. */
+  getAsyncFrames(error: object): string {
+    return this.asyncFrames.get(error) ?? ''
+  }
+
+  private addAsyncFrame(error: unknown, { name, waiting }: AsyncCall): void {
+    if (!(error instanceof Error) || waiting === null) return
+    const { source, line, column } = waiting.site
+    const location = `${source.path}:${line}:${column}`
+    const frame = `\n    at async ${name ? `${name} (${location})` : location}`
+    this.asyncFrames.set(error, this.getAsyncFrames(error) + frame)
+  }
+
+  private get flow(): Flow | undefined {
+    return jobs.context?.get(this) as Flow | undefined
+  }
+
+  private set flow(flow: Flow | undefined) {
+    jobs.context = new Map(jobs.context).set(this, flow)
+  }
+}
+
+/** Formats an origin: `lock.js:7 in worker#2, via proper-lockfile/lockfile.js:29`. */
+export function formatOrigin({ call, site, packageSite }: Origin): string {
+  const ownCall = findOwnCall(call)
+  const inCall = ownCall?.isConcurrent ? ` in ${formatCall(ownCall)}` : ''
+  const locations = [
+    site && formatCallSite(site) + inCall,
+    packageSite && formatCallSite(packageSite),
+  ]
+  return locations.filter(Boolean).join(', via ')
+}
+
+function formatCall({ name, number, isConcurrent }: AsyncCall): string {
+  return isConcurrent ? `${name || 'call'}#${number}` : name
+}
+
+/** Returns the innermost call of a function in the user's code. */
+function findOwnCall(innermost: AsyncCall | undefined): AsyncCall | undefined {
+  let call = innermost
+  while (call?.waiting === null) call = call.caller
+  return call
+}

@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { isInstalled } from '../../compiler/files.ts'
+import type { ProjectImage, SourceFile } from '../loader/project-image.ts'
+
+/** A position in a program's source. Lines and columns count from 1. */
+export interface CallSite {
+  readonly source: SourceFile
+  readonly line: number
+  readonly column: number
+  /** Whether the file is the user's own, as opposed to an installed package's. */
+  readonly isOwn: boolean
+}
+
+/** Deep enough to reach the user's code below a framework's middleware. */
+const FRAMES_MAX = 50
+
+/** Returns the program's frames of the current stack, innermost first. */
+export function captureCallSites(image: ProjectImage): CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  const holder: { stack?: NodeJS.CallSite[] } = {}
+  try {
+    Error.stackTraceLimit = FRAMES_MAX
+    Error.prepareStackTrace = (_, frames) => frames
+    Error.captureStackTrace(holder)
+    return holder.stack!.flatMap((frame) => {
+      const source = image.find(frame.getFileName() ?? '')
+      if (source === undefined) return []
+      const generated = { line: frame.getLineNumber() ?? 1, column: frame.getColumnNumber() ?? 1 }
+      return { source, ...source.compiled.findSource(generated), isOwn: !isInstalled(source.path) }
+    })
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  }
+}
+
+/** Formats a site as `store.js:31`, or with its package as `steno/index.js:70`. */
+export function formatCallSite({ source, line, isOwn }: CallSite): string {
+  const packageName = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source.virtualPath)?.[1]
+  return `${isOwn ? '' : `${packageName}/`}${basename(source.path)}:${line}`
+}
+
+/** Returns the source text from a site to the end of its statement or line. */
+export function readCodeAt({ source, line, column }: CallSite): string {
+  const text = readFileSync(source.path, 'utf8').split('\n')[line - 1] ?? ''
+  const start = Math.max(0, text.lastIndexOf('await', column - 1))
+  let depth = 0
+  let end = start
+  for (; end < text.length; end++) {
+    if ('([{'.includes(text[end]!)) depth++
+    else if (')]}'.includes(text[end]!) ? --depth < 0 : text[end] === ';' && depth === 0) break
+  }
+  const code = text.slice(start, end).trim()
+  return code.length > 80 ? `${code.slice(0, 80)}…` : code
+}

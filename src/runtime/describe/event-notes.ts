@@ -1,0 +1,45 @@
+import { type AsyncCalls, formatOrigin, type Origin } from './async-calls.ts'
+
+/** Something that a program did or met, and the code that is responsible. */
+export interface Action {
+  readonly text: string
+  readonly origin?: Origin | undefined
+}
+
+export function formatAction({ text, origin }: Action): string {
+  const location = origin === undefined ? '' : formatOrigin(origin)
+  return location === '' ? text : `${text} (${location})`
+}
+
+/** Collects what happens during one event of a node that runs a Node.js program. */
+export class EventNotes {
+  /** The async calls of the node's latest process. */
+  calls: AsyncCalls | null = null
+  /** What woke the program, such as a request or a finished `fs` call. */
+  causes: Action[] = []
+  /** What the program did in response. */
+  effects: Action[] = []
+  /** Whether a reader needs the event even if it has no effects. */
+  isNotable = false
+
+  captureOrigin(): Origin | undefined {
+    return this.calls?.captureOrigin()
+  }
+
+  /** @param isNotable false for a cause that matters only through its effects, such as a timer */
+  addCause(action: Action, isNotable = true): void {
+    if (this.effects.length === 0) this.causes.push(action)
+    else if (isNotable) this.effects.push(action)
+    this.isNotable ||= isNotable
+  }
+
+  addEffect(action: Action): void {
+    this.effects.push(action)
+  }
+
+  clear(): void {
+    this.causes = []
+    this.effects = []
+    this.isNotable = false
+  }
+}

@@ -1,0 +1,151 @@
+import { formatTime, type Micros } from '../../kernel/time.ts'
+import type { IoSteps } from '../files/content-operations.ts'
+import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
+import { type Action, type EventNotes, formatAction } from './event-notes.ts'
+import {
+  findFate,
+  formatDurableContents,
+  formatFileCall,
+  formatFileResult,
+  quotePath,
+} from './file-text.ts'
+
+/** Of many changes that a crash lost, this many of the first and of the last are listed. */
+const LISTED_CHANGES_PER_END = 2
+
+/** Calls that only manage descriptors, and are shown only if they fail or change the disk. */
+const isPlumbing = /^(open|close|fstat|realpath)$/
+
+/** Packages read their own files as they load, which explains nothing. */
+const isAboutProject = (call: string) => /^\w+\('(file:\/\/)?\/app\//.test(call)
+
+/** Describes a node's `fs` calls, and what each crash did to their unsynced changes. */
+export class FileActivity {
+  private readonly notes: EventNotes
+  private readonly paths = new Map<unknown, unknown>()
+  private readonly inProgress = new Set<Action>()
+  /** The call that made each change, and the time. */
+  private readonly authors = new WeakMap<object, { action: Action; at: Micros }>()
+  /** The call that is executing a step, and the number of changes that it has made. */
+  private running: { readonly action: Action; changeCount: number } | null = null
+
+  /** The `fsyncSync` calls, which return within their event although they end later. */
+  private blockingSyncs: { readonly action: Action; readonly endsAt: Micros }[] = []
+  private readonly getTime: () => Micros
+
+  /** @param getTime returns the simulation time, including the process's blocking calls */
+  constructor(notes: EventNotes, getTime: () => Micros) {
+    this.notes = notes
+    this.getTime = getTime
+  }
+
+  /** Wraps the steps of an `fs` call, to note its outcome in the event in which it ends. */
+  track(name: string, args: readonly unknown[], steps: IoSteps, isSync: boolean): IoSteps {
+    const { notes, paths } = this
+    if (args[0] === 1 || args[0] === 2) return steps
+    const text = formatFileCall(name, args, paths)
+    const action = {
+      text: isSync ? text.replace('(', 'Sync(') : text,
+      origin: notes.captureOrigin(),
+    }
+    const call = { action, changeCount: 0 }
+    const report = (outcome: string) => {
+      const ended = { ...action, text: action.text + outcome }
+      if (isSync) notes.addEffect(ended)
+      else notes.addCause(ended)
+    }
+    const next = () => {
+      this.running = call
+      this.inProgress.delete(action)
+      try {
+        const changeCount = call.changeCount
+        const step = steps.next()
+        if (!step.done) {
+          this.inProgress.add(action)
+          if (!isSync && changeCount === 0 && call.changeCount > 0 && step.value === 'write')
+            report(' opens the file, which is empty until the write')
+          return step
+        }
+        if (isSync && name.endsWith('sync'))
+          this.blockingSyncs.push({ action, endsAt: this.getTime() })
+        if (name === 'open') paths.set(step.value, args[0])
+        if (call.changeCount > 0 || !(isPlumbing.test(name) || isAboutProject(text)))
+          report(formatFileResult(name, args, step.value))
+        return step
+      } catch (error) {
+        report(` fails with ${Object(error).code ?? error}`)
+        throw error
+      } finally {
+        this.running = null
+      }
+    }
+    return { next } as IoSteps
+  }
+
+  noteExistenceCheck(path: unknown, exists: boolean): void {
+    const text = `existsSync(${quotePath(path)}) → ${exists}`
+    if (!isAboutProject(text)) this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
+  }
+
+  noteChange(change: ContentChange | NameChange, at: Micros): void {
+    if (this.running === null) return
+    this.running.changeCount++
+    this.authors.set(change, { action: this.running.action, at })
+  }
+
+  /** Notes which of the unsynced changes to directories a crash has lost. */
+  noteNamesAfterCrash(pending: readonly NameChange[], survivors: readonly NameChange[]): void {
+    const lost = pending.filter((change) => !survivors.includes(change))
+    const lines = lost.map(
+      (change) => `lost, as no fsync covered the directory entry: ${this.formatChange(change)}`,
+    )
+    this.addAbridged(lines)
+  }
+
+  /** Notes which of a file's unsynced changes a crash has lost, and what is left of the file. */
+  noteContentsAfterCrash(
+    file: { readonly path: string; readonly inode: Inode },
+    pending: readonly ContentChange[],
+    survivors: readonly ContentChange[],
+  ): void {
+    const fates = pending.map((change) => findFate(change, survivors))
+    const firstLoss = fates.findIndex((fate) => fate !== 'kept')
+    if (firstLoss < 0) return
+    const verbs = { kept: 'but kept the later', torn: 'kept only a part of the', lost: 'lost the' }
+    const lines = pending.slice(firstLoss).map((change, index) => {
+      const kind = 'size' in change ? 'truncation' : 'data'
+      return `${verbs[fates[firstLoss + index]!]} unsynced ${kind} of ${this.formatChange(change)}`
+    })
+    this.addAbridged(lines)
+    this.notes.addEffect({ text: formatDurableContents(file.path, file.inode) })
+  }
+
+  /** Returns the calls that have not ended, and forgets them and the open descriptors. */
+  takeInterrupted(now: Micros): string[] {
+    const calls = this.listInProgress()
+    const blocked = this.blockingSyncs.find(({ endsAt }) => endsAt > now)
+    if (blocked)
+      calls.push(`${formatAction(blocked.action)}, so nothing after that call took effect`)
+    this.blockingSyncs = []
+    this.inProgress.clear()
+    this.paths.clear()
+    return calls
+  }
+
+  listInProgress(): string[] {
+    return [...this.inProgress].map(formatAction)
+  }
+
+  private formatChange(change: object): string {
+    const author = this.authors.get(change)
+    if (author === undefined) return 'an earlier call'
+    const { action, at } = author
+    return formatAction({ ...action, text: `${action.text} at ${formatTime(at)}` })
+  }
+
+  private addAbridged(lines: string[]): void {
+    const omitted = lines.length - 2 * LISTED_CHANGES_PER_END
+    if (omitted > 1) lines.splice(LISTED_CHANGES_PER_END, omitted, `… ${omitted} more changes`)
+    for (const text of lines) this.notes.addEffect({ text })
+  }
+}

@@ -1,0 +1,104 @@
+// Formats the bytes that Node.js programs exchange in the terms of their protocol. Each packet is
+// read by itself, so a part of a message that was split shows as plain text.
+
+const requestLine = /^([A-Z-]+ \S+) HTTP\/1\.[01]\r\n/
+const statusLine = /^HTTP\/1\.[01] (\d{3}(?: [^\r]+)?) ?\r\n/
+
+/** The name of each WebSocket frame, by its first byte: FIN and the opcode (RFC 6455, §5.2). */
+const frameNames: Readonly<Record<number, string>> = {
+  129: 'message',
+  130: 'message',
+  136: 'close',
+  137: 'ping',
+  138: 'pong',
+}
+
+const escapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
+
+/** Returns the method and target of the HTTP request with which the bytes start, if they do. */
+export function findRequestLine(bytes: string): string | undefined {
+  return requestLine.exec(bytes)?.[1]
+}
+
+/** Returns the status and reason of the HTTP response with which the bytes start, if they do. */
+export function findStatusLine(bytes: string): string | undefined {
+  return statusLine.exec(bytes)?.[1]
+}
+
+/**
+ * Formats TCP data as an HTTP message, WebSocket frames, Redis commands, or else quoted text.
+ * @param bytes one character per byte
+ */
+export function formatTcpData(bytes: string, lengthMax = 80): string {
+  const startLine = findRequestLine(bytes) ?? findStatusLine(bytes)
+  if (startLine === undefined)
+    return (
+      formatFrames(bytes, lengthMax) ??
+      formatRedisCommands(bytes, lengthMax) ??
+      quoteBytes(bytes, lengthMax)
+    )
+  const headEnd = bytes.indexOf('\r\n\r\n')
+  const body = headEnd < 0 ? '' : bytes.slice(headEnd + 4)
+  const isChunked = /^transfer-encoding: *chunked/im.test(bytes.slice(0, headEnd))
+  const content = isChunked ? joinChunks(body) : body
+  const head = shorten(startLine, lengthMax)
+  return content === '' ? head : `${head} ${quoteBytes(content, lengthMax)}`
+}
+
+/** Quotes bytes, with escapes for those that cannot be printed. JSON needs no quotes. */
+export function quoteBytes(bytes: string, lengthMax: number): string {
+  const text = bytes
+    .slice(0, lengthMax)
+    .replace(
+      /[^ -~]/g,
+      (byte) => escapes[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
+    )
+  const isComplete = bytes.length <= lengthMax && text.length <= lengthMax
+  const shown = isComplete ? text : `${text.slice(0, lengthMax)}…`
+  const quoted = /^[{[].*[}\]]$/s.test(bytes) ? shown : `'${shown}'`
+  return isComplete ? quoted : `${quoted} (${bytes.length} bytes)`
+}
+
+function shorten(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
+}
+
+function joinChunks(body: string): string {
+  let content = ''
+  for (let start = 0; ; ) {
+    const size = Number.parseInt(body.slice(start, start + 8), 16)
+    const dataStart = body.indexOf('\r\n', start) + 2
+    if (!(size > 0) || dataStart < 2) return content
+    content += body.slice(dataStart, dataStart + size)
+    start = dataStart + size + 2
+  }
+}
+
+/** Returns `null` unless the bytes are a whole number of unfragmented frames under 64 KiB. */
+function formatFrames(bytes: string, lengthMax: number): string | null {
+  const frames: string[] = []
+  const byteAt = (index: number) => bytes.charCodeAt(index)
+  for (let start = 0; start < bytes.length; ) {
+    const name = frameNames[byteAt(start)]
+    const shortLength = byteAt(start + 1) & 0x7f
+    const length = shortLength < 126 ? shortLength : byteAt(start + 2) * 256 + byteAt(start + 3)
+    const maskStart = start + (shortLength < 126 ? 2 : 4)
+    const isMasked = byteAt(start + 1) >= 0x80
+    const dataStart = maskStart + (isMasked ? 4 : 0)
+    start = dataStart + length
+    if (name === undefined || !(start <= bytes.length)) return null
+    const data = [...bytes.slice(dataStart, start)].map((byte, index) =>
+      isMasked ? String.fromCharCode(byte.charCodeAt(0) ^ byteAt(maskStart + (index % 4))) : byte,
+    )
+    frames.push(name === 'message' ? `${name} ${quoteBytes(data.join(''), lengthMax)}` : name)
+  }
+  return frames.length === 0 ? null : `WebSocket ${frames.join(', ')}`
+}
+
+/** Returns `null` unless the bytes are arrays of one-line bulk strings of Redis's protocol. */
+function formatRedisCommands(bytes: string, lengthMax: number): string | null {
+  if (!/^(?:\*\d+\r\n(?:\$\d+\r\n[^\r]*\r\n)+)+$/.test(bytes)) return null
+  const commands = bytes.split(/\*\d+\r\n/).slice(1)
+  const words = commands.map((command) => command.replace(/\$\d+\r\n([^\r]*)\r\n/g, '$1 ').trim())
+  return quoteBytes(words.join('; '), lengthMax)
+}

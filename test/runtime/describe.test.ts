@@ -1,0 +1,137 @@
+import { describe, expect, it } from 'vitest'
+import { program } from '../../src/entries/host.ts'
+import {
+  at,
+  crash,
+  type FaultSource,
+  isolate,
+  ms,
+  type NodeSpec,
+  Simulation,
+  scenario,
+  seconds,
+  simulate,
+} from '../../src/index.ts'
+import { formatTcpData } from '../../src/trace/packet-text.ts'
+import { inlineProgram, writeTempFile } from './inline-programs.ts'
+
+/** Runs a scenario with describers, and checks that they leave the run unchanged. */
+function describeRun(nodes: Record<string, NodeSpec>, faults: FaultSource[] = [], seed = 1) {
+  const world = scenario({ title: 'Described', nodes, faults, until: seconds(3) })
+  const simulation = new Simulation(world, { seed, record: true, deepHash: true })
+  const describers = new Map(
+    simulation.hosts.map((host) => [host.id, host.spec.definition.createDescriber!(host)]),
+  )
+  const lines: string[] = []
+  let described = 0
+  // Boots the nodes.
+  simulation.steps(0)
+  do
+    for (; described < simulation.journal!.length; described++) {
+      const event = simulation.journal!.at(described)!
+      if (!/^(boot|deliver|timeout|crash)$/.test(event.kind)) continue
+      const { text, source, effects, isRoutine } = describers.get(event.node!)!.describe(event)
+      if (!isRoutine) lines.push([text ?? event.kind, source ?? [], effects!].flat().join(' | '))
+    }
+  while (simulation.step())
+  const { hash, violations } = simulation.run()
+  expect(hash).toBe(simulate(world, { seed, deepHash: true }).hash)
+  const pending = [...describers.values()].flatMap((describer) => describer.listPending())
+  return { lines, pending, violations }
+}
+
+describe('the description of a Node.js program', () => {
+  it('has HTTP requests, their responses and the file calls between them', () => {
+    const { lines } = describeRun({
+      server: inlineProgram(
+        `http.createServer(async (request, response) => {
+          response.end(await fs.promises.readFile('count'))
+        }).listen(80)`,
+        { files: { count: '7' } },
+      ),
+      client: inlineProgram(
+        `setTimeout(() => fetch('http://server/next', { method: 'PUT', body: 'x' }), 5)`,
+      ),
+    })
+    expect(lines.slice(2)).toEqual([
+      'client: setTimeout(5 ms) fires | main.js:1 | opens connection #1 to server:80 (main.js:1)',
+      expect.stringContaining("sends server PUT /next 'x'"),
+      "server gets PUT /next 'x' from client",
+      "server: readFile('count') → '7' | main.js:2 | sends client 200 OK '7' for PUT /next (main.js:2)",
+      expect.stringContaining("client gets 200 OK '7' for PUT /next from server"),
+    ])
+  })
+
+  it('names the writes that a crash lost, and what is left of the file', () => {
+    const n1 = inlineProgram(
+      `if (!fs.existsSync('a')) { fs.writeFileSync('a.tmp', 'new')
+        fs.renameSync('a.tmp', 'a') }`,
+    )
+    const crashes = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((seed) =>
+      describeRun({ n1 }, [at(ms(5), crash('n1'))], seed).lines.filter((line) =>
+        /^crash/.test(line),
+      ),
+    )
+    expect(crashes).toContain(
+      "crash | lost the unsynced data of writeFileSync('a.tmp', 'new') at 0 ms (main.js:1) | 'a' is now empty",
+    )
+    expect(crashes.join()).toMatch(
+      /no fsync covered the directory entry: renameSync\('a.tmp', 'a'\)/,
+    )
+  })
+
+  it('names the connection that broke and the await that never resumed', () => {
+    const { lines, pending } = describeRun(
+      {
+        server: inlineProgram(`net.createServer((s) => s.on('error', () => {})).listen(7)`),
+        client: inlineProgram(
+          `const socket = net.connect(7, 'server').on('error', () => {})
+          async function ask() { socket.write('hi'); await new Promise((done) => socket.once('data', done)); log('done') }
+          setTimeout(ask, 100); setInterval(() => {}, 1000)`,
+        ),
+      },
+      [at(ms(90), isolate('server'))],
+    )
+    expect(lines).toContain(
+      'client loses connection #1 to server:7: nothing got through in time (ETIMEDOUT)',
+    )
+    expect(pending).toEqual([
+      "`await new Promise((done) => socket.once('data', done))` at main.js:2 in ask, since 100 ms",
+    ])
+  })
+
+  it('tells concurrent calls of one function apart', () => {
+    const { lines } = describeRun({
+      n1: inlineProgram(
+        `async function work(name) { await fs.promises.mkdir('lock').catch(() => {}) } work(); work()`,
+      ),
+    })
+    expect(lines.join('\n')).toMatch(/mkdir\('lock'\) fails with EEXIST \| main.js:1 in work#[12]/)
+  })
+
+  it('adds the frames of the awaits through which an error passed', () => {
+    const file = writeTempFile(
+      `async function load(): Promise<void> { await 0; throw new Error('bad') }
+      async function add() { await load() }
+      await add()
+      export {}`,
+      'main.mts',
+    )
+    const { stack } = describeRun({ n1: program(file) }).violations[0]!
+    expect(stack).toMatch(
+      /main.mts:1:.*\n +at async add .*main.mts:2:30.*\n +at async .*main.mts:3:7/,
+    )
+  })
+})
+
+it.each([
+  [
+    'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\n[1\r\n1\r\n]\r\n0\r\n\r\n',
+    '200 OK [1]',
+  ],
+  ['\x81\x82\x01\x02\x03\x04ik\x89\x00', "WebSocket message 'hi', ping"],
+  ['*2\r\n$3\r\nGET\r\n$1\r\nk\r\n', "'GET k'"],
+  ['\x81\x05hi\n', "'\\x81\\x05hi\\n'"],
+])('TCP data %j is shown as %s', (bytes, text) => {
+  expect(formatTcpData(bytes)).toBe(text)
+})
