@@ -17,9 +17,14 @@ export interface DrawnLinearization {
   readonly operations: readonly DrawnOperation[]
   /**
    * The operation that cannot be linearized, with the final states of the longest partial
-   * linearizations; `null` if the object is linearizable.
+   * linearizations and the smallest sub-history that fails; `null` if the object is linearizable.
    */
-  readonly stuck: (DrawnOperation & { readonly states: readonly string[] }) | null
+  readonly stuck:
+    | (DrawnOperation & {
+        readonly states: readonly string[]
+        readonly minimal?: readonly DrawnOperation[]
+      })
+    | null
 }
 
 /** An operation as it is labelled in the diagram. */

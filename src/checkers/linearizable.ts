@@ -95,13 +95,13 @@ function createDiagram<State, Input, Output>(
         stuck: null,
       })
   else if (result.violation) {
-    const { key, stuck, partials } = result.violation
+    const { key, stuck, partials, minimal } = result.violation
     const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
     const operations = partials[0]!.operations.map(toDrawnOperation)
     linearizations.push({
       object: formatKey(key),
       operations,
-      stuck: { ...toDrawnOperation(stuck), states },
+      stuck: { ...toDrawnOperation(stuck), states, minimal: minimal.map(toDrawnOperation) },
     })
   }
   return { linearizations, cycles: [] }

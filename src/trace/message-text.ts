@@ -5,7 +5,13 @@ import { shortJson } from './short-json.ts'
  * Formats a message: `appendEntries {term: 3}`. For a protocol nested in a node, the protocol's
  * name and instance id (`part`) are added: `ranges.appendEntries a-m {term: 3}`.
  */
-export function formatMessage(message: unknown, lengthMax?: number): string {
+export function formatMessage(
+  message: unknown,
+  lengthMax = 100,
+  formatPayload: (payload: object, lengthMax: number) => string = shortJson,
+): string {
+  const format = (name: string, fields: object) =>
+    Object.keys(fields).length === 0 ? name : `${name} ${formatPayload(fields, lengthMax)}`
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }
   // The TCP data of a Node.js program.
   if (
@@ -20,17 +26,13 @@ export function formatMessage(message: unknown, lengthMax?: number): string {
     typeof inner === 'object' &&
     inner !== null &&
     type.endsWith(`.${(inner as typeof payload & { type?: string }).type}`)
-  if (!isEnvelope) return formatWithPayload(type, payload, lengthMax)
+  if (!isEnvelope) return format(type, payload)
   const { type: _, ...innerPayload } = inner as { type: string }
-  return formatWithPayload(part === undefined ? type : `${type} ${part}`, innerPayload, lengthMax)
+  return format(part === undefined ? type : `${type} ${part}`, innerPayload)
 }
 
 /** Formats the detail of an `output` event: `decided {value: 1}`, or `raft: leads {term: 2}`. */
 export function formatOutput(detail: unknown, lengthMax?: number): string {
   const { part, value } = detail as { readonly part: string; readonly value: unknown }
   return `${part === '' ? '' : `${part}: `}${formatMessage(value, lengthMax)}`
-}
-
-function formatWithPayload(type: string, payload: object, lengthMax?: number): string {
-  return Object.keys(payload).length === 0 ? type : `${type} ${shortJson(payload, lengthMax)}`
 }

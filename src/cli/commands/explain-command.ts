@@ -18,6 +18,7 @@ import { planOf } from '../../simulation/scenario/plan.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { selectRun } from '../options/run-selection.ts'
+import { wrapIndented } from '../output/columns.ts'
 import { console } from '../output/console.ts'
 import { pluralize } from '../output/number-format.ts'
 import { ProgressLine } from '../output/progress-line.ts'
@@ -72,10 +73,11 @@ export async function explainCommand(
       stall: parseTime(options.stall) / 1000,
       nodes: Object.keys(scenario.nodes),
       signal: interrupt.signal,
-      onProgress: ({ size: { faults, operations, nodes, pins }, trials }) =>
-        progressLine.show(
-          () =>
-            `${pluralize(trials, 'plan')} tried: ${pluralize(faults, 'fault')}, ${pluralize(operations, 'operation')}, ${pluralize(nodes, 'node')}, ${pluralize(pins, 'message')} left (Ctrl-C to stop)`,
+      onProgress: ({ size: { faults, operations, nodes, pins }, trials, isAnalysing }) =>
+        progressLine.show(() =>
+          isAnalysing
+            ? 'Finding the faults and events that the failure needs'
+            : `${pluralize(trials, 'plan')} tried: ${pluralize(faults, 'fault')}, ${pluralize(operations, 'operation')}, ${pluralize(nodes, 'node')}, ${pluralize(pins, 'message')} left (Ctrl-C to stop)`,
         ),
     },
   )
@@ -92,9 +94,12 @@ export async function explainCommand(
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
   const command = formatCommand('replay', encodeToken(record))
-  console.log(
-    `${explanationText(explanation, { full: options.full === true })}\n\nTo see it again:\n  ${command}`,
-  )
+  const budgetHint = explanation.minimal
+    ? ''
+    : '\n\nWith more time it may get smaller: --budget 60s.'
+  const text = explanationText(explanation, { full: options.full === true }) + budgetHint
+  const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY
+  console.log(`${wrapIndented(text, width)}\n\nTo see it again:\n  ${command}`)
   const usedOtherSeed = explanation.instead !== null
   if (usedOtherSeed) {
     const seedArgs =

@@ -71,8 +71,8 @@ export function addDebugCommands(program: Command): void {
       'other failing seeds, such as 12,40; the smallest counterexample is explained',
     )
     .option('--alone', 'explain this failure even if another seed shrinks further', false)
-    .option('--budget <time>', 'time limit for shrinking', '30s')
-    .option('--full', 'print the whole causal trace instead of one screen', false)
+    .option('--budget <time>', 'time limit for shrinking and analysis', '8s')
+    .option('--full', 'also print the whole causal trace and script', false)
     .option('--report <file>', 'write the shrunk run as an HTML report')
     .option(...STALL_OPTION)
     .option('--corpus <folder>', 'where the shrunk failure is saved', defaultCorpusFolder())

@@ -3,6 +3,10 @@
 // handler still runs, so that random draws and timers stay as in the original run, but its state
 // changes are rolled back and its messages are discarded on arrival. Events are matched across runs
 // by node, type, time and occurrence count.
+//
+// A suppressed handler forgets what it has seen, so "forward at first sight" would forward for
+// ever. Two rules bound a rerun: a suppressed message that the original run did not have runs no
+// handler, and a rerun that exceeds its share of work counts as passing.
 
 import { cloneGraph } from '../../data/clone.ts'
 import { assert } from '../../kernel/errors.ts'
@@ -17,8 +21,14 @@ import type { TraceEvent } from '../../trace/journal.ts'
 import { minimise } from '../shrink/minimise.ts'
 import { EffectReplayer } from './effect-replayer.ts'
 
-/** Total events to simulate during the search; a few seconds of CPU time. */
-const eventBudget = 300_000
+/** Total work of the search, in simulated events; about two seconds of CPU time. */
+const workBudget = 200_000
+/** A longer run leaves too few reruns to learn anything. */
+const runLengthMax = workBudget / 20
+/** Copying this many objects costs as much as one event. */
+const objectsPerEvent = 25
+/** Events between two checks of a rerun's work. */
+const eventsPerCheck = 256
 
 /** The cost of starting a Node.js program, in events. */
 const programStartCost = 100
@@ -28,10 +38,11 @@ const programStartCost = 100
  * suppressed, but not with any of these suppressed.
  *
  * If the budget runs out, the result is a superset. Returns `undefined` for liveness properties,
- * which also fail with no events at all, and if the violation does not recur when messages are
- * copied.
+ * which also fail with no events at all, for very long runs, and if the violation does not recur
+ * when messages are copied.
  * @param scenario The scenario, restricted to the violated property.
  * @param vitals Progress counters shared with a watchdog thread.
+ * @param stop Ends the search early.
  */
 export function computeCausalSlice(
   scenario: Scenario,
@@ -39,7 +50,9 @@ export function computeCausalSlice(
   events: readonly TraceEvent[],
   violation: Violation,
   vitals?: Int32Array,
+  stop: () => boolean = () => false,
 ): ReadonlySet<number> | undefined {
+  if (events.length > runLengthMax || stop()) return undefined
   if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined
   const candidates = listSuppressibleEvents(scenario, events)
   assert(
@@ -50,23 +63,27 @@ export function computeCausalSlice(
     ({ definition }) => definition.isReal,
   ).length
   const replayer = new EffectReplayer()
-  let eventsSpent = 0
+  const knownNames = new Set(candidates.map(({ name }) => name))
+  const expectedMessage = omitHistoryPositions(violation.message)
+  let workSpent = 0
   const failsWith = (subset: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
     const kept = new Set(subset.map(({ name }) => name))
     const isKept = (name: string) => kept.has(name)
-    const { violationFound, count } = runWithSuppression(scenario, plan, violation.at, isKept, {
+    const { violationFound, work } = runWithSuppression(scenario, plan, violation.at, isKept, {
       messages,
       vitals,
       replayer,
+      knownNames,
+      eventsMax: 2 * events.length + eventsPerCheck,
     })
-    eventsSpent += count + nodeJsProgramCount * programStartCost
+    workSpent += work + nodeJsProgramCount * programStartCost
     // The original violation's message may end with an extra note naming a node that mutated a
     // shared message.
     return (
       violationFound !== undefined &&
       violationFound.node === violation.node &&
       violationFound.at === violation.at &&
-      violation.message.startsWith(violationFound.message)
+      expectedMessage.startsWith(omitHistoryPositions(violationFound.message))
     )
   }
   if (!failsWith(candidates, 'copied')) return undefined
@@ -74,13 +91,22 @@ export function computeCausalSlice(
     minimise(
       candidates,
       (candidateSubset) => failsWith(candidateSubset, messages),
-      () => eventsSpent > eventBudget,
+      () => workSpent > workBudget || stop(),
     )
   // Passing messages by reference (`trusted`) is faster, but only copying isolates node states, so
   // verify the result with copies.
   const found = minimiseWith('trusted')
   const needed = failsWith(found, 'copied') ? found : minimiseWith('copied')
   return new Set(needed.map(({ index }) => index))
+}
+
+/**
+ * Removes from a linearizability violation what changes when unrelated operations are suppressed:
+ * positions in the history, and the states that earlier operations leave.
+ */
+function omitHistoryPositions(message: string): string {
+  if (!message.startsWith('Not linearizable')) return message
+  return message.replace(/, which returned at \d+\.\n.*|#\d+| +\d+–\d*/g, '').replace(/ +/g, ' ')
 }
 
 /** An event whose effects can be suppressed. */
@@ -114,7 +140,7 @@ export function listSuppressibleEvents(
 
 /**
  * Reruns the plan, discarding the state changes and messages of every event that `isKept` rejects.
- * Returns the first violation and the event count.
+ * Returns the first violation and the work done, in events.
  */
 export function runWithSuppression(
   scenario: Scenario,
@@ -125,15 +151,21 @@ export function runWithSuppression(
     messages = 'trusted',
     vitals,
     replayer = new EffectReplayer(),
+    knownNames,
+    eventsMax = Number.POSITIVE_INFINITY,
   }: {
+    /** The names of the original run's events. */
+    readonly knownNames?: ReadonlySet<string>
+    readonly eventsMax?: number
     readonly replayer?: EffectReplayer
     readonly messages?: 'trusted' | 'copied'
     readonly vitals?: Int32Array | undefined
   } = {},
-): { readonly violationFound: Violation | undefined; readonly count: number } {
+): { readonly violationFound: Violation | undefined; readonly work: number } {
   const names = new EventNames()
   const suppressed = new WeakSet<AnyMessage>()
   let isSuppressing = false
+  let objectsCopied = 0
   const interceptor: Interceptor = {
     handle(instance, event, proceed) {
       const name = names.nextForEvent(instance, event)
@@ -146,14 +178,17 @@ export function runWithSuppression(
       // A suppressed handler still runs, so that it draws its random numbers and sets its timers.
       const isNodeJsProgram =
         instance.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
-      const before = isDropped ? cloneGraph(instance.state).copy : instance.state
+      const isExtra = event.type === 'deliver' && knownNames?.has(name!) === false
+      if (isDropped && isExtra && !isNodeJsProgram) return
+      const before = isDropped ? cloneGraph(instance.state) : null
+      objectsCopied += before?.objects ?? 0
       isSuppressing = isDropped
       try {
         if (isNodeJsProgram) replayer.handle(instance, name!, isDropped, proceed)
         else proceed()
       } finally {
         isSuppressing = false
-        if (isDropped && !isNodeJsProgram) instance.state = before
+        if (before !== null && !isNodeJsProgram) instance.state = before.copy
       }
     },
     isSuppressing: () => isSuppressing,
@@ -172,9 +207,14 @@ export function runWithSuppression(
     interceptor,
     ...(vitals && { vitals }),
   } as const
-  const { violations, events } = new Simulation(scenario, options).run()
+  const simulation = new Simulation(scenario, options)
+  const getWork = () => simulation.events + objectsCopied / objectsPerEvent
+  let isAbandoned = false
+  while (!isAbandoned && simulation.steps(eventsPerCheck) === eventsPerCheck)
+    isAbandoned = simulation.events > eventsMax || getWork() > workBudget / 2
+  const violationFound = isAbandoned ? undefined : simulation.run().violations[0]
   replayer.finish()
-  return { violationFound: violations[0], count: events }
+  return { violationFound, work: getWork() }
 }
 
 /** Makes event names unique by appending an occurrence count. */

@@ -1,14 +1,26 @@
-// Builds the causal trace of a failure: reruns the plan, annotates each event with its state
-// changes, and selects the events worth showing.
+// Reruns a plan and annotates each event with what the journal leaves out: its state changes, the
+// messages that it sent, the timers that it set, and its source location.
 
+import { cloneGraph } from '../../data/clone.ts'
+import type { EventDescription } from '../../node/event-describer.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { Interceptor } from '../../simulation/interceptor.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
-import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
+import { abbreviate } from '../../trace/abbreviate.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { describeStateChanges, getChangePath } from '../../trace/state-changes.ts'
+import { type ChangeStyle, describeStateChanges } from '../../trace/state-changes.ts'
+import {
+  EffectRecorder,
+  type Effects,
+  getMessage,
+  listPendingTimers,
+  type Send,
+} from './effect-recorder.ts'
 import { findHandler } from './event-handler.ts'
-import { createScriptAttributor } from './script-attribution.ts'
+import { attributeScriptEntries } from './script-attribution.ts'
+import { findUserFrames } from './stack-frames.ts'
 
 /** A trace event with its state changes and its origin. */
 export interface AnnotatedEvent {
@@ -24,6 +36,29 @@ export interface AnnotatedEvent {
    * `fault#2` or `pin#1` (a message with a fixed delay); otherwise `null`.
    */
   readonly scriptEntry: string | null
+  /** The node's own account of the event, if it is a Node.js program. */
+  readonly description?: EventDescription | undefined
+}
+
+/** An event of an annotated run. */
+export interface RecordedEvent extends AnnotatedEvent, Effects {
+  /** All script entries that concern the event; `scriptEntry` is the first. */
+  readonly scriptEntries: readonly string[]
+  /** The sending of the message that the event concerns. */
+  readonly origin: Send | undefined
+  /** False if the run was too long to compare the states before and after this event. */
+  readonly hasKnownChanges: boolean
+}
+
+/** A node at the end of a run. */
+export interface FinalNode {
+  readonly id: string
+  readonly status: 'up' | 'down' | 'paused' | 'absent'
+  readonly state: object
+  /** The time that each pending timer has left, in µs. */
+  readonly timers: ReadonlyMap<string, number>
+  /** What a Node.js program is waiting for; `null` for other nodes. */
+  readonly pending: readonly string[] | null
 }
 
 /** Returns a function's source location, or `null` if it is unavailable, as in a browser. */
@@ -31,92 +66,25 @@ export type SourceLocator = (handler: unknown) => string | null
 
 export interface AnnotatedRun {
   readonly run: Run
-  readonly events: readonly AnnotatedEvent[]
+  readonly events: readonly RecordedEvent[]
+  readonly nodes: readonly FinalNode[]
 }
 
-/** Runs a plan step by step, recording the state changes of each event. */
-export function annotateRun(
-  scenario: Scenario,
-  plan: Plan,
-  locateSource: SourceLocator = () => null,
-): AnnotatedRun {
-  const annotated = annotateWithMessageMode('copied', scenario, plan, locateSource)
-  // A bug caused by mutating a shared message shows only when messages are shared.
-  return annotated.run.violations.length > 0
-    ? annotated
-    : annotateWithMessageMode('shared', scenario, plan, locateSource)
-}
-
-function annotateWithMessageMode(
-  messages: 'copied' | 'shared',
-  scenario: Scenario,
-  plan: Plan,
-  locateSource: SourceLocator,
-): AnnotatedRun {
-  const simulation = new Simulation(scenario, {
-    plan,
-    record: true,
-    recordSent: true,
-    states: 'immutable',
-    messages,
-  })
-  const { states } = simulation
-  const latest = { ...states }
-  const journal = simulation.journal!
-  const changes = new Map<number, string[]>()
-  const sources = new Map<number, string>()
-  for (let isRunning = true; isRunning; ) {
-    const length = journal.length
-    isRunning = simulation.step()
-    for (let index = length; index < journal.length; index++) {
-      const event = journal.at(index)!
-      const instance = simulation.hosts.find(({ id }) => id === event.node)
-      const source = instance && locateSource(findHandler(instance.spec.definition, event))
-      if (source) sources.set(index, source)
-    }
-    for (const node of listNodesActiveSince(length)) {
-      const [before, after] = [latest[node], states[node]]
-      latest[node] = after
-      const eventIndex = before === after ? null : findLastHandledEvent(node, length)
-      if (eventIndex !== null) changes.set(eventIndex, describeStateChanges(before, after))
-    }
-  }
-  const run = simulation.run()
-  const findScriptEntry = createScriptAttributor(scenario, plan, run.sent!)
-  const events = [...journal].map((event) => ({
-    event,
-    changes: changes.get(event.index) ?? [],
-    source: sources.get(event.index) ?? null,
-    scriptEntry: findScriptEntry(event),
-  }))
-  return { run, events }
-
-  /** Only the states of these nodes can have changed in this step. */
-  function listNodesActiveSince(since: number): Iterable<string> {
-    const nodes = new Set<string>()
-    for (let index = since; index < journal.length; index++) {
-      const { kind, node } = journal.at(index)!
-      if (kind === 'fault' || kind === 'fault-end' || kind === 'heal') return simulation.nodes
-      if (node !== null) nodes.add(node)
-    }
-    return nodes
-  }
-
-  /** The latest event that the node handled in this step. */
-  function findLastHandledEvent(node: string, since: number): number | null {
-    for (let index = journal.length - 1; index >= since; index--) {
-      const event = journal.at(index)!
-      if (event.node === node && handlerKinds.has(event.kind)) return index
-    }
-    return null
-  }
+export interface AnnotateOptions {
+  readonly locateSource?: SourceLocator | undefined
+  /** Progress counters shared with a watchdog thread. */
+  readonly vitals?: Int32Array | undefined
+  /** The only events after which to take a snapshot of the state. By default, all. */
+  readonly snapshotsAfter?: ReadonlySet<number> | undefined
+  /** The hash of the run to reproduce. */
+  readonly hash?: string
 }
 
 /**
  * The kinds of events that can change a node's state. `synced` ends a disk sync, and `worked` ends
  * simulated CPU work.
  */
-const handlerKinds: ReadonlySet<string> = new Set([
+export const handlerKinds: ReadonlySet<string> = new Set([
   'boot',
   'deliver',
   'corrupted',
@@ -125,138 +93,178 @@ const handlerKinds: ReadonlySet<string> = new Set([
   'worked',
   'crash',
 ])
-const alwaysShownKinds: ReadonlySet<string> = new Set([
-  'fault',
-  'heal',
-  'violation',
-  'invoke',
-  'return',
-])
 
-/** The events relevant to a failure, and the number of events omitted. */
-export interface CausalTrace {
-  readonly selected: readonly AnnotatedEvent[]
-  readonly omitted: number
+const detailedStyle: ChangeStyle = {
+  depthMax: 8,
+  format: (value, length) => abbreviate(value, length + 20),
 }
 
-/**
- * Selects faults, client operations, the violation, the `needed` events, and the events that sent
- * their messages.
- */
-export function selectTraceFromSlice(
-  { events }: AnnotatedRun,
-  needed: ReadonlySet<number>,
-): CausalTrace {
-  const relevant = new Set<number>()
-  for (const annotated of events) {
-    const { index, kind, cause } = annotated.event
-    if (isAlwaysShown(annotated) || needed.has(index)) relevant.add(index)
-    if ((kind === 'deliver' || kind === 'worked') && cause !== null && needed.has(index))
-      relevant.add(cause)
+/** Runs a plan step by step, recording the state changes and effects of each event. */
+export function annotateRun(
+  scenario: Scenario,
+  plan: Plan,
+  options: AnnotateOptions = {},
+): AnnotatedRun {
+  const annotated = new Annotator(scenario, plan, options, true).annotate()
+  const { violations, hash } = annotated.run
+  // A bug caused by mutating a shared message shows only when messages are shared.
+  return violations.length > 0 && hash === (options.hash ?? hash)
+    ? annotated
+    : new Annotator(scenario, plan, options, false).annotate()
+}
+
+class Annotator {
+  private readonly options: AnnotateOptions
+  private readonly simulation: Simulation
+  private readonly effects: EffectRecorder
+  private readonly instances: ReadonlyMap<string, NodeInstance>
+  private readonly describers
+  /** Each node's state after its latest event; absent if no snapshot was taken then. */
+  private readonly snapshots: Map<string, unknown>
+  private readonly handlerSources = new Map<unknown, string | null>()
+  private readonly sources = new Map<number, string | null>()
+  private readonly changes = new Map<number, string[]>()
+  private readonly descriptions = new Map<number, EventDescription | undefined>()
+  /** The node whose handler threw, as it was before the crash that this causes. */
+  private nodeAtError: FinalNode | null = null
+  /** The journal entries that have been annotated. */
+  private readonly events: TraceEvent[] = []
+
+  constructor(scenario: Scenario, plan: Plan, options: AnnotateOptions, copiesMessages: boolean) {
+    this.options = options
+    const nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    this.effects = new EffectRecorder(plan, nodes, (node) => this.findCurrentEvent(node))
+    const interceptor: Interceptor = {
+      handle: (instance, _event, proceed) => {
+        const event = this.findCurrentEvent(instance.id)
+        this.annotateUpTo(event.index)
+        try {
+          this.effects.recordHandler(instance, event, proceed)
+        } catch (error) {
+          this.nodeAtError ??= this.describeNode(instance)
+          throw error
+        } finally {
+          this.annotateUpTo(this.simulation.journal!.length)
+        }
+      },
+      send: (sender, to, _type, original) => {
+        const message = copiesMessages ? cloneGraph(original).copy : original
+        this.effects.recordSend(sender, to, message)
+        return message
+      },
+    }
+    this.simulation = new Simulation(scenario, {
+      plan,
+      record: true,
+      recordSent: true,
+      states: 'immutable',
+      messages: copiesMessages ? 'trusted' : 'shared',
+      interceptor,
+      timers: this.effects,
+      ...(options.vitals && { vitals: options.vitals }),
+    })
+    const { hosts, states } = this.simulation
+    this.instances = new Map(hosts.map((instance) => [instance.id, instance]))
+    this.describers = new Map(
+      hosts.map((instance) => [instance.id, instance.spec.definition.createDescriber?.(instance)]),
+    )
+    this.snapshots = new Map(Object.entries(states))
   }
-  for (const index of findUndoingEvents(events, relevant)) relevant.add(index)
-  return selectEvents(events, relevant)
-}
 
-/**
- * Where the trace shows the same change twice, finds the event that undid the first: for example,
- * the release between two grants of a lock.
- */
-function findUndoingEvents(
-  events: readonly AnnotatedEvent[],
-  relevant: ReadonlySet<number>,
-): number[] {
-  const latest = new Map<string, number>()
-  const seenChanges = new Set<string>()
-  const found: number[] = []
-  for (const { event, changes } of events)
-    for (const change of changes) {
-      const field = `${event.node} ${getChangePath(change)}`
-      const changeKey = `${event.node} ${change}`
-      if (relevant.has(event.index)) {
-        if (seenChanges.has(changeKey)) found.push(latest.get(field)!)
-        seenChanges.add(changeKey)
+  annotate(): AnnotatedRun {
+    const { simulation, effects } = this
+    const journal = simulation.journal!
+    // Boots the nodes.
+    simulation.steps(0)
+    do this.annotateUpTo(journal.length)
+    while (simulation.step())
+    const run = simulation.run()
+    this.annotateUpTo(journal.length)
+    const { scenario, plan } = simulation
+    const entries = attributeScriptEntries(scenario, plan, this.events, run.sent!, effects)
+    const events = this.events.map((event): RecordedEvent => {
+      const { index, kind, node, peer, detail } = event
+      const origin = effects.findSend(getMessage(event), peer, node)
+      const ownEffects = effects.getEffects(index)
+      const description = this.descriptions.get(index)
+      // The recipient may have changed the message since.
+      const sent =
+        kind === 'lost' ? { ...(detail as object), message: origin?.message } : origin?.message
+      return {
+        event: origin === undefined ? event : { ...event, detail: sent },
+        changes: this.changes.get(index) ?? [],
+        hasKnownChanges: this.changes.has(index) || !handlerKinds.has(kind),
+        source:
+          description?.source ??
+          (this.options.locateSource && findUserFrames(ownEffects.sends[0]?.stack)[0]?.location) ??
+          this.sources.get(index) ??
+          null,
+        scriptEntry: entries.get(index)?.[0] ?? null,
+        scriptEntries: entries.get(index) ?? [],
+        description,
+        origin,
+        ...ownEffects,
       }
-      latest.set(field, event.index)
-    }
-  return found
-}
+    })
+    const nodes = simulation.hosts.map((instance) =>
+      instance.id === this.nodeAtError?.id ? this.nodeAtError : this.describeNode(instance),
+    )
+    return { run, events, nodes }
+  }
 
-/**
- * Fallback for when there is no causal slice (a minimal set of events that reproduces the failure).
- * Selects faults, client operations, the violation, and the sends and deliveries of `necessary`
- * messages (if unknown, of all messages that changed a state).
- */
-export function selectTraceFromMessages(
-  { run, events }: AnnotatedRun,
-  necessary: ReadonlySet<SentMessage> | undefined,
-): CausalTrace {
-  const violation = run.violations[0]
-  const relevant = new Set<number>()
-  for (const annotated of events) {
-    const { event, changes } = annotated
-    const { kind, index, cause } = event
-    if (isAlwaysShown(annotated)) relevant.add(index)
-    if (kind === 'deliver' || kind === 'corrupted') {
-      const isNecessary = necessary
-        ? [...necessary].some(
-            (sent) =>
-              sent.message === event.detail && sent.to === event.node && sent.from === event.peer,
-          )
-        : changes.length > 0
-      if (!isNecessary) continue
-      relevant.add(index)
-      if (cause !== null) relevant.add(cause)
+  private describeNode(instance: NodeInstance): FinalNode {
+    const { id, isMember, up, paused, state } = instance
+    return {
+      id,
+      status: !isMember ? 'absent' : !up ? 'down' : paused ? 'paused' : 'up',
+      state,
+      timers: listPendingTimers(instance),
+      pending: this.describers.get(id)?.listPending() ?? null,
     }
   }
-  const last = events.findLast(
-    ({ event }) => event.node === violation?.node && handlerKinds.has(event.kind),
-  )
-  if (last && violation?.node) relevant.add(last.event.index)
-  for (const index of findPreviousWriters(events, relevant, last)) relevant.add(index)
-  return selectEvents(events, relevant)
-}
 
-/** Whether the event comes from the script or is the violation. */
-function isAlwaysShown({ event: { kind, at, detail }, scriptEntry }: AnnotatedEvent): boolean {
-  if (kind === 'boot') return at > 0 || detail === 'added' || scriptEntry !== null
-  return alwaysShownKinds.has(kind) || scriptEntry !== null || kind === 'crash'
-}
-
-function selectEvents(
-  events: readonly AnnotatedEvent[],
-  relevant: ReadonlySet<number>,
-): CausalTrace {
-  const selected = events.filter(({ event }) => relevant.has(event.index))
-  return { selected, omitted: events.length - selected.length }
-}
-
-/**
- * Finds the previous writers of the fields that relevant events change, and the events at other
- * nodes that made the same change as `last` (such as the election of the first of two leaders).
- * This also finds retransmitted messages, which dropping one message at a time cannot show to be
- * necessary.
- */
-function findPreviousWriters(
-  events: readonly AnnotatedEvent[],
-  relevant: ReadonlySet<number>,
-  last: AnnotatedEvent | undefined,
-): number[] {
-  const writers = new Map<string, { readonly index: number; readonly change: string }[]>()
-  const found: number[] = []
-  for (const { event, changes } of events) {
-    for (const change of changes) {
-      const field = `${event.node} ${getChangePath(change)}`
-      const before = writers.get(field) ?? []
-      if (relevant.has(event.index) && before.length > 0) found.push(before.at(-1)!.index)
-      writers.set(field, [...before, { index: event.index, change }])
+  private findCurrentEvent(node: string): TraceEvent {
+    const journal = this.simulation.journal!
+    for (let index = journal.length - 1; ; index--) {
+      const event = journal.at(index)!
+      if (event.node === node && handlerKinds.has(event.kind)) return event
     }
   }
-  for (const change of last?.changes ?? [])
-    for (const [field, writes] of writers) {
-      const latest = writes.at(-1)!
-      const isSameWrite = field.endsWith(` ${getChangePath(change)}`) && latest.change === change
-      if (isSameWrite) found.push(latest.index)
+
+  /** Annotates the new journal entries before `end`, whose handlers have all finished. */
+  private annotateUpTo(end: number): void {
+    const { events, simulation, snapshots } = this
+    const lastHandled = new Map<string, number>()
+    while (events.length < end) {
+      const event = simulation.journal!.at(events.length)!
+      events.push(event)
+      const { index, kind, node } = event
+      if (node === null) continue
+      if (handlerKinds.has(kind) || kind === 'lost')
+        this.descriptions.set(index, this.describers.get(node)?.describe(event))
+      if (!handlerKinds.has(kind)) continue
+      lastHandled.set(node, index)
+      this.sources.set(
+        index,
+        this.locate(findHandler(this.instances.get(node)!.spec.definition, event)),
+      )
     }
-  return found
+    for (const [node, index] of lastHandled) {
+      const before = snapshots.get(node)
+      if (this.options.snapshotsAfter?.has(index) === false) {
+        snapshots.delete(node)
+        continue
+      }
+      const after = simulation.states[node]
+      snapshots.set(node, after)
+      if (before !== undefined)
+        this.changes.set(index, describeStateChanges(before, after, detailedStyle))
+    }
+  }
+
+  private locate(handler: unknown): string | null {
+    if (handler !== null && !this.handlerSources.has(handler))
+      this.handlerSources.set(handler, this.options.locateSource?.(handler) ?? null)
+    return this.handlerSources.get(handler) ?? null
+  }
 }

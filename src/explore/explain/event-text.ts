@@ -2,6 +2,7 @@ import { describeFault } from '../../faults/describe.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import { getDisconnectReason } from '../../node/connection.ts'
+import { abbreviate } from '../../trace/abbreviate.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { formatMessage, formatOutput } from '../../trace/message-text.ts'
 import { shortJson } from '../../trace/short-json.ts'
@@ -9,18 +10,38 @@ import { formatRequester } from '../../trace/transcript.ts'
 import { formatViolationEvent } from '../../trace/violation-text.ts'
 import type { AnnotatedEvent } from './causal-trace.ts'
 
+/** Assumed terminal width. */
+export const lineLengthMax = 130
+
+/** Maximum payload length on a line that also shows state changes. */
+export const payloadLengthMax = 30
+
 /** Formats an event without its time: `n2 gets requestVote {term: 3} from n1 (election.ts:67)`. */
 export function formatAnnotatedEvent(
-  { event, changes, source, scriptEntry }: AnnotatedEvent,
-  payloadLengthMax?: number,
+  { event, changes, source, scriptEntry, description }: AnnotatedEvent,
+  payloadLength?: number,
 ): string {
-  const pieces = [formatEventSummary(event, payloadLengthMax)]
+  const pieces = [description?.text ?? formatEventSummary(event, payloadLength)]
   if (event.kind === 'fault') pieces[0] = `${scriptEntry ?? 'fault'}: ${pieces[0]}`
   else if (scriptEntry !== null) pieces.push(`, by ${scriptEntry}`)
   if (source !== null) pieces.push(` (${source})`)
-  if (changes.length > 0)
-    pieces.push(`: ${changes.slice(0, 4).join(', ')}${changes.length > 4 ? ', …' : ''}`)
+  const effects = [...changes, ...(description?.effects ?? [])]
+  if (effects.length > 0) pieces.push(`: ${effects.join(', ')}`)
   return pieces.join('')
+}
+
+/** Returns the first line of `text`, truncated to `lengthMax` characters. */
+export function truncateLine(text: string, lengthMax = lineLengthMax): string {
+  const [line = '', ...rest] = text.split('\n')
+  if (line.length > lengthMax) return `${line.slice(0, lengthMax - 1)}…`
+  return rest.length > 0 ? `${line} …` : line
+}
+
+/** Joins phrases as in `a, b and c`. */
+export function joinWithAnd(phrases: readonly string[]): string {
+  return phrases.length < 2
+    ? phrases.join('')
+    : `${phrases.slice(0, -1).join(', ')} and ${phrases.at(-1)}`
 }
 
 /**
@@ -29,29 +50,30 @@ export function formatAnnotatedEvent(
  */
 export function formatEventSummary(
   { kind, at, node, peer, detail }: TraceEvent,
-  payloadLengthMax = 60,
+  payloadLength = 60,
 ): string {
+  const format = (message: unknown) => formatMessage(message, payloadLength, abbreviate)
   switch (kind) {
     case 'deliver': {
       const closeReason = getDisconnectReason(detail)
       if (closeReason !== null)
         return `${node} learns that its connection with ${peer} is over (${closeReason})`
-      return `${node} gets ${formatMessage(detail, payloadLengthMax)} from ${peer}`
+      return `${node} gets ${format(detail)} from ${peer}`
     }
     case 'corrupted':
-      return `${node} gets a damaged ${formatMessage(detail, payloadLengthMax)} from ${peer}`
+      return `${node} gets a damaged ${format(detail)} from ${peer}`
     case 'lost':
-      return `${node} never gets ${formatMessage((detail as { message: unknown }).message, payloadLengthMax)} from ${peer}`
+      return `${node} never gets ${format((detail as { message: unknown }).message)} from ${peer}`
     case 'held':
-      return `${formatMessage(detail, payloadLengthMax)} from ${peer} to ${node} is held up`
+      return `${format(detail)} from ${peer} to ${node} is held up`
     case 'duplicate':
-      return `${formatMessage(detail, payloadLengthMax)} from ${peer} to ${node} is duplicated`
+      return `${format(detail)} from ${peer} to ${node} is duplicated`
     case 'timeout':
       return `${node}: timeout ${String(detail)}`
     case 'synced':
       return `${node}: ${String(detail)} is synced`
     case 'worked':
-      return `${node} has done ${detail === null ? 'its work' : formatMessage(detail, payloadLengthMax)}`
+      return `${node} has done ${detail === null ? 'its work' : format(detail)}`
     case 'fault':
       return describeFault(detail as Fault)
     case 'fault-end':
@@ -59,7 +81,7 @@ export function formatEventSummary(
     case 'note':
       return `${node} notes: ${String(detail)}`
     case 'output':
-      return `${node} outputs ${formatOutput(detail, payloadLengthMax)}`
+      return `${node} outputs ${formatOutput(detail, payloadLength)}`
     case 'heal':
       return 'all faults healed'
     case 'crash':

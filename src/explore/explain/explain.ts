@@ -1,4 +1,5 @@
 import * as is from '../../options/checks.ts'
+import { noCrash } from '../../simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
@@ -10,24 +11,42 @@ import type { PlanSize } from '../shrink/plan-size.ts'
 import { shrink, shrinkOptionsSchema } from '../shrink/shrink.ts'
 import type { ShrinkOptions } from '../shrink/shrink-session.ts'
 import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
-import { type Brief, createBrief } from './brief.ts'
-import { computeCausalDistances } from './causal-distance.ts'
 import { computeCausalSlice } from './causal-slice.ts'
-import {
-  annotateRun,
-  type SourceLocator,
-  selectTraceFromMessages,
-  selectTraceFromSlice,
-} from './causal-trace.ts'
+import { annotateRun, type RecordedEvent, type SourceLocator } from './causal-trace.ts'
 import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from './event-text.ts'
-import { findNecessaryEntries, findNecessaryMessages } from './necessity.ts'
+import { findHandlerReads, findPropertyReads } from './field-reads.ts'
+import { findHistoryEvidence, renderIntervals } from './history-evidence.ts'
+import { findNecessaryEntries } from './necessity.ts'
 import { formatScript } from './script.ts'
+import { chooseSnapshots } from './snapshot-window.ts'
 import { describeCause } from './states-read.ts'
+import {
+  describeExpectation,
+  describeNecessaryFaults,
+  describeOutcome,
+  formatFinalStates,
+  formatStack,
+} from './summary.ts'
+import { type Brief, createBrief } from './timeline/brief.ts'
+import { createSliceTest } from './timeline/relevance.ts'
+import type { Findings } from './timeline/required-steps.ts'
+import { buildSteps, hasEffect, type StepGraph } from './timeline/steps.ts'
 
 /** A minimized counterexample with its causal trace. */
 export interface Explanation {
   readonly violation: Violation
+  /** Three sentences: what was expected, what happened, and which faults were necessary. */
+  readonly summary: readonly string[]
+  /**
+   * Lines that show the violation itself: the offending operations as intervals, the user's stack
+   * frames of a thrown error, or the rest of a message of several lines.
+   */
+  readonly evidence: readonly string[]
+  /** One line for each of the most involved nodes: its state and pending timers at the failure. */
+  readonly finalStates: readonly string[]
+  /** What was left undone for lack of time, as sentences. */
+  readonly notes: readonly string[]
   /** The states that the predicate read, if it returned `false` instead of a message. */
   readonly statesRead?: string
   /**
@@ -60,14 +79,26 @@ export interface Explanation {
   readonly omitted: number
   /** The same events as a text space-time diagram. */
   readonly diagram: readonly string[]
-  /** A one-screen summary of `story`. */
+  /** The short timeline: the steps of `story` that matter most, with what they read and sent. */
   readonly brief: Brief
 }
 
 export interface ExplainOptions extends ShrinkOptions {
   /** Resolves a handler to its source location, for the causal trace. */
   readonly sourceOf?: SourceLocator
+  /** Returns a line (from 1) of a source file, to quote the line that threw an error. */
+  readonly readLine?: (path: string, line: number) => string | null
+  /**
+   * Polled during the analysis that follows shrinking. Returning true skips what remains of it, and
+   * the explanation says so. Without this option, `stop` ends the search for necessary faults, and
+   * the rest does a bounded amount of work.
+   */
+  readonly stopAnalysis?: () => boolean
 }
+
+/** Tracking reads slows a run down about tenfold, so it is skipped above this many events. */
+const trackedRunLengthMax = 20_000
+const storyPayloadLength = 200
 
 /**
  * Shrinks a failing plan and extracts the events that cause the violation.
@@ -83,60 +114,129 @@ export function explain(
   property: string,
   options: ExplainOptions = {},
 ): Explanation {
-  is.options<ExplainOptions>({ ...shrinkOptionsSchema, sourceOf: is.callback() })(
-    options,
-    'explain()',
-  )
-  const { sourceOf: _, ...shrinkOptions } = options
-  const stop = options.stop ?? (() => false)
+  is.options<ExplainOptions>({
+    ...shrinkOptionsSchema,
+    sourceOf: is.callback(),
+    readLine: is.callback(),
+    stopAnalysis: is.callback(),
+  })(options, 'explain()')
+  const { sourceOf, readLine, stopAnalysis, ...shrinkOptions } = options
+  const { vitals } = options
   const shrunk = shrink(scenario, plan, property, shrinkOptions)
-  scenario = selectVariant(scenario, shrunk.plan)
-  const singlePropertyScenario = restrictToProperty(scenario, property)
-  const annotatedRun = annotateRun(singlePropertyScenario, shrunk.plan, options.sourceOf)
-  const violation = annotatedRun.run.violations[0]!
-  const trials = new TrialRunner(scenario, violation, options.vitals)
-  const events = [...annotatedRun.run.trace!.events]
-  const necessaryEntries = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
-  const causalSlice = computeCausalSlice(
-    singlePropertyScenario,
-    shrunk.plan,
-    events,
-    violation,
-    options.vitals,
-  )
-  const { selected: causalTrace, omitted } = causalSlice
-    ? selectTraceFromSlice(annotatedRun, causalSlice)
-    : selectTraceFromMessages(
-        annotatedRun,
-        findNecessaryMessages(shrunk.plan, annotatedRun.run.sent!, trials, stop),
-      )
+  const { run } = shrunk
+  const variant = selectVariant(scenario, shrunk.plan)
+  const restricted = restrictToProperty(variant, property)
+  const [checked] = restricted.holds.filter(({ name }) => name !== noCrash.name)
+  const violation = run.violations[0]!
+  const events = [...run.trace!.events]
+
+  // The analyses, from the most informative for its cost to the least.
+  const stop = stopAnalysis ?? (() => false)
+  const isTracked = events.length <= trackedRunLengthMax
+  const handlerReads = isTracked ? findHandlerReads(restricted, run, { vitals, stop }) : new Map()
+  const propertyReads = findPropertyReads(restricted, run, { vitals, stop })
+  const trials = new TrialRunner(variant, violation, vitals)
+  const stopTrials = stopAnalysis ?? options.stop ?? stop
+  const necessity = findNecessaryEntries(variant, shrunk.plan, events, trials, stopTrials)
+  const slice = computeCausalSlice(restricted, shrunk.plan, events, violation, vitals, stop)
+  const snapshotsAfter = chooseSnapshots(restricted, shrunk.plan, events, slice ?? [], vitals)
+  const annotated = annotateRun(restricted, shrunk.plan, {
+    locateSource: sourceOf,
+    vitals,
+    snapshotsAfter,
+    hash: run.hash,
+  })
+
+  const historyEvidence = findHistoryEvidence(checked, run.history)
+  const findings: Findings = {
+    message: violation.message,
+    isLiveness: checked?.type === 'eventually',
+    history: run.history,
+    offendingOperations: [...historyEvidence.operations.keys()],
+    necessary: necessity.necessary,
+    slice,
+    propertyReads,
+  }
+  const nodes = shrunk.plan.nodes ?? Object.keys(variant.nodes)
+  const graph = buildSteps(annotated.events, handlerReads)
+  const brief = createBrief(graph, findings, nodes)
+  const causalTrace = selectCausalTrace(annotated.events, graph, slice, brief)
+  const sentences = causalTrace.map((each) => ({
+    event: each.event.index,
+    text: formatAnnotatedEvent(each, storyPayloadLength),
+  }))
   const times = formatTimeColumn(causalTrace.map(({ event }) => event.at))
-  const nodes = shrunk.plan.nodes ?? Object.keys(scenario.nodes)
+  const script = formatScript(variant, shrunk.plan)
+  const shownSteps = brief.steps.map(({ event }) => graph.byEvent.get(event)!)
   return {
     violation,
+    summary: [
+      describeExpectation(checked),
+      describeOutcome(violation, graph, findings, historyEvidence),
+      describeNecessaryFaults(script, necessity, graph.steps),
+    ],
+    evidence: [
+      ...(historyEvidence.sentence === null ? violation.message.split('\n').slice(1) : []),
+      ...renderIntervals(run.history, historyEvidence),
+      ...formatStack(violation.stack, readLine),
+    ],
+    finalStates: formatFinalStates(annotated.nodes, shownSteps, findings),
+    notes: [
+      ...(slice === undefined && !findings.isLiveness
+        ? ['The events were not minimized; they are chosen from the whole causal history.']
+        : []),
+      ...(snapshotsAfter === undefined
+        ? []
+        : ['The run is long, so state changes are known only near its faults and its end.']),
+    ],
     ...(!hasOwnMessage(violation) && {
-      statesRead: describeCause(scenario, shrunk.plan, violation, options.vitals),
+      statesRead: describeCause(variant, shrunk.plan, violation, vitals),
     }),
     instead: shrunk.from === plan ? null : describeOrigin(shrunk.from),
     plan: shrunk.plan,
-    hash: annotatedRun.run.hash,
-    trail: computeSavedPrefixHashes(annotatedRun.run.trace!.events),
+    hash: run.hash,
+    trail: computeSavedPrefixHashes(run.trace!.events),
     before: shrunk.before,
     after: shrunk.after,
     minimal: shrunk.minimal,
     trials: shrunk.trials + trials.count,
-    script: formatScript(scenario, shrunk.plan),
-    necessary: [...necessaryEntries],
-    story: causalTrace.map((event, row) => `${times[row]}  ${formatAnnotatedEvent(event)}`),
-    sentences: causalTrace.map((annotated) => ({
-      event: annotated.event.index,
-      text: formatAnnotatedEvent(annotated),
-    })),
-    omitted,
+    script,
+    necessary: [...necessity.necessary],
+    story: sentences.map(({ text }, row) => `${times[row]}  ${text}`),
+    sentences,
+    omitted: events.length - causalTrace.length,
     diagram: renderDiagram(causalTrace, nodes),
-    brief: createBrief(causalTrace, computeCausalDistances(causalTrace), nodes),
+    brief,
   }
 }
+
+/**
+ * Selects the events of the full trace: those of the short timeline, the faults, the operations,
+ * and the causal slice or, without one, every event that had an effect or delivered a message.
+ */
+function selectCausalTrace(
+  events: readonly RecordedEvent[],
+  graph: StepGraph,
+  slice: ReadonlySet<number> | undefined,
+  brief: Brief,
+): RecordedEvent[] {
+  const inBrief = new Set(brief.steps.flatMap((step) => step.events))
+  const isInSlice = createSliceTest(graph, slice)
+  return events.filter(({ event: { index, kind }, scriptEntry }) => {
+    if (inBrief.has(index) || scriptEntry !== null || alwaysTracedKinds.has(kind)) return true
+    const step = graph.byEvent.get(index)
+    if (step === undefined) return false
+    return slice === undefined ? hasEffect(step) || step.origin !== undefined : isInSlice(step)
+  })
+}
+
+const alwaysTracedKinds: ReadonlySet<string> = new Set([
+  'fault',
+  'crash',
+  'heal',
+  'invoke',
+  'return',
+])
 
 /**
  * Names the run that a plan comes from. Guided (adversarial) runs have seed labels such as

@@ -3,7 +3,7 @@ import * as is from '../../options/checks.ts'
 import type { Violation } from '../../simulation/properties/violation.ts'
 import { formatRunName } from '../adversary/run-name.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
-import { lineLengthMax, truncateLine } from './brief.ts'
+import { joinWithAnd, lineLengthMax, truncateLine } from './event-text.ts'
 import type { Explanation } from './explain.ts'
 
 export interface ExplanationTextOptions {
@@ -14,50 +14,52 @@ export interface ExplanationTextOptions {
   readonly full?: boolean
 }
 
-/** Rows available on one screen, leaving room for the replay command. */
-const screenRows = 45
+/** The diagram is left out if the text would then need more terminal rows than this. */
+const screenRows = 60
+const evidenceLinesMax = 14
 
 /**
- * Formats an explanation as text: the violation, the minimized plan (`script`) and the events that
- * lead to the failure (`story`). Unless `full` is set, long output is cut to one screen by keeping
- * the events closest to the failure and collapsing repetitions.
+ * Formats an explanation as text: a summary, the evidence for the violation, the timeline, the
+ * states at the failure, and the minimized plan (`script`). Unless `full` is set, the timeline is
+ * the short one (`brief`), and a long script is abbreviated.
  */
 export function explanationText(
   explanation: Explanation,
   options: ExplanationTextOptions = {},
 ): string {
   const { full } = is.settings({ full: is.boolean(false) })(options, 'explanationText()')
-  const { violation, script, necessary, story, diagram, omitted, brief, statesRead } = explanation
-  const getNecessityMarker = (line: string) =>
-    necessary.includes(line.split(':')[0]!) ? '! ' : '  '
-  const markedScript = script.map((line) => getNecessityMarker(line) + line)
-  const omittedNote =
-    omitted === 1
-      ? '1 event omitted that does not affect the failure'
-      : `${omitted} events omitted that do not affect the failure`
-  // The heading already shows the violation's full message.
-  const storyLines = story.map((line) =>
-    /^ *[\d.]+ \S+ {2}✗ /.test(line) ? line.split('\n')[0]! : line,
+  const { violation, summary, evidence, finalStates, notes, statesRead } = explanation
+  const { script, necessary, story, diagram, omitted, brief } = explanation
+  const markedScript = script.map(
+    (line) => (necessary.includes(line.split(':')[0]!) ? '! ' : '  ') + line,
   )
-  const fullText = [
-    formatHeading(violation, statesRead ?? violation.message),
-    formatSection(`Counterexample (${describeShrinking(explanation)}):`, markedScript),
-    formatSection(`What happens (${omittedNote}):`, storyLines),
-    diagram.map(indent).join('\n'),
-  ].join('\n\n')
-  if (full || countRows(fullText) <= screenRows) return fullText
-  const countsNote = `${brief.events} of ${story.length} events; lightcone explain --full shows all; ${omittedNote}`
-  const message = takeFirstLines(violation.message, 6).map((line) => truncateLine(line))
-  const short = [
-    formatHeading(violation, statesRead ?? message.join('\n')),
+  const opening = [
+    ...summary,
+    ...(evidence.length > 0 ? [getEvidenceHeading(violation)] : []),
+    ...(full ? evidence : takeFirstLines(evidence, evidenceLinesMax)).map(indent),
+    ...(statesRead?.split('\n') ?? []),
+  ]
+  const coverage = `${brief.events} of ${story.length + omitted} events; "given" is the state that a handler read; --full shows more`
+  const sections = [
+    formatSection(formatHeading(violation), opening),
+    formatSection(`What happens (${coverage}):`, brief.story),
+    ...(finalStates.length > 0
+      ? [formatSection(`State at ${formatTime(violation.at)}:`, finalStates)]
+      : []),
     formatSection(
       `Counterexample (${describeShrinking(explanation)}):`,
-      abbreviateScript(markedScript, brief.parts),
+      full ? markedScript : abbreviateScript(markedScript, brief.parts),
     ),
-    formatSection(`What happens, in short (${countsNote}):`, brief.story),
-  ].join('\n\n')
-  const withDiagram = `${short}\n\n${brief.diagram.map(indent).join('\n')}`
-  return countRows(withDiagram) <= screenRows ? withDiagram : short
+    ...(notes.length > 0 ? [notes.join('\n')] : []),
+  ]
+  if (full) {
+    // The opening already shows the violation's full message.
+    const lines = story.map((line) => line.split('\n')[0]!)
+    const trace = formatSection(`The whole causal trace (${omitted} other events omitted):`, lines)
+    return [...sections, trace, diagram.map(indent).join('\n')].join('\n\n').trimEnd()
+  }
+  const withDiagram = [...sections, brief.diagram.map(indent).join('\n')].join('\n\n').trimEnd()
+  return countRows(withDiagram) <= screenRows ? withDiagram : sections.join('\n\n')
 }
 
 /** Counts terminal rows, including wrapped lines. */
@@ -67,8 +69,12 @@ function countRows(text: string): number {
     .reduce((rows, { length }) => rows + Math.max(1, Math.ceil(length / lineLengthMax)), 0)
 }
 
-function formatHeading({ property, node, at }: Violation, message: string): string {
-  return `✗ ${property} is violated${node ? ` at ${node}` : ''} after ${formatTime(at)}:\n${indent(message)}`
+function getEvidenceHeading({ stack }: Violation): string {
+  return stack === undefined ? 'In detail:' : 'Thrown:'
+}
+
+function formatHeading({ property, node, at }: Violation): string {
+  return `✗ ${property} is violated${node ? ` at ${node}` : ''} after ${formatTime(at)}:`
 }
 
 /** Summarizes the shrinking. `instead` names another seed, if that one gave the smaller plan. */
@@ -97,8 +103,7 @@ function formatSection(head: string, lines: readonly string[]): string {
   return [head, ...lines.map(indent)].join('\n')
 }
 
-function takeFirstLines(text: string, linesMax: number): string[] {
-  const lines = text.split('\n')
+function takeFirstLines(lines: readonly string[], linesMax: number): readonly string[] {
   return lines.length <= linesMax
     ? lines
     : [...lines.slice(0, linesMax - 1), `… ${lines.length - linesMax + 1} lines more`]
@@ -140,10 +145,7 @@ function formatPlanSize({ faults, operations, pins }: PlanSize, messages: string
   const phrases = counts
     .filter(([count]) => count > 0)
     .map(([count, noun]) => `${count} ${count === 1 ? noun.slice(0, -1) : noun}`)
-  if (phrases.length === 0) return 'only its nodes'
-  return phrases.length === 1
-    ? phrases[0]!
-    : `${phrases.slice(0, -1).join(', ')} and ${phrases.at(-1)}`
+  return phrases.length === 0 ? 'only its nodes' : joinWithAnd(phrases)
 }
 
 function indent(text: string): string {

@@ -1,40 +1,78 @@
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { fsyncTimer } from '../../simulation/scenario/timer-pins.ts'
 import type { SentMessage } from '../../simulation/transport/pinned-network.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
+import { type EffectRecorder, getMessage } from './effect-recorder.ts'
 import { listScriptEntries } from './script.ts'
 
 /**
- * Returns a function that maps an event to the plan entry that caused it, such as `fault#2` or
- * `pin#1` (a message with a fixed arrival time), or to `null`.
+ * Maps journal indexes to the plan entries that caused or delayed them, such as `fault#2`, `pin#1`
+ * (a message with a fixed arrival time) or `timer#1`. A message that is still in flight at the end,
+ * or a timer that never fires, is attributed to the event that sent or set it.
  */
-export function createScriptAttributor(
+export function attributeScriptEntries(
   scenario: Scenario,
   plan: Plan,
+  events: readonly TraceEvent[],
   sent: readonly SentMessage[],
-): (event: TraceEvent) => string | null {
-  const { fault, condition, pin } = listScriptEntries(plan)
-  const pinNamesByPosition = new Map(
-    pin.map(({ from, to, nth }, index) => [`${from}>${to}#${nth}`, `pin#${index + 1}`]),
-  )
-  const pinNamesByMessage = new Map<unknown, Map<string, string>>()
-  for (const { from, to, nth, message } of pinNamesByPosition.size === 0 ? [] : sent) {
-    const name = pinNamesByPosition.get(`${from}>${to}#${nth}`)
-    if (name === undefined) continue
-    const namesByLink = pinNamesByMessage.get(message) ?? new Map()
-    pinNamesByMessage.set(message, namesByLink.set(`${from}>${to}`, name))
+  effects: EffectRecorder,
+): ReadonlyMap<number, readonly string[]> {
+  const { fault, condition, pin, timer } = listScriptEntries(plan)
+  const entries = new Map<number, string[]>()
+  const attribute = (index: number | undefined, name: string) => {
+    if (index !== undefined) entries.set(index, [...(entries.get(index) ?? []), name])
   }
-  return ({ kind, at, node, peer, detail }) => {
-    if (kind === 'fault') {
-      const timedIndex = fault.findIndex((entry) => entry.at === at && entry.fault === detail)
-      if (timedIndex >= 0) return `fault#${timedIndex + 1}`
-      const conditionIndex = condition.findIndex((index) => {
-        const source = scenario.faults[index]!
-        return 'when' in source && source.fault === detail
-      })
-      return conditionIndex >= 0 ? `condition#${conditionIndex + 1}` : null
-    }
-    const message = kind === 'lost' ? (detail as { message: unknown }).message : detail
-    return pinNamesByMessage.get(message)?.get(`${peer}>${node}`) ?? null
+
+  const unmatched = events.filter(({ kind }) => kind === 'fault')
+  const takeFaultEvent = (matches: (event: TraceEvent) => boolean) => {
+    const position = unmatched.findIndex(matches)
+    return position < 0 ? undefined : unmatched.splice(position, 1)[0]!.index
   }
+  for (const [position, entry] of fault.entries())
+    attribute(
+      takeFaultEvent(({ at, detail }) => at === entry.at && detail === entry.fault),
+      `fault#${position + 1}`,
+    )
+  for (const [position, index] of condition.entries()) {
+    const source = scenario.faults[index]!
+    attribute(
+      takeFaultEvent(({ detail }) => 'when' in source && source.fault === detail),
+      `condition#${position + 1}`,
+    )
+  }
+
+  for (const [position, { from, to, nth, over, fails }] of pin.entries()) {
+    const name = `pin#${position + 1}`
+    const isSameLink = (other: SentMessage) =>
+      other.from === from && other.to === to && other.over === over
+    const pinned = sent.find((other) => isSameLink(other) && other.nth === nth && !fails)
+    const outcomes = events.filter(
+      (event) =>
+        event.node === to &&
+        event.peer === from &&
+        event.kind !== 'duplicate' &&
+        pinned !== undefined &&
+        getMessage(event) === pinned.message,
+    )
+    for (const { index } of outcomes) attribute(index, name)
+    if (outcomes.length > 0) continue
+    // A connection's own segments and failures carry no message. They show in what arrives next.
+    const since = pinned?.at ?? sent.findLast(isSameLink)?.at ?? 0
+    const substitute =
+      (pinned && effects.findSend(pinned.message, from, to)?.step) ??
+      events.find(({ node, peer, at }) => node === to && peer === from && at >= since)?.index ??
+      events.findLast(({ node, at }) => node === from && at <= since)?.index
+    attribute(substitute, name)
+  }
+
+  for (const [position, { node, timer: name, key = '', nth }] of timer.entries()) {
+    const setting = effects.listTimerSettings(node, name, key)[nth - 1]
+    const completion =
+      name === fsyncTimer
+        ? events.find(({ kind, cause }) => kind === 'synced' && cause === setting?.step)?.index
+        : setting?.firedIn
+    attribute(completion ?? setting?.step, `timer#${position + 1}`)
+  }
+  return entries
 }

@@ -8,12 +8,12 @@ import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { simulate } from '../../simulation/simulate.ts'
-import { shortJson } from '../../trace/short-json.ts'
+import { abbreviate } from '../../trace/abbreviate.ts'
 import { getMessage, hasOwnMessage } from '../../trace/violation-text.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
 
 const nodesMax = 7
-const stateLengthMax = 80
+const stateLengthMax = 140
 
 /**
  * Describes a violation of a plan: by the property's own message, or else by the states that the
@@ -99,11 +99,11 @@ function formatStates(property: Property, nodes: WatchedNodes, changedIndex: num
 
 /** Omits the fields that were not read, if those are known. */
 function formatState(state: unknown, fields: ReadonlySet<PropertyKey> | undefined): string {
-  if (fields === undefined || !isRecord(state)) return shortJson(state, stateLengthMax)
+  if (fields === undefined || !isRecord(state)) return abbreviate(state, stateLengthMax)
   const entries = Object.entries(state)
   const read = entries.filter(([name]) => fields.has(name))
-  if (read.length === 0 || read.length === entries.length) return shortJson(state, stateLengthMax)
-  return shortJson(Object.fromEntries(read), stateLengthMax).replace(/\}$/, ', …}')
+  if (read.length === 0 || read.length === entries.length) return abbreviate(state, stateLengthMax)
+  return abbreviate(Object.fromEntries(read), stateLengthMax).replace(/\}$/, ', …}')
 }
 
 /**

@@ -51,8 +51,9 @@ export function explainFailure(
   })
   const all = listEvents(singleProperty, shrunk.plan)
   const events = all.length <= maxShownEvents ? all : all.filter(isSignificant)
+  const isLiveness = singleProperty.holds.some(({ type }) => type === 'eventually')
   const trace =
-    events.length > maxShownEvents && brief.story.length >= minCausalTraceLines
+    events.length > maxShownEvents && !isLiveness && brief.story.length >= minCausalTraceLines
       ? { story: brief.story.map(simplifyLine), diagram: brief.diagram.map(simplifyLine) }
       : formatTruncated(events, scenario)
   return {

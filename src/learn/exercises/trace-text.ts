@@ -1,7 +1,11 @@
-import { payloadLengthMax, truncateLine } from '../../explore/explain/brief.ts'
 import { type AnnotatedEvent, annotateRun } from '../../explore/explain/causal-trace.ts'
 import { renderDiagram } from '../../explore/explain/diagram.ts'
-import { formatAnnotatedEvent, formatTimeColumn } from '../../explore/explain/event-text.ts'
+import {
+  formatAnnotatedEvent,
+  formatTimeColumn,
+  payloadLengthMax,
+  truncateLine,
+} from '../../explore/explain/event-text.ts'
 import type { Fault } from '../../faults/fault.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
@@ -48,7 +52,8 @@ export function formatTrace(events: readonly AnnotatedEvent[], { nodes }: Scenar
 /** Removes references to the fault script, which students do not see, and rewords sleep timers. */
 export function simplifyLine(line: string): string {
   return line
-    .replace(/, by (?:fault|pin|condition)#\d+/, '')
+    .replace(/, by (?:fault|pin|timer|condition)#\d+/, '')
+    .replace(/; by (?:pin|timer)#[^;)]*| \(by (?:pin|timer)#[^;)]*\)/, '')
     .replace(/(?:fault|condition)#\d+: /, 'fault: ')
     .replace(/: timeout wake-up/, ' has waited')
     .replace(/ {3}wake-up$/, '   has waited')

@@ -33,4 +33,9 @@ export class SourceMapper {
   }
 }
 
+/** Returns a line (from 1) of a file, or `null` if there is none. */
+export function readSourceLine(path: string, line: number): string | null {
+  return existsSync(path) ? (readFileSync(path, 'utf8').split('\n')[line - 1] ?? null) : null
+}
+
 const sourceRoot = resolvePackagePath('src')

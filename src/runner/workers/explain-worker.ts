@@ -2,13 +2,14 @@ import { type Explanation, explain } from '../../explore/explain/explain.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
-import type { PlanSize } from '../../explore/shrink/plan-size.ts'
+import { measurePlan, type PlanSize } from '../../explore/shrink/plan-size.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { SourceLocator } from '../loader/function-locations.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
+import { readSourceLine } from '../loader/source-locations.ts'
 import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 
@@ -23,7 +24,7 @@ export interface ExplainTask {
   readonly also: readonly string[]
   /** Explain this failure even if another one shrinks further. */
   readonly alone: boolean
-  /** Shrinking budget, in wall-clock ms. */
+  /** The time limit for shrinking and analysis together, in wall-clock ms. */
   readonly budget: number
 }
 
@@ -31,7 +32,13 @@ export interface ShrinkProgress {
   readonly size: PlanSize
   /** The number of candidate plans tried so far. */
   readonly trials: number
+  /** Whether shrinking is over, and the search for the necessary faults and events has begun. */
+  readonly isAnalysing: boolean
 }
+
+/** The shares of the budget after which shrinking ends, and the analysis. Formatting follows. */
+const shrinkingShare = 0.6
+const analysisShare = 0.9
 
 /**
  * Shrinks and explains a failure. Returns `null` if no property (for a saved failure, its property)
@@ -39,6 +46,7 @@ export interface ShrinkProgress {
  */
 export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
   const { file, seed, failure, also, alone, budget, watchdogBuffer, port } = task
+  const startTime = Date.now()
   const scenario = await loadScenario(file)
   const progressCounters = new Int32Array(watchdogBuffer)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
@@ -52,11 +60,20 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     throw new UsageError(
       `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
     )
-  const startTime = Date.now()
   let lastReportTime = startTime
+  let latest: ShrinkProgress = {
+    size: measurePlan(scenario, plan, 0),
+    trials: 0,
+    isAnalysing: false,
+  }
+  const report = (progress: ShrinkProgress) => {
+    if (Date.now() - lastReportTime < 100) return
+    lastReportTime = Date.now()
+    port.postMessage(progress)
+  }
   const locator = new SourceLocator()
   const stop = () =>
-    Date.now() - startTime > budget ||
+    Date.now() - startTime > budget * shrinkingShare ||
     Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1
   const fails = (other: Plan) =>
     simulate(checkedScenario, { plan: other, vitals: progressCounters }).violations.some(
@@ -68,15 +85,19 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
       : also.map((other) => planOf(scenario, other)).filter(fails)
   return explain(scenario, plan, property, {
     sourceOf: (handler) => locator.locate(handler),
+    readLine: readSourceLine,
     vitals: progressCounters,
     stop,
+    stopAnalysis: () => {
+      report({ ...latest, isAnalysing: true })
+      return Date.now() - startTime > budget * analysisShare
+    },
     // A plan with pinned network decisions is already shrunk, so the user wants exactly this
     // failure.
     ...(!alone && !plan.network && { others: findOtherFailingPlans }),
     progress: (size, trials) => {
-      if (Date.now() - lastReportTime < 100) return
-      lastReportTime = Date.now()
-      port.postMessage({ size, trials } satisfies ShrinkProgress)
+      latest = { size, trials, isAnalysing: false }
+      report(latest)
     },
   })
 })

@@ -67,12 +67,12 @@ describe('explain', () => {
     expect(header!.trim().split(/\s+/)).toEqual(['n1', 'n2', 'n3'])
     expect(rows).toHaveLength(explanation.story.length)
     expect(rows.filter((row) => /[▶◀]/.test(row))).toHaveLength(
-      explanation.story.filter((line) => / gets .* from /.test(line)).length,
+      explanation.story.filter((line) => /(?<!never) gets .* from /.test(line)).length,
     )
   })
 
-  it('fits on one screen', () => {
-    expect(explanationText(explanation).split('\n').length).toBeLessThan(50)
+  it('fits in 60 lines', () => {
+    expect(explanationText(explanation).split('\n').length).toBeLessThanOrEqual(60)
   })
 })
 

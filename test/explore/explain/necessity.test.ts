@@ -59,7 +59,7 @@ function getNecessaryEntries(property: typeof oneAtATime): string[] {
     const plan = planOf(world, seed)
     if (!trials.fails(plan) || trials.fails({ ...plan, faults: [] })) continue
     const { trace } = simulate(world, { plan, record: true })
-    return [...findNecessaryEntries(world, plan, [...trace!.events], trials, () => false)]
+    return [...findNecessaryEntries(world, plan, [...trace!.events], trials, () => false).necessary]
   }
 }
 

@@ -33,9 +33,9 @@ it('shows the fields that were read, preferring the nodes that differ from the r
   ])
 })
 
-it('shows truncated whole states if the predicate rejects proxies', () => {
+it('shows abbreviated whole states if the predicate rejects proxies', () => {
   const { lines } = fail((all) => isExclusive(structuredClone(all)))
-  expect(lines[1]).toMatch(/^ {2}n0 +\{holds: false, log: "x{50,80}…$/)
+  expect(lines[1]).toMatch(/^ {2}n0 +\{holds: false, log: "x{50,80}…x{50,80}"\}$/)
 })
 
 it("keeps a predicate's own message", () => {

@@ -376,6 +376,7 @@ it('an explanation names the node that added or removed another', () => {
   })
   const { story } = explain(world, planOf(world, 1), 'alone')
   expect(story.map((line) => line.replace(/^ *[^ ]+ [^ ]+ +|:.*/g, ''))).toEqual([
+    'boss starts',
     'a is removed by boss',
     'b is added by boss',
     'fault#1',

@@ -2,8 +2,7 @@
 // other seeds ("futures") and the failures are counted. The search samples evenly spaced points,
 // then bisects twice: for the point after which 90% of futures fail, and for the steepest rise.
 
-import { truncateLine } from '../../../explore/explain/brief.ts'
-import { formatAnnotatedEvent } from '../../../explore/explain/event-text.ts'
+import { formatAnnotatedEvent, truncateLine } from '../../../explore/explain/event-text.ts'
 import type { LiveScenario } from '../../../explore/recording/live-scenario.ts'
 import { formatTime, type Micros } from '../../../kernel/time.ts'
 import type { Plan } from '../../../simulation/scenario/plan.ts'

@@ -1,0 +1,161 @@
+import { cloneGraph } from '../../data/clone.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { AnyMessage, Delay } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import { fsyncTimer, PinnedTimers, type TimerPolicy } from '../../simulation/scenario/timer-pins.ts'
+import type { TraceEvent } from '../../trace/journal.ts'
+
+/** A message that an event sent. */
+export interface Send {
+  /** The journal index of the sending event. */
+  readonly step: number
+  readonly from: string
+  /** `null` for a message over a connection. */
+  readonly to: string | null
+  /** The message as it was when it was sent. */
+  readonly message: AnyMessage
+  /** The stack at the call, for a generator node, which has no handler to point to. */
+  readonly stack?: string | undefined
+}
+
+/** One call of `ctx.after`. */
+export interface TimerSetting {
+  /** The journal index of the event that set the timer. */
+  readonly step: number
+  /** The timer's name, followed by its key if it has one. */
+  readonly label: string
+  readonly at: Micros
+  readonly delay: Micros
+  /** The journal index of its timeout, if it fired. */
+  firedIn?: number
+}
+
+/** What an event did that the journal does not record. */
+export interface Effects {
+  readonly sends: Send[]
+  readonly timersSet: TimerSetting[]
+  readonly timersCancelled: string[]
+  /** For a timeout: the call that set the timer. */
+  timerFired?: TimerSetting | undefined
+}
+
+/** Capturing a stack is slow, so only this many are captured in a run. */
+const stacksMax = 2_000
+
+/** Records the messages that each event of a run sends, and the timers that it sets and cancels. */
+export class EffectRecorder implements TimerPolicy {
+  private readonly effects = new Map<number, Effects>()
+  /** By the object that travels through the network. */
+  private readonly sends = new Map<unknown, Send[]>()
+  private readonly timerSettings = new Map<string, TimerSetting[]>()
+  private readonly pinnedTimers: PinnedTimers
+  private readonly findCurrentEvent: (node: string) => TraceEvent
+  private stackCount = 0
+
+  /** @param findCurrentEvent Returns the event that a node is handling. */
+  constructor(
+    plan: Plan,
+    nodes: readonly string[],
+    findCurrentEvent: (node: string) => TraceEvent,
+  ) {
+    this.pinnedTimers = new PinnedTimers(plan.timers ?? [], nodes)
+    this.findCurrentEvent = findCurrentEvent
+  }
+
+  getEffects(index: number): Effects {
+    let effects = this.effects.get(index)
+    if (effects === undefined) {
+      effects = { sends: [], timersSet: [], timersCancelled: [] }
+      this.effects.set(index, effects)
+    }
+    return effects
+  }
+
+  findSend(message: unknown, from: string | null, to: string | null): Send | undefined {
+    return this.sends.get(message)?.findLast((send) => send.from === from && (send.to ?? to) === to)
+  }
+
+  listTimerSettings(node: string, timer: string, key: string): readonly TimerSetting[] {
+    return this.timerSettings.get(`${node} ${formatTimerLabel(timer, key)}`) ?? []
+  }
+
+  /** @param message The object that travels through the network. */
+  recordSend(sender: NodeInstance, to: number, message: AnyMessage): void {
+    const needsStack = sender.generator !== null && this.stackCount++ < stacksMax
+    const send = {
+      step: this.findCurrentEvent(sender.id).index,
+      from: sender.id,
+      to: sender.environment.nodes[to] ?? null,
+      message: cloneGraph(message).copy,
+      stack: needsStack ? new Error('sent').stack : undefined,
+    }
+    this.getEffects(send.step).sends.push(send)
+    append(this.sends, message, send)
+  }
+
+  /** Runs a handler, and records which timer started it and which timers it cancels. */
+  recordHandler(instance: NodeInstance, event: TraceEvent, proceed: () => void): void {
+    const { id, timers } = instance
+    const effects = this.getEffects(event.index)
+    if (event.kind === 'timeout') {
+      const key = timers.getKey(timers.firingId)
+      effects.timerFired = this.listTimerSettings(id, String(event.detail), key).at(-1)
+      if (effects.timerFired !== undefined) effects.timerFired.firedIn = event.index
+    }
+    const pending = listPendingTimers(instance)
+    proceed()
+    const remaining = listPendingTimers(instance)
+    for (const label of pending.keys())
+      if (!remaining.has(label)) effects.timersCancelled.push(label)
+  }
+
+  next(node: string, timer: string, key: string, delay: Micros, _range: Delay): Micros {
+    const pinnedDelay = this.pinnedTimers.next(node, timer, key, delay)
+    this.recordTimer(node, formatTimerLabel(timer, key), pinnedDelay)
+    return pinnedDelay
+  }
+
+  sync(node: string, file: string): Micros | null {
+    const duration = this.pinnedTimers.sync(node, file)
+    this.recordTimer(node, formatTimerLabel(fsyncTimer, file), duration ?? 0)
+    return duration
+  }
+
+  private recordTimer(node: string, label: string, delay: Micros): void {
+    const { index, at } = this.findCurrentEvent(node)
+    const setting = { step: index, label, at, delay }
+    this.getEffects(index).timersSet.push(setting)
+    append(this.timerSettings, `${node} ${label}`, setting)
+  }
+}
+
+/** Returns the time that each of a node's timers has left, in µs, by its label. */
+export function listPendingTimers({ timers, localNow }: NodeInstance): Map<string, Micros> {
+  return new Map(
+    timers
+      .listArmed()
+      .map(({ id, deadline }) => [
+        formatTimerLabel(timers.getName(id), timers.getKey(id)),
+        deadline - localNow,
+      ]),
+  )
+}
+
+/** Returns the message that an event concerns, if it concerns one. */
+export function getMessage({ kind, detail }: TraceEvent): AnyMessage | undefined {
+  if (kind === 'lost') return (detail as { message: AnyMessage }).message
+  return ['deliver', 'corrupted', 'held', 'duplicate'].includes(kind)
+    ? (detail as AnyMessage)
+    : undefined
+}
+
+export function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [item])
+  else list.push(item)
+}
+
+function formatTimerLabel(timer: string, key: string): string {
+  return key === '' ? timer : `${timer} ${key}`
+}

@@ -1,0 +1,119 @@
+import { classify, isObject } from '../../data/kind.ts'
+import { createTrackedProxy } from '../../data/tracked-proxy.ts'
+import { abbreviate } from '../../trace/abbreviate.ts'
+
+/** The fields of a state that some code read: each one's formatted value by its path, in order. */
+export type Reads = Map<string, string>
+
+const readsMax = 200
+const valueLength = 50
+
+/** Where a proxy was last reached. */
+interface Position {
+  readonly node: string
+  /** As in descriptions of changes: `log[2].term`, or `raft.term` in a nested protocol. */
+  readonly path: string
+  /** The names that lead from `state.parts` to a nested protocol's state; otherwise `null`. */
+  readonly partNames: readonly string[] | null
+}
+
+/**
+ * Records which fields of node states are read, through deep proxies. Each object has one proxy, so
+ * identity comparisons between parts of a state keep their results. Proxies can still be observed,
+ * as by `structuredClone`, so callers must check that the run did not change.
+ */
+export class ReadTracker {
+  private readonly proxies = new WeakMap<object, object>()
+  private readonly targets = new WeakMap<object, object>()
+  private readonly positions = new WeakMap<object, Position>()
+  private reads: Map<string, Reads> | null = null
+
+  /** Returns a proxy of a node's state. */
+  watch<State>(node: string, state: State): State {
+    return this.wrap(state, { node, path: '', partNames: null }) as State
+  }
+
+  /** Runs `body`, and adds what it reads to `reads`, by node. */
+  record<Result>(reads: Map<string, Reads>, body: () => Result): Result {
+    this.reads = reads
+    try {
+      return body()
+    } finally {
+      this.reads = null
+    }
+  }
+
+  private wrap(value: unknown, position: Position): unknown {
+    if (!isContainer(value)) return value
+    const target = this.targets.get(value) ?? value
+    // A proxy must return the very fields of a frozen object.
+    if (Object.isFrozen(target)) return target
+    this.positions.set(target, position)
+    let proxy = this.proxies.get(target)
+    if (proxy === undefined) {
+      proxy = createTrackedProxy(target, this.traps)
+      this.proxies.set(target, proxy)
+      this.targets.set(proxy, target)
+    }
+    return proxy
+  }
+
+  private readonly traps: ProxyHandler<object> = {
+    get: (target, name) => {
+      const value: unknown = Reflect.get(target, name)
+      if (typeof name === 'symbol' || typeof value === 'function') return value
+      const isArray = Array.isArray(target)
+      if (isArray && name === 'length') return value
+      const position = descend(this.positions.get(target)!, name, isArray)
+      // A record counts as read only where its fields are.
+      if (!isContainer(value) || Array.isArray(value) || Object.isFrozen(value))
+        this.add(position, value)
+      return Object.isFrozen(target) ? value : this.wrap(value, position)
+    },
+    has: (target, name) => {
+      if (typeof name === 'string' && !Array.isArray(target))
+        this.add(descend(this.positions.get(target)!, name, false), Reflect.get(target, name))
+      return Reflect.has(target, name)
+    },
+    ownKeys: (target) => {
+      this.add(this.positions.get(target)!, target)
+      return Reflect.ownKeys(target)
+    },
+    set: (target, name, value) => Reflect.set(target, name, this.targets.get(value) ?? value),
+  }
+
+  private add({ node, path, partNames }: Position, value: unknown): void {
+    const all = this.reads
+    if (all === null || path === '' || partNames !== null) return
+    const reads = all.get(node) ?? new Map()
+    all.set(node, reads)
+    if (reads.has(path) || reads.size >= readsMax) return
+    // Formatting may pass through proxies that were stored in the state.
+    this.reads = null
+    reads.set(path, abbreviate(value, valueLength))
+    this.reads = all
+  }
+}
+
+function isContainer(value: unknown): value is object {
+  return isObject(value) && (Array.isArray(value) || classify(value) === 'record')
+}
+
+function descend({ node, path, partNames }: Position, name: string, isIndex: boolean): Position {
+  const join = (child: string) => (path === '' ? child : `${path}.${child}`)
+  if (partNames === null && name === 'parts' && !isIndex) return { node, path, partNames: [] }
+  if (partNames === null)
+    return { node, path: isIndex ? `${path}[${name}]` : join(name), partNames }
+  // `state.parts[kind][id].state` is named `kind id`.
+  if (partNames.length < 2 || name !== 'state')
+    return { node, path, partNames: [...partNames, name] }
+  return { node, path: join(partNames.join(' ').trimEnd()), partNames: null }
+}
+
+/** Returns a path and those of the objects that contain it: `a.b[0]`, `a.b`, `a`. */
+export function listEnclosingPaths(path: string): string[] {
+  const paths = [path]
+  for (let end = path.length - 1; end > 0; end--)
+    if (path[end] === '.' || path[end] === '[') paths.push(path.slice(0, end))
+  return paths
+}

@@ -1,0 +1,138 @@
+import type { History } from '../../../checkers/history.ts'
+import { getChangePath } from '../../../trace/state-changes.ts'
+import { append } from '../effect-recorder.ts'
+import type { PropertyReads } from '../field-reads.ts'
+import { findPendingOperations } from '../history-evidence.ts'
+import { listEnclosingPaths } from '../read-tracker.ts'
+import type { WriterIndex } from './dependencies.ts'
+import { generalizePath, hasEffect, type Step, type StepGraph } from './steps.ts'
+
+/**
+ * Why the timeline must show a step.
+ * - `fault`: it is a necessary fault, or a necessary lost, delayed or duplicated message or timer.
+ * - `operation`: it invokes or completes an operation that the history checker objects to.
+ * - `property`: it wrote what the property read.
+ * - `stuck`: it shows what a liveness failure waits for or repeats.
+ * - `violation`: it is the violation, or the event that revealed it.
+ */
+export type StepReason = 'fault' | 'operation' | 'property' | 'stuck' | 'violation'
+
+/** What is known about a failure before its steps are chosen. */
+export interface Findings {
+  readonly message: string
+  readonly isLiveness: boolean
+  readonly history: History
+  /** The indexes in the history of the operations that its checker objects to. */
+  readonly offendingOperations: readonly number[]
+  /** The script entries without which the property holds. */
+  readonly necessary: ReadonlySet<string>
+  /** The events that suffice for the violation, if they are known. */
+  readonly slice: ReadonlySet<number> | undefined
+  readonly propertyReads: PropertyReads
+}
+
+/** A property may read every node's whole log. Only the latest of those writes are required. */
+const propertyWritersMax = 4
+const stuckStepsMax = 3
+/** A step that occurs this often without progress is a retry. */
+const retriesMin = 3
+
+/** Finds the steps without which the timeline would be incomplete. */
+export function findRequiredSteps(
+  graph: StepGraph,
+  writers: WriterIndex,
+  findings: Findings,
+): Map<Step, StepReason[]> {
+  const { steps, byEvent } = graph
+  const { necessary, offendingOperations, propertyReads, isLiveness, history } = findings
+  const required = new Map<Step, StepReason[]>()
+  const add = (step: Step | undefined, reason: StepReason) => {
+    if (step !== undefined && !required.get(step)?.includes(reason)) append(required, step, reason)
+  }
+  const violation = steps.find(({ event }) => event.kind === 'violation')
+  add(violation, 'violation')
+  if (!isLiveness) add(byEvent.get(violation?.event.cause ?? -1), 'violation')
+
+  for (const step of steps)
+    if (step.scriptEntries.some((entry) => necessary.has(entry))) add(step, 'fault')
+
+  const operationSteps = listOperationSteps(steps)
+  for (const index of offendingOperations)
+    for (const step of operationSteps.get(index) ?? []) {
+      add(step, 'operation')
+      // The step that sent the response decided the result.
+      const responder = byEvent.get(step.origin?.step ?? -1)
+      const isResponse = step.children.some(({ kind }) => kind === 'return')
+      if (isResponse && responder?.description?.isRoutine !== true) add(responder, 'operation')
+    }
+
+  const readWriters = [...propertyReads.last].flatMap(([node, reads]) =>
+    [...reads.keys()].flatMap((path) => writers.find(node, path) ?? []),
+  )
+  const isInSlice = ({ event }: Step) =>
+    findings.slice?.has(event.index) !== false || event.kind === 'crash'
+  const latestFirst = [...new Set(readWriters)].sort((a, b) => b.event.index - a.event.index)
+  for (const step of latestFirst.filter(isInSlice).slice(0, propertyWritersMax))
+    add(step, 'property')
+
+  if (!isLiveness) return required
+  for (const index of findPendingOperations(history).slice(0, stuckStepsMax))
+    add(operationSteps.get(index)?.[0], 'stuck')
+  for (const [step] of findRetries(steps, propertyReads).slice(0, stuckStepsMax)) add(step, 'stuck')
+  // The first message that each necessary fault destroyed.
+  for (const [fault, reasons] of [...required]) {
+    if (!reasons.includes('fault') || fault.origin !== undefined) continue
+    const isLater = ({ event }: Step) => event.kind === 'lost' && event.index > fault.event.index
+    add(steps.find(isLater), 'stuck')
+  }
+  return required
+}
+
+/**
+ * Finds the deliveries that recur unchanged until the end of the run, after the last change of what
+ * the property reads. Those that their recipient ignores come first, then the rarest, because
+ * heartbeats recur too.
+ */
+export function findRetries(steps: readonly Step[], reads: PropertyReads): Step[][] {
+  const changesWatched = createWatchTest(reads)
+  const start = steps.findLastIndex(
+    (step) => step.event.kind === 'heal' || step.changes.some(changesWatched),
+  )
+  const groups = new Map<string, Step[]>()
+  for (const step of steps.slice(start + 1)) {
+    const { kind, node, peer } = step.event
+    const isCandidate = kind === 'deliver' && step.description?.isRoutine !== true
+    if (isCandidate) append(groups, `${peer} ${node} ${step.content}`, step)
+  }
+  const end = steps.at(-1)?.event.at ?? 0
+  const lastsToEnd = (group: readonly Step[]) => {
+    const [first, last] = [group[0]!.event.at, group.at(-1)!.event.at]
+    return end - last <= (last - first) / 2
+  }
+  return [...groups.values()]
+    .filter((group) => group.length >= retriesMin && lastsToEnd(group))
+    .sort((a, b) => Number(hasEffect(a[0]!)) - Number(hasEffect(b[0]!)) || a.length - b.length)
+}
+
+/** Returns a test of whether a change concerns a field that the property reads, at any node. */
+export function createWatchTest({ ever }: PropertyReads): (change: string) => boolean {
+  const paths = [...ever.values()].flatMap((reads) => [...reads.keys()].map(generalizePath))
+  const enclosing = new Set(paths.flatMap((path) => listEnclosingPaths(path).slice(1)))
+  const leaves = new Set(paths.filter((path) => !enclosing.has(path)))
+  return (change) => {
+    const path = generalizePath(getChangePath(change).replace(/\[\d+…\]$/, ''))
+    return enclosing.has(path) || listEnclosingPaths(path).some((outer) => leaves.has(outer))
+  }
+}
+
+/** Returns the steps that invoke and complete each operation, by its index in the history. */
+function listOperationSteps(steps: readonly Step[]): Map<number, Step[]> {
+  const found = new Map<number, Step[]>()
+  let invocations = 0
+  for (const step of steps)
+    for (const { kind, detail } of step.children) {
+      if (kind === 'invoke') append(found, invocations++, step)
+      if (kind === 'return') append(found, (detail as { operation: number }).operation, step)
+    }
+  return found
+}

@@ -1,0 +1,227 @@
+import { describeFault } from '../../../faults/describe.ts'
+import type { Fault } from '../../../faults/fault.ts'
+import { formatTime } from '../../../kernel/time.ts'
+import { noCrash } from '../../../simulation/properties/property-checker.ts'
+import type { Violation } from '../../../simulation/properties/violation.ts'
+import { fsyncTimer } from '../../../simulation/scenario/timer-pins.ts'
+import { abbreviate } from '../../../trace/abbreviate.ts'
+import type { TraceEvent } from '../../../trace/journal.ts'
+import { formatMessage } from '../../../trace/message-text.ts'
+import { getChangePath } from '../../../trace/state-changes.ts'
+import { append, type Send } from '../effect-recorder.ts'
+import { formatEventSummary } from '../event-text.ts'
+import { listEnclosingPaths, type Reads } from '../read-tracker.ts'
+import { formatContent, hasEffect, isLost, type Step, type StepGraph } from './steps.ts'
+
+/** What the text of a step depends on besides the step. */
+export interface TextContext {
+  readonly graph: StepGraph
+  /** The steps that the timeline shows. */
+  readonly shown: ReadonlySet<Step>
+  /** The latency that is not worth a mention, in µs. */
+  readonly usualLatency: number
+  scoreDetail(text: string): number
+}
+
+/** The characters to spend on each part of a line. */
+export interface Lengths {
+  readonly message: number
+  readonly changes: number
+  readonly sends: number
+  readonly reads: number
+}
+
+/** The timer on which a generator node sleeps, or waits for replies. */
+const generatorTimer = 'wake-up'
+
+const readsListedMax = 8
+const sendsListedMax = 4
+const recipientsListedMax = 6
+const pathLengthMax = 40
+
+const lossReasons: Readonly<Record<string, string>> = {
+  loss: 'dropped',
+  partition: 'partitioned',
+  'node down': 'recipient down',
+  'crashed before sending': 'the sender crashed first',
+}
+
+/** Formats what triggered a step, such as `n2 gets vote {term: 3} from n1`. */
+export function formatTrigger(step: Step, messageLength: number): string {
+  const { event, description, timerFired, fault } = step
+  if (event.kind === 'violation') return `✗ ${(event.detail as { property: string }).property}`
+  if (event.kind === 'timeout' && description?.text === undefined && timerFired !== undefined)
+    return timerFired.label === generatorTimer
+      ? `${event.node} resumes after waiting ${formatTime(timerFired.delay)}`
+      : `${event.node}: timeout ${timerFired.label}`
+  const text = description?.text ?? formatEventSummary(event, messageLength)
+  const { lasts } = (fault?.kind === 'fault' ? fault.detail : {}) as { lasts?: number }
+  const isPlainCrash = fault?.kind !== 'fault' || (fault.detail as Fault).type === 'crash'
+  if (!isPlainCrash) return `${text} (${describeFault(fault.detail as Fault)})`
+  return lasts === undefined ? text : `${text} for ${formatTime(lasts)}`
+}
+
+/** Formats what is unusual about a step's trigger, such as `duplicate` or `sent at 12 ms`. */
+export function listRemarks(step: Step, { usualLatency, shown, graph }: TextContext): string[] {
+  const { event, origin, timerFired, firstDelivery, description } = step
+  const remarks: string[] = []
+  if (event.kind === 'lost') {
+    const { reason } = event.detail as { reason: string }
+    remarks.push(lossReasons[reason] ?? reason)
+  }
+  const sender = graph.byEvent.get(origin?.step ?? -1)?.event
+  const isDuplicate = origin !== undefined && firstDelivery?.origin === origin
+  if (
+    firstDelivery !== undefined &&
+    (isDuplicate || (shown.has(firstDelivery) && step.content.includes('{')))
+  )
+    remarks.push(
+      `${isDuplicate ? 'duplicate' : 'sent again'}, first at ${formatTime(firstDelivery.event.at)}`,
+    )
+  else if (sender !== undefined && event.at - sender.at > 2 * usualLatency)
+    remarks.push(`sent at ${formatTime(sender.at)}`)
+  if (timerFired !== undefined && timerFired.label !== generatorTimer && description === undefined)
+    remarks.push(`set at ${formatTime(timerFired.at)}`)
+  return remarks
+}
+
+/** Formats what a step read, changed, reported, sent and scheduled. */
+export function formatEffects(step: Step, context: TextContext, lengths: Lengths): string {
+  const { event, changes, children, description, hasKnownChanges, timersCancelled } = step
+  const isProgram = description !== undefined
+  const effects = [
+    joinBest(changes, lengths.changes, context.scoreDetail),
+    joinBest(description?.effects ?? [], 2 * lengths.changes, () => 0),
+    joinBest(children.map(formatChild), 2 * lengths.changes, (text) =>
+      Number(!text.startsWith('notes')),
+    ),
+    isProgram ? '' : formatSends(step, context, lengths.sends),
+    isProgram ? '' : formatTimers(step, context),
+  ].filter((text) => text !== '')
+  const isIgnored =
+    ['deliver', 'timeout'].includes(event.kind) &&
+    hasKnownChanges &&
+    !isProgram &&
+    !hasEffect(step) &&
+    timersCancelled.length === 0
+  const violation = context.graph.steps.at(-1)!.event
+  const throws =
+    violation.cause === event.index && (violation.detail as Violation).property === noCrash.name
+  if (throws) effects.push('throws')
+  // A generator may have changed its variables.
+  else if (isIgnored && step.reads !== undefined) effects.unshift('changes and sends nothing')
+  const allReads = listReads(step)
+  // The last fields that a handler reads tend to be those that decide its outcome.
+  const scoreRead = (read: string) =>
+    context.scoreDetail(read) + allReads.indexOf(read) / allReads.length
+  // A few of very many reads would only mislead, unless the step does little else.
+  const isBusy = allReads.length > readsListedMax && changes.length > 2
+  const reads = isBusy ? '' : joinBest(allReads, lengths.reads, scoreRead)
+  return [...effects, ...(reads === '' ? [] : [`given ${reads}`])].join('; ')
+}
+
+/** Formats the fields that were read as `path: value`, each value only once. */
+export function formatReads(reads: Reads): string[] {
+  const isComplete = (path: string) => reads.has(path) && !/…|\d items?\]/.test(reads.get(path)!)
+  const enclosing = new Set([...reads.keys()].flatMap((path) => listEnclosingPaths(path).slice(1)))
+  return [...reads]
+    .filter(([path]) => !listEnclosingPaths(path).slice(1).some(isComplete))
+    .filter(([path]) => isComplete(path) || !enclosing.has(path))
+    .map(([path, value]) => `${path}: ${value}`)
+}
+
+/** Joins the items with the best scores that fit in `length` characters, in their original order. */
+export function joinBest(
+  items: readonly string[],
+  length: number,
+  score: (item: string) => number,
+): string {
+  const scores = new Map(items.map((item) => [item, score(item)]))
+  const chosen = new Set<string>()
+  let used = 0
+  for (const item of items.toSorted((a, b) => scores.get(b)! - scores.get(a)!)) {
+    const size = shortenPath(item).length
+    if (used > 0 && used + size > length) continue
+    chosen.add(item)
+    used += size + 2
+  }
+  const shown = items.filter((item) => chosen.has(item)).map(shortenPath)
+  return [...shown, ...(shown.length < items.length ? ['…'] : [])].join(', ')
+}
+
+/** Shortens the long path of a change or a read to its first and last names: `groups…a.epoch: 1`. */
+function shortenPath(item: string): string {
+  const path = getChangePath(item)
+  const names = path.split('.')
+  if (path.length <= pathLengthMax || names.length < 4 || /[({]/.test(path)) return item
+  return `${names[0]}…${names.slice(-2).join('.')}${item.slice(path.length)}`
+}
+
+/** Lists what a step read, apart from what it changed, whose old value the change shows. */
+function listReads({ reads, changes }: Step): string[] {
+  const changed = new Set(changes.map((change) => getChangePath(change).replace(/\[\d+…\]$/, '')))
+  const enclosing = new Set([...changed].flatMap(listEnclosingPaths))
+  const isUnchanged = (path: string) =>
+    !enclosing.has(path) && !listEnclosingPaths(path).some((outer) => changed.has(outer))
+  return formatReads(new Map([...(reads ?? [])].filter(([path]) => isUnchanged(path))))
+}
+
+function formatChild(child: TraceEvent): string {
+  const { kind, node, detail } = child
+  if (kind === 'invoke') return `invokes ${abbreviate(detail, 100)}`
+  if (kind === 'note') return `notes "${detail}"`
+  if (kind !== 'return') return formatEventSummary(child, 100).replace(`${node} `, '')
+  const { outcome, output } = detail as { readonly outcome: string; readonly output: unknown }
+  const verb = outcome === 'ok' ? 'returns' : 'fails'
+  return `its operation ${verb}${output === undefined ? '' : ` ${abbreviate(output, 100)}`}`
+}
+
+/**
+ * Lists each distinct message with its recipients. Its fields are left out if another line has
+ * them, or if there is no room; replies get the room first.
+ */
+function formatSends(
+  { sends, event }: Step,
+  { graph, shown }: TextContext,
+  length: number,
+): string {
+  const byContent = new Map<string, Send[]>()
+  for (const send of sends) append(byContent, formatContent(send.message), send)
+  const getOutcomes = (send: Send) => graph.outcomes.get(send) ?? []
+  const getRecipient = (send: Send) => send.to ?? getOutcomes(send)[0]?.event.node ?? 'a connection'
+  const isReply = (copies: Send[]) =>
+    Number(copies.length === 1 && getRecipient(copies[0]!) === event.peer)
+  const groups = [...byContent.values()].sort((a, b) => isReply(b) - isReply(a))
+  let left = length
+  const texts = groups.slice(0, sendsListedMax).map((copies) => {
+    const { message } = copies[0]!
+    const isShown = copies.flatMap(getOutcomes).some((step) => shown.has(step))
+    const text =
+      isShown || left < length / 2 ? message.type : formatMessage(message, left, abbreviate)
+    left -= text.length
+    const list = (all: Send[]) =>
+      all.length > recipientsListedMax ? `${all.length} nodes` : all.map(getRecipient).join(', ')
+    const lost = copies.filter((send) => isLost(send, graph))
+    const loss = lost.length === copies.length ? ' (lost)' : ` (lost to ${list(lost)})`
+    return `${text} to ${list(copies)}${lost.length === 0 ? '' : loss}`
+  })
+  if (groups.length > texts.length) texts.push(`${groups.length - texts.length} more`)
+  return texts.length === 0 ? '' : `sends ${texts.join(' and ')}`
+}
+
+/** Mentions the timers that are cancelled, and those that are set and fire in a step that is shown. */
+function formatTimers(step: Step, { graph, shown }: TextContext): string {
+  const phrases = step.timersCancelled
+    .filter((label) => label !== generatorTimer)
+    .slice(0, 2)
+    .map((label) => `cancels timer ${label}`)
+  for (const { label, delay, firedIn } of step.timersSet) {
+    const firing = graph.byEvent.get(firedIn ?? -1)
+    const isShown = firing !== undefined && shown.has(firing)
+    if (label.startsWith(fsyncTimer))
+      phrases.push(`starts an fsync of${label.slice(fsyncTimer.length)}`)
+    else if (isShown && label !== generatorTimer && label !== step.timerFired?.label)
+      phrases.push(`sets timer ${label} for ${formatTime(delay)}`)
+  }
+  return phrases.join(', ')
+}

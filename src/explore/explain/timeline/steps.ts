@@ -1,0 +1,139 @@
+import type { AnyMessage } from '../../../node/context.ts'
+import { abbreviate } from '../../../trace/abbreviate.ts'
+import type { TraceEvent } from '../../../trace/journal.ts'
+import { formatMessage } from '../../../trace/message-text.ts'
+import { getChangePath } from '../../../trace/state-changes.ts'
+import { handlerKinds, type RecordedEvent } from '../causal-trace.ts'
+import { append, getMessage, type Send } from '../effect-recorder.ts'
+import type { Reads } from '../read-tracker.ts'
+
+/** A candidate for a line of the timeline: one event together with everything that it did. */
+export interface Step extends RecordedEvent {
+  /** The operations that it invoked and completed, its notes and its outputs. */
+  readonly children: readonly TraceEvent[]
+  /** For a crash or a join: the fault that caused nothing else. */
+  readonly fault: TraceEvent | null
+  /** What its handler read; `undefined` if that is unknown. */
+  readonly reads: Reads | undefined
+  /** Its message in full, or an empty string. */
+  readonly content: string
+  /** An earlier delivery of the same content from the same sender. */
+  readonly firstDelivery: Step | undefined
+  /** The kind of event, with the type of its message or the name of its timer. */
+  readonly trigger: string
+  /** Equal for steps that differ only in values and node names. */
+  readonly shape: string
+}
+
+/** The steps of a run, and how they are connected. */
+export interface StepGraph {
+  readonly steps: readonly Step[]
+  /** The step that contains each journal entry. */
+  readonly byEvent: ReadonlyMap<number, Step>
+  /** The deliveries and losses of each message. */
+  readonly outcomes: ReadonlyMap<Send, readonly Step[]>
+}
+
+const standaloneKinds: ReadonlySet<string> = new Set([
+  ...handlerKinds,
+  'fault',
+  'fault-end',
+  'heal',
+  'lost',
+  'held',
+  'violation',
+])
+const contentLength = 2_000
+
+/** Groups the journal's entries into steps. Events whose changes are unknown are mostly left out. */
+export function buildSteps(
+  events: readonly RecordedEvent[],
+  reads: ReadonlyMap<number, Reads>,
+): StepGraph {
+  const caused = new Map<number | null, TraceEvent[]>()
+  for (const { event } of events) append(caused, event.cause, event)
+  const steps: Step[] = []
+  const byEvent = new Map<number, Step>()
+  const outcomes = new Map<Send, Step[]>()
+  const deliveries = new Map<string, Step>()
+  for (const recorded of events) {
+    const { event } = recorded
+    const { index, kind, node, peer, cause } = event
+    if (!standaloneKinds.has(kind) || findMergedEvent(event, caused) !== undefined) continue
+    const children = (caused.get(index) ?? []).filter(
+      (child) => !standaloneKinds.has(child.kind) && child.kind !== 'duplicate',
+    )
+    const isScripted = recorded.scriptEntries.length > 0 || kind === 'crash'
+    if (!recorded.hasKnownChanges && !isScripted && children.length === 0) continue
+    const parent = cause === null ? undefined : events[cause]!
+    const merged = parent && findMergedEvent(parent.event, caused)?.index === index ? parent : null
+    const message = getMessage(event)
+    const content = message === undefined ? '' : formatContent(message)
+    const deliveryKey = `${peer} ${node} ${content}`
+    const name = message?.type ?? (kind === 'timeout' ? event.detail : '')
+    const trigger = generalizePath(recorded.description?.text?.slice(0, 24) ?? `${kind} ${name}`)
+    const step: Step = {
+      ...recorded,
+      scriptEntries: [...(merged?.scriptEntries ?? []), ...recorded.scriptEntries],
+      children,
+      fault: merged?.event ?? null,
+      reads: reads.get(index),
+      content,
+      firstDelivery: kind === 'deliver' ? deliveries.get(deliveryKey) : undefined,
+      trigger,
+      shape: computeShape(recorded, trigger, children),
+    }
+    steps.push(step)
+    if (kind === 'deliver' && step.firstDelivery === undefined) deliveries.set(deliveryKey, step)
+    for (const part of [event, ...children, ...(merged ? [merged.event] : [])])
+      byEvent.set(part.index, step)
+    if (step.origin !== undefined && kind !== 'held') append(outcomes, step.origin, step)
+    // All that can follow is the crash of a node whose handler threw.
+    if (kind === 'violation') break
+  }
+  return { steps, byEvent, outcomes }
+}
+
+export function formatContent(message: AnyMessage): string {
+  return formatMessage(message, contentLength, abbreviate)
+}
+
+/** Whether every copy of a message was lost. */
+export function isLost(send: Send, { outcomes }: StepGraph): boolean {
+  return outcomes.get(send)?.every(({ event }) => event.kind === 'lost') ?? false
+}
+
+/** Whether a step changed, sent or reported anything. */
+export function hasEffect({ changes, sends, children, description }: Step): boolean {
+  return changes.length + sends.length + children.length + (description?.effects?.length ?? 0) > 0
+}
+
+/** Replaces the indexes and numbered keys in a path, so that `log[3].term` matches `log[4].term`. */
+export function generalizePath(path: string): string {
+  return path.replace(/\d+/g, '#')
+}
+
+/** Returns the crash, join or restart that a fault or its end amounts to, if there is just one. */
+function findMergedEvent(
+  { kind, index }: TraceEvent,
+  caused: ReadonlyMap<number | null, readonly TraceEvent[]>,
+): TraceEvent | undefined {
+  if (kind !== 'fault' && kind !== 'fault-end') return undefined
+  const results = (caused.get(index) ?? []).filter((each) => ['crash', 'boot'].includes(each.kind))
+  return results.length === 1 && results[0]!.index === index + 1 ? results[0] : undefined
+}
+
+function computeShape(
+  { changes, sends, description }: RecordedEvent,
+  trigger: string,
+  children: readonly TraceEvent[],
+): string {
+  const parts = new Set([
+    trigger,
+    ...changes.map(getChangePath),
+    ...sends.map(({ message }) => `>${message.type}`),
+    ...children.map(({ kind, detail }) => (kind === 'note' ? String(detail) : kind)),
+    ...(description?.effects ?? []).map((text) => text.slice(0, 24)),
+  ])
+  return [...new Set([...parts].map(generalizePath))].join('|')
+}
