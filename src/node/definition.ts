@@ -68,6 +68,11 @@ export interface NodeDefinition {
    * connections are sockets.
    */
   readonly isReal?: true
+  /**
+   * Set for the node that runs the body of an inline test. It injects faults, ends the run and
+   * refers to all other nodes, so shrinking removes none of them.
+   */
+  readonly isDriver?: true
   /** For Node.js programs: runs `handle` without passing the event on to the program. */
   readonly unheard?: <Result>(handle: () => Result) => Result
   /** Called only by `explain`, before the node first boots, with its `NodeInstance`. */

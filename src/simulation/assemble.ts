@@ -20,6 +20,7 @@ import type { LoopComponents } from './loop/event-loop.ts'
 import { Membership } from './loop/membership.ts'
 import { getEventCapacity } from './loop/message-storm.ts'
 import { NodeEvents } from './loop/node-events.ts'
+import { RunControl } from './loop/run-control.ts'
 import { SimulatedEnvironment } from './loop/simulated-environment.ts'
 import { MachineScheduler } from './loop/work-scheduler.ts'
 import { Observer } from './properties/observer.ts'
@@ -161,6 +162,8 @@ export function assembleRun(
     indexes,
     options.watch,
   )
+  if (instances.some(({ spec }) => spec.definition.isDriver))
+    environment.control = new RunControl(instances, eventList, observer, checker)
   const durability = new Durability(eventList, departures)
   const nodeEvents = new NodeEvents({
     scenario,

@@ -40,7 +40,8 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
     earlier?: Checkpoint<Sim>,
   ): Checkpoint<Sim> | null {
     const isCopyable = simulation.hosts.every(
-      ({ generator, disk, state }) =>
+      ({ generator, disk, state, spec }) =>
+        !spec.definition.isDriver &&
         !generator?.tape?.usesDisk &&
         disk.mounted === null &&
         findUnsupported(state, describeUnreadable) === null,

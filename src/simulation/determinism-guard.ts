@@ -32,6 +32,21 @@ interface Trap {
 const globals = globalThis as unknown as Patchable
 let traps: Trap[] | null = null
 let guardDepth = 0
+/** Whether `withoutDeterminismGuard` has lifted the traps. */
+let isLifted = false
+
+/**
+ * Replacements of globals that the guard leaves in place, because they are deterministic for some
+ * callers. For all other callers they must call {@link enforceDeterminismGuard}.
+ */
+export const selfGuardingGlobals = new Set<unknown>()
+
+/** @throws UsageError if simulated code is running and may not call the global at `path`. */
+export function enforceDeterminismGuard(path: string): void {
+  if (guardDepth === 0 || isLifted) return
+  const forbidden = forbiddenGlobals.find(([name]) => name === path)
+  if (forbidden !== undefined) createTrap(...forbidden)()
+}
 
 /**
  * Runs simulated code with the global sources of time, randomness and concurrency replaced by
@@ -42,7 +57,7 @@ export function withDeterminismGuard<Result>(body: () => Result): Result {
   if (guardDepth++ === 0)
     for (const trap of traps) {
       trap.original = trap.owner[trap.name]
-      trap.owner[trap.name] = trap.trap
+      if (!selfGuardingGlobals.has(trap.original)) trap.owner[trap.name] = trap.trap
     }
   try {
     return runAsActivity(activities.events, body)
@@ -57,10 +72,13 @@ export function withDeterminismGuard<Result>(body: () => Result): Result {
 export function withoutDeterminismGuard<Result>(body: () => Result): Result {
   if (guardDepth === 0) return runAsActivity(activities.internal, body)
   const current = traps!.map(({ owner, name }) => owner[name])
+  const wasLifted = isLifted
+  isLifted = true
   restoreOriginals(traps!)
   try {
     return runAsActivity(activities.internal, body)
   } finally {
+    isLifted = wasLifted
     for (const [index, { owner, name }] of traps!.entries()) owner[name] = current[index]
   }
 }
@@ -75,6 +93,7 @@ export function restoreGlobals(): void {
   for (const restore of restoreHooks) restore()
   if (guardDepth > 0) restoreOriginals(traps!)
   guardDepth = 0
+  isLifted = false
 }
 
 function restoreOriginals(installed: readonly Trap[]): void {

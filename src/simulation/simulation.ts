@@ -350,7 +350,8 @@ export class Simulation {
     // A run that was stepped until no events remained is complete, even if its last event came
     // before the end time.
     if (this.isExhausted) eventList.now = this.until
-    const isComplete = recorder.events < this.eventsMax && this.now >= scenario.until
+    const isComplete =
+      checker.isCompletedEarly || (recorder.events < this.eventsMax && this.now >= scenario.until)
     this.isFinished = true
     recorder.currentEntry = -1
     const history = recorder.history.getHistory()

@@ -45,6 +45,7 @@ const ranks: Readonly<Record<string, number>> = {
   'learn/browser': 17,
   cli: 17,
   viewer: 17,
+  inline: 18,
 }
 
 /** The highest rank of the engine, which runs unchanged in a browser. */
@@ -228,6 +229,7 @@ function checkPackageImport(unit: string, rank: number, specifier: string): stri
 function getUnit(path: string): string {
   // The entry points that need Node.
   if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'runtime'
+  if (path === 'src/entries/inline.ts') return 'inline'
   if (path.startsWith('src/learn/')) return path.split('/').slice(1, 3).join('/')
   return path.split('/')[1] ?? ''
 }

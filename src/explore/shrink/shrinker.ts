@@ -270,6 +270,7 @@ export class Shrinker {
   private removeNodes(): void {
     const { plan } = this
     const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
+    if (nodes.some((id) => this.scenario.nodes[id]!.definition.isDriver)) return
     // Keep servers for liveness failures, since any protocol fails without them.
     const isNeeded = (id: string) => this.isLiveness && !this.scenario.nodes[id]!.definition.client
     const withNodes = (subset: readonly string[]) => {

@@ -1,8 +1,6 @@
 import { version } from '../../corpus/version.ts'
-import { equal } from '../../data/equal.ts'
 import { type Explanation, explain } from '../../explore/explain/explain.ts'
 import { recordRun } from '../../explore/recording/recording.ts'
-import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { renderMetricCharts } from '../../metrics/rendered-charts.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
@@ -11,6 +9,7 @@ import { SourceLocator } from '../loader/function-locations.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { renderReportHtml } from './report-page.ts'
 import { bundleScenario } from './scenario-bundle.ts'
+import { toViewerExplanation } from './viewer-explanation.ts'
 
 /** A run to show in the viewer. */
 export interface RenderTask {
@@ -82,19 +81,5 @@ function explainWithinBudget(
     })
   } finally {
     locator.close()
-  }
-}
-
-function toViewerExplanation(
-  { plan, script, minimal, necessary, sentences, brief }: Explanation,
-  originalPlan: Plan,
-): ExplainedFailure {
-  return {
-    plan: equal(plan, originalPlan) ? null : plan,
-    script,
-    minimal,
-    necessary,
-    story: sentences.map(({ event, text }) => ({ entry: event, text })),
-    steps: brief.steps.map(({ event, text }) => ({ entry: event, text })),
   }
 }

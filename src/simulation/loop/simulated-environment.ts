@@ -22,6 +22,7 @@ import type { MessageSender } from '../transport/message-sender.ts'
 import type { Transmission } from '../transport/transmission.ts'
 import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 import type { Membership } from './membership.ts'
+import type { RunControl } from './run-control.ts'
 import type { MachineScheduler } from './work-scheduler.ts'
 
 /** Settings shared by all nodes of a run. */
@@ -65,6 +66,8 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private lastCallId = 0
   private instances: readonly NodeInstance[] = []
   private membership!: Membership
+  /** Set only if the run has a driver node (see `NodeDefinition.isDriver`). */
+  control: RunControl | null = null
 
   constructor(
     eventList: EventList,

@@ -25,7 +25,7 @@ export class Observer implements EffectReader {
   private conditions: readonly ConditionalFault[]
   /** Number of violations already written to the recorded trace. */
   private recordedCount = 0
-  private readonly listener: ReturnType<NodeWatcher> | null
+  private listener: ReturnType<NodeWatcher> | null
 
   constructor(
     eventList: EventList,
@@ -50,6 +50,15 @@ export class Observer implements EffectReader {
   /** Whether a conditional fault or a tool needs to see changes that no property reads. */
   get seesEveryChange(): boolean {
     return this.conditions.length > 0 || this.listener !== null || this.feed !== null
+  }
+
+  /** Calls `listener` after each state change, following any earlier listener. */
+  addListener(listener: () => void): void {
+    const earlier = this.listener
+    this.listener = (node, now) => {
+      earlier?.(node, now)
+      listener()
+    }
   }
 
   onStateChange(instance: NodeInstance): void {

@@ -87,8 +87,10 @@ const alwaysDirty: News = { of: () => allDirty }
  */
 export class PropertyChecker {
   readonly violations: Violation[] = []
-  /** Whether a required property was violated, which ends the run. */
+  /** Whether the run must end: a required property was violated, or `complete` was called. */
   stopped = false
+  /** Whether `complete` was called, and no required property has been violated. */
+  isCompletedEarly = false
   /** Whether some property could not be decided within its budget. */
   undecided = false
   private readonly properties: TrackedProperty[]
@@ -248,7 +250,7 @@ export class PropertyChecker {
   /** Records a violation of `no-crash`. */
   onHandlerError(instance: NodeInstance, error: unknown, now: Micros, event: number): void {
     const isReported = this.violations.some(({ property }) => property === noCrash.name)
-    if (!this.crashExpected) this.stopped = true
+    if (!this.crashExpected) this.stopAtViolation()
     if (isReported) return
     for (const tracked of this.properties)
       if (tracked.property.name === noCrash.name) tracked.violated = true
@@ -267,6 +269,18 @@ export class PropertyChecker {
       ...(error instanceof UnknownNodeError &&
         typeof error.node === 'string' && { unknownNode: error.node }),
     })
+  }
+
+  /** Ends the run after the current event, with the same final checks as at its end time. */
+  complete(): void {
+    if (this.stopped) return
+    this.stopped = true
+    this.isCompletedEarly = true
+  }
+
+  private stopAtViolation(): void {
+    this.stopped = true
+    this.isCompletedEarly = false
   }
 
   /** Called once all nodes have booted. */
@@ -292,7 +306,7 @@ export class PropertyChecker {
     for (const tracked of this.properties) {
       if (tracked.violated || (ending.isCutShort && needsWholeRun.has(tracked.property.type)))
         continue
-      if (this.stopped && tracked.property.type !== 'sometimes') continue
+      if (this.stopped && !this.isCompletedEarly && tracked.property.type !== 'sometimes') continue
       const message = callMonitor(tracked, () => tracked.monitor.ended?.(ending) ?? null)
       if (message === undecided) this.undecided = true
       else if (message !== null) {
@@ -336,7 +350,7 @@ export class PropertyChecker {
     explain?: () => string,
   ): void {
     tracked.violated = true
-    if (!tracked.expected) this.stopped = true
+    if (!tracked.expected) this.stopAtViolation()
     const message = description === '' ? `${tracked.property.name} does not hold` : description
     const violation = { property: tracked.property.name, node, at, event, message }
     this.violations.push(explain === undefined ? violation : withLazyMessage(violation, explain))

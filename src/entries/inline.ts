@@ -1,0 +1,14 @@
+/**
+ * `lightcone/inline`: tests ordinary async code under simulation, in one async test function.
+ *
+ * Importing it wraps the global timers, clocks and random sources. The wrappers behave as the
+ * originals everywhere except inside `simulated`. Import it before the code under test, or list it
+ * in vitest's `setupFiles`.
+ */
+import { installGlobals } from '../inline/globals/install.ts'
+
+export type { NodeHandle, Sim, SimNode } from '../inline/sim-interface.ts'
+export { simulated } from '../inline/simulated.ts'
+export type { SimulatedOptions } from '../inline/simulated-options.ts'
+
+installGlobals()

@@ -1,0 +1,155 @@
+// Shrinks, explains and saves the failure of an inline test, and builds the error that it rejects
+// with.
+
+import { pathToFileURL } from 'node:url'
+import { format, types } from 'node:util'
+import { version } from '../corpus/version.ts'
+import { type Explanation, explain } from '../explore/explain/explain.ts'
+import { explanationText } from '../explore/explain/explanation-text.ts'
+import { recordRun } from '../explore/recording/recording.ts'
+import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
+import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
+import { formatTime, type Micros } from '../kernel/time.ts'
+import { renderReportHtml } from '../runner/reports/report-page.ts'
+import { toViewerExplanation } from '../runner/reports/viewer-explanation.ts'
+import { noCrash } from '../simulation/properties/property-checker.ts'
+import { simulate } from '../simulation/simulate.ts'
+import type { Run } from '../simulation/simulation.ts'
+import type { FailureFiles } from './failure-files.ts'
+import { type InlineScenario, terminationName } from './inline-scenario.ts'
+import { identifyAwait, listPendingAwaits, trackAwaits } from './pending-awaits.ts'
+import type { OutputLine } from './run-state.ts'
+import { deepStackLimit, listForeignFrames } from './stack-frames.ts'
+import { testNodeName } from './test-run.ts'
+
+/** A failing run, and how to report it. */
+export interface FoundFailure {
+  readonly run: Run
+  /** A sentence that says which run failed. */
+  readonly origin: string
+  /** Whether to save it in the corpus. */
+  readonly shouldSave: boolean
+  /** The time limit for shrinking, in µs of real time. */
+  readonly budget: Micros
+}
+
+/** Unaffected by fake timers that a test installs later. */
+const readRealClock = performance.now.bind(performance)
+
+/**
+ * Returns the error for a failing run. If the user's code threw, it is that error, so that the test
+ * runner shows its diff and source line. Its message ends with the explanation, and it has the
+ * failing run's `seed` and `hash`.
+ */
+export function reportFailure(
+  inline: InlineScenario,
+  files: FailureFiles,
+  found: FoundFailure,
+): Error {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = deepStackLimit
+  inline.isDiagnostic = true
+  inline.exposesValues = true
+  const report = () => createError(inline, files, found)
+  try {
+    return found.run.violations[0]!.property === terminationName ? trackAwaits(report) : report()
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
+  }
+}
+
+function createError(inline: InlineScenario, files: FailureFiles, found: FoundFailure): Error {
+  const { run, origin, shouldSave, budget } = found
+  const { property } = run.violations[0]!
+  const scenario = restrictToProperty(inline.scenario, property)
+  if (property === terminationName) {
+    simulate(scenario, { plan: run.plan })
+    // Background loops are at some await too, but have not been there for long.
+    inline.requiredAwaits = listPendingAwaits(inline.latestRun.state)
+      .filter(({ node, since }) => node === testNodeName || since < run.endedAt / 2)
+      .map(identifyAwait)
+  }
+  const deadline = readRealClock() + budget / 1_000
+  const explanation = explain(scenario, run.plan, property, {
+    stop: () => readRealClock() > deadline,
+  })
+  inline.keepsOutput = true
+  const recording = recordRun(scenario, explanation.plan)
+  const { state } = inline.latestRun
+  if (state.refusal !== null) return state.refusal
+  printOutput(state.output)
+
+  const source = { engine: version, scenario: files.name }
+  const notes = [
+    tryFileOperation('The failure was not saved', () => {
+      const path = shouldSave ? files.save(createRecordFromExplanation(explanation, source)) : null
+      return path === null ? '' : `Saved as ${path}, which is replayed first from now on.`
+    }),
+    tryFileOperation('No report was written', () => {
+      const html = renderReportHtml(
+        recording,
+        {
+          ...source,
+          commands: [],
+          notLive: 'an inline test runs only in its test runner',
+          told: toViewerExplanation(explanation, explanation.plan),
+        },
+        null,
+      )
+      return `Trace viewer: ${pathToFileURL(files.writeReport(html))}`
+    }),
+  ]
+  const thrown = property === noCrash.name ? state.failure : null
+  const error = thrown === null ? createViolationError(explanation) : toError(thrown.error)
+  const frames =
+    property === terminationName
+      ? listPendingAwaits(state).map(({ frame }) => frame)
+      : listForeignFrames(error)
+  // The first paragraph repeats the error's own message.
+  const details = explanationText(explanation).trimEnd().split('\n\n').slice(1)
+  const message = [error.message, origin, ...details, notes.filter(Boolean).join('\n')].join('\n\n')
+  const stack = [`${error.name}: ${message}`, ...frames].join('\n')
+  return Object.assign(error, { message, stack, seed: run.plan.seed, hash: run.hash })
+}
+
+function createViolationError({ violation, statesRead }: Explanation): Error {
+  const { property, message, node, at, stack = '' } = violation
+  const text =
+    property === terminationName
+      ? message
+      : `${property} is violated${node ? ` at ${node}` : ''} after ${formatTime(at)}: ${statesRead ?? message}`
+  return Object.assign(new Error(text), { stack })
+}
+
+/** Returns an error that can be modified. The original may be frozen, or not an error at all. */
+function toError(thrown: unknown): Error {
+  const isError = thrown instanceof Error || types.isNativeError(thrown)
+  if (!isError) return new Error(`The test threw ${format('%o', thrown)}`, { cause: thrown })
+  const { name, message, stack, cause } = thrown
+  // A copy, because a module may throw the same error object again.
+  const copy: Error = Object.setPrototypeOf(new Error(), Object.getPrototypeOf(thrown))
+  for (const [key, value] of Object.entries({ ...thrown, name, message, stack, cause }))
+    if (value !== undefined || Object.hasOwn(thrown, key))
+      Object.defineProperty(copy, key, {
+        value,
+        configurable: true,
+        writable: true,
+        enumerable: Object.keys(thrown).includes(key),
+      })
+  return copy
+}
+
+/** A file that cannot be written must not hide the test's failure. */
+function tryFileOperation(problem: string, operation: () => string): string {
+  try {
+    return operation()
+  } catch (error) {
+    return `${problem}: ${(error as Error).message}`
+  }
+}
+
+/** Prints what the nodes printed in one run, with virtual times. */
+export function printOutput(lines: readonly OutputLine[] | null): void {
+  if (lines === null || lines.length === 0) return
+  console.log(lines.map(({ at, node, text }) => `[${formatTime(at)} ${node}] ${text}`).join('\n'))
+}

@@ -1,0 +1,29 @@
+// Captures what async nodes print. A test body runs hundreds of times, so only the output of the
+// run that is reported reaches the terminal.
+
+import { format } from 'node:util'
+import type { Incarnation } from '../incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+
+function capture({ run, instance, name }: Incarnation, formatText: () => string): void {
+  if (run.output === null) return
+  const text = formatText()
+  run.output.push({ at: instance.environment.now, node: name, text })
+  instance.environment.print?.(instance, text)
+}
+
+const log: VirtualFunction = (node, args: unknown[]) => capture(node, () => format(...args))
+
+const write: VirtualFunction = (node, [chunk, ...rest]: [string | Uint8Array, ...unknown[]]) => {
+  capture(node, () => Buffer.from(chunk).toString().replace(/\n$/, ''))
+  const callback = rest.at(-1)
+  if (typeof callback === 'function') process.nextTick(callback)
+  return true
+}
+
+export function wrapOutput(): void {
+  const methods = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group']
+  wrapFunctions(console, 'console.', Object.fromEntries(methods.map((name) => [name, log])))
+  wrapFunctions(process.stdout, 'process.stdout.', { write })
+  wrapFunctions(process.stderr, 'process.stderr.', { write })
+}

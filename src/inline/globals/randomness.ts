@@ -1,0 +1,59 @@
+import nodeCrypto from 'node:crypto'
+import type { Incarnation } from '../incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+
+type Bytes = ArrayBufferView | ArrayBuffer
+
+/** `offset` and `size` count elements, as in `crypto.randomFillSync`. */
+function fill<Target extends Bytes>(node: Incarnation, target: Target, offset = 0, size?: number) {
+  const random = node.run.getByteStream(node.name)
+  const bytes = ArrayBuffer.isView(target)
+    ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
+    : new Uint8Array(target)
+  const width = (target as { readonly BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1
+  const end = size === undefined ? bytes.length : (offset + size) * width
+  for (let index = offset * width; index < end; index++) bytes[index] = random.int(0, 255)
+  return target
+}
+
+/** Returns a version 4 UUID (RFC 9562, §5.4). */
+function randomUUID(node: Incarnation): string {
+  const bytes = fill(node, Buffer.alloc(16))
+  bytes[6] = (bytes[6]! & 0x0f) | 0x40
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80
+  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+}
+
+/** Adds the form of a function that takes a callback as its last argument. */
+function allowCallback(draw: (node: Incarnation, args: never) => unknown): VirtualFunction {
+  return (node, args: unknown[]) => {
+    const callback = args.at(-1)
+    if (typeof callback !== 'function') return draw(node, args as never)
+    const result = draw(node, args.slice(0, -1) as never)
+    setImmediate(() => callback(null, result))
+    return undefined
+  }
+}
+
+const randomFillSync = (node: Incarnation, args: [Bytes, number?, number?]) => fill(node, ...args)
+const randomBytes = allowCallback((node, [size]: [number]) => fill(node, Buffer.alloc(size)))
+
+function randomInt(node: Incarnation, [first, second]: [number, number?]): number {
+  const [min, end] = second === undefined ? [0, first] : [first, second]
+  return node.run.getByteStream(node.name).int(min, end - 1)
+}
+
+export function wrapRandomness(): void {
+  wrapFunctions(Math, 'Math.', { random: (node) => node.instance.ctx.random.bits() / 2 ** 32 })
+  wrapFunctions(crypto, 'crypto.', {
+    randomUUID,
+    getRandomValues: (node, [target]: [Bytes]) => fill(node, target),
+  })
+  wrapFunctions(nodeCrypto, 'crypto.', {
+    randomUUID,
+    randomBytes,
+    randomFillSync,
+    randomFill: allowCallback(randomFillSync),
+    randomInt: allowCallback(randomInt),
+  })
+}

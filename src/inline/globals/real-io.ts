@@ -1,0 +1,65 @@
+// Refuses real I/O from async nodes before it happens. The hook in `ownership.ts` catches whatever
+// asynchronous work is not listed here, but only after it has started.
+
+import childProcess from 'node:child_process'
+import crypto from 'node:crypto'
+import dgram from 'node:dgram'
+import fs from 'node:fs'
+import net from 'node:net'
+import zlib from 'node:zlib'
+import { realWorldAdvice } from '../incarnation.ts'
+import { ignoreLeaks } from '../ownership.ts'
+import { captureStack } from '../stack-frames.ts'
+import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+
+/** Lists the names of a module's functions, without its classes. Reads no lazy getters. */
+function listFunctions(module: object): string[] {
+  return Object.entries(Object.getOwnPropertyDescriptors(module))
+    .filter(([name, { value }]) => /^[a-z]/.test(name) && typeof value === 'function')
+    .map(([name]) => name)
+}
+
+function refuseCalls(owner: object, prefix: string, names = listFunctions(owner)): void {
+  for (const name of names)
+    wrapFunctions(owner, prefix, {
+      [name]: (node, _args, callOriginal) => {
+        if (name.endsWith('Sync') && isCalledByTooling()) return callOriginal()
+        throw node.refuse(`called ${prefix}${name}`, realWorldAdvice)
+      },
+    })
+}
+
+/** Whether `require` is loading a module, or the test runner is formatting a stack trace. */
+function isCalledByTooling(): boolean {
+  const { prepareStackTrace } = Error
+  // The test runner's formatter may itself read files.
+  Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName()).join('\n')
+  try {
+    const files = captureStack().stack ?? ''
+    return /^node:internal\/modules\/|[\\/]vite[\\/].*module-runner/m.test(files)
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace
+  }
+}
+
+/** These functions create a native async resource, but finish before they return. */
+function allowCalls(owner: object, prefix: string, names: readonly string[]): void {
+  const allow: VirtualFunction = (_node, _args, callOriginal) => ignoreLeaks(callOriginal)
+  for (const name of names) wrapFunctions(owner, prefix, { [name]: allow })
+}
+
+export function wrapRealIo(): void {
+  refuseCalls(fs, 'fs.')
+  refuseCalls(fs.promises, 'fs.promises.')
+  refuseCalls(childProcess, 'child_process.')
+  refuseCalls(globalThis, '', ['fetch'])
+  refuseCalls(net.Socket.prototype, 'socket.', ['connect'])
+  refuseCalls(net.Server.prototype, 'server.', ['listen'])
+  refuseCalls(dgram, 'dgram.', ['createSocket'])
+  allowCalls(
+    zlib,
+    'zlib.',
+    listFunctions(zlib).filter((name) => name.endsWith('Sync')),
+  )
+  allowCalls(crypto, 'crypto.', ['pbkdf2Sync', 'scryptSync', 'hkdfSync'])
+}

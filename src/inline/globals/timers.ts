@@ -1,0 +1,219 @@
+import timers from 'node:timers'
+import timerPromises from 'node:timers/promises'
+import { type Micros, ms } from '../../kernel/time.ts'
+import { createAbortError, createInvalidArgTypeError } from '../../runtime/system-error.ts'
+import type { Incarnation } from '../incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+
+type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate'
+
+/** The delay of `setImmediate` in µs. Time must advance for code that polls with it. */
+const immediateDelay = 20
+
+/** Node.js replaces a delay above this many ms by 1 ms. */
+const delayMax = 0x7fff_ffff
+
+/** Numeric ids start here, far from those of real timers. */
+const firstTimerId = 2 ** 40
+
+/** The timers that each node has converted to numeric ids. */
+const numberedTimers = new WeakMap<Incarnation, VirtualTimer[]>()
+
+/** A `Timeout` or `Immediate` on a node's virtual clock. Private, because programs log timers. */
+class VirtualTimer {
+  readonly #node: Incarnation
+  readonly #kind: TimerKind
+  readonly #delay: Micros
+  readonly #callback: () => void
+  #cancel: (() => void) | null = null
+  #isClosed = false
+  #hasRef = true
+  #id = 0
+
+  constructor(
+    node: Incarnation,
+    kind: TimerKind,
+    callback: unknown,
+    delay: unknown,
+    args: unknown[],
+  ) {
+    if (typeof callback !== 'function')
+      throw createInvalidArgTypeError('callback', 'of type function', callback)
+    const requested = Number(delay)
+    const millis = requested >= 1 && requested <= delayMax ? Math.trunc(requested) : 1
+    this.#node = node
+    this.#kind = kind
+    this.#delay = kind === 'setImmediate' ? immediateDelay : ms(millis)
+    this.#callback = () => Reflect.apply(callback, this, args)
+    this.refresh()
+  }
+
+  get _destroyed(): boolean {
+    return this.#cancel === null
+  }
+
+  refresh(): this {
+    if (this.#isClosed) return this
+    this.#cancel?.()
+    this.#cancel = this.#node.setTimer(this.#kind, this.#delay, () => {
+      this.#cancel = null
+      if (this.#kind === 'setInterval') this.refresh()
+      this.#callback()
+    })
+    return this
+  }
+
+  close(): this {
+    this.#cancel?.()
+    this.#cancel = null
+    this.#isClosed = true
+    return this
+  }
+
+  /** Only affects `hasRef`: a run ends when the test body does, whatever timers remain. */
+  ref(): this {
+    this.#hasRef = true
+    return this
+  }
+
+  unref(): this {
+    this.#hasRef = false
+    return this
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  [Symbol.toPrimitive](): number {
+    const numbered = numberedTimers.get(this.#node) ?? []
+    numberedTimers.set(this.#node, numbered)
+    this.#id ||= firstTimerId + numbered.push(this) - 1
+    return this.#id
+  }
+}
+
+const clear: VirtualFunction = (node, [timer]: unknown[], callOriginal) => {
+  const isId = typeof timer === 'number' || typeof timer === 'string'
+  const found = isId ? numberedTimers.get(node)?.[Number(timer) - firstTimerId] : timer
+  if (found instanceof VirtualTimer) found.close()
+  else callOriginal()
+}
+
+const callbackTimers: Readonly<Record<string, VirtualFunction>> = {
+  setTimeout: (node, [callback, delay, ...args]: unknown[]) =>
+    new VirtualTimer(node, 'setTimeout', callback, delay, args),
+  setInterval: (node, [callback, delay, ...args]: unknown[]) =>
+    new VirtualTimer(node, 'setInterval', callback, delay, args),
+  setImmediate: (node, [callback, ...args]: unknown[]) =>
+    new VirtualTimer(node, 'setImmediate', callback, 0, args),
+  clearTimeout: clear,
+  clearInterval: clear,
+  clearImmediate: clear,
+}
+
+interface WaitOptions {
+  readonly signal?: AbortSignal
+}
+
+function wait(
+  node: Incarnation,
+  kind: TimerKind,
+  delay: unknown,
+  value: unknown,
+  { signal }: WaitOptions = {},
+): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    if (signal?.aborted) throw createAbortError(signal)
+    const abort = () => {
+      timer.close()
+      reject(createAbortError(signal!))
+    }
+    const finish = () => {
+      signal?.removeEventListener('abort', abort)
+      resolve(value)
+    }
+    const timer = new VirtualTimer(node, kind, finish, delay, [])
+    signal?.addEventListener('abort', abort, { once: true })
+  })
+}
+
+/** Ticks that come due while the consumer is busy are yielded at once, as in Node.js. */
+async function* iterateInterval(
+  node: Incarnation,
+  [delay, value, { signal } = {}]: [unknown, unknown, WaitOptions?],
+): AsyncGenerator<unknown> {
+  let dueCount = 0
+  let notify = () => {}
+  const onAbort = () => notify()
+  const onTick = () => {
+    dueCount++
+    notify()
+  }
+  const timer = new VirtualTimer(node, 'setInterval', onTick, delay, [])
+  signal?.addEventListener('abort', onAbort)
+  try {
+    while (!signal?.aborted) {
+      if (dueCount === 0) await new Promise<void>((resolve) => (notify = resolve))
+      for (; dueCount > 0; dueCount--) yield value
+    }
+    throw createAbortError(signal)
+  } finally {
+    timer.close()
+    signal?.removeEventListener('abort', onAbort)
+  }
+}
+
+function createTimeoutSignal(node: Incarnation, [delay]: unknown[]): AbortSignal {
+  const controller = new AbortController()
+  const abort = () =>
+    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
+  new VirtualTimer(node, 'setTimeout', abort, delay, [])
+  return controller.signal
+}
+
+const { queueMicrotask: realQueueMicrotask } = globalThis
+const { nextTick: realNextTick } = process
+
+/**
+ * Wraps a function that queues a callback, so that an error in the callback fails the run. It would
+ * otherwise be an uncaught exception of the whole process.
+ */
+function catchErrors(enqueue: (callback: () => void) => void): VirtualFunction {
+  return (node, [callback, ...args]: unknown[], callOriginal) => {
+    if (typeof callback !== 'function') return callOriginal()
+    return enqueue(() => {
+      try {
+        callback(...args)
+      } catch (error) {
+        node.fail(error)
+      }
+    })
+  }
+}
+
+export function wrapTimers(): void {
+  wrapFunctions(globalThis, '', {
+    ...callbackTimers,
+    queueMicrotask: catchErrors(realQueueMicrotask),
+  })
+  wrapFunctions(timers, '', callbackTimers)
+  wrapFunctions(process, 'process.', { nextTick: catchErrors(realNextTick) })
+  wrapFunctions(AbortSignal, 'AbortSignal.', { timeout: createTimeoutSignal })
+  wrapFunctions(timerPromises, '', {
+    setTimeout: (node, [delay, value, options]: [unknown, unknown, WaitOptions?]) =>
+      wait(node, 'setTimeout', delay, value, options),
+    setImmediate: (node, [value, options]: [unknown, WaitOptions?]) =>
+      wait(node, 'setImmediate', 0, value, options),
+    setInterval: iterateInterval,
+  })
+  wrapFunctions(timerPromises.scheduler, 'scheduler.', {
+    wait: (node, [delay, options]: [unknown, WaitOptions?]) =>
+      wait(node, 'setTimeout', delay, undefined, options),
+    yield: (node) => wait(node, 'setImmediate', 0, undefined),
+  })
+}

@@ -1,0 +1,57 @@
+// Wraps global functions so that they are virtual inside an async node, and unchanged elsewhere.
+// The wrappers stay installed for the life of the process, because libraries keep references to
+// functions such as `Date.now` when they are loaded.
+
+import { enforceDeterminismGuard, selfGuardingGlobals } from '../../simulation/determinism-guard.ts'
+import { findCurrentNode, type Incarnation } from '../incarnation.ts'
+
+export type AnyFunction = (...args: never[]) => unknown
+
+/** The version of a function that nodes get. `callOriginal` makes the same call on the original. */
+export type VirtualFunction = (
+  node: Incarnation,
+  args: never,
+  callOriginal: () => unknown,
+) => unknown
+
+const wrappers = new Set<unknown>()
+
+/**
+ * Wraps functions of an object, except those that are missing or already wrapped. Calling it again
+ * also wraps functions that something else has installed since, such as fake timers.
+ * @param prefix The object's path, such as `Math.`, by which the determinism guard knows them.
+ */
+export function wrapFunctions(
+  owner: object,
+  prefix: string,
+  functions: Readonly<Record<string, VirtualFunction>>,
+): void {
+  for (const [name, virtual] of Object.entries(functions))
+    wrap(owner, name, {
+      apply(original, self, args) {
+        const node = findCurrentNode()
+        if (node !== null)
+          return virtual(node, args as never, () => Reflect.apply(original, self, args))
+        if (selfGuardingGlobals.size > 0) enforceDeterminismGuard(prefix + name)
+        return Reflect.apply(original, self, args)
+      },
+    })
+}
+
+/** Replaces a function by a proxy, which keeps its properties, such as `util.promisify.custom`. */
+export function wrap(owner: object, name: string, handler: ProxyHandler<AnyFunction>): void {
+  const original: unknown = Reflect.get(owner, name)
+  if (typeof original !== 'function' || wrappers.has(original)) return
+  const wrapper = new Proxy(original as AnyFunction, handler)
+  if (Reflect.set(owner, name, wrapper)) wrappers.add(wrapper)
+}
+
+/** Runs `work` with the wrappers in place of the determinism guard's traps. */
+export function keepWrappers<Result>(work: () => Result): Result {
+  for (const wrapper of wrappers) selfGuardingGlobals.add(wrapper)
+  try {
+    return work()
+  } finally {
+    selfGuardingGlobals.clear()
+  }
+}

@@ -1,0 +1,229 @@
+// Turns a test body into an ordinary scenario. The body is first run until it waits, to discover
+// the nodes that it declares. Each async node then becomes a node definition whose handlers pass
+// the event to the user's code and drain the microtask queue.
+
+import type { Property } from '../checkers/property.ts'
+import { equal } from '../data/equal.ts'
+import { UsageError } from '../kernel/errors.ts'
+import { formatTime, type Micros } from '../kernel/time.ts'
+import type { AnyMessage } from '../node/context.ts'
+import { defineNode } from '../node/define-node.ts'
+import type { NodeDefinition, NodeSpec } from '../node/definition.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
+import type { SimulatedEnvironment } from '../simulation/loop/simulated-environment.ts'
+import { scenario } from '../simulation/scenario/define-scenario.ts'
+import type { Nodes, Scenario, ScenarioParts } from '../simulation/scenario/scenario.ts'
+import { Simulation } from '../simulation/simulation.ts'
+import { type Incarnation, wakeUpTimer } from './incarnation.ts'
+import { checkMicrotaskDrain } from './microtasks.ts'
+import { getDescriber, NodeDescriber } from './node-describer.ts'
+import { runAsOwner } from './ownership.ts'
+import { identifyAwait, listPendingAwaits, type PendingAwait } from './pending-awaits.ts'
+import { RunState } from './run-state.ts'
+import { receiveMessage } from './sim-node.ts'
+import { formatFrame } from './stack-frames.ts'
+import { type NodeDeclaration, type TestBody, TestRun, testNodeName } from './test-run.ts'
+import { summarizeValue } from './value-summary.ts'
+
+/** The name of the liveness property that a hang violates. */
+export const terminationName = 'the test finishes'
+
+/** A context or a property's view of a node. In the simulator, both have the node's instance. */
+interface InstanceHolder {
+  readonly instance: NodeInstance
+}
+
+export class InlineScenario {
+  readonly scenario: Scenario
+  /** The run that started last. */
+  latestRun!: TestRun
+  /** Whether new runs keep what the nodes print. */
+  keepsOutput = false
+  /** Whether new runs capture stack traces for the errors that the API rejects with. */
+  isDiagnostic = false
+  /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
+  exposesValues = false
+  /** While a hang is shrunk: the awaits that must be pending for a run to count as the same hang. */
+  requiredAwaits: readonly string[] = []
+  private readonly body: TestBody
+  private readonly runs = new WeakMap<object, TestRun>()
+  /** The declarations of the first run; `null` during that run. */
+  private readonly discovered: ReadonlyMap<string, NodeDeclaration> | null = null
+  /** Whether runs go on after the body has returned, because a property needs the whole run. */
+  private readonly runsToEndTime: boolean
+  /** Set while `explain` withholds an event, to test whether the failure needs it. */
+  private isSuppressed = false
+
+  /** @throws UsageError if the body's declarations or the scenario's parts are invalid. */
+  constructor(body: TestBody, parts: Omit<ScenarioParts<Nodes>, 'nodes'>) {
+    const { title, until, holds = [] } = parts
+    this.body = body
+    this.runsToEndTime = holds.some(({ type }) => type === 'eventually' || type === 'distribution')
+    const nodes: Record<string, NodeSpec> = { [testNodeName]: this.createSpec(true) }
+    const discovery = scenario({ title, nodes: { ...nodes }, until })
+    // Boots the test node without handling any event.
+    new Simulation(discovery, { seed: 1 }).runUntil(-1)
+    const { state, declarations } = this.latestRun
+    if (state.refusal !== null) throw state.refusal
+    this.discovered = declarations
+    const asyncSpec = this.createSpec(false)
+    for (const [name, declaration] of declarations)
+      nodes[name] = typeof declaration === 'function' ? asyncSpec : declaration
+    this.scenario = scenario({ ...parts, nodes, holds: [this.createTermination(), ...holds] })
+  }
+
+  private createSpec(isTest: boolean): NodeSpec {
+    const kind = isTest ? 'test' : 'async'
+    const base = defineNode<{ saved: object }, AnyMessage>(kind, {
+      initial: () => ({ saved: {} }),
+      persistent: ['saved'],
+      // Fault generators leave clients alone.
+      client: isTest,
+    })
+    const onMessage = (_: unknown, message: AnyMessage, { instance }: InstanceHolder) =>
+      this.handleEvent(instance, false, (node) => receiveMessage(node, message))
+    const createTimerHandler =
+      (name: string) =>
+      (_: unknown, { instance }: InstanceHolder, key: string) =>
+        this.handleEvent(instance, name === wakeUpTimer, (node) => {
+          if (name === wakeUpTimer) node.describer?.setTrigger(`${node.name} continues`, null)
+          node.fireTimer(name, key)
+        })
+    // `isReal` marks a node whose memory is outside its state. `unheard` runs an event while
+    // withholding it from the node. `steady` puts all timers on the monotonic clock.
+    const definition = {
+      ...base.definition,
+      ...(isTest && { isDriver: true }),
+      isReal: true,
+      unheard: <Result>(handle: () => Result) => this.runSuppressed(handle),
+      steady: () => true,
+      createDescriber: (instance: object) => new NodeDescriber(instance),
+      boot: (_: unknown, { instance }: InstanceHolder) => this.boot(instance),
+      // Every message type and timer name has a handler.
+      on: Object.assign(new Map(), { get: () => onMessage, has: () => true }),
+      timeout: Object.assign(new Map(), { get: createTimerHandler, has: () => true }),
+    }
+    return { kind, definition: definition as unknown as NodeDefinition, options: {} }
+  }
+
+  private runSuppressed<Result>(handle: () => Result): Result {
+    this.isSuppressed = true
+    try {
+      return handle()
+    } finally {
+      this.isSuppressed = false
+    }
+  }
+
+  private boot(instance: NodeInstance): void {
+    getDescriber(instance)?.beginEvent(false)
+    // The test node boots first, and creates the run.
+    const existing = this.runs.get(instance.environment)
+    const run = existing ?? this.startRun(instance)
+    if (existing !== undefined && instance.id === testNodeName)
+      run.state.refuse(new UsageError(`A fault crashed '${testNodeName}', the test body's node.`))
+    else if (existing !== undefined) run.startNode(instance)
+    this.finishEvent(run, instance)
+  }
+
+  private startRun(instance: NodeInstance): TestRun {
+    checkMicrotaskDrain()
+    const { environment } = instance
+    const control = (environment as SimulatedEnvironment).control!
+    const state = new RunState(environment, this.isDiagnostic, this.keepsOutput)
+    const run = new TestRun(state, control, this.discovered === null ? null : this.scenario)
+    this.runs.set(environment, run)
+    this.latestRun = run
+    run.startTest(instance, this.body, () => {
+      if (!this.runsToEndTime) control.complete()
+    })
+    if (this.discovered !== null && state.failure === null)
+      checkDeclarations(run, this.discovered, environment.nodes)
+    return run
+  }
+
+  private handleEvent(
+    instance: NodeInstance,
+    isWakeUp: boolean,
+    handle: (node: Incarnation) => void,
+  ): void {
+    const run = this.runs.get(instance.environment)!
+    const node = run.incarnations.get(instance.id)!
+    node.describer?.beginEvent(isWakeUp)
+    node.clockReads = 0
+    if (!this.isSuppressed) runAsOwner(node, () => handle(node))
+    this.finishEvent(run, instance)
+  }
+
+  /** @throws the run's error, if it has one. The engine reports that as a violation. */
+  private finishEvent({ state, incarnations }: TestRun, instance: NodeInstance): void {
+    if (this.exposesValues)
+      for (const [key, field] of Object.entries(
+        summarizeValue(incarnations.get(instance.id)?.result?.value),
+      ))
+        if (key !== 'saved' && !equal(instance.state[key], field)) instance.state[key] = field
+    if (state.refusal !== null) throw state.refusal
+    if (state.failure !== null) throw state.failure.error
+  }
+
+  /** A hang is a liveness failure, so the shrinker will not cause one by prolonging a fault. */
+  private createTermination(): Property {
+    return {
+      name: terminationName,
+      type: 'eventually',
+      kinds: [],
+      monitor: ([view]) => ({
+        exercised: () => 1,
+        ended: ({ at }) => {
+          const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
+          if (run.state.isFinished) return null
+          const awaits = listPendingAwaits(run.state)
+          const pending = new Set(awaits.map(identifyAwait))
+          const isSameHang = this.requiredAwaits.every((required) => pending.has(required))
+          return isSameHang ? describeHang(run, awaits, at) : null
+        },
+      }),
+    }
+  }
+}
+
+/** Refuses a run whose nodes differ from those that the scenario was built from. */
+function checkDeclarations(
+  { state, declarations }: TestRun,
+  discovered: ReadonlyMap<string, NodeDeclaration>,
+  nodesOfPlan: readonly string[],
+): void {
+  for (const name of new Set([...discovered.keys(), ...declarations.keys()])) {
+    const [first, again] = [discovered.get(name), declarations.get(name)]
+    if (typeof first !== typeof again || !nodesOfPlan.includes(name))
+      state.refuse(
+        new UsageError(
+          `The node '${name}' is declared in some runs only. Every run must declare the same nodes.`,
+        ),
+      )
+    else if (typeof first === 'object' && typeof again === 'object' && !isSameSpec(first, again))
+      state.refuse(
+        new UsageError(
+          `The handler node '${name}' has another definition or other options in each run. Create it outside the test body, and pass it to sim.node.`,
+        ),
+      )
+  }
+}
+
+function isSameSpec(first: NodeSpec, second: NodeSpec): boolean {
+  return first.definition === second.definition && equal(first.options, second.options)
+}
+
+function describeHang(run: TestRun, awaits: readonly PendingAwait[], endedAt: Micros): string {
+  const lines = [`The test is still waiting after ${formatTime(endedAt)} (the option until).`]
+  for (const { node, frame, since, isExternal } of awaits)
+    lines.push(
+      `${node} waits at ${formatFrame(frame)} since ${formatTime(since)}` +
+        (isExternal ? ', for a promise from outside this run; await it before simulated()' : ''),
+    )
+  for (const { name, isAlive, result } of run.incarnations.values())
+    if (!isAlive) lines.push(`${name} is down`)
+    else if (result === null && name !== testNodeName)
+      lines.push(`${name} is still starting: its function has not returned`)
+  return lines.join('\n')
+}

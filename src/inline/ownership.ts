@@ -1,0 +1,109 @@
+// Tracks which node the running code belongs to. Nodes share one JavaScript realm and its native
+// promises, so an `async_hooks` hook tags every promise and tick with its creator, and restores
+// that owner when the callback runs. Invariant: all runs of a test happen synchronously inside one
+// macrotask, so no real timer or I/O callback can interleave with them, and any other kind of async
+// resource that a node creates is a leak into the real world.
+
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
+import { clearImmediate, clearTimeout } from 'node:timers'
+import { drainMicrotasks } from './microtasks.ts'
+
+/** The owner of running code: a node between one start and the next crash. */
+export interface Owner {
+  /** Fails the run with an error that the owner's code threw and did not catch. */
+  fail(error: unknown): void
+  /** Reports that the owner created a real timer, or started real I/O, of an async resource type. */
+  onLeak(type: string): void
+  /** Called before one of the owner's callbacks runs during an event of `active`. */
+  onResume(active: this): void
+}
+
+const ownerKey = Symbol('lightcone.owner')
+type Resource = { [ownerKey]?: Owner }
+
+let current: Owner | null = null
+/** The owner whose event is being handled, which may wake the code of others. */
+let active: Owner | null = null
+let areLeaksIgnored = false
+const outerOwners: (Owner | null)[] = []
+/** Cancels the real timers that nodes have leaked. */
+const cleanups: (() => void)[] = []
+
+export const getCurrentOwner = (): Owner | null => current
+
+export const getActiveOwner = (): Owner | null => active
+
+/** Returns the creator of a promise; `undefined` if it was created outside all nodes. */
+export const getOwner = (promise: object): Owner | undefined => (promise as Resource)[ownerKey]
+
+const hook = createHook({
+  init(_id, type, _triggerId, resource) {
+    if (current === null) return
+    ;(resource as Resource)[ownerKey] = current
+    if (type === 'PROMISE' || type === 'TickObject' || resource instanceof AsyncResource) return
+    if (areLeaksIgnored) return
+    if (type === 'Timeout') cleanups.push(() => clearTimeout(resource as NodeJS.Timeout))
+    if (type === 'Immediate') cleanups.push(() => clearImmediate(resource as NodeJS.Immediate))
+    current.onLeak(type)
+  },
+  before() {
+    outerOwners.push(current)
+    const owner = getOwner(executionAsyncResource())
+    if (owner === undefined || active === null) return
+    current = owner
+    if (owner !== active) owner.onResume(active)
+  },
+  after() {
+    current = outerOwners.pop() ?? null
+  },
+})
+
+/** Runs `callback` as `owner`, and then all the promise callbacks that it made ready. */
+export function runAsOwner(owner: Owner, callback: () => void): void {
+  active = owner
+  current = owner
+  try {
+    callback()
+  } catch (error) {
+    owner.fail(error)
+  }
+  current = null
+  try {
+    drainMicrotasks()
+  } finally {
+    active = null
+    current = null
+  }
+}
+
+/** Runs synchronous work that is deterministic, although it creates a native async resource. */
+export function ignoreLeaks<Result>(work: () => Result): Result {
+  const wereIgnored = areLeaksIgnored
+  areLeaksIgnored = true
+  try {
+    return work()
+  } finally {
+    areLeaksIgnored = wereIgnored
+  }
+}
+
+/** Runs `work` with owners tracked, and with unhandled rejections sent to their owners. */
+export function trackOwners<Result>(work: () => Result): Result {
+  const listeners = process.listeners('unhandledRejection')
+  const onUnhandled = (error: unknown, promise: object) =>
+    (getOwner(promise) ?? active)?.fail(error)
+  // Without a listener, Node.js prints a warning for each rejection that is handled too late.
+  const onHandledLate = () => {}
+  process.removeAllListeners('unhandledRejection')
+  process.on('unhandledRejection', onUnhandled).on('rejectionHandled', onHandledLate)
+  hook.enable()
+  try {
+    return work()
+  } finally {
+    hook.disable()
+    outerOwners.length = 0
+    process.off('unhandledRejection', onUnhandled).off('rejectionHandled', onHandledLate)
+    for (const listener of listeners) process.on('unhandledRejection', listener)
+    for (const cleanup of cleanups.splice(0)) cleanup()
+  }
+}

@@ -1,0 +1,60 @@
+import type { UsageError } from '../kernel/errors.ts'
+import type { Random } from '../kernel/random.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { NodeEnvironment } from '../node/node-environment.ts'
+
+/** A line that a node printed. */
+export interface OutputLine {
+  readonly at: Micros
+  readonly node: string
+  readonly text: string
+}
+
+/** The state that all async nodes of one run share, and that survives their crashes. */
+export class RunState {
+  /** The first error that a node's code threw and did not catch. */
+  failure: { readonly error: unknown } | null = null
+  /** The first misuse or leak. It takes precedence over any failure, which it may have caused. */
+  refusal: UsageError | null = null
+  /** Whether the test body has returned. */
+  isFinished = false
+  /** Whether the run is repeated to diagnose a failure, and so can afford stack traces. */
+  readonly isDiagnostic: boolean
+  /** What the nodes have printed; `null` if this run's output is discarded. */
+  readonly output: OutputLine[] | null
+  private readonly environment: NodeEnvironment
+  private readonly byteStreams = new Map<string, Random>()
+  private readonly callCounts = new Map<string, number>()
+
+  constructor(environment: NodeEnvironment, isDiagnostic: boolean, keepsOutput: boolean) {
+    this.environment = environment
+    this.isDiagnostic = isDiagnostic
+    this.output = keepsOutput ? [] : null
+  }
+
+  fail(error: unknown): void {
+    this.failure ??= { error }
+  }
+
+  refuse(error: UsageError): UsageError {
+    this.refusal ??= error
+    return error
+  }
+
+  /**
+   * Returns a node's stream for `crypto`. It is separate from that of `Math.random`, so that a
+   * library which refills a pool of random bytes now and then does not shift other draws.
+   */
+  getByteStream(node: string): Random {
+    const stream = this.byteStreams.get(node) ?? this.environment.random(`crypto/${node}`)
+    this.byteStreams.set(node, stream)
+    return stream
+  }
+
+  /** Returns an id that no incarnation of the node has used, so that late replies match nothing. */
+  allocateCallId(node: string): number {
+    const id = (this.callCounts.get(node) ?? 0) + 1
+    this.callCounts.set(node, id)
+    return id
+  }
+}

@@ -1,0 +1,86 @@
+import type { Fault } from '../faults/fault.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { NodeSpec } from '../node/definition.ts'
+
+/**
+ * A node's connection to the simulated network and disk. Only the node's own code may use it. The
+ * functions need no `this`, so they can be passed around.
+ */
+export interface SimNode {
+  readonly name: string
+  /**
+   * Sends a copy of a message, which the network may delay, lose or duplicate.
+   * @throws UsageError for an unknown node, or a message that contains a function.
+   */
+  readonly send: (to: string, message: unknown) => void
+  /**
+   * Sends a request, and resolves with what the recipient's `onMessage` handler returns, or with
+   * the reply of a handler node. Rejects with an error named `TimeoutError` if none arrives.
+   * @param timeout In µs; 1 s by default. `Infinity` waits for ever.
+   */
+  readonly call: <Reply = unknown>(to: string, message: unknown, timeout?: Micros) => Promise<Reply>
+  /**
+   * Sets the handler of incoming messages, replacing any earlier one. Until then messages are
+   * dropped. An error that the handler throws fails the test.
+   */
+  readonly onMessage: <Message = unknown>(
+    handler: (message: Message, from: string) => unknown,
+  ) => void
+  /** Stores a copy of a value that survives a crash, but not a `wipe`. */
+  readonly save: (key: string, value: unknown) => void
+  /** Returns a copy of a saved value; `undefined` if there is none. */
+  readonly load: <Value = unknown>(key: string) => Value | undefined
+  /**
+   * Runs an operation and records it in the history that properties such as `linearizable` check.
+   * If it rejects, the history leaves open whether it took effect.
+   */
+  readonly record: <Output>(input: unknown, operation: () => Promise<Output>) => Promise<Output>
+}
+
+/** The test's reference to a node. It stays valid when the node restarts. */
+export interface NodeHandle<Value> {
+  readonly name: string
+  /**
+   * The result of the node's function, or the state of a handler node; `undefined` while the node
+   * is down or still starting. Use it to inspect the node, and `run` to make it act.
+   */
+  readonly value: Value | undefined
+  /**
+   * Runs `task` on the node, as soon as that is up, and returns its result. Rejects with an error
+   * named `CrashError` if the node crashes before the task ends.
+   * @throws UsageError for a handler node; send it a message instead.
+   */
+  readonly run: <Result>(task: (value: Value) => Result) => Promise<Awaited<Result>>
+}
+
+/** The argument of a test body. The body runs on a node of its own, named `test`. */
+export interface Sim extends SimNode {
+  /**
+   * Declares a node. `start` is called when the node starts, and again after each crash. Instead of
+   * a function, it may be a handler node such as `raft()`.
+   * @throws UsageError after the body has first waited, or if the name is taken.
+   */
+  readonly node: {
+    <Value>(name: string, start: (node: SimNode) => Value): NodeHandle<Awaited<Value>>
+    <State>(name: string, spec: NodeSpec<State>): NodeHandle<State>
+  }
+  /** Waits for a virtual duration in µs, such as `ms(100)`. */
+  readonly sleep: (duration: Micros) => Promise<void>
+  /**
+   * Waits until a synchronous condition returns a truthy value, and resolves with that value. The
+   * condition is evaluated now and after every event.
+   */
+  readonly until: <Value>(
+    condition: () => Value,
+  ) => Promise<Exclude<Value, false | 0 | '' | null | undefined>>
+  /**
+   * Checks an invariant now and after every later event. The test fails if the synchronous function
+   * `check` throws, as `expect` does, or returns `false`.
+   */
+  readonly always: (check: () => unknown) => void
+  /**
+   * Injects a fault, such as `crash('n1')` or `heal()`, and resolves once it has taken effect.
+   * @throws UsageError if the fault is invalid, or comes after `healAt`.
+   */
+  readonly inject: (fault: Fault) => Promise<void>
+}

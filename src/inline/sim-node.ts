@@ -1,0 +1,158 @@
+// Implements `SimNode`: an async node's messages, calls, saved values and recorded operations.
+
+import { clone } from '../data/clone.ts'
+import { UsageError } from '../kernel/errors.ts'
+import { formatTime, type Micros, seconds } from '../kernel/time.ts'
+import type { AnyMessage, Caller } from '../node/context.ts'
+import { isThenable } from '../node/step.ts'
+import * as is from '../options/checks.ts'
+import { formatMessage } from '../trace/message-text.ts'
+import { shortJson } from '../trace/short-json.ts'
+import { findCurrentNode, type Incarnation } from './incarnation.ts'
+import { copyData, getContents, toMessage } from './messages.ts'
+import type { SimNode } from './sim-interface.ts'
+import { type CapturedStack, captureStack, listForeignFrames } from './stack-frames.ts'
+
+const checkTimeout = is.limit(is.time(seconds(1)))
+
+/** Where each node set its message handler; captured only for explanations. */
+const handlerOrigins = new WeakMap<Incarnation, CapturedStack>()
+
+/**
+ * Wraps a function of the API so that a usage error fails the test, even if the calling code
+ * catches it and retries.
+ */
+export function reportMisuse<Args extends unknown[], Result>(
+  node: Incarnation,
+  action: (...args: Args) => Result,
+): (...args: Args) => Result {
+  return (...args) => {
+    try {
+      return action(...args)
+    } catch (error) {
+      throw error instanceof UsageError ? node.run.refuse(error) : error
+    }
+  }
+}
+
+/** Creates an error whose stack trace is that of the call that it rejects, if one was captured. */
+export function createRejection(name: string, text: string, origin: CapturedStack | null): Error {
+  const frames = origin === null ? [] : listForeignFrames(origin)
+  const stack = [`${name}: ${text}`, ...frames].join('\n')
+  return Object.assign(new Error(text), { name, stack })
+}
+
+/** @param isConnected False while the test's nodes are being discovered; messages are dropped. */
+export function createSimNode(node: Incarnation, isConnected = true): SimNode {
+  const { instance, name, run } = node
+  const { environment, ctx } = instance
+
+  function restrictToOwner<Args extends unknown[], Result>(
+    method: string,
+    action: (...args: Args) => Result,
+  ): (...args: Args) => Result {
+    return reportMisuse(node, (...args) => {
+      const caller = findCurrentNode()
+      if (caller === node) return action(...args)
+      if (caller === null)
+        throw new UsageError(`node.${method} of '${name}' was called outside simulated().`)
+      if (caller.name === name)
+        throw caller.refuse(
+          `called node.${method} of an earlier run or incarnation`,
+          "An object has outlived its node. Create it inside the node's function.",
+        )
+      throw caller.refuse(
+        `called node.${method} of '${name}'`,
+        'Only code that runs on a node may use it. Write handle.run((value) => …), not handle.value.….',
+      )
+    })
+  }
+
+  function send(to: string, value: unknown, callId: number): void {
+    const message = toMessage(value, 'message')
+    if (!isConnected) return
+    const address = environment.resolveAddress(instance, to)
+    environment.send(instance, address, message.type, message, callId)
+    node.describer?.addEffect(`${callId > 0 ? 'calls' : 'sends to'} ${to}: ${describe(message)}`)
+  }
+
+  function call<Reply>(to: string, value: unknown, timeout?: Micros): Promise<Reply> {
+    const limit = checkTimeout(timeout, 'the timeout of node.call')
+    const callId = run.allocateCallId(name)
+    const origin = run.isDiagnostic ? captureStack() : null
+    send(to, value, callId)
+    return new Promise((resolve, reject) => {
+      const expire = () => {
+        node.calls.delete(callId)
+        const text = `${to} did not reply to ${name} within ${formatTime(limit)}`
+        reject(createRejection('TimeoutError', text, origin))
+      }
+      const cancel = Number.isFinite(limit) ? node.setTimer('call timeout', limit, expire) : null
+      node.calls.set(callId, (reply) => {
+        node.describer?.setTrigger(null, origin)
+        cancel?.()
+        resolve(reply as Reply)
+      })
+    })
+  }
+
+  const getSaved = () => instance.state.saved as Record<string, unknown>
+
+  return {
+    name,
+    send: restrictToOwner('send', (to, value) => send(to, value, 0)),
+    call: restrictToOwner('call', call) as SimNode['call'],
+    onMessage: restrictToOwner('onMessage', (handler) => {
+      is.callback()(handler, 'the handler of node.onMessage')
+      node.messageHandler = handler as Incarnation['messageHandler']
+      if (node.describer !== undefined) handlerOrigins.set(node, captureStack())
+    }),
+    save: restrictToOwner('save', (key, value) => {
+      is.name()(key, 'the key of node.save')
+      instance.state.saved = { ...getSaved(), [key]: copyData(value, 'a saved value') }
+      node.describer?.addEffect(`saves ${key}`)
+    }),
+    load: <Value>(key: string) =>
+      Object.hasOwn(getSaved(), key) ? (clone(getSaved()[key]) as Value) : undefined,
+    record: restrictToOwner('record', async (input, operation) => {
+      const id = ctx.invoke(copyData(input, 'the input of node.record'))
+      const output = await operation()
+      ctx.complete(id, copyData(output, 'the output of node.record'))
+      return output
+    }),
+  }
+}
+
+/** Passes a message to the call that awaits it, or else to the node's message handler. */
+export function receiveMessage(node: Incarnation, message: AnyMessage): void {
+  const { ctx } = node.instance
+  // `caller.call` is a request's id, its negation for the reply, or 0 for a one-way message.
+  const { caller, from } = ctx
+  const value = clone(getContents(message))
+  const handler = node.messageHandler
+  node.describer?.setTrigger(
+    `${node.name} gets ${caller.call < 0 ? 'the reply ' : ''}${describe(message)} from ${from}`,
+    caller.call < 0 ? null : (handlerOrigins.get(node) ?? null),
+  )
+  if (caller.call < 0) {
+    node.calls.get(-caller.call)?.(value)
+    node.calls.delete(-caller.call)
+  } else if (handler === null) node.describer?.addEffect('drops it: no onMessage handler is set')
+  else {
+    const result = handler(value, from)
+    if (caller.call === 0) return
+    if (isThenable(result)) Promise.resolve(result).then((answer) => reply(node, caller, answer)).catch((error) => node.fail(error))
+    else reply(node, caller, result)
+  }
+}
+
+function reply(node: Incarnation, caller: Caller, value: unknown): void {
+  const message = reportMisuse(node, toMessage)(value, 'reply')
+  node.instance.ctx.replyTo(caller, message)
+  node.describer?.addEffect(`replies to ${caller.node}: ${describe(message)}`)
+}
+
+function describe(message: AnyMessage): string {
+  const contents = getContents(message)
+  return contents === message ? formatMessage(message, 60) : shortJson(contents)
+}

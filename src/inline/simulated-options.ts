@@ -1,0 +1,105 @@
+import type { Micros } from '../kernel/time.ts'
+import * as is from '../options/checks.ts'
+import type { Plan, Seed } from '../simulation/scenario/plan.ts'
+import type { Nodes, ScenarioParts } from '../simulation/scenario/scenario.ts'
+import { corpusChecks, explanationChecks } from '../testing/failure-options.ts'
+
+/** The options of `simulated`. Those that it shares with `scenario` have the same meaning. */
+export interface SimulatedOptions
+  extends Pick<
+    ScenarioParts<Nodes>,
+    | 'network'
+    | 'faults'
+    | 'healAt'
+    | 'holds'
+    | 'reaches'
+    | 'clocks'
+    | 'storage'
+    | 'handling'
+    | 'machines'
+    | 'hardware'
+    | 'versions'
+    | 'events'
+  > {
+  /**
+   * The number of seeds, starting at 1, or the first and the last seed.
+   * @defaultValue 100
+   */
+  readonly seeds?: number | readonly [first: number, last: number]
+  /** Runs only this seed: no saved failures, and no guided search. */
+  readonly seed?: Seed
+  /** Runs only this plan, such as the `plan` of a run or of a saved failure. */
+  readonly plan?: Plan
+  /**
+   * The virtual time in µs by which the body must have returned. Fault generators spread their
+   * faults up to this time, or up to `healAt`.
+   * @defaultValue 60 s
+   */
+  readonly until?: Micros
+  /**
+   * Identifies the test's saved failures within its file.
+   * @defaultValue the name of the vitest test; none in a concurrent test
+   */
+  readonly title?: string
+  /**
+   * The folder of saved failures, which are replayed before any seed; `false` for none.
+   * @defaultValue `__failures__` next to the test file
+   */
+  readonly corpus?: string | false
+  /**
+   * Whether to save a new failure in the corpus.
+   * @defaultValue true
+   */
+  readonly save?: boolean
+  /**
+   * How long to shrink a failure, in µs of real time.
+   * @defaultValue 5 s
+   */
+  readonly budget?: Micros
+  /**
+   * Whether hashes, and so the determinism check, cover the contents of messages and saved values.
+   * Turn it off for libraries that take ids from a counter or a pool in their module.
+   * @defaultValue true
+   */
+  readonly deepHash?: boolean
+}
+
+/** `scenario` checks these options once the nodes are known. */
+const checkedLater = is.anything
+
+const checkFields = is.options<SimulatedOptions>(
+  {
+    network: checkedLater,
+    faults: checkedLater,
+    healAt: checkedLater,
+    holds: is.list(checkedLater),
+    reaches: checkedLater,
+    clocks: checkedLater,
+    storage: checkedLater,
+    handling: checkedLater,
+    machines: checkedLater,
+    hardware: checkedLater,
+    versions: checkedLater,
+    events: checkedLater,
+    seeds: is.either(Array.isArray, is.range('[101, 200]', Number.MIN_SAFE_INTEGER), is.integer()),
+    seed: is.either((seed) => typeof seed === 'string', is.name(), is.signedInteger()),
+    plan: is.satisfying('a plan', is.isObject),
+    until: is.time(),
+    title: is.name(),
+    ...corpusChecks,
+    budget: explanationChecks.budget,
+    deepHash: is.boolean(),
+  },
+  [],
+  { runs: 'seeds', numRuns: 'seeds', timeout: 'until', invariants: 'holds', name: 'title' },
+)
+
+/** @throws UsageError for an unknown option, an invalid value or a conflict. */
+export function checkSimulatedOptions(options: SimulatedOptions): void {
+  const { seed, plan, corpus, save } = checkFields(options, 'simulated()')
+  is.ensure(
+    seed === undefined || plan === undefined,
+    'simulated() got both a seed and a plan. Pass only one.',
+  )
+  is.ensure(corpus !== false || save !== true, 'simulated() got save: true with corpus: false.')
+}

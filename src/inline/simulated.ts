@@ -1,0 +1,76 @@
+import { setImmediate } from 'node:timers'
+import { UsageError } from '../kernel/errors.ts'
+import { seconds } from '../kernel/time.ts'
+import * as is from '../options/checks.ts'
+import type { Run } from '../simulation/simulation.ts'
+import { findCallerFile } from '../testing/caller-file.ts'
+import { FailureFiles } from './failure-files.ts'
+import { installGlobals } from './globals/install.ts'
+import { keepWrappers } from './globals/wrappers.ts'
+import { findCurrentNode } from './incarnation.ts'
+import { InlineCampaign } from './inline-campaign.ts'
+import { InlineScenario } from './inline-scenario.ts'
+import { checkMicrotaskDrain } from './microtasks.ts'
+import { trackOwners } from './ownership.ts'
+import type { Sim } from './sim-interface.ts'
+import { checkSimulatedOptions, type SimulatedOptions } from './simulated-options.ts'
+import { forgetAsyncAssertions, nameCurrentCall } from './vitest-state.ts'
+
+/** Unaffected by fake timers that a test installs later. */
+const realSetImmediate = setImmediate
+
+/**
+ * Runs an async test body under simulation, once for each seed. Inside it, timers, clocks and
+ * random sources are virtual. Resolves with the run of each seed. If one fails, rejects with its
+ * error, after shrinking, explaining and saving the failure; the error has that run's `seed` and
+ * `hash`.
+ *
+ * The body runs many times, so it must create all its mutable state itself.
+ *
+ * @throws UsageError for an invalid option. Leaks into the real world and nondeterminism reject the
+ *   promise with a `UsageError`.
+ * @example
+ * test('a counter survives a crash', () =>
+ *   simulated({ seeds: 50 }, async (sim) => {
+ *     const server = sim.node('server', (node) => new Counter(node))
+ *     await server.run((counter) => counter.increment())
+ *     await sim.inject(crash('server', { lasts: ms(100) }))
+ *     expect(await server.run((counter) => counter.read())).toBe(1)
+ *   }))
+ */
+export function simulated(
+  options: SimulatedOptions,
+  body: (sim: Sim) => unknown,
+): Promise<readonly Run[]> {
+  checkSimulatedOptions(options)
+  is.callback()(body, 'the body of simulated(options, body)')
+  const caller = findCurrentNode()
+  if (caller !== null) throw caller.run.refuse(new UsageError('simulated() cannot be nested.'))
+  const { seeds, seed, plan, corpus, save, budget, deepHash, ...parts } = options
+  const call = nameCurrentCall()
+  const knownTitle = options.title ?? call?.title
+  const file = call?.file ?? findCallerFile()
+  const canSave = knownTitle !== undefined && file !== undefined
+  is.ensure(
+    canSave || (save !== true && typeof corpus !== 'string'),
+    "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
+  )
+  const title = knownTitle ?? 'An inline test'
+  const files = new FailureFiles(file ?? 'test', title, canSave ? corpus : false)
+  const runCampaign = () => {
+    const inline = new InlineScenario(body, { ...parts, title, until: parts.until ?? seconds(60) })
+    return new InlineCampaign(inline, files, options).run()
+  }
+  // Microtasks cannot be drained from within one, so start a new macrotask.
+  return new Promise((resolve, reject) => {
+    realSetImmediate(() => {
+      try {
+        checkMicrotaskDrain()
+        installGlobals()
+        resolve(forgetAsyncAssertions(() => keepWrappers(() => trackOwners(runCampaign))))
+      } catch (error) {
+        reject(error)
+      }
+    })
+  })
+}

@@ -1,0 +1,50 @@
+// Finds the user's own frames in stack traces.
+
+import { fileURLToPath } from 'node:url'
+import { findSourceLocation } from '../kernel/stack-location.ts'
+
+// This file is one folder deep in both the sources and the build.
+const libraryUrl = new URL('..', import.meta.url)
+const libraryPrefixes = [libraryUrl.href, fileURLToPath(libraryUrl).replaceAll('\\', '/')]
+
+/** Async callers follow the engine's frames in a stack trace, so the default of 10 cuts them off. */
+export const deepStackLimit = 100
+
+/** A stack trace that is formatted only when `stack` is read. */
+export interface CapturedStack {
+  readonly stack?: string
+}
+
+export function captureStack(): CapturedStack {
+  const { stackTraceLimit } = Error
+  const captured = {}
+  Error.stackTraceLimit = deepStackLimit
+  Error.captureStackTrace(captured)
+  Error.stackTraceLimit = stackTraceLimit
+  return captured
+}
+
+/** Lists the frames that belong to neither lightcone nor Node.js, innermost first. */
+export function listForeignFrames({ stack = '' }: CapturedStack): string[] {
+  return stack
+    .split('\n')
+    .filter(
+      (line) =>
+        /^\s+at .*:\d+:\d+\)?$/.test(line) &&
+        !/[ (]node:|eval at /.test(line) &&
+        !libraryPrefixes.some((prefix) => line.replaceAll('\\', '/').includes(prefix)),
+    )
+}
+
+/** Returns the innermost frame of the user's own code, or else that of a package. */
+export function findUserFrame(captured: CapturedStack): string | undefined {
+  const frames = listForeignFrames(captured)
+  return frames.find((frame) => !frame.includes('node_modules')) ?? frames[0]
+}
+
+/** Formats a frame as `client.ts:12`, or as `p-retry/index.js:40` if it is in a package. */
+export function formatFrame(frame: string | undefined): string | null {
+  const location = findSourceLocation(frame)
+  const packageName = /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(frame ?? '')?.[1]
+  return packageName === undefined ? location : `${packageName}/${location}`
+}

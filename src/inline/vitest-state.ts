@@ -1,0 +1,64 @@
+// Reads vitest's worker state without importing vitest, so that other test runners work too.
+
+/** The parts of a vitest file, suite or test that are used here. */
+interface Task {
+  readonly type: string
+  readonly name: string
+  readonly concurrent?: boolean
+  readonly suite?: Task
+  readonly file?: Task & { readonly filepath: string }
+  readonly tasks?: readonly Task[]
+  readonly result?: { state: string; retryCount?: number; repeatCount?: number }
+  /** The asynchronous assertions that vitest waits for at the end of the test. */
+  promises?: unknown[] | undefined
+  /** Includes a check for each asynchronous assertion that it was awaited. */
+  onFinished?: unknown[] | undefined
+}
+
+function getCurrentTask(): Task | undefined {
+  return (globalThis as { __vitest_worker__?: { current?: Task } }).__vitest_worker__?.current
+}
+
+const callCounts = new WeakMap<Task, Map<string, number>>()
+
+/**
+ * Names the current call of `simulated` after its test and suites, with a number from the second
+ * call in a test on. Returns `null` outside vitest and in concurrent tests, where the current test
+ * is unknown.
+ */
+export function nameCurrentCall(): { readonly file: string; readonly title: string } | null {
+  const test = getCurrentTask()
+  if (test?.type !== 'test' || test.concurrent || test.file === undefined) return null
+  const names: string[] = []
+  for (let task: Task | undefined = test; task !== undefined; task = task.suite)
+    names.unshift(task.name)
+  const counts = callCounts.get(test) ?? new Map<string, number>()
+  const attempt = `${test.result?.retryCount} ${test.result?.repeatCount}`
+  const count = (counts.get(attempt) ?? 0) + 1
+  callCounts.set(test, counts.set(attempt, count))
+  return { file: test.file.filepath, title: names.join(' > ') + (count > 1 ? ` (${count})` : '') }
+}
+
+/**
+ * Runs `work`, and makes vitest forget the `expect(…).resolves` and `.rejects` begun in it. A run
+ * that is cut short, or a crash, abandons them, and vitest would wait for them for ever.
+ */
+export function forgetAsyncAssertions<Result>(work: () => Result): Result {
+  const current = getCurrentTask()
+  const tests = current === undefined ? [] : listRunningTests(current.file ?? current)
+  const restorers = tests.map((test) => {
+    const { promises, onFinished } = test
+    Object.assign(test, { promises: [], onFinished: [] })
+    return () => Object.assign(test, { promises, onFinished })
+  })
+  try {
+    return work()
+  } finally {
+    for (const restore of restorers) restore()
+  }
+}
+
+function listRunningTests(task: Task): Task[] {
+  if (task.tasks !== undefined) return task.tasks.flatMap(listRunningTests)
+  return task.result?.state === 'run' ? [task] : []
+}

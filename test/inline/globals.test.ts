@@ -1,0 +1,134 @@
+import { randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
+import { setTimeout as delay, setInterval as every, scheduler } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { clockJump, defineNode, ms } from 'lightcone'
+import { describe, expect, it, vi } from 'vitest'
+import { runOnce } from './run-once.ts'
+
+describe('inside a node', () => {
+  it.each<[string, () => Promise<unknown>]>([
+    ['setTimeout', () => new Promise((resolve) => setTimeout(resolve, 5_000))],
+    ['timers/promises', () => delay(5_000)],
+    ['promisify', () => promisify(setTimeout)(5_000)],
+    ['scheduler.wait', () => scheduler.wait(5_000)],
+    ['an interval iterator', () => every(5_000)[Symbol.asyncIterator]().next()],
+    [
+      'AbortSignal.timeout',
+      () => delay(9_000, 0, { signal: AbortSignal.timeout(5_000) }).catch(String),
+    ],
+    [
+      'a stream',
+      () =>
+        Readable.from([1, 2])
+          .map(() => delay(2_500, 1))
+          .toArray(),
+    ],
+  ])('%s waits on all the virtual clocks', (_, wait) =>
+    runOnce(async () => {
+      const read = () => [
+        Date.now(),
+        Date.parse(new Date().toISOString()),
+        performance.now(),
+        process.uptime() * 1_000,
+        process.hrtime()[0] * 1_000,
+        Number(process.hrtime.bigint() / 1_000_000n),
+      ]
+      const before = read()
+      await wait()
+      expect(read().map((time, index) => time - before[index]!)).toEqual(before.map(() => 5_000))
+    }),
+  )
+
+  it('callbacks run in the order of Node.js, and can be cancelled', () =>
+    runOnce(async () => {
+      const order: string[] = []
+      setTimeout(() => order.push('timeout'), 0)
+      setImmediate(() => order.push('immediate'))
+      queueMicrotask(() => order.push('microtask'))
+      process.nextTick(() => order.push('tick'))
+      clearTimeout(Number(setTimeout(() => order.push('cancelled'), 1)))
+      const interval = setInterval(() => order.push('interval') > 5 && clearInterval(interval), 2)
+      await delay(20)
+      expect(order).toEqual(['tick', 'microtask', 'immediate', 'timeout', 'interval', 'interval'])
+    }))
+
+  it('a clock jump moves Date, but not timers or the monotonic clock', () =>
+    runOnce(async (sim) => {
+      const elapsed = sim.node('a', async () => {
+        const [wall, monotonic] = [Date.now(), performance.now()]
+        await delay(10)
+        return [Date.now() - wall, performance.now() - monotonic]
+      })
+      await sim.inject(clockJump('a', ms(500)))
+      expect(await elapsed.run((times) => times)).toEqual([510, 10])
+    }))
+
+  it('random values depend on the seed only', async () => {
+    const draw = async (seed: number) => {
+      let values: unknown[] = []
+      await runOnce(
+        () => {
+          const words = crypto.getRandomValues(new Uint32Array(2))
+          values = [
+            Math.random(),
+            randomUUID(),
+            crypto.randomUUID(),
+            randomBytes(8),
+            randomInt(1e9),
+            words,
+          ]
+        },
+        { seed },
+      )
+      return values
+    }
+    const [first, again, other] = [await draw(1), await draw(1), await draw(2)]
+    expect(again).toEqual(first)
+    for (const [index, value] of first.entries()) expect(other[index]).not.toEqual(value)
+  })
+
+  it('synchronous compression works', () =>
+    runOnce(() => expect(`${gunzipSync(gzipSync('a'))}`).toBe('a')))
+
+  it.each<[string, () => unknown, RegExp]>([
+    [
+      'an asynchronous read',
+      () => readFile('package.json'),
+      /fs.promises.readFile at globals.test/,
+    ],
+    ['a synchronous read', () => readFileSync('package.json'), /fs.readFileSync at globals.test/],
+    ['fetch', () => fetch('data:,'), /called fetch/],
+    [
+      'work on a thread',
+      () => crypto.subtle.digest('SHA-256', new Uint8Array(1)),
+      /real asynchronous work/,
+    ],
+    ['vi.waitFor', () => vi.waitFor(() => expect(1).toBe(2)), /real timer.*sim.until/],
+  ])('%s is refused by name', async (_, leak, message) => {
+    const test = runOnce((sim) => {
+      sim.node('a', () => (async () => leak())().catch(() => {}))
+      return sim.sleep(ms(1))
+    })
+    await expect(test).rejects.toMatchObject({
+      name: 'UsageError',
+      message: expect.stringMatching(message),
+    })
+  })
+})
+
+describe('outside async nodes', () => {
+  it('the clock is real', () => {
+    expect(Date.now()).toBeGreaterThan(Date.UTC(2025, 1))
+    expect(new Date().constructor).toBe(Date)
+  })
+
+  it('a handler node still may not use Math.random', async () => {
+    const gambler = defineNode('gambler', { initial: () => ({}), boot: () => Math.random() })()
+    const test = runOnce((sim) => Promise.all([sim.node('a', gambler), sim.sleep(1)]))
+    await expect(test).rejects.toThrow(/called Math.random/)
+  })
+})

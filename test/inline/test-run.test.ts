@@ -1,0 +1,170 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { setTimeout as delay } from 'node:timers/promises'
+import { crash, heal, isolate, ms, pause, raft, restart, seconds, wipe } from 'lightcone'
+import type { Sim } from 'lightcone/inline'
+import { describe, expect, it } from 'vitest'
+import { runOnce } from './run-once.ts'
+
+describe('an async node', () => {
+  it('loses its memory and continuations in a crash, and keeps what it saved', () =>
+    runOnce(async (sim) => {
+      const seen: string[] = []
+      const a = sim.node('a', (node) => ({ memory: 0, disk: node.load('disk'), node }))
+      const work = a.run(async (own) => {
+        own.memory = 1
+        own.node.save('disk', 1)
+        try {
+          await sim.sleep(ms(20))
+        } finally {
+          seen.push('finally')
+        }
+      })
+      const outcome = work.catch((error) => error.name)
+      await sim.sleep(ms(10))
+      await sim.inject(crash('a'))
+      expect(a.value).toBeUndefined()
+      await sim.inject(restart('a'))
+      await sim.sleep(ms(100))
+      expect([seen, await outcome, a.value]).toMatchObject([
+        [],
+        'CrashError',
+        { memory: 0, disk: 1 },
+      ])
+      await sim.inject(wipe('a', { lasts: ms(1) }))
+      expect(await a.run(({ disk }) => disk)).toBeUndefined()
+    }))
+
+  it('runs nothing while it is paused', () =>
+    runOnce(async (sim) => {
+      const a = sim.node('a', () => Date.now())
+      const waited = a.run((start) => delay(5).then(() => Date.now() - start))
+      await sim.sleep(ms(1))
+      await sim.inject(pause('a', { lasts: ms(99) }))
+      expect(await waited).toBe(100)
+    }))
+
+  it('exchanges copies of any data, and times out behind a partition', () =>
+    runOnce(async (sim) => {
+      sim.node('echo', (node) => node.onMessage(async (message) => message))
+      for (const value of [undefined, 'a', { type: 'x', $: 1 }, Buffer.of(1), new Map([[1, 2n]])])
+        expect(await sim.call('echo', value)).toEqual(value)
+      const message = { type: 'list', items: [1] }
+      const reply = sim.call('echo', message)
+      message.items.push(2)
+      expect(await reply).toEqual({ type: 'list', items: [1] })
+      await sim.inject(isolate('echo'))
+      await expect(sim.call('echo', 1, ms(50))).rejects.toMatchObject({ name: 'TimeoutError' })
+      await sim.inject(heal())
+      expect(await sim.call('echo', 1)).toBe(1)
+    }))
+
+  it('ignores the reply to a call of its previous incarnation', () =>
+    runOnce(async (sim) => {
+      sim.node('slow', (node) => node.onMessage((value) => delay(50, value)))
+      const a = sim.node('a', (node) => node)
+      a.run((node) => node.call('slow', 'old')).catch(() => {})
+      await sim.sleep(ms(10))
+      await sim.inject(crash('a', { lasts: ms(1) }))
+      expect(await a.run((node) => node.call('slow', 'new'))).toBe('new')
+    }))
+
+  it('keeps AsyncLocalStorage values across timers', () =>
+    runOnce(async () => {
+      const storage = new AsyncLocalStorage<number>()
+      const read = () => new Promise((resolve) => setTimeout(() => resolve(storage.getStore()), 1))
+      expect(await Promise.all([storage.run(1, read), storage.run(2, read)])).toEqual([1, 2])
+      storage.disable()
+    }))
+})
+
+describe('a test', () => {
+  it('ends when its body returns, whatever timers remain', async () => {
+    const [run] = await runOnce(async (sim) => {
+      sim.node('a', () => setInterval(() => {}, 10))
+      await sim.sleep(ms(25))
+    })
+    expect(run).toMatchObject({ verdict: 'passed', endedAt: ms(25) })
+  })
+
+  const throwError = () => {
+    throw new Error('planted')
+  }
+
+  it.each<[string, (sim: Sim) => unknown]>([
+    ['a node function', (sim) => sim.node('a', throwError)],
+    ['an async node function', (sim) => sim.node('a', () => delay(1).then(throwError))],
+    ['a timer', () => setTimeout(throwError, 1)],
+    ['a tick', () => process.nextTick(throwError)],
+    ['a microtask', () => queueMicrotask(throwError)],
+    ['an unhandled rejection', () => Promise.resolve().then(throwError)],
+    ['a message handler', (sim) => [sim.onMessage(async () => throwError()), sim.send('test', 1)]],
+    ['a condition', (sim) => sim.until(() => performance.now() > 1_000 && throwError())],
+    ['an invariant', (sim) => sim.always(() => performance.now() < 1_001 || throwError())],
+  ])('fails on an error in %s', async (_, start) => {
+    const test = runOnce(async (sim) => {
+      start(sim)
+      await sim.sleep(ms(500))
+    })
+    await expect(test).rejects.toThrow(/^planted/)
+  })
+
+  it('fails on an invariant that the last event breaks', async () => {
+    const test = runOnce(async (sim) => {
+      let count = 0
+      sim.always(() => expect(count).toBe(0))
+      await sim.sleep(ms(1))
+      count++
+    })
+    await expect(test).rejects.toThrow(/expected 1 to be \+?0/)
+  })
+
+  it('is not kept waiting by an abandoned asynchronous assertion', () =>
+    runOnce(async (sim) => {
+      const a = sim.node('a', () => 0)
+      a.run(() => expect(delay(50)).resolves.toBe(1)).catch(() => {})
+      await sim.sleep(ms(1))
+      await sim.inject(crash('a'))
+    }))
+
+  it.each<[string, (sim: Sim) => unknown, RegExp]>([
+    ['a late declaration', (sim) => sim.sleep(1).then(() => sim.node('a', () => 0)), /had waited/],
+    ['a taken name', (sim) => sim.node('test', () => 0), /is taken/],
+    ['an uncalled factory', (sim) => sim.node('a', raft as never), /second argument/],
+    ['an unknown recipient', (sim) => sim.send('nobody', 1), /nobody/],
+    ['a function in a message', (sim) => sim.send('test', { f() {} }), /a function at f/],
+    ['an async condition', (sim) => sim.until(async () => false), /must be synchronous/],
+    ['a fault on an unknown node', (sim) => sim.inject(crash('nobody')), /nobody/],
+    [
+      'a fault after healAt',
+      (sim) => sim.sleep(seconds(2)).then(() => sim.inject(heal())),
+      /healAt/,
+    ],
+    [
+      "a use of another node's transport",
+      async (sim) => {
+        const a = sim.node('a', (node) => node)
+        await sim.sleep(1)
+        a.value!.send('test', 1)
+      },
+      /'test' called node.send of 'a' at test-run.test.ts/,
+    ],
+    [
+      'a promise that wakes a crashed node',
+      async (sim) => {
+        const gate = delay(10)
+        sim.node('a', async () => await gate)
+        await sim.inject(crash('a'))
+        await gate
+      },
+      /woke code of 'a' after that node had crashed/,
+    ],
+  ])('is refused for %s, even if it catches the error', async (_, misuse, message) => {
+    const test = runOnce((sim) => (async () => misuse(sim))().catch(() => {}), {
+      healAt: seconds(1),
+    })
+    await expect(test).rejects.toMatchObject({
+      name: 'UsageError',
+      message: expect.stringMatching(message),
+    })
+  })
+})
