@@ -141,7 +141,10 @@ export function receiveMessage(node: Incarnation, message: AnyMessage): void {
   else {
     const result = handler(value, from)
     if (caller.call === 0) return
-    if (isThenable(result)) Promise.resolve(result).then((answer) => reply(node, caller, answer)).catch((error) => node.fail(error))
+    if (isThenable(result))
+      Promise.resolve(result)
+        .then((answer) => reply(node, caller, answer))
+        .catch((error) => node.fail(error))
     else reply(node, caller, result)
   }
 }

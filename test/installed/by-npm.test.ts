@@ -163,6 +163,13 @@ describe('installed from its tarball with the latest dependencies', () => {
     expect(consumer.run(node, '--version')).toMatch(new RegExp(`^v${version}\\.`))
     expectSameHashes(consumer, node)
   })
+
+  it.each(versions)('drains microtasks for inline tests on Node %s', (version) => {
+    consumer.copy('test/installed/inline.mjs', 'inline.mjs')
+    const output = consumer.run(join(getBinFolder(version), 'node'), 'inline.mjs')
+    expect(output).toBe(consumer.run(join(getBinFolder('20'), 'node'), 'inline.mjs'))
+    expect(output).toMatch(/^[0-9a-f]{16}\n$/)
+  })
 })
 
 describe('installed with third-party packages', () => {

@@ -1,0 +1,43 @@
+// Checks the parts of inline tests that depend on Node.js internals, and prints a run's hash.
+
+import assert from 'node:assert/strict'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { readFile } from 'node:fs/promises'
+import { Readable } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
+
+const { now: savedNow } = Date
+const { setTimeout: savedSetTimeout } = globalThis
+const { crash, ms, uniform } = await import('lightcone')
+const { simulated } = await import('lightcone/inline')
+
+const options = { seed: 1, network: { latency: uniform(ms(1), ms(20)) } }
+const storage = new AsyncLocalStorage()
+
+const [run] = await simulated(options, async (sim) => {
+  sim.node('server', (node) =>
+    node.onMessage(async (items) => {
+      await new Promise((resolve) => process.nextTick(resolve))
+      await delay(Math.random() * 10, 0, { signal: AbortSignal.timeout(50) })
+      return [await Readable.from(items).toArray(), crypto.randomUUID(), Date.now()]
+    }),
+  )
+  const [items] = await sim.call('server', [1, 2])
+  assert.deepEqual(items, [1, 2])
+  const readLater = () => new Promise((resolve) => setTimeout(() => resolve(storage.getStore())))
+  assert.equal(await storage.run('kept', readLater), 'kept')
+  await sim.inject(crash('server'))
+  await assert.rejects(sim.call('server', []), { name: 'TimeoutError' })
+})
+
+const failures = [
+  [() => readFile('package.json'), /fs.promises.readFile/],
+  [() => crypto.subtle.digest('SHA-256', new Uint8Array(1)), /real asynchronous work/],
+  [() => savedSetTimeout(() => {}, 1), /real timer/],
+  [() => savedNow(), /real Date.now at inline.mjs/],
+  [() => [Promise.reject(new Error('unhandled'))], /^unhandled/],
+  [async () => await new Promise(() => {}), /test waits at inline.mjs/],
+]
+for (const [body, message] of failures) await assert.rejects(simulated(options, body), { message })
+
+console.log(run.hash)
