@@ -67,13 +67,13 @@ describe('the description of a Node.js program', () => {
       `if (!fs.existsSync('a')) { fs.writeFileSync('a.tmp', 'new')
         fs.renameSync('a.tmp', 'a') }`,
     )
-    const crashes = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((seed) =>
+    const crashes = [...Array(24).keys()].flatMap((seed) =>
       describeRun({ n1 }, [at(ms(5), crash('n1'))], seed).lines.filter((line) =>
         /^crash/.test(line),
       ),
     )
     expect(crashes).toContain(
-      "crash | lost the unsynced data of writeFileSync('a.tmp', 'new') at 0 ms (main.js:1) | 'a' is now empty",
+      "crash | lost the unsynced data of writeFileSync('a.tmp', 'new') at 0 µs (main.js:1) | 'a' is now empty",
     )
     expect(crashes.join()).toMatch(
       /no fsync covered the directory entry: renameSync\('a.tmp', 'a'\)/,
