@@ -356,6 +356,7 @@ export {
   keyValueClient,
 } from './workloads/key-value-client.ts'
 export type { KeyOptions } from './workloads/keys.ts'
+export { fencingTokensIncrease, oneHolderAtATime } from './workloads/lock-properties.ts'
 export {
   everyWorkerHasItsTurns,
   type LockWorker,

@@ -49,6 +49,7 @@ const leadingArguments = new Map([
     everyLearnerDecides everyPaxosNodeDecides allServersServe everyChangeIsAnswered everyServerCatchesUp
     leaderIsElected viewstampedPrimary everyCassandraOperationReturns everyFileOperationReturns
     everyTransferReturns everyRangeOperationReturns everyKeyIsServed everyStoreOperationReturns
+    chubbyCluster zookeeperCluster rangeCluster leaseLockCluster redlockCluster
     everyServerIsSynchronized delayMessages lateMessages`),
   ...withArguments('defineNode defineProgram newEndpoint readHistory', 'a'),
   ...withArguments('traceProperty messageLimit faultTrigger', 'a'),

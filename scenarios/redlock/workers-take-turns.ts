@@ -6,6 +6,7 @@ import {
   lockWorker,
   ms,
   mutualExclusionAtStore,
+  oneHolderAtATime,
   partitions,
   scenario,
   seconds,
@@ -30,6 +31,6 @@ export default scenario({
   ],
   healAt: seconds(6),
   until: seconds(20),
-  holds: [mutualExclusionAtStore, everyWorkerHasItsTurns()],
+  holds: [oneHolderAtATime, mutualExclusionAtStore, everyWorkerHasItsTurns()],
   reaches: [sometimes('a worker has the lock')],
 })

@@ -2,6 +2,7 @@ import {
   chaos,
   cluster,
   everyWorkerHasItsTurns,
+  fencingTokensIncrease,
   guardedStore,
   lockWorker,
   ms,
@@ -10,7 +11,7 @@ import {
   seconds,
   sometimes,
 } from 'lightcone'
-import { zookeeper, zookeeperLock } from 'lightcone/zookeeper'
+import { oneLiveSessionPerLock, zookeeper, zookeeperLock } from 'lightcone/zookeeper'
 
 const ensemble = ['n1', 'n2', 'n3']
 const worker = lockWorker(zookeeperLock)
@@ -29,6 +30,11 @@ export default scenario({
   faults: [chaos()],
   healAt: seconds(6),
   until: seconds(20),
-  holds: [mutualExclusionAtStore, everyWorkerHasItsTurns()],
+  holds: [
+    oneLiveSessionPerLock,
+    fencingTokensIncrease,
+    mutualExclusionAtStore,
+    everyWorkerHasItsTurns(),
+  ],
   reaches: [sometimes('a worker has the lock'), sometimes('a session expires')],
 })

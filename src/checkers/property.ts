@@ -21,6 +21,11 @@ export interface NodeView<State = unknown> {
   readonly state: State
 }
 
+/** A node as a simulation shows it to monitors, with the options that it runs with. */
+export interface ConfiguredNodeView<State, Options> extends NodeView<State> {
+  readonly options: Options
+}
+
 /** A predicate's result: whether it holds, or a message that describes the violation. */
 export type Answer = boolean | string
 

@@ -3,7 +3,9 @@
  */
 export { type ChubbyBug, chubbyBugs } from '../systems/chubby/bugs.ts'
 export { chubby } from '../systems/chubby/chubby.ts'
-export { type ChubbyAnswer, type ChubbyClient, chubbyClient } from '../systems/chubby/client.ts'
+export { chubbyClient } from '../systems/chubby/client.ts'
+export type { ChubbyAnswer, ChubbyClient } from '../systems/chubby/client-state.ts'
+export { type ChubbyClusterOptions, chubbyCluster } from '../systems/chubby/cluster.ts'
 export {
   type ChubbyFileClientOptions,
   chubbyFileClient,

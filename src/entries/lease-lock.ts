@@ -3,6 +3,7 @@
  * planted bugs.
  */
 export { type LeaseLockBug, leaseLockBugs } from '../systems/lease-lock/bugs.ts'
+export { type LeaseLockClusterOptions, leaseLockCluster } from '../systems/lease-lock/cluster.ts'
 export { type LeaseLock, type LeaseLockOptions, leaseLock } from '../systems/lease-lock/lock.ts'
 export {
   type LeaseServer,

@@ -14,6 +14,7 @@ export {
   type RangeClientOptions,
   rangeClient,
 } from '../systems/ranges/client.ts'
+export { type RangeClusterOptions, rangeCluster } from '../systems/ranges/cluster.ts'
 export {
   type PlacementDriver,
   type PlacementDriverOptions,
@@ -22,4 +23,9 @@ export {
 export type { RangeStoreOptions } from '../systems/ranges/options.ts'
 export { eachKeyHasOneRange, everyKeyIsServed } from '../systems/ranges/properties.ts'
 export type { Range } from '../systems/ranges/range.ts'
+export {
+  type RangeSessionAnswer,
+  type RangeSessionRequest,
+  rangeSession,
+} from '../systems/ranges/session.ts'
 export { type RangeStore, rangeStore } from '../systems/ranges/store.ts'

@@ -1,5 +1,6 @@
 /** `lightcone/redlock`: the Redlock algorithm over independent servers, with its planted bugs. */
 export { type RedlockBug, redlockBugs } from '../systems/redlock/bugs.ts'
+export { type RedlockClusterOptions, redlockCluster } from '../systems/redlock/cluster.ts'
 export {
   type Instance,
   type InstanceOptions,

@@ -11,6 +11,7 @@ export {
   type ZookeeperClientOptions,
   zookeeperClient,
 } from '../systems/zookeeper/client.ts'
+export { type ZookeeperClusterOptions, zookeeperCluster } from '../systems/zookeeper/cluster.ts'
 export {
   type ZookeeperLockOptions,
   type ZookeeperLocks,
@@ -18,7 +19,11 @@ export {
 } from '../systems/zookeeper/lock.ts'
 export type { Operation, Stat, ZookeeperRequest } from '../systems/zookeeper/messages.ts'
 export type { ZookeeperOptions } from '../systems/zookeeper/options.ts'
-export { fifoClientOrder, notificationBeforeChange } from '../systems/zookeeper/properties.ts'
+export {
+  fifoClientOrder,
+  notificationBeforeChange,
+  oneLiveSessionPerLock,
+} from '../systems/zookeeper/properties.ts'
 export type { ZookeeperServer } from '../systems/zookeeper/state.ts'
 export {
   everyStoreOperationReturns,

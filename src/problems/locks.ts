@@ -1,6 +1,7 @@
 import { always } from '../checkers/always.ts'
 import { each } from '../checkers/each.ts'
 import type { Property } from '../checkers/property.ts'
+import { UsageError } from '../kernel/errors.ts'
 import type { NodeId } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import { withParsedOptions } from '../node/parsed-options.ts'
@@ -25,6 +26,24 @@ export type LockAnswer =
   | { readonly type: 'unlocked'; readonly name: string }
   /** The client can no longer be sure that it holds the lock. */
   | { readonly type: 'lost'; readonly name: string }
+
+/**
+ * Converts a lock's name to an absolute path: `orders/42` and `/orders/42` both give `/orders/42`.
+ * @throws UsageError if the name is empty or has only slashes.
+ */
+export function toLockPath(name: string): string {
+  const segments = name.split('/').filter((segment) => segment !== '')
+  if (segments.length === 0)
+    throw new UsageError(`Expected a lock's name such as 'orders' or '/orders/42', got '${name}'.`)
+  return `/${segments.join('/')}`
+}
+
+/** The error for a `lock` request from a client that holds that lock. */
+export function createReentryError(client: string, name: string): UsageError {
+  return new UsageError(
+    `Expected a ${client} client to unlock '${name}' before it locks it again; the lock is not reentrant.`,
+  )
+}
 
 /**
  * A write to the resource that the lock protects. `turn` identifies the lock acquisition (critical

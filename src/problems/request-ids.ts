@@ -7,3 +7,15 @@ export function startRequestIdRange(state: { boots: number; lastId: number }): v
   const idsPerIncarnation = 100_000_000
   state.lastId = state.boots++ * idsPerIncarnation
 }
+
+/**
+ * Returns the number from which a starting client counts its requests, if it cannot rely on a disk.
+ * That is 0 at the start of a run, and later the monotonic clock in µs, which exceeds every number
+ * that an earlier incarnation can have used.
+ */
+export function getFirstRequestNumber(clocks: {
+  readonly now: number
+  readonly steadyNow: number
+}): number {
+  return clocks.now === 0 ? 0 : clocks.steadyNow
+}

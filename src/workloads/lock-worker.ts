@@ -1,7 +1,7 @@
 import { eventually } from '../checkers/eventually.ts'
 import type { Property } from '../checkers/property.ts'
 import { type Micros, ms } from '../kernel/time.ts'
-import type { Context, NodeId } from '../node/context.ts'
+import type { Context, NodeId, NodeKind } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import type { NodeFactory } from '../node/definition.ts'
 import { withParsedOptions } from '../node/parsed-options.ts'
@@ -54,6 +54,13 @@ export interface LockWorker {
   turn: { readonly name: string; readonly token: number | null; left: number } | null
 }
 
+/** The kind of all lock workers, whatever their lock service. */
+export const lockWorkerKind: NodeKind<LockWorker> = { kind: 'lock-worker' }
+
+export const getLockName = ({ lock = 'store' }: LockWorkerOptions<unknown>): string => lock
+
+export const getWriteInterval = ({ every = ms(50) }: LockWorkerOptions<unknown>): Micros => every
+
 type Message = GuardedWrite | { readonly type: 'written' | 'refused' }
 type Timeout = 'begin' | 'write'
 
@@ -66,7 +73,6 @@ export function lockWorker<Client, Service>(
 ): NodeFactory<LockWorker, LockWorkerOptions<Service>> {
   type Options = LockWorkerOptions<Service>
   type Ctx = Context<Message, Options, Timeout>
-  const getLockName = ({ lock = 'store' }: Options) => lock
   const scheduleNextTurn = (state: LockWorker, ctx: Ctx) => {
     state.turn = null
     if (state.over < state.planned) ctx.after(ctx.options.thinkTime ?? [0, ms(200)], 'begin')
@@ -100,9 +106,9 @@ export function lockWorker<Client, Service>(
       return
     }
     ctx.send(ctx.options.store, { type: 'write', turn: turn.name, token: turn.token })
-    ctx.after(ctx.options.every ?? ms(50), 'write')
+    ctx.after(getWriteInterval(ctx.options), 'write')
   }
-  const definition = defineNode<LockWorker, Message, Options, Timeout>('lock-worker', {
+  const definition = defineNode<LockWorker, Message, Options, Timeout>(lockWorkerKind.kind, {
     initial: ({ turns = 3 }) => ({ begun: 0, over: 0, planned: turns, turn: null }),
     persistent: ['begun', 'over'],
     parts: [lock],
@@ -134,7 +140,7 @@ export function lockWorker<Client, Service>(
 export function everyWorkerHasItsTurns(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'every worker has its turns',
-    { kind: 'lock-worker' } as { kind: string; stateType?: LockWorker },
+    lockWorkerKind,
     (workers, nodes) => {
       const waiting = nodes.filter((_, index) => workers[index]!.over < workers[index]!.planned)
       if (waiting.length === 0) return true

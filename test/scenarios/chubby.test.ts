@@ -1,6 +1,7 @@
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('chubby', {
+  'swarm-test': 6,
   'files-under-chaos': 12,
   'workers-take-turns-under-chaos': 12,
   'a-primary-writes-its-name-into-its-lock': 10,

@@ -8,4 +8,5 @@ itPassesScenarios('ranges', {
   'a-range-splits-under-writes': 2,
   'busy-ranges-split-and-spread': 2,
   'ranges-under-chaos': 4,
+  'swarm-test': 6,
 })

@@ -1,8 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { cassandraClient, cassandraCluster } from '../../src/entries/cassandra.ts'
+import { chubbyClient, chubbyCluster } from '../../src/entries/chubby.ts'
 import { hdfsClient, hdfsCluster } from '../../src/entries/hdfs.ts'
 import { kafkaCluster, kafkaProducer } from '../../src/entries/kafka.ts'
+import { leaseLock, leaseLockCluster } from '../../src/entries/lease-lock.ts'
+import { rangeCluster, rangeSession } from '../../src/entries/ranges.ts'
+import { redlock, redlockCluster } from '../../src/entries/redlock.ts'
+import { zookeeperClient, zookeeperCluster } from '../../src/entries/zookeeper.ts'
 import { defineNode, part, scenario, seconds, simulate } from '../../src/index.ts'
 import type { NodeFactory } from '../../src/node/definition.ts'
 import type { SystemCluster } from '../../src/problems/system-cluster.ts'
@@ -37,6 +42,36 @@ const systems: Record<string, System> = {
     options: { topic: 'orders' },
     request: { type: 'send', value: 1 },
     reply: 'sent',
+  },
+  chubbyCluster: {
+    cluster: chubbyCluster({ servers: 1 }),
+    client: chubbyClient,
+    request: { type: 'open', path: '/ls/local/a', create: {} },
+    reply: 'done',
+  },
+  leaseLockCluster: {
+    cluster: leaseLockCluster({ servers: 1 }),
+    client: leaseLock,
+    request: { type: 'lock', name: 'a' },
+    reply: 'locked',
+  },
+  rangeCluster: {
+    cluster: rangeCluster({ servers: 1 }),
+    client: rangeSession,
+    request: { type: 'append', key: 'a', value: 1 },
+    reply: 'done',
+  },
+  redlockCluster: {
+    cluster: redlockCluster({ longestTtl: seconds(30) }),
+    client: redlock,
+    request: { type: 'lock', name: 'a' },
+    reply: 'locked',
+  },
+  zookeeperCluster: {
+    cluster: zookeeperCluster(),
+    client: zookeeperClient,
+    request: { type: 'create', path: '/a', data: '' },
+    reply: 'done',
   },
 }
 

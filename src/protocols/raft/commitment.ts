@@ -1,7 +1,9 @@
+import type { NodeId } from '../../node/context.ts'
 import type { Applied } from '../../problems/sessions.ts'
+import type { StateMachine } from '../../problems/state-machine.ts'
 import { isCompactionPaused } from './catch-up.ts'
 import type { Ctx } from './context.ts'
-import { entryAt, getCurrentConfiguration, lastIndex } from './log.ts'
+import { entryAt, getConfigurationAsOf, getCurrentConfiguration, lastIndex } from './log.ts'
 import { couldBeMajority } from './membership/configuration.ts'
 import { advanceLeadershipTransfer, advanceMembershipChange } from './membership/membership.ts'
 import { serveReads } from './reads.ts'
@@ -37,6 +39,12 @@ function mayCommit(server: Server, { progress }: Leader): boolean {
   return couldBeMajority(getCurrentConfiguration(server), count)
 }
 
+/** A state machine that needs to know who the members were when its commands were applied. */
+export interface MembershipAwareMachine<State = unknown> extends StateMachine<State> {
+  /** Called in log order for each configuration entry, with the voters that it replaces. */
+  leaveConfiguration?(state: State, voters: readonly NodeId[]): void
+}
+
 /** All servers (Figure 2): apply up to commitIndex. */
 export function applyCommitted(server: Server, ctx: Ctx): void {
   const { machine, rules, snapshotThreshold } = ctx.options
@@ -45,6 +53,11 @@ export function applyCommitted(server: Server, ctx: Ctx): void {
     const entry = entryAt(server, index)!
     if (entry.type === 'register' || entry.type === 'command')
       respondToClient(server, index, rules.apply(server.replica, machine, index, entry), ctx)
+    else if (entry.type === 'configuration')
+      (machine as MembershipAwareMachine).leaveConfiguration?.(
+        server.replica.machine,
+        getConfigurationAsOf(server, index - 1).voters,
+      )
   }
   if (
     server.lastApplied - server.snapshot.lastIndex >= snapshotThreshold &&

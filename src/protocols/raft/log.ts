@@ -114,3 +114,8 @@ export function configurationAt(server: Log, index: number): Configuration {
   const entry = entryAt(server, index)
   return entry?.type === 'configuration' ? entry.configuration : server.snapshot.configuration
 }
+
+/** The configuration in force at `index`, which must not precede the snapshot's last entry. */
+export function getConfigurationAsOf(server: Log, index: number): Configuration {
+  return configurationAt(server, findLatestConfigurationIndex(server, index))
+}

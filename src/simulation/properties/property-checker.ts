@@ -445,4 +445,8 @@ class InstanceView {
   get state(): unknown {
     return this.instance.state
   }
+
+  get options(): unknown {
+    return this.instance.spec.options
+  }
 }

@@ -46,6 +46,19 @@ export const chubbyBugs = {
     violates: 'mutual exclusion at the store',
     rules: { lockDelay: () => 0 },
   },
+  'counts-an-old-acknowledgement': {
+    id: 'C9',
+    brokenRule:
+      'The acknowledgement of an invalidation counts for a copy that was cached after it.',
+    violates: 'cached copies are current',
+    rules: { mayCacheAgain: () => true },
+  },
+  'takes-a-grant-in-jeopardy': {
+    id: 'C10',
+    brokenRule: 'A client accepts a lock whose grant arrives after its lease has expired.',
+    violates: 'mutual exclusion at the store',
+    rules: { mayAcceptResult: () => true },
+  },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>
 
 /** The names of the planted bugs of Chubby. */

@@ -13,8 +13,33 @@ export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
  * A read is cacheable only while no change to the file is queued (`changes`) or proposed but
  * uncommitted (`underWay`); see §2.7 of the Chubby paper.
  */
-export function mayCache({ changes, underWay }: FileUsage): boolean {
-  return changes.length === 0 && underWay === 0
+export function mayCache(cell: MasterContext, session: SessionId, path: Path): boolean {
+  const { changes, underWay } = getFileUsage(cell, path)
+  return (
+    changes.length === 0 &&
+    underWay === 0 &&
+    cell.ctx.options.rules.mayCacheAgain(isInvalidationPending(cell, session, path))
+  )
+}
+
+function isInvalidationPending({ master }: MasterContext, session: SessionId, path: Path): boolean {
+  const notices = master.sessions[session]?.notices ?? []
+  return notices.some((notice) => notice.type === 'invalidate' && notice.path === path)
+}
+
+/** Lists the file's changes that wait for invalidations or for their commit. */
+export function listPendingChanges(cell: MasterContext, path: Path): Change[] {
+  const { changes, underWay } = getFileUsage(cell, path)
+  const proposed = underWay === 0 ? [] : Object.values(cell.master.proposals)
+  return [
+    ...proposed.map(({ change }) => change).filter((change) => getChangedPath(change) === path),
+    ...changes.map(([change]) => change),
+  ]
+}
+
+function getChangedPath(change: Change): Path | null {
+  if (change.f === 'call') return change.request.path
+  return change.f === 'discard' ? change.path : null
 }
 
 /**
@@ -31,11 +56,9 @@ export function invalidateAndPropose(
   const usage = getFileUsage(cell, path)
   usage.cachedBy = usage.cachedBy.filter((session) => session !== requester)
   usage.changes.push([change, purpose])
-  for (const session of usage.cachedBy) {
-    const notices = cell.master.sessions[session]?.notices ?? []
-    if (!notices.some((notice) => notice.type === 'invalidate' && notice.path === path))
+  for (const session of usage.cachedBy)
+    if (!isInvalidationPending(cell, session, path))
       notifySession(cell, session, { type: 'invalidate', path })
-  }
   proposeQueuedChanges(cell, path)
 }
 

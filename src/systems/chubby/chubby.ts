@@ -7,7 +7,8 @@ import { masterUntil } from '../../protocols/paxos/multi/master-lease.ts'
 import { multiPaxos } from '../../protocols/paxos/multi/multi-paxos.ts'
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
 import { type Change, chubbyDatabase, type Database } from './database.ts'
-import { endLockDelay, handleCall, handleCommitted } from './files.ts'
+import { handleCall, handleCommitted } from './files.ts'
+import { endLockDelay, grantWaitingLocks } from './lock-queue.ts'
 import {
   createMaster,
   expireSession,
@@ -73,7 +74,12 @@ const log = part('log', multiPaxos, {
         submitToLog(state, master, Number(proposalNumber), ctx)
     }
     const proposal = master.proposals[number]
-    if (response.type !== 'result' || proposal === undefined) return
+    if (response.type !== 'result') return
+    if (proposal === undefined) {
+      // This was a retry of a proposal that already has its result. It may have acquired a lock.
+      grantWaitingLocks(cell)
+      return
+    }
     delete master.proposals[number]
     handleCommitted(cell, response.output as Outcome, proposal.purpose)
   },
@@ -204,6 +210,10 @@ function getMasterContext(state: ChubbyReplica, ctx: Ctx): MasterContext | null 
     master.proposals[number] = { change, purpose, proposed: ctx.steadyNow }
     submitToLog(state, master, number, ctx)
   }
-  // `replica.replica` is the Multi-Paxos node's copy of the replicated state machine.
-  return { master, database: replica.replica.machine as Database, ctx, propose }
+  return { master, database: getDatabase(state), ctx, propose }
+}
+
+/** The database as applied on this replica. */
+export function getDatabase(state: ChubbyReplica): Database {
+  return log.at(state).replica.machine as Database
 }

@@ -1,8 +1,8 @@
-import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
+import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
+import type { ChubbyAnswer, ChubbyClient, PendingCall } from './client-state.ts'
 import type {
   ChubbyMessage,
   FileRequest,
@@ -12,69 +12,9 @@ import type {
   Outcome,
   Path,
   RequestOf,
-  Sequencer,
-  SessionId,
 } from './messages.ts'
 import { type ChubbyClientOptions, type ClientSettings, resolveClientSettings } from './options.ts'
 import { invalidatesCache, isLockRequest, validateRequest } from './requests.ts'
-
-/**
- * A response of the client library. `modified` and `failOver` are events, sent later to the caller
- * that opened the file.
- */
-export type ChubbyAnswer =
-  | { readonly type: 'done'; readonly request: FileRequest; readonly value: unknown }
-  | { readonly type: 'refused'; readonly request: FileRequest; readonly why: string }
-  | { readonly type: 'modified'; readonly path: Path }
-  /** The master has changed, and a `modified` event may have been lost (§2.9). */
-  | { readonly type: 'failOver'; readonly path: Path }
-
-/** Client-side state of a Chubby session (§2.8). */
-export interface ChubbyClient {
-  /**
-   * `jeopardy`: the local lease has expired and the master may have ended the session, so the cache
-   * is disabled.
-   */
-  status: 'opening' | 'safe' | 'jeopardy'
-  session: SessionId | null
-  master: NodeId | null
-  epoch: number
-  /** Conservative end of the session lease, on the client's monotonic clock. */
-  leaseEnd: Micros
-  /** Number of the last notice (invalidation or event) received from this master. */
-  heard: number
-  /** Sequence number of the last call started in this session. */
-  lastNumber: number
-  /** Calls awaiting a response, by number. */
-  calls: Record<number, PendingCall>
-  /** Open files. */
-  handles: Record<Path, Handle>
-  /** The cache of file contents and of missing files. Valid while the session is safe (§2.7). */
-  copies: Record<Path, { readonly type: FileRequest['type']; readonly outcome: Outcome }>
-  /** Whether the master has responded since the last retry timer. */
-  isAnswered: boolean
-}
-
-interface PendingCall {
-  /** `null` for the library's own calls. */
-  readonly caller: Caller | null
-  /** Instance number of the file that the handle refers to; 0 for `open`. */
-  readonly instance: number
-  readonly request: FileRequest
-  readonly sequencer?: Sequencer
-  /** Whether the response may be cached: no invalidation has happened since the call was sent. */
-  mayKeep: boolean
-}
-
-interface Handle {
-  /**
-   * Instance number of the opened file, which distinguishes it from other files with the same path.
-   */
-  readonly instance: number
-  readonly request: RequestOf<'open'>
-  readonly caller: Caller
-  sequencer?: Sequencer
-}
 
 type Timeout = 'retry' | 'lease' | 'grace'
 type Ctx = Context<ChubbyMessage | ChubbyAnswer | FileRequest, ClientSettings, Timeout>
@@ -106,7 +46,7 @@ const client = defineNode<
     copies: {},
     isAnswered: false,
   }),
-  boot: (state, ctx) => retry(state, ctx),
+  boot: startOpeningSession,
   on: {
     open: handleRequest,
     close: handleRequest,
@@ -221,6 +161,8 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   const pending = state.calls[number]
   if (session !== state.session || pending === undefined) return
   state.isAnswered = true
+  // The session may have ended, and its locks with it. The call is retried if it has not.
+  if (!ctx.options.rules.mayAcceptResult(state.status === 'safe')) return
   delete state.calls[number]
   const { caller, request, mayKeep } = pending
   const { path, type } = request
@@ -231,12 +173,22 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   if (isCacheable && mayKeep && !hasPendingChange && state.status === 'safe')
     state.copies[path] = { type, outcome }
   // Reopening a file after a failover keeps the existing handle.
-  if (request.type === 'open' && 'value' in outcome && caller !== null)
+  if (request.type === 'open' && 'value' in outcome && caller !== null) {
+    // A cached result for the previous handle may say that its file is gone.
+    if (state.handles[path]?.instance !== outcome.value) delete state.copies[path]
     state.handles[path] = { instance: outcome.value as number, request, caller }
+    // A late result from the previous master: the current one does not know of this handle.
+    if (ctx.from !== state.master) reopen(state, request, ctx)
+  }
   for (const [next, { request: other }] of Object.entries(state.calls))
     if (other.path === path && isLockRequest(other) === isLockRequest(request))
       sendCall(state, Number(next), ctx)
   if (caller !== null) ctx.replyTo(caller, toResponse(request, outcome))
+}
+
+/** Tells a new master that the file is open. */
+function reopen(state: ChubbyClient, { create: _, ...request }: RequestOf<'open'>, ctx: Ctx): void {
+  startCall(state, { caller: null, instance: 0, request, mayKeep: false }, ctx)
 }
 
 function toResponse(request: FileRequest, outcome: Outcome): ChubbyAnswer {
@@ -252,13 +204,19 @@ function invalidate(state: ChubbyClient, path: Path): void {
     if (pending.request.path === path) pending.mayKeep = false
 }
 
+function startOpeningSession(state: ChubbyClient, ctx: Ctx): void {
+  // At the start of a run there is no earlier session.
+  if (ctx.now !== 0) state.openingSince = ctx.steadyNow
+  retry(state, ctx)
+}
+
 /** Periodically locates the master and resends the KeepAlive and all pending calls. */
 function retry(state: ChubbyClient, ctx: Ctx): void {
   const { master, isAnswered, calls } = state
-  const { cell, retryEvery } = ctx.options
+  const { servers, retryEvery } = ctx.options
   // A master that responds but leaves calls pending may have been deposed.
   const isMasterKnown = master !== null && isAnswered && Object.keys(calls).length === 0
-  ctx.broadcast({ type: 'masterLocation' }, isMasterKnown ? [master] : cell)
+  ctx.broadcast({ type: 'masterLocation' }, isMasterKnown ? [master] : servers)
   state.isAnswered = false
   if (state.session !== null) sendAll(state, ctx)
   ctx.after(retryEvery, 'retry')
@@ -291,6 +249,9 @@ function handleSessionOpened(
   const { session, epoch, granted } = message
   // Ignore a duplicate session; it expires on its own.
   if (state.session !== null || epoch !== state.epoch) return
+  // An older session may have been used already, with call numbers that would now repeat.
+  if (granted.sent < (state.openingSince ?? 0)) return
+  delete state.openingSince
   state.session = session
   extendLease(state, granted, ctx)
   sendAll(state, ctx)
@@ -334,8 +295,7 @@ function handleNotice(state: ChubbyClient, notice: Notice, ctx: Ctx): void {
       for (const path of Object.keys(state.copies)) invalidate(state, path)
       for (const pending of Object.values(state.calls)) pending.mayKeep = false
       for (const { request, caller } of Object.values(state.handles)) {
-        const { create: _, ...reopenRequest } = request
-        startCall(state, { caller: null, instance: 0, request: reopenRequest, mayKeep: false }, ctx)
+        reopen(state, request, ctx)
         ctx.replyTo(caller, { type: 'failOver', path: request.path })
       }
       break
@@ -366,5 +326,5 @@ function endSession(state: ChubbyClient, ctx: Ctx): void {
   for (const { caller, request } of calls)
     if (caller !== null)
       ctx.replyTo(caller, toResponse(request, { refused: 'the session has expired' }))
-  retry(state, ctx)
+  startOpeningSession(state, ctx)
 }

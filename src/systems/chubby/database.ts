@@ -18,13 +18,23 @@ export const root = '/ls/local'
 /** The directory of the access control lists. */
 export const aclDirectory = '/ls/local/acl'
 
+/** The part of a lock's state that outlives its file. */
+export interface LockHistory {
+  lockGeneration: number
+  /** How long the lock stays unavailable after its holder's session expires, in µs. */
+  lockDelay: Micros
+  /** Whether the lock-delay is running. */
+  isDelayed: boolean
+  /** How often a running lock-delay began again, because another shared holder expired. */
+  delayRestarts?: number
+}
+
 /** A file or directory, which is a reader–writer lock as well (§2.3–2.4). */
-export interface FileNode {
+export interface FileNode extends LockHistory {
   /** Distinguishes files that reuse a path: greater than that of any earlier file. */
   readonly instance: number
   contents: string
   contentGeneration: number
-  lockGeneration: number
   aclGeneration: number
   readonly ephemeral: boolean
   acl: AclNames
@@ -33,10 +43,6 @@ export interface FileNode {
   /** The sessions that hold the lock, in `mode`. */
   holders: SessionId[]
   mode: LockMode | null
-  /** How long the lock stays unavailable after its holder's session expires, in µs. */
-  lockDelay: Micros
-  /** Whether the lock-delay is running. */
-  isDelayed: boolean
 }
 
 export interface SessionRecord {
@@ -55,6 +61,11 @@ export interface Database {
   lastSession: number
   sessions: Record<SessionId, SessionRecord>
   files: Record<Path, FileNode>
+  /**
+   * The locks of deleted files. A new file with the same path continues from there, so that old
+   * sequencers stay invalid and a lock-delay runs to its end.
+   */
+  deletedLocks?: Record<Path, LockHistory>
 }
 
 /** A command of the replicated database. `f` names the operation. */
@@ -62,7 +73,12 @@ export type Change =
   | { readonly f: 'openSession'; readonly client: NodeId }
   /** A session's lease has ended (§2.8). */
   | { readonly f: 'endSession'; readonly session: SessionId }
-  | { readonly f: 'endLockDelay'; readonly path: Path; readonly lockGeneration: number }
+  | {
+      readonly f: 'endLockDelay'
+      readonly path: Path
+      readonly lockGeneration: number
+      readonly delayRestarts?: number
+    }
   /** Deletes an ephemeral file that no client has open (§2.3). */
   | { readonly f: 'discard'; readonly path: Path; readonly instance: number }
   | {
@@ -82,6 +98,11 @@ export type Change =
  * again.
  */
 export const lockedReason = 'locked'
+
+/** The refusal reason when a file cannot be created for lack of a directory. */
+export const describeMissingDirectory = (path: Path) => `there is no directory for ${path}`
+
+export const getParentPath = (path: Path): Path => path.slice(0, path.lastIndexOf('/'))
 
 const createRefusal = (reason: string): Outcome => ({ refused: reason })
 const createSuccess = (value: unknown): Outcome => ({ value })
@@ -106,8 +127,12 @@ export const chubbyDatabase: StateMachine<Database, Change, Outcome> = {
         endSession(database, change.session)
         return createSuccess(null)
       case 'endLockDelay': {
-        const file = database.files[change.path]
-        if (file?.lockGeneration === change.lockGeneration) file.isDelayed = false
+        const lock = findLock(database, change.path)
+        if (
+          lock?.lockGeneration === change.lockGeneration &&
+          lock.delayRestarts === change.delayRestarts
+        )
+          lock.isDelayed = false
         return createSuccess(null)
       }
       case 'discard':
@@ -197,25 +222,40 @@ function open(database: Database, session: SessionId, request: RequestOf<'open'>
   }
   const parent = findParent(database, path)
   if (create === undefined) return createRefusal(`there is no ${path}`)
-  if (parent === undefined || parent.ephemeral)
-    return createRefusal(`there is no directory for ${path}`)
+  if (parent === undefined || parent.ephemeral) return createRefusal(describeMissingDirectory(path))
   if (!isPermitted(database, session, parent.acl.write))
     return createRefusal(`no right to write there: ${path}`)
   const created = createFile(++database.lastInstance, create)
   // A new file inherits its parent's ACL names (§2.3).
   created.acl = create.acl ?? parent.acl
-  database.files[path] = created
+  database.files[path] = Object.assign(created, database.deletedLocks?.[path])
+  delete database.deletedLocks?.[path]
   parent.children[path] = true
   return createSuccess(created.instance)
 }
 
+/** The lock of a file, or of the last file with that path. */
+export function findLock({ files, deletedLocks }: Database, path: Path): LockHistory | undefined {
+  return files[path] ?? deletedLocks?.[path]
+}
+
 function remove(database: Database, path: Path): void {
+  const { lockGeneration, lockDelay, isDelayed, delayRestarts } = database.files[path]!
+  if (lockGeneration > 0) {
+    database.deletedLocks ??= {}
+    database.deletedLocks[path] = {
+      lockGeneration,
+      lockDelay,
+      isDelayed,
+      ...(delayRestarts !== undefined && { delayRestarts }),
+    }
+  }
   delete database.files[path]
   delete findParent(database, path)?.children[path]
 }
 
 function findParent({ files }: Database, path: Path): FileNode | undefined {
-  return files[path.slice(0, path.lastIndexOf('/'))]
+  return files[getParentPath(path)]
 }
 
 function createFile(
@@ -250,7 +290,8 @@ function acquire(
   if (!(isFree || isShared || isOwn)) return createRefusal(lockedReason)
   if (isFree) file.lockGeneration++
   file.mode = mode
-  file.lockDelay = lockDelay
+  // A shared lock has the longest delay that any of its holders requested.
+  file.lockDelay = isShared ? Math.max(file.lockDelay, lockDelay) : lockDelay
   if (!isOwn) file.holders.push(session)
   return createSuccess({ path, mode, lockGeneration: file.lockGeneration } satisfies Sequencer)
 }
@@ -271,7 +312,9 @@ function endSession(database: Database, session: SessionId): void {
     const file = database.files[path]
     if (!file?.holders.includes(session)) continue
     releaseLock(file, session)
-    file.isDelayed = file.mode === null && file.lockDelay > 0
+    if (file.isDelayed) file.delayRestarts = (file.delayRestarts ?? 0) + 1
+    // Also if other shared holders remain, since they may release the lock at any time.
+    file.isDelayed = file.lockDelay > 0
   }
 }
 

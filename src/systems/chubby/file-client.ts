@@ -6,6 +6,7 @@ import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
+import { resolveServerList } from '../../options/server-list.ts'
 import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
 import {
   endOperation,
@@ -14,7 +15,8 @@ import {
   registerClient,
   registerClientShape,
 } from '../../workloads/register-client.ts'
-import { type ChubbyAnswer, chubbyClient } from './client.ts'
+import { chubbyClient } from './client.ts'
+import type { ChubbyAnswer } from './client-state.ts'
 import { root } from './database.ts'
 import type { Stat } from './messages.ts'
 import type { ChubbyClientOptions } from './options.ts'
@@ -55,22 +57,26 @@ const session = part('session', chubbyClient, {
   },
 })
 
+const getServers = (options: ChubbyFileClientOptions) =>
+  resolveServerList(options, 'cell', 'chubbyFileClient')
+
 const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'next'>(
   'chubby-file-client',
   {
-    ...registerClient(({ cell }: ChubbyFileClientOptions) => cell, sendOperation),
+    ...registerClient(getServers, sendOperation),
     parts: [session],
   },
 )
 
-const checkOptions = is.options<ChubbyFileClientOptions>(
-  { ...clientShape, ...registerClientShape },
-  ['cell'],
-)
+const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...registerClientShape })
 
 /** A client that reads and writes Chubby files and records a history for the register checkers. */
-export const chubbyFileClient = withParsedOptions(definition, (options: ChubbyFileClientOptions) =>
-  checkOptions(options, 'chubbyFileClient()'),
+export const chubbyFileClient = withParsedOptions(
+  definition,
+  (options: ChubbyFileClientOptions) => {
+    getServers(checkOptions(options, 'chubbyFileClient()'))
+    return options
+  },
 )
 
 /** Liveness: once the cell has healed, every client operation returns. */

@@ -6,8 +6,11 @@ import {
   lockedReason,
   rejectStaleSequencer,
 } from './database.ts'
-import type { Messages, Outcome, Path, RequestOf, SessionId, Stat } from './messages.ts'
-import { isLockRequest } from './requests.ts'
+import { findEarlierOpen, isAnswered, recordCall } from './duplicates.ts'
+import { closeFile, discardIfUnopened, isBeingDiscarded, recordOpen } from './handles.ts'
+import { beginLockDelays, findWaiterIndex, grantWaitingLocks } from './lock-queue.ts'
+import type { Messages, Outcome, SessionId, Stat } from './messages.ts'
+import { invalidatesCache, isLockRequest } from './requests.ts'
 import { notifySession, registerSession } from './sessions.ts'
 import type { Call, MasterContext, Purpose } from './state.ts'
 
@@ -20,21 +23,20 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
     ctx.reply({ type: 'sessionEnded', session })
     return
   }
-  // `waiting` is the lowest call number that the client still awaits; lower numbers are late
-  // duplicates.
   lease.waiting = Math.max(lease.waiting, waiting)
-  if (number < lease.waiting) return
+  if (isAnswered(lease, message)) return
   // Drop the call while any session has yet to acknowledge the failover; the client retries (§2.9,
   // step 4).
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
   lease.used[request.path] = true
-  const localOutcome = tryServeLocally(cell, message)
+  const localOutcome = findEarlierOpen(lease, message) ?? tryServeLocally(cell, message)
+  recordCall(lease, message, localOutcome)
   if (localOutcome !== null) {
     master.reads++
     const usage = getFileUsage(cell, request.path)
     const refusal = rejectStaleSequencer(cell.database, sequencer)
     const isCacheable =
-      refusal === null && isCacheableResult(request.type, localOutcome) && mayCache(usage)
+      refusal === null && isCacheableResult(cell, request) && mayCache(cell, session, request.path)
     if (isCacheable && !usage.cachedBy.includes(session)) usage.cachedBy.push(session)
     ctx.reply({ type: 'returned', session, number, outcome: refusal ?? localOutcome, isCacheable })
     return
@@ -54,12 +56,25 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
   // A retried acquire keeps its position in the queue.
   if (request.type === 'acquire' && findWaiterIndex(cell, call) >= 0) return
   if (isLockRequest(request)) cell.propose(call.change, { type: 'call', call })
-  else invalidateAndPropose(cell, request.path, call.change, { type: 'call', call }, session)
+  else
+    invalidateAndPropose(
+      cell,
+      request.path,
+      call.change,
+      { type: 'call', call },
+      invalidatesCache(request) ? session : null,
+    )
 }
 
-/** Clients may cache file contents and the absence of a file. */
-function isCacheableResult(type: string, outcome: Outcome): boolean {
-  return type === 'getContentsAndStat' || (type === 'open' && 'refused' in outcome)
+/**
+ * Clients may cache file contents and the absence of a file. They may not cache a denied `open`,
+ * which depends on its mode and on ACL files.
+ */
+function isCacheableResult(
+  { database }: MasterContext,
+  { type, path }: Messages['call']['request'],
+): boolean {
+  return type === 'getContentsAndStat' || (type === 'open' && database.files[path] === undefined)
 }
 
 function applyLockDelayRule(
@@ -84,6 +99,8 @@ function tryServeLocally(
     const { mode = 'write' } = request
     if (file === undefined)
       return request.create === undefined ? { refused: `there is no ${path}` } : null
+    // The log orders this request after the deletion, which would otherwise remove an open file.
+    if (isBeingDiscarded(cell, path)) return null
     if (!isPermitted(database, session, file.acl[mode]))
       return { refused: `no right to ${mode} ${path}` }
     recordOpen(cell, path, session)
@@ -144,8 +161,14 @@ function respondToCall(cell: MasterContext, outcome: Outcome, call: Call): void 
     }
     if (index >= 0) master.waiting.splice(index, 1)
   }
+  if (type === 'open') {
+    // The client may have closed the file before a duplicate of its `open` is committed.
+    const lease = master.sessions[session]
+    const isLate = lease !== undefined && isAnswered(lease, call.change)
+    if ('value' in outcome && !isLate) recordOpen(cell, path, session)
+    else discardIfUnopened(cell, path)
+  }
   if ('value' in outcome) {
-    if (type === 'open') recordOpen(cell, path, session)
     // Events are sent only after the change is readable (§2.5).
     const version = `${call.change.instance}.${outcome.value}`
     if (type === 'setContents' && version !== usage.announced) {
@@ -155,79 +178,4 @@ function respondToCall(cell: MasterContext, outcome: Outcome, call: Call): void 
     }
   }
   ctx.replyTo(call.caller, { type: 'returned', session, number, outcome, isCacheable: false })
-}
-
-/** The call's index in the lock wait queue, or -1. */
-function findWaiterIndex({ master }: MasterContext, { change: { session, number } }: Call): number {
-  return master.waiting.findIndex(
-    ({ change }) => change.session === session && change.number === number,
-  )
-}
-
-/** Starts the lock-delay timers of locks whose holders have expired. */
-export function beginLockDelays(
-  { master, database, ctx }: MasterContext,
-  paths: readonly Path[],
-): void {
-  for (const path of paths) {
-    const file = database.files[path]
-    if (!file?.isDelayed || master.delayed[path]) continue
-    master.delayed[path] = true
-    ctx.after(file.lockDelay, 'lockDelay', path)
-  }
-}
-
-/** Offers each available lock to its longest waiter. */
-function grantWaitingLocks({ master, database, propose }: MasterContext): void {
-  const visitedPaths = new Set<Path>()
-  for (const waiter of master.waiting) {
-    const { caller, change, isProposed } = waiter
-    const { path, mode } = change.request as RequestOf<'acquire' | 'tryAcquire'>
-    if (visitedPaths.has(path)) continue
-    visitedPaths.add(path)
-    const file = database.files[path]
-    const isUnavailable =
-      file?.instance === change.instance &&
-      (file.mode === null ? file.isDelayed : !(file.mode === 'shared' && mode === 'shared'))
-    if (isProposed || isUnavailable) continue
-    waiter.isProposed = true
-    propose(change, { type: 'call', call: { caller, change } })
-  }
-}
-
-export function endLockDelay({ master, database, propose }: MasterContext, path: Path): void {
-  delete master.delayed[path]
-  const file = database.files[path]
-  if (file?.isDelayed)
-    propose({ f: 'endLockDelay', path, lockGeneration: file.lockGeneration }, { type: 'upkeep' })
-}
-
-function recordOpen(cell: MasterContext, path: Path, session: SessionId): void {
-  const { openedBy } = getFileUsage(cell, path)
-  // The session may have ended while the file was created.
-  if (cell.master.sessions[session] === undefined) discardIfUnopened(cell, path)
-  else if (!openedBy.includes(session)) openedBy.push(session)
-}
-
-/** Closes a session's handle. An ephemeral file is deleted when its last handle closes (§2.3). */
-export function closeFile(cell: MasterContext, path: Path, session: SessionId): void {
-  const usage = getFileUsage(cell, path)
-  usage.openedBy = usage.openedBy.filter((other) => other !== session)
-  discardIfUnopened(cell, path)
-}
-
-/**
- * Deletes an ephemeral file that no session has open. Files from before the last failover
- * (`inherited`) are spared until clients have had time to reopen them.
- */
-export function discardIfUnopened(cell: MasterContext, path: Path): void {
-  const file = cell.database.files[path]
-  if (
-    !file?.ephemeral ||
-    file.instance <= cell.master.inherited ||
-    getFileUsage(cell, path).openedBy.length > 0
-  )
-    return
-  const change = { f: 'discard', path, instance: file.instance } as const
-  invalidateAndPropose(cell, path, change, { type: 'discard', path }, null)
 }

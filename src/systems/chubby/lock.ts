@@ -1,13 +1,16 @@
+import { getField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
-import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
-import { type ChubbyAnswer, type ChubbyClient, chubbyClient } from './client.ts'
-import { root } from './database.ts'
-import type { Sequencer } from './messages.ts'
+import { resolveServerList } from '../../options/server-list.ts'
+import { type LockAnswer, type LockRequest, toLockPath } from '../../problems/locks.ts'
+import { chubbyClient } from './client.ts'
+import type { ChubbyAnswer, ChubbyClient } from './client-state.ts'
+import { describeMissingDirectory, getParentPath, root } from './database.ts'
+import type { Path, Sequencer } from './messages.ts'
 import type { ChubbyClientOptions } from './options.ts'
 import { clientShape } from './options.ts'
 import { lockDelayMax } from './requests.ts'
@@ -24,6 +27,17 @@ export interface ChubbyLockOptions extends ChubbyClientOptions {
 export interface ChubbyLocks {
   /** Locks that the application has requested, whether pending or held. */
   asked: Record<string, { readonly caller: Caller; isHeld: boolean }>
+  /** How many requests for each lock were withdrawn before it was granted, if any. */
+  withdrawn?: Map<string, number>
+}
+
+/**
+ * Identifies the `lock` request that a call to the cell serves: the lock's name, and the number of
+ * withdrawn requests before it. A call omits it if the number is 0 and its path gives the name.
+ */
+interface Attempt {
+  readonly name: string
+  readonly number: number
 }
 
 type Ctx = Context<LockRequest | LockAnswer, ChubbyLockOptions>
@@ -34,22 +48,23 @@ type Ctx = Context<LockRequest | LockAnswer, ChubbyLockOptions>
  */
 const session = part('session', chubbyClient, {
   options: ({ lockDelay: _, ...options }: ChubbyLockOptions) => options,
-  answered(state: ChubbyLocks, response: ChubbyAnswer, ctx: Ctx) {
-    if (!('request' in response)) return
+  answered(state: ChubbyLocks, response: ChubbyAnswer, ctx: Ctx, attempt: Attempt | undefined) {
+    if (!('request' in response) || response.request.type === 'release') return
     const { request } = response
-    const name = request.path.slice(root.length + 1)
-    const lock = state.asked[name]
-    if (lock === undefined) return
+    const { name, number } = attempt ?? { name: request.path.slice(root.length + 1), number: 0 }
+    const lock = getField(state.asked, name)
+    // The grant of a withdrawn request is followed by its release, so it must not count.
+    if (lock === undefined || number !== countWithdrawn(state, name)) return
+    const path = getLockPath(name)
     if (response.type === 'refused') {
-      // The session was lost: retry a pending lock in the new session.
-      if (request.type !== 'release') openLockFile(state, ctx, name)
-    } else if (request.type === 'open')
-      session.ask(state, ctx, {
-        type: 'acquire',
-        path: request.path,
-        lockDelay: ctx.options.lockDelay ?? lockDelayMax,
-      })
-    else if (request.type === 'acquire') {
+      // Either the directory is missing, or the session was lost and the new one tries again.
+      const isOrphan = response.why === describeMissingDirectory(request.path)
+      open(state, ctx, isOrphan ? getParentPath(request.path) : path, attempt)
+    } else if (request.path !== path) open(state, ctx, path, attempt)
+    else if (request.type === 'open') {
+      const { lockDelay = lockDelayMax } = ctx.options
+      session.ask(state, ctx, { type: 'acquire', path, lockDelay }, attempt)
+    } else {
       lock.isHeld = true
       const { lockGeneration } = response.value as Sequencer
       ctx.replyTo(lock.caller, { type: 'locked', name, token: lockGeneration })
@@ -72,34 +87,52 @@ const definition = defineNode<ChubbyLocks, LockRequest | LockAnswer, ChubbyLockO
     parts: [session],
     on: {
       lock(state, { name }, ctx) {
+        withdrawRequest(state, name)
         state.asked[name] = { caller: ctx.caller, isHeld: false }
-        openLockFile(state, ctx, name)
+        const number = countWithdrawn(state, name)
+        const isImplied = number === 0 && !name.includes('/')
+        open(state, ctx, getLockPath(name), isImplied ? undefined : { name, number })
       },
       unlock(state, { name }, ctx) {
+        withdrawRequest(state, name)
         delete state.asked[name]
-        session.ask(state, ctx, { type: 'release', path: `${root}/${name}` })
+        session.ask(state, ctx, { type: 'release', path: getLockPath(name) })
         ctx.reply({ type: 'unlocked', name })
       },
     },
   },
 )
 
-const checkOptions = is.options<ChubbyLockOptions>(
-  {
-    ...clientShape,
-    lockDelay: is.satisfying<number>(
-      'whole µs from 0 to seconds(60)',
-      (delay) => Number.isInteger(delay) && delay >= 0 && delay <= lockDelayMax,
-    ),
-  },
-  ['cell'],
-)
+const checkOptions = is.options<ChubbyLockOptions>({
+  ...clientShape,
+  lockDelay: is.satisfying<number>(
+    'whole µs from 0 to seconds(60)',
+    (delay) => Number.isInteger(delay) && delay >= 0 && delay <= lockDelayMax,
+  ),
+})
 
 /** A client for the distributed lock problem, backed by a Chubby cell. */
-export const chubbyLock = withParsedOptions(definition, (options: ChubbyLockOptions) =>
-  checkOptions(options, 'chubbyLock()'),
-)
+export const chubbyLock = withParsedOptions(definition, (options: ChubbyLockOptions) => {
+  resolveServerList(checkOptions(options, 'chubbyLock()'), 'cell', 'chubbyLock')
+  return options
+})
 
-function openLockFile(state: ChubbyLocks, ctx: Ctx, name: string): void {
-  session.ask(state, ctx, { type: 'open', path: `${root}/${name}`, create: {} })
+const countWithdrawn = ({ withdrawn }: ChubbyLocks, name: string) => withdrawn?.get(name) ?? 0
+
+/** Withdraws the request for a lock, if one is pending. */
+function withdrawRequest(state: ChubbyLocks, name: string): void {
+  if (getField(state.asked, name)?.isHeld !== false) return
+  state.withdrawn ??= new Map()
+  state.withdrawn.set(name, countWithdrawn(state, name) + 1)
+}
+
+/** A lock's name is a path in the cell, with or without the leading `/ls/local`. */
+function getLockPath(name: string): Path {
+  return name.startsWith(`${root}/`)
+    ? root + toLockPath(name.slice(root.length))
+    : root + toLockPath(name)
+}
+
+function open(state: ChubbyLocks, ctx: Ctx, path: Path, attempt: Attempt | undefined): void {
+  session.ask(state, ctx, { type: 'open', path, create: {} }, attempt)
 }

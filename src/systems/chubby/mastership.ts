@@ -1,6 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import { removeCacheEntry } from './caches.ts'
-import { beginLockDelays, closeFile, discardIfUnopened } from './files.ts'
+import { closeFile, discardIfUnopened } from './handles.ts'
+import { beginLockDelays } from './lock-queue.ts'
 import type { Messages, Notice, SessionId } from './messages.ts'
 import {
   holdKeepAlive,
@@ -37,7 +38,9 @@ export function createMaster(epoch: number): Master {
  */
 export function takeOver(cell: MasterContext): void {
   const { master, database, ctx } = cell
-  const { rules, lease, longLease, sweepAfter } = ctx.options
+  const { rules, lease, longLease, busyFrom, sweepAfter } = ctx.options
+  // No master has been busy unless the cell has opened that many sessions.
+  const longestLease = database.lastSession >= busyFrom ? longLease : lease
   ctx.note('a cell has a new master')
   // Files up to this instance number may have handles that this master does not know about.
   master.inherited = database.lastInstance
@@ -45,10 +48,10 @@ export function takeOver(cell: MasterContext): void {
     // `unaware` holds the sessions that have not yet acknowledged the failover.
     master.unaware[session] = true
     master.unawareCount++
-    registerSession(cell, session, rules.inheritedLease(lease, longLease))
+    registerSession(cell, session, rules.inheritedLease(lease, longestLease))
     notifySession(cell, session, { type: 'failOver' })
   }
-  beginLockDelays(cell, Object.keys(database.files))
+  beginLockDelays(cell, Object.keys({ ...database.files, ...database.deletedLocks }))
   if (master.unawareCount === 0) ctx.after(sweepAfter, 'sweep')
   else ctx.cancel('sweep')
 }

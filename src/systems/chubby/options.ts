@@ -2,6 +2,7 @@ import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
+import { resolveServerList } from '../../options/server-list.ts'
 import { validateDriftBound } from '../../problems/leases.ts'
 import { type ChubbyBug, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
@@ -47,8 +48,10 @@ export interface ChubbyOptions extends CommonOptions {
 
 /** Options of `chubbyClient`. */
 export interface ChubbyClientOptions extends CommonOptions {
-  /** The replicas of the cell. */
-  readonly cell: readonly NodeId[]
+  /** The replicas of the cell. Required, unless given as `cell`. */
+  readonly servers?: readonly NodeId[]
+  /** @deprecated Use `servers`. */
+  readonly cell?: readonly NodeId[]
   /**
    * How long the client looks for a master after its lease expires before it abandons the session,
    * in µs (§2.8).
@@ -64,9 +67,11 @@ export interface ChubbyClientOptions extends CommonOptions {
 
 export type CellSettings = Required<Omit<ChubbyOptions, 'bug'>> & { readonly rules: Rules }
 
-export type ClientSettings = Required<Omit<ChubbyClientOptions, 'bug'>> & { readonly rules: Rules }
+export type ClientSettings = Required<Omit<ChubbyClientOptions, 'bug' | 'cell'>> & {
+  readonly rules: Rules
+}
 
-const checkCellOptions = is.options<ChubbyOptions>({
+export const cellShape: is.Shape<ChubbyOptions> = {
   lease: is.time(),
   longLease: is.time(),
   busyFrom: is.integer(),
@@ -74,7 +79,9 @@ const checkCellOptions = is.options<ChubbyOptions>({
   sweepAfter: is.time(),
   driftBound: validateDriftBound,
   bug: is.anything,
-})
+}
+
+const checkCellOptions = is.options(cellShape)
 
 /**
  * Validates the options and fills in defaults.
@@ -100,6 +107,7 @@ export function resolveCellSettings(options: ChubbyOptions): CellSettings {
 }
 
 export const clientShape: is.Shape<ChubbyClientOptions> = {
+  servers: is.list(is.name(), { min: 1 }),
   cell: is.list(is.name(), { min: 1 }),
   gracePeriod: is.time(),
   retryEvery: is.time(),
@@ -107,7 +115,7 @@ export const clientShape: is.Shape<ChubbyClientOptions> = {
   bug: (bug) => selectRules(bug as string),
 }
 
-const checkClientOptions = is.options<ChubbyClientOptions>(clientShape, ['cell'])
+const checkClientOptions = is.options<ChubbyClientOptions>(clientShape)
 
 /**
  * Validates the options and fills in defaults.
@@ -116,7 +124,7 @@ const checkClientOptions = is.options<ChubbyClientOptions>(clientShape, ['cell']
 export function resolveClientSettings(options: ChubbyClientOptions): ClientSettings {
   checkClientOptions(options, 'chubbyClient()')
   return {
-    cell: options.cell,
+    servers: resolveServerList(options, 'cell', 'chubbyClient'),
     gracePeriod: options.gracePeriod ?? seconds(45),
     retryEvery: options.retryEvery ?? ms(500),
     driftBound: options.driftBound ?? 10_000,

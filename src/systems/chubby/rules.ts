@@ -22,6 +22,13 @@ export const rules = {
   /** A change waits until no client caches the file (§2.7). */
   mayChange: (cachingSessionCount: number): boolean => cachingSessionCount === 0,
   /**
+   * A session may not cache a file while it has an unacknowledged invalidation of it, because that
+   * acknowledgement would count for the new copy.
+   */
+  mayCacheAgain: (isInvalidationPending: boolean): boolean => !isInvalidationPending,
+  /** A client accepts results only while its lease is valid; in jeopardy, calls block (§2.8). */
+  mayAcceptResult: (isUnderLease: boolean): boolean => isUnderLease,
+  /**
    * A new master serves once every session has acknowledged the failover or expired (§2.9, steps
    * 5–7).
    */

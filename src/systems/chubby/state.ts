@@ -40,8 +40,8 @@ export interface Master {
   inherited: number
   /** Queue of `acquire` calls that are blocked on a lock. */
   waiting: (Call & { isProposed: boolean })[]
-  /** Locks whose lock-delay timer is running. */
-  readonly delayed: Record<Path, true>
+  /** For each running lock-delay timer, the change to propose when it fires. */
+  readonly delayed: Record<Path, Change>
 }
 
 export interface Proposal {
@@ -62,6 +62,8 @@ export interface SessionLease {
    * only for these.
    */
   readonly used: Record<Path, true>
+  /** The latest calls that `waiting` does not protect from late duplicates, if any. */
+  latestCalls?: LatestCall[] | undefined
   /** Unacknowledged notices. */
   notices: Notice[]
   lastNotice: number
@@ -72,6 +74,14 @@ export interface SessionLease {
    * time on the master's.
    */
   keepAlive: { readonly caller: Caller; readonly sent: Micros; readonly since: Micros } | null
+}
+
+/** A session's latest call on a path, other than a lock request. */
+export interface LatestCall {
+  readonly path: Path
+  readonly number: number
+  /** The file's instance number, if the call would have created the file but found it. */
+  readonly opened?: number
 }
 
 /** The master's record of the sessions that cache or have opened a file. */

@@ -1,3 +1,4 @@
+import { getField } from '../../data/kind.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -5,7 +6,8 @@ import type { NodeFactory } from '../../node/definition.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
-import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
+import { createReentryError, type LockAnswer, type LockRequest } from '../../problems/locks.ts'
+import { getFirstRequestNumber } from '../../problems/request-ids.ts'
 import { type LeaseLockBug, selectRules } from './bugs.ts'
 import type { LeaseMessage, Messages } from './messages.ts'
 import type { Rules } from './rules.ts'
@@ -54,7 +56,7 @@ export interface LeaseLock {
 }
 
 interface LockAttempt {
-  readonly caller: Caller
+  caller: Caller
   readonly owner: string
   /** Conservative end of the lease, on the client's monotonic clock. */
   leaseEnd: Micros
@@ -73,8 +75,18 @@ const client = defineNode<
 >('lease-lock', {
   initial: ({ servers }) => ({ attempts: 0, server: servers[0]!, wanted: {} }),
   persistent: ['attempts'],
+  boot(state, ctx) {
+    // After a wipe, messages about the earlier attempts may still arrive.
+    state.attempts ||= getFirstRequestNumber(ctx)
+  },
   on: {
     lock(state, { name }, ctx) {
+      const pending = getField(state.wanted, name)
+      if (pending?.isHeld) throw createReentryError('leaseLock', name)
+      if (pending !== undefined) {
+        pending.caller = ctx.caller
+        return
+      }
       const owner = `${ctx.self}#${++state.attempts}`
       state.wanted[name] = {
         caller: ctx.caller,
@@ -86,7 +98,7 @@ const client = defineNode<
       renew(state, ctx, name)
     },
     unlock(state, { name }, ctx) {
-      const attempt = state.wanted[name]
+      const attempt = getField(state.wanted, name)
       delete state.wanted[name]
       ctx.cancel('renew', name)
       ctx.cancel('over', name)

@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 
 /** The holder and waiters of one lock. */
@@ -27,7 +28,8 @@ export const lockQueues: StateMachine<Queues, QueueCommand, QueueEntry> = {
   apply(queues, command) {
     if (command.f === 'all') return null
     const { f, name, owner } = command
-    const queue = (queues[name] ??= { owners: [], token: 0 })
+    const queue = getField(queues, name) ?? { owners: [], token: 0 }
+    setField(queues, name, queue)
     const index = queue.owners.indexOf(owner)
     if (f === 'enter' && index < 0 && queue.owners.push(owner) === 1) queue.token++
     if (f === 'leave' && index >= 0) {
@@ -41,7 +43,7 @@ export const lockQueues: StateMachine<Queues, QueueCommand, QueueEntry> = {
 }
 
 export function findQueueEntry(queues: Queues, name: string, owner: string): QueueEntry {
-  const queue = queues[name]
+  const queue = getField(queues, name)
   const index = queue?.owners.indexOf(owner) ?? -1
   return index < 0 ? null : { token: index === 0 ? queue!.token : null }
 }

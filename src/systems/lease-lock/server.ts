@@ -1,3 +1,4 @@
+import { getField } from '../../data/kind.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -110,13 +111,15 @@ const server = defineNode<LeaseServer, LeaseMessage, Settings, 'look'>('lease-se
   steady: ['look'],
 })
 
-const checkOptions = is.options<LeaseServerOptions>({
+export const serverShape: is.Shape<LeaseServerOptions> = {
   ttl: is.time(),
   lookEvery: is.time(),
   heartbeat: is.time(),
   electionTimeout: is.range('[ms(150), ms(300)]'),
   bug: is.anything,
-})
+}
+
+const checkOptions = is.options(serverShape)
 
 /** A lease lock server. Raft replicates the lock queues, and the leader tracks lease expiry. */
 export const leaseServer: NodeFactory<LeaseServer, LeaseServerOptions> = withParsedOptions(
@@ -155,7 +158,7 @@ function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'
     log.ask(state, ctx, { type: 'query', command: { f: 'find', name, owner } }, { term, renewal })
     return
   }
-  const { owners, token } = queues[name] ?? { owners: [], token: 0 }
+  const { owners, token } = getField(queues, name) ?? { owners: [], token: 0 }
   if (rules.answersAtOnce() && owners.length === 0)
     ctx.reply({ type: 'renewed', owner, sent, token: token + 1 })
   propose(state, reign, { f: 'enter', name, owner }, ctx, renewal)

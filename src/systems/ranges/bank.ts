@@ -17,6 +17,7 @@ import {
   type Router,
   type RoutingCtx,
   type RoutingOptions,
+  startRouter,
 } from './client.ts'
 import type { RangesMessage } from './messages.ts'
 
@@ -45,6 +46,7 @@ const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range
   },
   *run(state, ctx) {
     const operations = ctx.operations as readonly { after: Micros; input: BankInput }[]
+    startRouter(state, ctx)
     state.planned = operations.length
     for (const { after, input } of operations) {
       yield* ctx.sleep(after)

@@ -38,6 +38,13 @@ export const rangeBugs = {
           : a.configuration > b.configuration,
     },
   },
+  'splits-with-the-latest-members': {
+    id: 'G7',
+    brokenRule:
+      'A split-off range gets the latest members in the log instead of those at the split entry.',
+    violates: 'election safety',
+    rules: { foundingMembers: (_atSplit, latest) => latest },
+  },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>
 
 /** The names of the planted bugs of ranges. */

@@ -5,6 +5,7 @@ import type { NodeId, ProgramContext, Wait } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
+import { getFirstRequestNumber } from '../../problems/request-ids.ts'
 import {
   type ClientProgress,
   createOperationsReturnProperty,
@@ -63,6 +64,17 @@ export const createRouter = (driver: NodeId): Router => ({
   sequence: 0,
 })
 
+/**
+ * Skips the sequence numbers that the client may have used before a crash. Ranges would take a
+ * request with such a number for a retry, and acknowledge it without applying it.
+ */
+export function startRouter(
+  state: Pick<Router, 'sequence'>,
+  ctx: Pick<RoutingCtx, 'now' | 'steadyNow'>,
+): void {
+  state.sequence = getFirstRequestNumber(ctx)
+}
+
 export type RoutingCtx<Options extends RoutingOptions = RoutingOptions> = ProgramContext<
   RangesMessage,
   Options
@@ -87,17 +99,21 @@ export function* perform(state: Router, ctx: RoutingCtx, input: DataInput): Wait
     const request = { type: 'client', range, version, sequence, input } as const
     const response = (yield* ctx.call(state.favourite, request, timeout)) as RangeResponse | null
     if (response?.type === 'done') return response.output
-    yield* updateRoute(state, route, response, ctx)
+    const backoff = updateRoute(state, route, response, ctx)
+    if (backoff > 0) yield* ctx.sleep(backoff)
   }
 }
 
-/** Updates the route cache after a timeout or an error response. */
-function* updateRoute(
-  state: Router,
+/**
+ * Updates the route cache after a timeout or an error response from the store `favourite`. Returns
+ * how long to wait before the next attempt, in µs.
+ */
+export function updateRoute(
+  state: Pick<Router, 'routes' | 'favourite'>,
   route: Route,
   response: RangeResponse | null,
-  ctx: RoutingCtx,
-): Wait<void> {
+  ctx: Pick<RoutingCtx, 'note' | 'options'>,
+): Micros {
   if (response?.type === 'epochNotMatch') {
     ctx.note('a client learns that its route is old')
     forgetRoute(state.routes, route.id)
@@ -105,8 +121,7 @@ function* updateRoute(
     // If the range was merged or no longer holds the key, the next attempt asks the driver.
     if (current.version > route.version)
       learnRoute(state.routes, { ...route, ...current }, selectRules(ctx.options.bug))
-    yield* ctx.sleep(ms(5))
-    return
+    return ms(5)
   }
   const hint = response?.type === 'notLeader' ? response.leader : null
   const memberIndex = route.members.indexOf(state.favourite)
@@ -114,7 +129,7 @@ function* updateRoute(
   forgetRoute(state.routes, route.id)
   // After trying all members, leave the route dropped: the range may have moved.
   if (next !== undefined && next !== state.favourite) state.routes.push({ ...route, leader: next })
-  if (hint === null) yield* ctx.sleep(ms(10))
+  return hint === null ? ms(10) : 0
 }
 
 const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('range-client', {
@@ -133,6 +148,7 @@ const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('ran
       after: Micros
       input: KeyValueInput & { key: string }
     }[]
+    startRouter(state, ctx)
     state.planned = operations.length
     for (const { after, input } of operations) {
       yield* ctx.sleep(after)

@@ -1,11 +1,13 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
+import { ignore } from '../../node/ignore.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
+import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import { selectRules } from './bugs.ts'
 import type { DriverOrder, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
-import { findRoute, learnRoute, type Route } from './routes.ts'
+import { findRoute, forgetRoute, learnRoute, type Route } from './routes.ts'
 
 /** A scripted driver action. It applies to the ranges that hold the given keys at that time. */
 export type Step = { readonly at: Micros } & (
@@ -47,30 +49,53 @@ export interface PlacementDriverOptions {
   readonly draws?: number
   /** Scripted actions, timed by the driver's clock. */
   readonly steps?: readonly Step[]
+  /**
+   * Whether to number moves. A range then logs each move that it completes, so that an earlier
+   * order that arrives late cannot undo it.
+   * @defaultValue false
+   */
+  readonly numbered?: boolean
   /** A planted bug, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 
 /**
- * State of a placement driver. It comes solely from reports, so losing it or being out of date is
- * harmless.
+ * State of a placement driver. Its routes come solely from reports, so losing them or being out of
+ * date is harmless.
  */
 export interface PlacementDriver {
   routes: Route[]
-  /** By range, the last report of its leader. */
-  reports: Record<string, Pick<RangeReport, 'keys' | 'requests'>>
+  /**
+   * By range, the last report of its leader. `outdated` counts the reports since then that had a
+   * lower configuration number than its route.
+   */
+  reports: Record<string, Pick<RangeReport, 'keys' | 'requests'> & { outdated?: number }>
+  /** The number of the latest move, if moves are numbered. Persistent. */
+  lastMove: number | undefined
 }
 
+/**
+ * A configuration number is a log index, which can decrease when the leader changes: the entry may
+ * be overwritten, or the old leader may have counted from its snapshot. After this many outdated
+ * reports in a row, the driver believes them instead of its route.
+ */
+const outdatedReportsMax = 10
+
 /** `look` evaluates the load reports, `draw` issues a random order, and `step` a scripted one. */
-type Ctx = Context<RangesMessage, PlacementDriverOptions, 'look' | 'draw' | 'step'>
+type Ctx = Context<
+  RangesMessage | AdministratorResponse,
+  PlacementDriverOptions,
+  'look' | 'draw' | 'step'
+>
 
 const definition = defineNode<
   PlacementDriver,
-  RangesMessage,
+  RangesMessage | AdministratorResponse,
   PlacementDriverOptions,
   'look' | 'draw' | 'step'
 >('placement-driver', {
-  initial: () => ({ routes: [], reports: {} }),
+  initial: () => ({ routes: [], reports: {}, lastMove: undefined }),
+  persistent: ['lastMove'],
   boot(_state, ctx) {
     const { steps = [], draws = 0 } = ctx.options
     for (const [index, { at }] of steps.entries())
@@ -80,12 +105,25 @@ const definition = defineNode<
   },
   on: {
     report(state, { route, keys, requests }, ctx) {
-      if (!learnRoute(state.routes, route, selectRules(ctx.options.bug))) return
+      const rules = selectRules(ctx.options.bug)
+      if (!learnRoute(state.routes, route, rules)) {
+        if (!state.routes.some(({ id, version }) => id === route.id && version === route.version))
+          return
+        const last = state.reports[route.id]!
+        last.outdated = (last.outdated ?? 0) + 1
+        if (last.outdated < outdatedReportsMax) return
+        forgetRoute(state.routes, route.id)
+        learnRoute(state.routes, route, rules)
+      }
       state.reports[route.id] = { keys, requests }
     },
     locate(state, { key }: RouteRequest, ctx) {
       ctx.reply({ type: 'located', route: findRoute(state.routes, key) ?? null })
     },
+    // Raft's responses to a numbered move. The next report shows the result.
+    membershipChanged: ignore,
+    refused: ignore,
+    notLeader: ignore,
   },
   timeout: {
     look(state, ctx) {
@@ -122,6 +160,7 @@ const checkOptions = is.options<PlacementDriverOptions>(
     balances: is.boolean(),
     draws: is.integer(undefined, 0),
     steps: is.list(checkStep),
+    numbered: is.boolean(),
     bug: (bug) => selectRules(bug as string),
   },
   ['stores'],
@@ -137,9 +176,13 @@ export const placementDriver = withParsedOptions(definition, (options: Placement
 
 const getInterval = ({ options }: Ctx): Micros => options.every ?? ms(200)
 
-function sendOrder({ routes }: PlacementDriver, order: DriverOrder, ctx: Ctx): void {
-  const leader = routes.find(({ id }) => id === order.range)?.leader
-  if (leader) ctx.send(leader, order)
+function sendOrder(state: PlacementDriver, order: DriverOrder, ctx: Ctx): void {
+  const leader = state.routes.find(({ id }) => id === order.range)?.leader
+  if (!leader) return
+  if (order.type === 'move' && ctx.options.numbered) {
+    state.lastMove = (state.lastMove ?? 0) + 1
+    ctx.send(leader, { ...order, sequence: state.lastMove })
+  } else ctx.send(leader, order)
 }
 
 function createMergeOrder(route: Route, target: Route): DriverOrder {

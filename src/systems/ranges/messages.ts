@@ -2,16 +2,23 @@ import type { NodeId } from '../../node/context.ts'
 import type { ClientCommand, MergeResult, Range } from './range.ts'
 import type { KeySpan, Route } from './routes.ts'
 
-/** A client request to the presumed leader of a range. */
-export type RangeRequest = Omit<ClientCommand, 'client'> & { readonly range: string }
+/** A number that the store copies from a request to its response, to match the two. */
+interface Echo {
+  readonly echo?: number
+}
 
-export type RangeResponse =
-  | { readonly type: 'done'; readonly output: unknown }
-  /** The client's route is stale; `current` describes the range as it is now. */
-  | { readonly type: 'epochNotMatch'; readonly current: KeySpan & Pick<Route, 'id' | 'version'> }
-  | { readonly type: 'notLeader'; readonly leader: NodeId | null }
-  /** The store has no replica of the range. */
-  | { readonly type: 'unknownRange' }
+/** A client request to the presumed leader of a range. */
+export type RangeRequest = Omit<ClientCommand, 'client'> & { readonly range: string } & Echo
+
+export type RangeResponse = Echo &
+  (
+    | { readonly type: 'done'; readonly output: unknown }
+    /** The client's route is stale; `current` describes the range as it is now. */
+    | { readonly type: 'epochNotMatch'; readonly current: KeySpan & Pick<Route, 'id' | 'version'> }
+    | { readonly type: 'notLeader'; readonly leader: NodeId | null }
+    /** The store has no replica of the range. */
+    | { readonly type: 'unknownRange' }
+  )
 
 /** A client's lookup of a key's route at the driver. */
 export type RouteRequest = { readonly type: 'locate'; readonly key: string }
@@ -31,7 +38,8 @@ export interface RangeReport {
 export type DriverOrder = { readonly range: string; readonly version: number } & (
   | { readonly type: 'split' }
   | { readonly type: 'merge'; readonly into: string; readonly intoVersion: number }
-  | { readonly type: 'move'; readonly members: readonly NodeId[] }
+  /** `sequence` is present if the driver numbers its moves. */
+  | { readonly type: 'move'; readonly members: readonly NodeId[]; readonly sequence?: number }
   | { readonly type: 'lead'; readonly to: NodeId }
 )
 

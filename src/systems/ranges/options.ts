@@ -40,26 +40,27 @@ export interface StoreSettings {
   readonly splits: readonly string[]
   readonly replicas: number
   readonly reportEvery: Micros
+  /** The longest election timeout, as a number of report intervals. */
+  readonly reportsPerElection: number
   readonly rules: Rules
   /** The options of each range's Raft group. */
   readonly group: RaftOptions
 }
 
-const checkOptions = is.options<RangeStoreOptions>(
-  {
-    driver: is.name(),
-    splits: is.list(is.string()),
-    replicas: is.integer(),
-    reportEvery: is.time(),
-    heartbeat: is.time(),
-    electionTimeout: is.range('[ms(150), ms(300)]'),
-    reads: is.oneOf(['read-index', 'lease']),
-    driftBound: validateDriftBound,
-    snapshotThreshold: is.integer(),
-    bug: is.anything,
-  },
-  ['driver'],
-)
+export const storeShape: is.Shape<RangeStoreOptions> = {
+  driver: is.name(),
+  splits: is.list(is.string()),
+  replicas: is.integer(),
+  reportEvery: is.time(),
+  heartbeat: is.time(),
+  electionTimeout: is.range('[ms(150), ms(300)]'),
+  reads: is.oneOf(['read-index', 'lease']),
+  driftBound: validateDriftBound,
+  snapshotThreshold: is.integer(),
+  bug: is.anything,
+}
+
+const checkOptions = is.options(storeShape, ['driver'])
 
 /**
  * Validates the options and fills in defaults.
@@ -79,6 +80,7 @@ export function resolveRangeStoreOptions(options: RangeStoreOptions): StoreSetti
     splits,
     replicas,
     reportEvery,
+    reportsPerElection: Math.ceil(electionTimeout[1] / reportEvery),
     rules,
     // A placeholder membership keeps a new replica passive until it receives the group's initial
     // snapshot.

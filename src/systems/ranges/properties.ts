@@ -1,6 +1,7 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
 import type { Property } from '../../checkers/property.ts'
+import { equal } from '../../data/equal.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type KeySpan, spansOverlap } from './routes.ts'
@@ -44,6 +45,27 @@ export const eachKeyHasOneRange: Property = alwaysWithMemory(
       if (overlapping !== undefined)
         return `at version ${version} ${by} has ${formatRange({ id, start, end })}, and ${overlapping.by} ${formatRange(overlapping)}`
       others.push({ id, start, end, by })
+    }
+    return true
+  },
+)
+
+/** All replicas of a range begin with the same members, so that they form one Raft group. */
+export const foundingMembersAgree: Property = alwaysWithMemory(
+  'founding members agree',
+  rangeStore,
+  () => ({}) as Record<string, { readonly voters: readonly NodeId[]; readonly by: NodeId }>,
+  (founders, store, { id: by }) => {
+    for (const group of listGroups(store)) {
+      // A range's initial state is its snapshot at index 1.
+      if (group.snapshot.lastIndex !== 1) continue
+      const { voters } = group.snapshot.configuration
+      const { id } = getRange(group)
+      // A crashed store has not yet restored its ranges from their snapshots.
+      if (id === '') continue
+      const first = (founders[id] ??= { voters, by })
+      if (!equal(first.voters, voters))
+        return `${by} begins ${id} with ${voters.join(', ')}, and ${first.by} with ${first.voters.join(', ')}`
     }
     return true
   },

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
+import type { MembershipAwareMachine } from '../../protocols/raft/commitment.ts'
 import {
   applyToData,
   createEmptyData,
@@ -37,7 +38,13 @@ export interface Range extends KeySpan {
   /** Ids of the ranges merged into this one. */
   absorbed: string[]
   /** Ranges that were just split off, for which the store has yet to create Raft groups. */
-  born: Range[]
+  born: SplitOffRange[]
+}
+
+/** A range that was just split off. Its members are those of its parent at the split's entry. */
+export interface SplitOffRange extends Range {
+  /** Set only if the parent has applied a membership change since the split. */
+  members?: readonly NodeId[]
 }
 
 /** A client request in a range's log. */
@@ -113,11 +120,17 @@ export function createRange(id: string, start: string, end: string | null, versi
  * The state machine of a range's Raft group. A new replica's range has no keys until it receives a
  * snapshot.
  */
-export function createRangeMachine(rules: Rules): StateMachine<Range, RangeCommand, RangeOutput> {
+export function createRangeMachine(
+  rules: Rules,
+): StateMachine<Range, RangeCommand, RangeOutput> &
+  Pick<MembershipAwareMachine<Range>, 'leaveConfiguration'> {
   return {
     name: 'range',
     initial: () => createRange('', '', '', 0),
     apply: (range, command) => applyCommand(range, command),
+    leaveConfiguration({ born }, voters) {
+      for (const child of born) child.members ??= [...voters]
+    },
     read(range, command) {
       const { input, version } = command as ClientCommand
       return rules.mayRead(range, input.key, version)

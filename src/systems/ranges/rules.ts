@@ -1,3 +1,4 @@
+import type { NodeId } from '../../node/context.ts'
 import { contains, type Epoch, type KeySpan } from './routes.ts'
 
 /** The fields of a range that decide whether it serves a key. */
@@ -22,6 +23,12 @@ export const rules = {
   mayRead(range: ServingRange, key: string, version: number): boolean {
     return mayServe(range, key, version)
   },
+
+  /**
+   * A split-off range begins with its parent's members at the split's log entry, which all replicas
+   * agree on. The latest members in a replica's log depend on when it applies the split.
+   */
+  foundingMembers: (atSplit: readonly NodeId[], _latest: readonly NodeId[]) => atSplit,
 }
 
 export type Rules = typeof rules

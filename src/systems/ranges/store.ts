@@ -6,13 +6,13 @@ import { ignore } from '../../node/ignore.ts'
 import { parts } from '../../node/parts/part.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
-import { getCurrentConfiguration } from '../../protocols/raft/log.ts'
+import { getConfigurationAsOf, getCurrentConfiguration } from '../../protocols/raft/log.ts'
 import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
 import { raft } from '../../protocols/raft/raft.ts'
 import { seedInitialSnapshot } from '../../protocols/raft/snapshots.ts'
 import type { Server } from '../../protocols/raft/state.ts'
-import type { DriverOrder, RangeRequest, RangesMessage } from './messages.ts'
+import type { DriverOrder, RangeRequest, RangeResponse, RangesMessage } from './messages.ts'
 import { type RangeStoreOptions, resolveRangeStoreOptions, type StoreSettings } from './options.ts'
 import {
   createRange,
@@ -31,6 +31,15 @@ export interface RangeStore {
   over: Record<string, readonly string[]>
   /** Number of requests since the last report, by range. */
   requests: Record<string, number>
+  /** The initial state of split-off ranges whose replica on this store is still empty, if any. */
+  unseeded: readonly Seed[] | undefined
+}
+
+interface Seed {
+  readonly range: Range
+  readonly members: readonly NodeId[]
+  /** The number of report intervals for which the store still waits for a snapshot. */
+  readonly reportsLeft: number
 }
 
 /** `bury` removes the Raft group of a range that was merged away. */
@@ -38,7 +47,7 @@ type Ctx = Context<RangesMessage, StoreSettings, 'report' | 'bury'>
 type Messages = MessagesByType<RangesMessage>
 
 /** The client or store that gets a group's response, if any. */
-type ReplyTarget = { readonly caller: Caller } | null
+type ReplyTarget = { readonly caller: Caller; readonly echo?: number } | null
 
 /**
  * One nested Raft group per range. `answered` receives a group's responses to `groups.ask`,
@@ -57,8 +66,7 @@ const groups = parts('ranges', raft, {
     replyTarget: ReplyTarget,
     id,
   ) => {
-    if (response.type === 'notLeader' && replyTarget !== null)
-      ctx.replyTo(replyTarget.caller, response)
+    if (response.type === 'notLeader') respond(replyTarget, response, ctx)
     if (response.type === 'result')
       handleRangeOutput(state, id, response.output as RangeOutput, replyTarget, ctx)
   },
@@ -90,14 +98,17 @@ export function listGroups(state: RangeStore): readonly Server[] {
 }
 
 /**
- * Creates Raft groups for split-off ranges, with the parent's members. Every replica does this at
- * the same log entry.
+ * Creates Raft groups for split-off ranges. Replicas apply a split at different times, some from a
+ * snapshot, but all give the new group the members that the parent had at the split's entry.
  */
 function createSplitGroups(state: RangeStore, group: Server, ctx: Ctx): void {
   const range = getRange(group)
-  const { voters } = getCurrentConfiguration(group)
-  for (const child of range.born)
-    createGroup(state, child, voters, group.role.type === 'leader', ctx)
+  const applied = getConfigurationAsOf(group, group.lastApplied).voters
+  const latest = getCurrentConfiguration(group).voters
+  for (const { members: atSplit = applied, ...child } of range.born) {
+    const members = ctx.options.rules.foundingMembers(atSplit, latest)
+    createGroup(state, child, members, group.role.type === 'leader', ctx)
+  }
   range.born = []
 }
 
@@ -109,13 +120,53 @@ function createGroup(
   ctx: Ctx,
 ): void {
   const { id } = range
-  // The group may already exist: a restarted store replays old splits, and a lagging one may have
-  // received a snapshot.
-  if (groups.at(state, id) !== undefined || state.over[id] !== undefined) return
+  if (state.over[id] !== undefined) return
+  // The group may already exist: a restarted store replays old splits, and a message from the new
+  // group may have arrived first.
+  const existing = groups.at(state, id)
+  if (existing !== undefined) {
+    if (isEmpty(existing))
+      state.unseeded = [
+        ...(state.unseeded ?? []),
+        { range, members, reportsLeft: ctx.options.reportsPerElection },
+      ]
+    return
+  }
   groups.add(state, ctx, id)
   seedInitialSnapshot(groups.at(state, id)!, members, range)
   ctx.note('a range begins')
   if (shouldCampaign) groups.ask(state, ctx, id, { type: 'timeoutNow', term: 0 }, null)
+}
+
+/** Whether a replica has yet to get its range, from a split or from its leader's snapshot. */
+const isEmpty = ({ snapshot }: Server) => snapshot.lastIndex === 0
+
+/**
+ * Gives an empty replica the range from this store's own split, if no leader has sent a snapshot
+ * within an election timeout. Otherwise the range would be lost with the store that split first.
+ */
+function seedEmptyGroups(state: RangeStore, ctx: Ctx): void {
+  if (state.unseeded === undefined) return
+  const waiting: Seed[] = []
+  for (const { range, members, reportsLeft } of state.unseeded) {
+    const group = groups.at(state, range.id)
+    if (group === undefined || !isEmpty(group)) continue
+    if (reportsLeft > 0) {
+      waiting.push({ range, members, reportsLeft: reportsLeft - 1 })
+      continue
+    }
+    ctx.note('a replica starts from its own split')
+    seedInitialSnapshot(group, members, range)
+    group.replica = { machine: clone(range), sessions: {} }
+    group.lastApplied = group.commitIndex = group.configurationIndex = group.snapshot.lastIndex
+  }
+  state.unseeded = waiting.length > 0 ? waiting : undefined
+}
+
+function respond(target: ReplyTarget, response: RangeResponse, ctx: Ctx): void {
+  if (target === null) return
+  const { caller, echo } = target
+  ctx.replyTo(caller, echo === undefined ? response : { ...response, echo })
 }
 
 function handleRangeOutput(
@@ -125,9 +176,8 @@ function handleRangeOutput(
   replyTarget: ReplyTarget,
   ctx: Ctx,
 ): void {
-  if (output.type === 'done' || output.type === 'epochNotMatch') {
-    if (replyTarget !== null) ctx.replyTo(replyTarget.caller, output)
-  } else if (output.type === 'merged') {
+  if (output.type === 'done' || output.type === 'epochNotMatch') respond(replyTarget, output, ctx)
+  else if (output.type === 'merged') {
     if (output.isMerged) report(state, id, ctx)
     if (replyTarget !== null) ctx.replyTo(replyTarget.caller, output)
   } else if (output.isChanged) report(state, id, ctx)
@@ -147,13 +197,13 @@ function propose(
 }
 
 function handleClientRequest(state: RangeStore, message: RangeRequest, ctx: Ctx): void {
-  const { range: id, ...request } = message
+  const { range: id, echo, ...request } = message
+  const replyTarget = { caller: ctx.caller, ...(echo !== undefined && { echo }) }
   if (groups.at(state, id) === undefined) {
-    ctx.reply({ type: 'unknownRange' })
+    respond(replyTarget, { type: 'unknownRange' }, ctx)
     return
   }
   state.requests[id] = (state.requests[id] ?? 0) + 1
-  const replyTarget = { caller: ctx.caller }
   const command = { ...request, client: ctx.from }
   if (request.input.f === 'read')
     groups.ask(state, ctx, id, { type: 'query', command }, replyTarget)
@@ -168,6 +218,7 @@ function getLedGroup(state: RangeStore, id: string): Server | null {
 }
 
 function handleReportTimeout(state: RangeStore, ctx: Ctx): void {
+  seedEmptyGroups(state, ctx)
   for (const id of groups.ids(state)) {
     report(state, id, ctx)
     const group = getLedGroup(state, id)
@@ -266,9 +317,15 @@ function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): v
       propose(state, id, { type: 'prepareMerge', version, into, intoVersion }, null, ctx)
       return
     }
-    case 'move':
-      groups.ask(state, ctx, id, { type: 'changeMembership', members: message.members }, null)
+    case 'move': {
+      const { members, sequence } = message
+      if (sequence === undefined)
+        groups.ask(state, ctx, id, { type: 'changeMembership', members }, null)
+      // Passed on in the driver's name, because Raft keeps the latest completed number per sender.
+      else if (sequence > getPendingMoveNumber(group))
+        groups.pass(state, ctx, id, { type: 'changeMembership', members, sequence })
       return
+    }
     case 'lead':
       groups.ask(state, ctx, id, { type: 'transferLeadership', to: message.to }, null)
       return
@@ -277,11 +334,14 @@ function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): v
   }
 }
 
+const getPendingMoveNumber = ({ role }: Server): number =>
+  (role.type === 'leader' ? role.change?.id?.sequence : undefined) ?? 0
+
 const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report' | 'bury'>(
   'range-store',
   {
-    initial: () => ({ hasBegun: false, over: {}, requests: {} }),
-    persistent: ['hasBegun', 'over'],
+    initial: () => ({ hasBegun: false, over: {}, requests: {}, unseeded: undefined }),
+    persistent: ['hasBegun', 'over', 'unseeded'],
     parts: [groups],
     boot(state, ctx) {
       const { splits, replicas, reportEvery } = ctx.options

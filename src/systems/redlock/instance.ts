@@ -76,10 +76,12 @@ const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instan
   },
 })
 
-const checkOptions = is.options<InstanceOptions>({
+export const instanceShape: is.Shape<InstanceOptions> = {
   longestTtl: is.time(),
   bug: is.oneOf(Object.keys(redlockBugs)),
-})
+}
+
+const checkOptions = is.options(instanceShape)
 
 /** One of the independent servers on which Redlock sets its keys. */
 export const redlockInstance = withParsedOptions(instance, (options: InstanceOptions): Settings => {

@@ -4,14 +4,21 @@ import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
+import { resolveServerList } from '../../options/server-list.ts'
 import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
-import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
+import { createReentryError, type LockAnswer, type LockRequest } from '../../problems/locks.ts'
+import { getFirstRequestNumber } from '../../problems/request-ids.ts'
 import type { InstanceMessage } from './instance.ts'
 
 /** Options of `redlock`. */
 export interface RedlockOptions {
-  /** Independent instances, typically five. A single instance also provides fencing tokens. */
-  readonly instances: readonly NodeId[]
+  /**
+   * Independent instances, typically five. A single instance also provides fencing tokens.
+   * Required, unless given as `instances`.
+   */
+  readonly servers?: readonly NodeId[]
+  /** @deprecated Use `servers`. */
+  readonly instances?: readonly NodeId[]
   /** The requested lifetime of the key in µs. @defaultValue 10 s */
   readonly ttl?: Micros
   /** How long to wait for replies in µs; far less than `ttl`. @defaultValue 50 ms */
@@ -23,13 +30,16 @@ export interface RedlockOptions {
   readonly driftBound?: number
 }
 
+type Settings = RedlockOptions & { readonly instances: readonly NodeId[] }
+
 /** State of a Redlock client. */
 export interface Redlock {
+  /** The number of the latest attempt. Persistent. */
   attempts: number
   current: {
     readonly name: string
     readonly caller: Caller
-    /** Unique as long as the client keeps its disk. Real clients use a random value. */
+    /** The key's value, unique to this attempt. Real clients use a random value. */
     readonly value: string
     /** Start of the attempt, on the monotonic clock. */
     readonly began: Micros
@@ -46,26 +56,27 @@ export interface Redlock {
  * held lock.
  */
 type Timeout = 'giveUp' | 'again' | 'over'
-type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, RedlockOptions, Timeout>
+type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, Settings, Timeout>
 
 const definition = defineNode<
   Redlock,
   LockRequest | LockAnswer | InstanceMessage,
-  RedlockOptions,
+  Settings,
   Timeout
 >('redlock', {
   initial: () => ({ attempts: 0, current: null }),
   persistent: ['attempts'],
+  boot(state, ctx) {
+    // After a wipe, messages about the earlier attempts may still arrive.
+    state.attempts ||= getFirstRequestNumber(ctx)
+  },
   on: {
     lock(state, { name }, ctx) {
       if (state.current !== null && state.current.name !== name)
         throw new UsageError(
           `Expected a redlock client to have one lock at a time, got '${name}' beside '${state.current.name}'; use a part for each.`,
         )
-      if (state.current?.isHeld)
-        throw new UsageError(
-          `Expected a redlock client to unlock '${name}' before it locks it again; the lock is not reentrant.`,
-        )
+      if (state.current?.isHeld) throw createReentryError('redlock', name)
       // A pending retry would replace this attempt, even after it has succeeded.
       ctx.cancel('again')
       startAttempt(state, name, ctx.caller, ctx)
@@ -115,24 +126,23 @@ const definition = defineNode<
   steady: ['giveUp', 'again', 'over'],
 })
 
-const checkOptions = is.options<RedlockOptions>(
-  {
-    instances: is.names(),
-    ttl: is.time(),
-    timeout: is.time(),
-    driftBound: validateDriftBound,
-  },
-  ['instances'],
-)
+const checkOptions = is.options<RedlockOptions>({
+  servers: is.names(),
+  instances: is.names(),
+  ttl: is.time(),
+  timeout: is.time(),
+  driftBound: validateDriftBound,
+})
 
 /**
  * A client of Redlock ("Distributed locks with Redis"). It holds the lock once a majority of the
  * instances have set its key, until the shortest of their grants ends. It gives fencing tokens only
  * if there is a single instance.
  */
-export const redlock = withParsedOptions(definition, (options: RedlockOptions) =>
-  checkOptions(options, 'redlock()'),
-)
+export const redlock = withParsedOptions(definition, (options: RedlockOptions) => ({
+  ...checkOptions(options, 'redlock()'),
+  instances: resolveServerList(options, 'instances', 'redlock'),
+}))
 
 function startAttempt(state: Redlock, name: string, caller: Caller, ctx: Ctx): void {
   const { instances, ttl = seconds(10), timeout = ms(50) } = ctx.options

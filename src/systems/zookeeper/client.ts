@@ -1,9 +1,11 @@
+import { equal } from '../../data/equal.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
+import { resolveServerList } from '../../options/server-list.ts'
 import {
   type Change,
   getWatchKind,
@@ -21,8 +23,10 @@ import { isAfter, noZxid, type Zxid } from './zab/history.ts'
 
 /** Options of `zookeeperClient`. */
 export interface ZookeeperClientOptions {
-  /** The servers. The client may connect to any of them. */
-  readonly ensemble: readonly NodeId[]
+  /** The servers. The client may connect to any of them. Required, unless given as `ensemble`. */
+  readonly servers?: readonly NodeId[]
+  /** @deprecated Use `servers`. */
+  readonly ensemble?: readonly NodeId[]
   /**
    * Session timeout in µs. Servers clamp it to between 2 and 20 ticks.
    * @defaultValue 10 s
@@ -30,11 +34,11 @@ export interface ZookeeperClientOptions {
   readonly sessionTimeout?: Micros
 }
 
-type Settings = Required<ZookeeperClientOptions>
+type Settings = Required<Omit<ZookeeperClientOptions, 'ensemble'>>
 
 /**
- * A response of the client library. `changed` is a watch event, sent later to the caller that set
- * the watch.
+ * A response of the client library. `changed` is a watch event, sent later to each caller that set
+ * the watch. Its type is `sessionExpired` if the watch ended with its session.
  */
 export type ZookeeperAnswer =
   | {
@@ -47,15 +51,20 @@ export type ZookeeperAnswer =
   | {
       readonly type: 'refused'
       readonly request: ZookeeperRequest
-      /** After `connectionLoss`, a write may or may not take effect. */
+      /** After `connectionLoss`, a write may or may not take effect; otherwise it never does. */
       readonly why: Refusal | 'connectionLoss'
       readonly zxid: Zxid | null
     }
-  | { readonly type: 'changed'; readonly change: Change }
+  | {
+      readonly type: 'changed'
+      readonly change: Change | { readonly type: 'sessionExpired'; readonly path: Path }
+    }
 
-/** A watch: the caller to notify, and the server's last zxid when the watch was set. */
+/** A watch: the callers to notify, and the server's last zxid when the watch was first set. */
 export interface Watch {
   readonly caller: Caller
+  /** Further callers that set the same watch, in order. */
+  readonly laterCallers?: readonly Caller[]
   readonly since: Zxid
 }
 
@@ -63,9 +72,14 @@ export interface Watch {
 export interface ZookeeperClient {
   status: 'connecting' | 'connected'
   connection: Connection | null
-  /** Index of the current server in `ensemble`. */
+  /** Index of the current server in `servers`. */
   server: number
   session: SessionId | null
+  /**
+   * Whether a leader has refused a write because the session expired. That leader may fail before
+   * the expiry is committed, so the client must not resume the session under the next one.
+   */
+  isExpiring?: true
   timeout: Micros
   /** The latest zxid that the client has seen. */
   lastZxid: Zxid
@@ -107,7 +121,7 @@ const client = defineNode<
     asked: 0,
   }),
   boot(state, ctx) {
-    const { length } = ctx.options.ensemble
+    const { length } = ctx.options.servers
     // With one server, avoid the random draw so that the scenario can be model-checked.
     state.server = length === 1 ? 0 : ctx.random.int(0, length - 1)
     connect(state, ctx)
@@ -150,21 +164,26 @@ const client = defineNode<
 
 /** The ZooKeeper client library. It keeps a session alive, failing over between servers. */
 export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> =
-  withParsedOptions(client, (options: ZookeeperClientOptions) =>
-    is.settings(sessionShape)(options, 'zookeeperClient()'),
-  )
+  withParsedOptions(client, (options: ZookeeperClientOptions) => {
+    const { sessionTimeout = seconds(10) } = is.options<ZookeeperClientOptions>(sessionShape)(
+      options,
+      'zookeeperClient()',
+    )
+    return { servers: resolveServerList(options, 'ensemble', 'zookeeperClient'), sessionTimeout }
+  })
 
 export const sessionShape = {
+  servers: is.list(is.name(), { min: 1 }),
   ensemble: is.list(is.name(), { min: 1 }),
-  sessionTimeout: is.time(seconds(10)),
+  sessionTimeout: is.time(),
 }
 
 /** Tries the next server. */
 function connect(state: ZookeeperClient, ctx: Ctx): void {
-  const { ensemble, sessionTimeout } = ctx.options
+  const { servers, sessionTimeout } = ctx.options
   if (state.connection !== null) ctx.close(state.connection)
-  state.server = (state.server + 1) % ensemble.length
-  state.connection = ctx.connect(ensemble[state.server]!)
+  state.server = (state.server + 1) % servers.length
+  state.connection = ctx.connect(servers[state.server]!)
   state.asked = ctx.steadyNow
   const { session, lastZxid, watches } = state
   ctx.send(state.connection, {
@@ -178,7 +197,7 @@ function connect(state: ZookeeperClient, ctx: Ctx): void {
       children: Object.keys(watches.children),
     },
   })
-  ctx.after(Math.ceil(state.timeout / ensemble.length), 'connect')
+  ctx.after(Math.ceil(state.timeout / servers.length), 'connect')
 }
 
 function handleConnected(
@@ -243,16 +262,24 @@ function handleReply(
   if (!isWrite(request) && request.watch && ('value' in outcome || request.type === 'exists')) {
     const exists = 'value' in outcome && outcome.value !== null
     const watches = state.watches[getWatchKind(request, exists)]
-    // Setting a watch again keeps the original `since`, because earlier changes must still be
-    // reported.
-    watches[request.path] = { caller, since: watches[request.path]?.since ?? zxid }
+    watches[request.path] = addWatcher(watches[request.path], caller, zxid)
   }
+  if ('refused' in outcome && outcome.refused === 'sessionExpired') state.isExpiring = true
   ctx.replyTo(
     caller,
     'value' in outcome
       ? { type: 'done', request, value: outcome.value, zxid }
       : { type: 'refused', request, why: outcome.refused, zxid },
   )
+}
+
+const listWatchers = ({ caller, laterCallers = [] }: Watch) => [caller, ...laterCallers]
+
+/** An existing watch keeps its `since`, because earlier changes must still be reported. */
+function addWatcher(watch: Watch | undefined, caller: Caller, since: Zxid): Watch {
+  if (watch === undefined) return { caller, since }
+  if (listWatchers(watch).some((other) => equal(other, caller))) return watch
+  return { ...watch, laterCallers: [...(watch.laterCallers ?? []), caller] }
 }
 
 function handleWatchEvent(
@@ -265,39 +292,46 @@ function handleWatchEvent(
     const watch = watches[kind][change.path]
     if (watch === undefined) continue
     delete watches[kind][change.path]
-    ctx.replyTo(watch.caller, { type: 'changed', change })
+    for (const caller of listWatchers(watch)) ctx.replyTo(caller, { type: 'changed', change })
   }
 }
 
 /** Fails the in-flight requests and reconnects. The session may continue on another server. */
 function handleConnectionLoss(state: ZookeeperClient, ctx: Ctx): void {
+  if (state.isExpiring) endSession(state, ctx)
+  else reconnect(state, ctx)
+}
+
+function reconnect(state: ZookeeperClient, ctx: Ctx): void {
   if (state.connection !== null) ctx.close(state.connection)
   state.connection = null
   state.status = 'connecting'
   ctx.cancel('ping')
   ctx.cancel('silence')
-  failPending(state, 'connectionLoss', ({ isSent }) => isSent, ctx)
+  const sent = state.pending.filter(({ isSent }) => isSent)
+  state.pending = state.pending.filter(({ isSent }) => !isSent)
+  for (const { caller, request } of sent)
+    ctx.replyTo(caller, { type: 'refused', request, why: 'connectionLoss', zxid: null })
   ctx.after([ms(1), ms(100)], 'connect')
-}
-
-function failPending(
-  state: ZookeeperClient,
-  why: 'connectionLoss' | 'sessionExpired',
-  predicate: (pending: ZookeeperClient['pending'][number]) => boolean,
-  ctx: Ctx,
-): void {
-  const refused = state.pending.filter(predicate)
-  state.pending = state.pending.filter((pending) => !predicate(pending))
-  for (const { caller, request } of refused)
-    ctx.replyTo(caller, { type: 'refused', request, why, zxid: null })
 }
 
 /** Abandons a session that has expired or may have, and starts a new one. */
 function endSession(state: ZookeeperClient, ctx: Ctx): void {
   ctx.note('a client loses its session')
   ctx.cancel('expiry')
+  const { pending, watches } = state
   state.session = null
+  delete state.isExpiring
+  state.pending = []
   state.watches = { data: {}, exists: {}, children: {} }
-  failPending(state, 'sessionExpired', () => true, ctx)
-  handleConnectionLoss(state, ctx)
+  for (const { caller, request, isSent } of pending) {
+    // A write that was sent may have taken effect before the session ended, or may still do so.
+    const isIndeterminate = isSent && isWrite(request) && request.type !== 'sync'
+    const why = isIndeterminate ? 'connectionLoss' : 'sessionExpired'
+    ctx.replyTo(caller, { type: 'refused', request, why, zxid: null })
+  }
+  for (const [path, watch] of Object.values(watches).flatMap((byPath) => Object.entries(byPath)))
+    for (const caller of listWatchers(watch))
+      ctx.replyTo(caller, { type: 'changed', change: { type: 'sessionExpired', path } })
+  reconnect(state, ctx)
 }

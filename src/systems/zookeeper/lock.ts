@@ -1,10 +1,18 @@
+import { getField } from '../../data/kind.ts'
+import { UsageError } from '../../kernel/errors.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
-import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
+import { resolveServerList } from '../../options/server-list.ts'
+import {
+  createReentryError,
+  type LockAnswer,
+  type LockRequest,
+  toLockPath,
+} from '../../problems/locks.ts'
 import { selectRules, type ZookeeperBug } from './bugs.ts'
 import {
   sessionShape,
@@ -15,10 +23,11 @@ import {
 } from './client.ts'
 import type { SessionId, ZookeeperRequest } from './messages.ts'
 import type { Rules } from './rules.ts'
+import { getParentPath } from './tree.ts'
 
 /** A client's entry in the queue for a lock. */
 interface LockRequestState {
-  readonly caller: Caller
+  caller: Caller
   /**
    * Prefix of the znode's name, which identifies it even if the response to its creation is lost.
    */
@@ -65,24 +74,33 @@ type Ctx = Context<LockRequest | LockAnswer, LockSettings>
 const session = part('session', zookeeperClient, {
   options: ({ session: options }: LockSettings) => options,
   answered(state: ZookeeperLocks, response: ZookeeperAnswer, ctx: Ctx, context: RequestContext) {
+    const isSessionOver = session.at(state).session === null
     if (context.isRelease) {
       if (response.type === 'refused') {
         // Session expiry deletes the znodes anyway, and a failed sync is followed by a getChildren
         // that triggers the retry.
-        if (response.why === 'connectionLoss' && response.request.type !== 'sync')
+        if (response.why === 'connectionLoss' && !isSessionOver && response.request.type !== 'sync')
           readQueue(state, context, ctx)
       } else if (response.type === 'done' && response.request.type === 'getChildren')
         for (const child of response.value as readonly string[])
           if (child.startsWith(context.guid))
-            session.ask(state, ctx, { type: 'delete', path: `/${context.name}/${child}` }, context)
+            session.ask(
+              state,
+              ctx,
+              { type: 'delete', path: `${toLockPath(context.name)}/${child}` },
+              context,
+            )
       return
     }
     const entry = state.places[context.name]
     if (entry?.guid !== context.guid || entry.isHeld) return
-    if (response.type === 'changed') readQueue(state, context, ctx)
-    else if (response.type === 'refused')
-      handleRefusal(state, response.request, response.why, context, ctx)
-    else if (response.request.type === 'getChildren')
+    if (response.type === 'changed') {
+      // The `changed` callback below handles the end of a session.
+      if (!isSessionOver) readQueue(state, context, ctx)
+    } else if (response.type === 'refused') {
+      const why = isSessionOver ? 'sessionExpired' : response.why
+      handleRefusal(state, response.request, why, context, ctx)
+    } else if (response.request.type === 'getChildren')
       handleQueue(state, entry, response.value as readonly string[], context, ctx)
     else if (response.request.type === 'create') {
       const path = response.value as string
@@ -114,9 +132,15 @@ const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings
     initial: () => ({ places: {} }),
     parts: [session],
     on: {
-      lock: (state, { name }, ctx) => startLockAttempt(state, name, ctx.caller, ctx),
+      lock(state, { name }, ctx) {
+        const pending = getField(state.places, name)
+        if (pending?.isHeld) throw createReentryError('zookeeperLock', name)
+        // A second znode would wait for the first for ever.
+        if (pending === undefined) startLockAttempt(state, name, ctx.caller, ctx)
+        else pending.caller = ctx.caller
+      },
       unlock(state, { name }, ctx) {
-        const entry = state.places[name]
+        const entry = getField(state.places, name)
         delete state.places[name]
         if (entry !== undefined) readQueue(state, { name, guid: entry.guid, isRelease: true }, ctx)
         ctx.reply({ type: 'unlocked', name })
@@ -125,15 +149,14 @@ const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings
   },
 )
 
-const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything }, [
-  'ensemble',
-])
+const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything })
 
 /** A client for the distributed lock problem that uses ZooKeeper's lock recipe. */
 export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = withParsedOptions(
   client,
   (options: ZookeeperLockOptions) => {
     const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
+    resolveServerList(session, 'ensemble', 'zookeeperLock')
     return { session, rules: selectRules(bug) }
   },
 )
@@ -160,7 +183,7 @@ function queueAgain(state: ZookeeperLocks, name: string, ctx: Ctx): void {
  */
 function readQueue(state: ZookeeperLocks, context: RequestContext, ctx: Ctx): void {
   session.ask(state, ctx, { type: 'sync' }, context)
-  session.ask(state, ctx, { type: 'getChildren', path: `/${context.name}` }, context)
+  session.ask(state, ctx, { type: 'getChildren', path: toLockPath(context.name) }, context)
 }
 
 function handleRefusal(
@@ -174,10 +197,19 @@ function handleRefusal(
   if (why === 'sessionExpired') queueAgain(state, context.name, ctx)
   // A sync is always followed by a getChildren, whose result is handled instead.
   if (why === 'sessionExpired' || request.type === 'sync') return
-  if (why === 'noNode' && request.type === 'getChildren')
-    session.ask(state, ctx, { type: 'create', path: `/${context.name}`, data: '' }, context)
-  else readQueue(state, context, ctx)
+  if (why === 'noChildrenForEphemerals')
+    throw new UsageError(
+      `Expected the lock '${context.name}' to have a path without ephemeral znodes, which cannot have children.`,
+    )
+  if (why === 'noNode' && (request.type === 'getChildren' || request.type === 'create')) {
+    // Create the lock's znode, or the ancestor that it lacks.
+    const path = request.type === 'create' ? getParentPath(request.path) : request.path
+    session.ask(state, ctx, { type: 'create', path, data: '' }, context)
+  } else readQueue(state, context, ctx)
 }
+
+/** Other children, such as the znode of a lock with a longer path, are not in the queue. */
+const isQueueEntry = (child: string) => /-lock-\d{10}$/.test(child)
 
 const parseSequenceNumber = (child: string) => Number(child.slice(-10))
 
@@ -189,10 +221,12 @@ function handleQueue(
   ctx: Ctx,
 ): void {
   const { name, guid } = context
-  const queue = [...children].sort((a, b) => parseSequenceNumber(a) - parseSequenceNumber(b))
+  const queue = children
+    .filter(isQueueEntry)
+    .sort((a, b) => parseSequenceNumber(a) - parseSequenceNumber(b))
   const ownIndex = queue.findIndex((child) => ctx.options.rules.isOwn(child, guid, entry.created))
   if (ownIndex < 0) {
-    const path = `/${name}/${guid}`
+    const path = `${toLockPath(name)}/${guid}`
     session.ask(
       state,
       ctx,
@@ -206,7 +240,7 @@ function handleQueue(
     session.ask(
       state,
       ctx,
-      { type: 'exists', path: `/${name}/${queue[ownIndex - 1]}`, watch: true },
+      { type: 'exists', path: `${toLockPath(name)}/${queue[ownIndex - 1]}`, watch: true },
       context,
     )
     return

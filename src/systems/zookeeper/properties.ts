@@ -1,5 +1,15 @@
-import { createMemoryProperty, type Property, type WatchedNodes } from '../../checkers/property.ts'
+import { always } from '../../checkers/always.ts'
+import { each } from '../../checkers/each.ts'
+import {
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+  type WatchedNodes,
+} from '../../checkers/property.ts'
+import { toLockPath } from '../../problems/locks.ts'
+import { sameLogSameState } from '../../problems/replicated-log.ts'
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
+import { zookeeperLock } from './lock.ts'
 import type { Stat, Submission, WatchKind } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'
 import { createDeliveryProperty } from './zab/delivery-observer.ts'
@@ -64,6 +74,58 @@ export const notificationBeforeChange: Property = createMemoryProperty(
             }
           }
         return isWatching ? true : null
+      }
+    },
+  },
+)
+
+/** Servers that have applied the same transactions have the same tree, also after a snapshot. */
+export const treesAgree: Property = sameLogSameState(zookeeper, {
+  lastApplied: ({ applied }) => applied,
+  applied: ({ tree }) => tree,
+})
+
+/** An ephemeral znode exists only as long as the session that created it. */
+export const ephemeralsHaveSessions: Property = always(
+  'ephemeral znodes have sessions',
+  zookeeper,
+  each(({ tree: { znodes, sessions } }: ZookeeperServer, { id }) => {
+    for (const [path, { owner }] of Object.entries(znodes))
+      if (owner !== null && sessions[owner] === undefined)
+        return `${id} has ${path}, though its session ${owner} has ended`
+    return true
+  }),
+)
+
+/**
+ * Of the `zookeeperLock` clients that believe they hold a lock, at most one has a live session. The
+ * others have yet to learn that their sessions expired, which can take `syncLimit` ticks.
+ */
+export const oneLiveSessionPerLock: Property = createMemoryProperty(
+  'one live session per lock',
+  [zookeeperLock.kind, zookeeper.kind],
+  {
+    // The live sessions after the most transactions that any server has applied so far.
+    memory: () => ({ applied: 0, sessions: [] as string[] }),
+    observer(nodes) {
+      const servers = filterByKind(nodes, zookeeper)
+      const clients = filterByKind(nodes, zookeeperLock)
+      return (latest, _state, node) => {
+        for (const { state: server } of servers)
+          if (server.applied > latest.applied) {
+            latest.applied = server.applied
+            latest.sessions = Object.keys(server.tree.sessions)
+          }
+        if (!clients.some((client) => client === node)) return null
+        const holders = new Map<string, string>()
+        for (const { id, state } of clients)
+          for (const [name, { isHeld, session }] of Object.entries(state.places)) {
+            if (!isHeld || !latest.sessions.includes(session!)) continue
+            const path = toLockPath(name)
+            if (holders.has(path)) return `${holders.get(path)} and ${id} both hold ${path}`
+            holders.set(path, id)
+          }
+        return holders.size > 0 ? true : null
       }
     },
   },

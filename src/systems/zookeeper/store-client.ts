@@ -6,6 +6,7 @@ import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
+import { resolveServerList } from '../../options/server-list.ts'
 import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
 import {
   endOperation,
@@ -37,10 +38,14 @@ type Ctx = Context<never, ZookeeperStoreClientOptions, 'next'>
  * response.
  */
 const session = part('session', zookeeperClient, {
-  options: ({ ensemble, sessionTimeout }: ZookeeperStoreClientOptions) => ({
-    ensemble,
-    ...(sessionTimeout !== undefined && { sessionTimeout }),
-  }),
+  options: ({
+    workload,
+    operations,
+    thinkTime,
+    rate,
+    watches,
+    ...options
+  }: ZookeeperStoreClientOptions) => options,
   answered(state: RegisterClient, response: ZookeeperAnswer, ctx: Ctx) {
     const { current } = state
     if (current === null || response.type === 'changed') return
@@ -67,25 +72,32 @@ function getData(value: unknown): string {
   return (value as { readonly data: string }).data
 }
 
+const getServers = (options: ZookeeperStoreClientOptions) =>
+  resolveServerList(options, 'ensemble', 'zookeeperStoreClient')
+
 const definition = defineNode<RegisterClient, never, ZookeeperStoreClientOptions, 'next'>(
   'zookeeper-store-client',
   {
-    ...registerClient(({ ensemble }: ZookeeperStoreClientOptions) => ensemble, sendOperation),
+    ...registerClient(getServers, sendOperation),
     parts: [session],
   },
 )
 
-const checkOptions = is.options<ZookeeperStoreClientOptions>(
-  { ...sessionShape, ...registerClientShape, watches: is.boolean() },
-  ['ensemble'],
-)
+const checkOptions = is.options<ZookeeperStoreClientOptions>({
+  ...sessionShape,
+  ...registerClientShape,
+  watches: is.boolean(),
+})
 
 /**
  * A client that reads and writes znodes and records a history for the `orderedSequential` checker.
  */
 export const zookeeperStoreClient = withParsedOptions(
   definition,
-  (options: ZookeeperStoreClientOptions) => checkOptions(options, 'zookeeperStoreClient()'),
+  (options: ZookeeperStoreClientOptions) => {
+    getServers(checkOptions(options, 'zookeeperStoreClient()'))
+    return options
+  },
 )
 
 /** Liveness: once the ensemble has healed, every client operation returns. */

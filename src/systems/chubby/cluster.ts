@@ -1,0 +1,35 @@
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { multiPaxosInvariants } from '../../protocols/paxos/multi/invariants.ts'
+import { chubby } from './chubby.ts'
+import { type ChubbyClientOptions, type ChubbyOptions, cellShape } from './options.ts'
+import { cachedCopiesAreCurrent, chubbySafety, masterServes } from './properties.ts'
+
+/** Options of `chubbyCluster`: those of each replica, and their number. */
+export interface ChubbyClusterOptions extends ChubbyOptions {
+  /** The number of replicas. @defaultValue 5 */
+  readonly servers?: number
+}
+
+const checkOptions = is.options<ChubbyClusterOptions>({ ...cellShape, servers: is.integer() })
+
+/**
+ * Creates a Chubby cell with the replicas `n1`, `n2`, …, and its properties.
+ * @throws UsageError if an option is invalid.
+ */
+export function chubbyCluster(
+  options: ChubbyClusterOptions = {},
+): SystemCluster<ChubbyClientOptions> {
+  const { servers: count = 5, ...replica } = checkOptions(options, 'chubbyCluster()')
+  const { driftBound, bug } = replica
+  const nodes = cluster(count, chubby(replica))
+  const servers = Object.keys(nodes)
+  return {
+    nodes,
+    servers,
+    client: { servers, ...(driftBound !== undefined && { driftBound }), ...(bug && { bug }) },
+    safety: [...chubbySafety, cachedCopiesAreCurrent, ...multiPaxosInvariants(count)],
+    liveness: [masterServes],
+  }
+}

@@ -1,0 +1,36 @@
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { raftInvariants } from '../../protocols/raft/properties/invariants.ts'
+import { leaderIsElected } from '../../protocols/raft/properties/properties.ts'
+import type { LeaseLockOptions } from './lock.ts'
+import { type LeaseServerOptions, leaseServer, serverShape } from './server.ts'
+
+/** Options of `leaseLockCluster`: those of each server, and their number. */
+export interface LeaseLockClusterOptions extends LeaseServerOptions {
+  /** The number of servers. @defaultValue 3 */
+  readonly servers?: number
+}
+
+const checkOptions = is.options<LeaseLockClusterOptions>({ ...serverShape, servers: is.integer() })
+
+/**
+ * Creates a lease lock service with the servers `n1`, `n2`, …, and the properties of its Raft
+ * group. `client` has the servers' `ttl`.
+ * @throws UsageError if an option is invalid.
+ */
+export function leaseLockCluster(
+  options: LeaseLockClusterOptions = {},
+): SystemCluster<LeaseLockOptions> {
+  const { servers: count = 3, ...server } = checkOptions(options, 'leaseLockCluster()')
+  const { ttl, bug } = server
+  const nodes = cluster(count, leaseServer(server))
+  const servers = Object.keys(nodes)
+  return {
+    nodes,
+    servers,
+    client: { servers, ...(ttl !== undefined && { ttl }), ...(bug && { bug }) },
+    safety: raftInvariants,
+    liveness: [leaderIsElected()],
+  }
+}

@@ -1,0 +1,48 @@
+import type { NodeId } from '../../node/context.ts'
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { raftSafety, raftStatesAgree } from '../../protocols/raft/properties/properties.ts'
+import type { RoutingOptions } from './client.ts'
+import { type PlacementDriverOptions, placementDriver } from './driver.ts'
+import { type RangeStoreOptions, storeShape } from './options.ts'
+import { eachKeyHasOneRange, everyKeyIsServed, foundingMembersAgree } from './properties.ts'
+import { rangeStore } from './store.ts'
+
+/** Options of `rangeCluster`: those of each store, their number, and those of the driver. */
+export interface RangeClusterOptions extends Omit<RangeStoreOptions, 'driver'> {
+  /** The number of stores. @defaultValue 3 */
+  readonly servers?: number
+  /** When the placement driver splits, merges and moves ranges. @defaultValue never */
+  readonly placement?: Omit<PlacementDriverOptions, 'stores' | 'bug'>
+}
+
+const { driver: _, ...sharedShape } = storeShape
+const checkOptions = is.options<RangeClusterOptions>({
+  ...sharedShape,
+  servers: is.integer(),
+  placement: is.record(is.anything),
+})
+
+/**
+ * Creates the stores `s1`, `s2`, …, a placement driver called `driver` that numbers its moves, and
+ * their properties.
+ * @throws UsageError if an option is invalid.
+ */
+export function rangeCluster(
+  options: RangeClusterOptions = {},
+): SystemCluster<RoutingOptions> & { readonly stores: readonly NodeId[] } {
+  const { servers: count = 3, placement, ...store } = checkOptions(options, 'rangeCluster()')
+  const planted = store.bug === undefined ? {} : { bug: store.bug }
+  const storeNodes = cluster(count, rangeStore({ ...store, driver: 'driver' }), 's')
+  const stores = Object.keys(storeNodes)
+  const driver = placementDriver({ numbered: true, ...placement, ...planted, stores })
+  return {
+    nodes: { ...storeNodes, driver },
+    servers: [...stores, 'driver'],
+    stores,
+    client: { driver: 'driver', ...planted },
+    safety: [...raftSafety, raftStatesAgree, eachKeyHasOneRange, foundingMembersAgree],
+    liveness: [everyKeyIsServed()],
+  }
+}

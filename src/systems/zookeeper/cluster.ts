@@ -1,0 +1,50 @@
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { ZookeeperClientOptions } from './client.ts'
+import type { ZookeeperOptions } from './options.ts'
+import {
+  ephemeralsHaveSessions,
+  fifoClientOrder,
+  notificationBeforeChange,
+  oneLiveSessionPerLock,
+  treesAgree,
+} from './properties.ts'
+import { zabInvariants } from './zab/invariants.ts'
+import { zabShape } from './zab/options.ts'
+import { everyServerIsSynchronized } from './zab/properties.ts'
+import { zookeeper } from './zookeeper.ts'
+
+/** Options of `zookeeperCluster`: those of each server, and their number. */
+export interface ZookeeperClusterOptions extends ZookeeperOptions {
+  /** The number of servers. @defaultValue 3 */
+  readonly servers?: number
+}
+
+const checkOptions = is.options<ZookeeperClusterOptions>({ ...zabShape, servers: is.integer() })
+
+/**
+ * Creates a ZooKeeper ensemble with the servers `n1`, `n2`, …, and its properties.
+ * @throws UsageError if an option is invalid.
+ */
+export function zookeeperCluster(
+  options: ZookeeperClusterOptions = {},
+): SystemCluster<ZookeeperClientOptions> {
+  const { servers: count = 3, ...server } = checkOptions(options, 'zookeeperCluster()')
+  const nodes = cluster(count, zookeeper(server))
+  const servers = Object.keys(nodes)
+  return {
+    nodes,
+    servers,
+    client: { servers },
+    safety: [
+      ...zabInvariants,
+      fifoClientOrder,
+      treesAgree,
+      ephemeralsHaveSessions,
+      { ...notificationBeforeChange, optionalKinds: notificationBeforeChange.kinds },
+      { ...oneLiveSessionPerLock, optionalKinds: oneLiveSessionPerLock.kinds },
+    ],
+    liveness: [everyServerIsSynchronized()],
+  }
+}
