@@ -1,18 +1,10 @@
-import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vite'
 import { viewScripts } from './view-scripts.ts'
-
-const noTransitions = fileURLToPath(
-  new URL('../src/viewer/diagram/no-transitions.ts', import.meta.url),
-)
 
 // Builds the viewer: one script and one style sheet, which `--report` embeds in each HTML report.
 export default defineConfig({
   plugins: [viewScripts],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  resolve: {
-    alias: { 'd3-interpolate': noTransitions, 'd3-transition': noTransitions },
-  },
   build: {
     outDir: 'dist/viewer',
     emptyOutDir: false,

@@ -17,7 +17,7 @@ export class FailureFiles {
   readonly name: string
   /** `null` if failures are neither replayed nor saved. */
   private readonly corpus: string | null
-  private readonly testFile: string
+  readonly testFile: string
 
   /** @param corpus The user's `corpus` option. */
   constructor(testFile: string, title: string, corpus: string | false | undefined) {

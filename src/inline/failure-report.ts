@@ -92,7 +92,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
           ...source,
           commands: [],
           notLive: 'an inline test runs only in its test runner',
-          told: toViewerExplanation(explanation, explanation.plan),
+          told: toViewerExplanation(explanation, recording, [files.testFile]),
         },
         null,
       )

@@ -58,16 +58,6 @@ export function renderChartsSvg(charts: readonly Chart[]): string {
   return `<svg xmlns="http://www.w3.org/2000/svg" class="lightcone-charts" viewBox="0 0 ${width} ${totalHeight}" width="${width}" height="${totalHeight}" role="img" aria-label="${escapeMarkup(charts.map(({ title }) => title).join(', '))}" font-family="system-ui, sans-serif" font-size="12" style="color-scheme:light dark"><style>${style}</style><rect class="lc-ground" width="${width}" height="${totalHeight}" fill="#fff"/>${renderedCharts.join('')}</svg>`
 }
 
-/**
- * Returns the x values that correspond to the left and right edges of the image, including its
- * margins.
- */
-export function getEdgeValues({ curves }: Chart): readonly [from: number, to: number] {
-  const [min, max] = getExtent(curves.flatMap(({ points }) => points.map(({ x }) => x)))
-  const unitsPerPixel = (max - min) / (width - left - right)
-  return [min - left * unitsPerPixel, max + right * unitsPerPixel]
-}
-
 function renderChart({ title, x, y, curves }: Chart): string {
   const points = curves.flatMap((curve) => curve.points)
   const xScale = x.words

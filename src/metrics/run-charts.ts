@@ -1,11 +1,30 @@
 import type { Micros } from '../kernel/time.ts'
 import type { Chart, Curve } from './chart.ts'
-import type { Measures, Series } from './series.ts'
+import { dropWarmUp, type Measures, type Series } from './series.ts'
 
 /** Number of time buckets per run. */
 const bucketCount = 100
 /** With up to this many nodes, each gets its own curve. */
 const nodeCurvesMax = 6
+
+/** The metric charts of a run, as plain data. */
+export interface RunCharts {
+  readonly overTime: readonly Chart[]
+  readonly distributions: readonly Chart[]
+}
+
+/** Creates the charts of a run's metrics; `null` if there are none. Times are in µs. */
+export function createRunCharts(
+  measures: Measures,
+  endedAt: Micros,
+  warmUp?: Micros,
+): RunCharts | null {
+  if (Object.keys(measures).length === 0) return null
+  return {
+    overTime: createTimeCharts(measures, endedAt),
+    distributions: createCdfCharts(dropWarmUp(measures, warmUp)),
+  }
+}
 
 /** Creates one time-series chart per metric. */
 export function createTimeCharts(measures: Measures, endedAt: Micros): Chart[] {

@@ -6,6 +6,8 @@ import type { ReportOrigin } from '../explore/recording/report-origin.ts'
 export interface EmbeddedData {
   readonly origin: ReportOrigin
   readonly recording: Recording
+  /** The run of the shrunk failure; `null` if there is none besides `recording`. */
+  readonly shrunk: Recording | null
   /** `null` if the page does not embed the scenario's code. */
   readonly live: LiveScenario | null
 }
@@ -23,10 +25,13 @@ declare global {
  */
 export async function readEmbeddedData(): Promise<EmbeddedData> {
   const origin = deserialize(readElementText('lightcone-origin')) as ReportOrigin
-  const recording =
-    globalThis.lightconeRecording ??
-    (deserialize(await decompress(readElementText('lightcone-recording'))) as Recording)
-  return { origin, recording, live: globalThis.lightconeLive ?? null }
+  const recording = globalThis.lightconeRecording ?? (await readRecording('lightcone-recording'))
+  const shrunk = origin.told?.plan ? await readRecording('lightcone-shrunk') : null
+  return { origin, recording, shrunk, live: globalThis.lightconeLive ?? null }
+}
+
+async function readRecording(id: string): Promise<Recording> {
+  return deserialize(await decompress(readElementText(id))) as Recording
 }
 
 function readElementText(id: string): string {

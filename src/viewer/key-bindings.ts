@@ -39,12 +39,11 @@ const goToFieldChange =
     if (next !== undefined) viewer.select(next)
   }
 
-const goToTraceStep =
+const goToFailureStep =
   (direction: 1 | -1) =>
   (viewer: Viewer): void => {
-    const stepIndex =
-      viewer.currentTraceStep.value ?? (direction > 0 ? -1 : viewer.traceSteps.length)
-    viewer.showTraceStep(stepIndex + direction)
+    const stepIndex = viewer.currentStep.value ?? (direction > 0 ? -1 : viewer.steps.length)
+    viewer.showStep(stepIndex + direction)
   }
 
 const pan =
@@ -88,12 +87,12 @@ export const keyBindings: readonly KeyBinding[] = [
     description: 'previous violation',
     run: goToStop('violation', -1),
   },
-  { keys: ['s'], label: 'S', description: 'next step of the causal trace', run: goToTraceStep(1) },
+  { keys: ['s'], label: 'S', description: 'next step to the failure', run: goToFailureStep(1) },
   {
     keys: ['S'],
     label: 'Shift+S',
-    description: 'previous step of the causal trace',
-    run: goToTraceStep(-1),
+    description: 'previous step to the failure',
+    run: goToFailureStep(-1),
   },
   {
     keys: ['x'],

@@ -1,11 +1,13 @@
 import { useSignalEffect } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { BranchBanner } from './controls/branch-banner.tsx'
-import { FailureSummary } from './controls/failure-summary.tsx'
 import { Help } from './controls/help.tsx'
 import { PlaybackControls } from './controls/playback-controls.tsx'
 import { TopBar } from './controls/top-bar.tsx'
 import { Diagram } from './diagram/diagram.tsx'
+import { FailureSummary } from './failure/failure-summary.tsx'
+import { SourcePane } from './failure/source-pane.tsx'
+import { StepList } from './failure/step-list.tsx'
 import { listenToKeys } from './key-bindings.ts'
 import { SidePanel } from './panels/side-panel.tsx'
 import { WhatIfMenu } from './panels/what-if-menu.tsx'
@@ -31,9 +33,11 @@ export function Page({ viewer }: { viewer: Viewer }) {
       <FailureSummary />
       <BranchBanner />
       <main>
+        <StepList />
         <div class="stage">
           <Diagram />
           <PlaybackControls />
+          <SourcePane />
         </div>
         <SidePanel />
       </main>

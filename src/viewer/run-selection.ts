@@ -15,25 +15,28 @@ type Branch = { readonly run: ShownRun } | { readonly problem: string }
 /** Size of the LRU cache of branches. */
 const maxCachedBranches = 4
 
-/** The original run, the what-if branch made from it, and which of the two is shown. */
+/**
+ * The recorded runs, the what-if branch made from one of them, and which is shown. A leading change
+ * of type `shrunk` selects the shrunk run as the baseline.
+ */
 export class RunSelection {
   private readonly embedded: EmbeddedData
   readonly original: ShownRun
+  /** The smallest run with the same failure; `null` if the original passes or is that run. */
+  readonly shrunk: ShownRun | null
+  /** The run that the failure's steps refer to; `null` without a failure. */
+  readonly explained: ShownRun | null
   private readonly branches = new Map<string, Branch>()
   /** The what-if changes that define the branch. */
   readonly changes = signal<readonly Change[]>([])
   readonly showsBranch = signal(false)
-  /** `null` if there are no changes. */
+  /** `null` if there are no what-if changes. */
   readonly branch = computed(() => this.getBranch(this.changes.value))
   /**
    * The run that the branch is compared with: the original, or the shrunk run if the changes apply
    * to that.
    */
-  readonly baseline = computed(() => {
-    const [first, ...more] = this.changes.value
-    const shrunk = first?.type === 'shrunk' && more.length > 0 ? this.getBranch([first]) : null
-    return shrunk !== null && 'run' in shrunk ? shrunk.run : this.original
-  })
+  readonly baseline = computed(() => this.getBaseline(this.changes.value))
   /** The displayed run. */
   readonly run = computed(() => {
     const branch = this.branch.value
@@ -56,7 +59,11 @@ export class RunSelection {
 
   constructor(embedded: EmbeddedData) {
     this.embedded = embedded
-    this.original = createShownRun('original', embedded.recording, embedded.live)
+    const { recording, shrunk, live, origin } = embedded
+    this.original = createShownRun('original', recording, live)
+    this.shrunk =
+      shrunk && createShownRun('shrunk', shrunk, live?.restrictTo(origin.told!.property) ?? null)
+    this.explained = origin.told && (this.shrunk ?? this.original)
   }
 
   /** The plan that the changes' fault indices refer to. */
@@ -82,9 +89,13 @@ export class RunSelection {
     return this.run.value.rewinder?.getSnapshots(step) ?? null
   }
 
+  private getBaseline([first]: readonly Change[]): ShownRun {
+    return (first?.type === 'shrunk' && this.shrunk) || this.original
+  }
+
   private getBranch(changes: readonly Change[]): Branch | null {
-    const { live } = this.embedded
-    if (changes.length === 0 || live === null) return null
+    const { live } = this.getBaseline(changes)
+    if (changes.every(({ type }) => type === 'shrunk') || live === null) return null
     const key = serialize(changes)
     const cached = this.branches.get(key) ?? this.createBranch(changes, live)
     this.branches.delete(key)
@@ -96,10 +107,9 @@ export class RunSelection {
 
   private createBranch(changes: readonly Change[], live: LiveScenario): Branch {
     const { recording, origin } = this.embedded
-    const isShrunk = changes.length === 1 && changes[0]!.type === 'shrunk'
     try {
       const plan = applyChanges(recording.plan, changes, live, origin.told?.plan ?? null)
-      return { run: createShownRun(isShrunk ? 'shrunk' : 'branch', live.record(plan), live) }
+      return { run: createShownRun('branch', live.record(plan), live) }
     } catch (error) {
       if (error instanceof Error) return { problem: error.message }
       throw error

@@ -1,11 +1,12 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals'
-import type { CausalTraceLine } from '../explore/recording/report-origin.ts'
+import type { FailureStep } from '../explore/recording/report-origin.ts'
 import type { Micros } from '../kernel/time.ts'
 import { Colouring, whenIdle } from './colouring.ts'
 import { DisplayOptions } from './display-options.ts'
 import type { EmbeddedData } from './embedded-data.ts'
 import { Forecaster } from './forecast/forecaster.ts'
 import { computeCone } from './model/cone.ts'
+import { findFailureInterval, findFailureStep } from './model/failure-focus.ts'
 import { searchEntries } from './model/search.ts'
 import type { ShownRun } from './model/shown-run.ts'
 import type { MenuTarget } from './model/what-if/change-options.ts'
@@ -21,8 +22,9 @@ interface MenuAnchor {
   readonly isFromKeyboard?: boolean
 }
 
-/** Events shown around a step of the causal trace. */
-const traceContextEvents = 40
+/** Selecting a step zooms in to this many events if more than `maxLegibleEvents` are visible. */
+const stepContextEvents = 60
+const maxLegibleEvents = 200
 
 /** Runs with up to this many steps open with evenly spaced events. */
 const maxOrderAxisSteps = 100
@@ -76,8 +78,8 @@ export class Viewer {
     return step < 0 ? null : this.runs.getStatesAfter(step)
   })
 
-  /** The original run's trace hash as recomputed in this browser; `null` until computed. */
-  readonly replayHash = signal<string | null>(null)
+  /** The trace hashes of the recorded runs, as far as this browser has recomputed them. */
+  readonly replayHashes = signal<ReadonlyMap<ShownRun, string>>(new Map())
 
   /** The linearization or cycle drawn over the diagram while the History panel is open. */
   readonly historyOverlay = computed(() => {
@@ -88,19 +90,16 @@ export class Viewer {
       ? { linearization: picture.linearizations[part], cycle: picture.cycles[part] }
       : null
   })
-  /** The causal trace of the failure, in the shrunk run. */
-  readonly traceSteps: readonly CausalTraceLine[]
-  /** Whether the displayed run is the one that `traceSteps` refers to. */
-  readonly showsExplainedRun = computed(() => {
-    const { told } = this.embedded.origin
-    const [first, ...more] = this.runs.changes.value
-    if (told?.plan === null) return this.run.value === this.runs.original
-    return first?.type === 'shrunk' && this.runs.showsBranch.value === (more.length === 0)
-  })
-  /** The trace step at the cursor, if any. */
-  readonly currentTraceStep = computed(() => {
-    const step = this.traceSteps.findIndex(({ entry }) => entry === this.cursor.value)
-    return step < 0 || !this.showsExplainedRun.value ? null : step
+  /** The steps that lead to the failure, in the explained run. */
+  readonly steps: readonly FailureStep[]
+  /** Whether the displayed run is the one that `steps` refers to. */
+  readonly showsExplainedRun = computed(() => this.run.value === this.runs.explained)
+  /** The index in `steps` of the step at the cursor, if any. */
+  readonly currentStep = computed(() => {
+    const cursor = this.cursor.value
+    const exact = this.steps.findIndex(({ entry }) => entry === cursor)
+    const index = exact >= 0 ? exact : this.steps.findIndex(({ events }) => events.includes(cursor))
+    return index < 0 || !this.showsExplainedRun.value ? null : index
   })
 
   constructor(embedded: EmbeddedData) {
@@ -109,25 +108,23 @@ export class Viewer {
     this.run = this.runs.run
     this.viewport = new Viewport(this.run, this.cursor)
     this.colours = new Colouring(this.runs)
-    const { timeline } = this.runs.original
-    const violationKind = timeline.kinds.indexOf('violation')
-    const violationEntry = timeline.entryKinds.indexOf(violationKind)
-    this.cursor.value = violationEntry >= 0 ? violationEntry : 0
-    this.traceSteps = embedded.origin.told?.steps ?? []
-    // In a short run, a time scale would be mostly empty.
-    if (timeline.recording.steps.length <= maxOrderAxisSteps) this.viewport.axisKind.value = 'order'
-    this.viewport.fit()
-    if (timeline.length > 300) this.viewport.showAround(this.cursor.value, 120)
-    if (embedded.origin.told?.plan === null) this.showTraceStep(this.violationStep)
+    this.steps = embedded.origin.told?.steps ?? []
+    this.showFailure()
     effect(() => {
       if (!this.isPlaying.value)
         this.playhead.value = this.run.value.timeline.times[this.cursor.value] ?? 0
     })
-    const { live, recording } = embedded
-    if (live !== null)
+    effect(() => {
+      const run = this.runs.baseline.value
+      const { live, recording } = run
+      if (live === null || this.replayHashes.peek().has(run)) return
       whenIdle(() => {
-        this.replayHash.value = live.hash(recording.plan)
+        this.replayHashes.value = new Map(this.replayHashes.value).set(
+          run,
+          live.hash(recording.plan),
+        )
       })
+    })
     this.colours.trackMarks()
   }
 
@@ -154,39 +151,53 @@ export class Viewer {
     if (wrapped !== undefined) this.select(wrapped)
   }
 
-  /**
-   * The index of the trace step that shows the failure: the last one, or the one before it if the
-   * last occurs at no node.
-   */
-  get violationStep(): number {
-    const { timeline } = this.runs.original
-    const violation = this.traceSteps.at(-1)
-    const occursAtNode =
-      violation !== undefined && (timeline.entryNodes[violation.entry] ?? -1) >= 0
-    return this.traceSteps.length - (occursAtNode ? 1 : 2)
-  }
-
-  /** Switches to the shrunk run. */
-  showExplainedRun(): void {
-    if (this.showsExplainedRun.value) return
-    if (this.embedded.origin.told?.plan === null) this.setChanges([], false)
-    else this.setChanges([{ type: 'shrunk' }], true)
-  }
-
-  /** Selects a step of the causal trace and highlights its causal past. */
-  showTraceStep(step: number): void {
-    const traceStep = this.traceSteps[step]
-    if (
-      traceStep === undefined ||
-      (this.embedded.live === null && this.embedded.origin.told?.plan !== null)
-    )
+  /** Shows the interval of the explained run in which the failure arises. */
+  showFailure(): void {
+    const { explained } = this.runs
+    if (explained === null || this.steps.length === 0) {
+      this.showOriginalRun()
       return
+    }
     batch(() => {
       this.showExplainedRun()
-      if (this.viewport.axisKind.value === 'time') this.viewport.switchAxis()
-      this.display.showsCone.value = true
-      this.select(traceStep.entry)
-      this.viewport.showAround(traceStep.entry, traceContextEvents)
+      this.viewport.axisKind.value = 'order'
+      this.select(findFailureStep(this.steps, explained.timeline).entry)
+      this.viewport.showEntries(...findFailureInterval(this.steps, explained.timeline))
+    })
+  }
+
+  /** Shows the original run around its violation, or from its start if it has none. */
+  showOriginalRun(): void {
+    const { timeline, recording } = this.runs.original
+    const violation = timeline.entryKinds.indexOf(timeline.kinds.indexOf('violation'))
+    batch(() => {
+      this.setChanges([], false)
+      // In a short run, a time scale would be mostly empty.
+      this.viewport.axisKind.value = recording.steps.length <= maxOrderAxisSteps ? 'order' : 'time'
+      this.select(Math.max(0, violation))
+      // Metrics are about the whole run.
+      const showsAll = timeline.length <= 300 || (violation < 0 && recording.charts !== undefined)
+      if (showsAll) this.viewport.fit()
+      else this.viewport.showAround(this.cursor.value, 120)
+    })
+  }
+
+  /** Switches to the run that the steps refer to. */
+  private showExplainedRun(): void {
+    if (this.showsExplainedRun.value) return
+    this.setChanges(this.runs.shrunk === null ? [] : [{ type: 'shrunk' }], true)
+  }
+
+  /** Selects a step of the failure by its index, and zooms in until its events are legible. */
+  showStep(index: number): void {
+    const step = this.steps[index]
+    if (step === undefined) return
+    batch(() => {
+      if (!this.showsExplainedRun.value) this.showFailure()
+      this.select(step.entry)
+      const { from, to } = this.viewport.view.value
+      if (this.viewport.axis.value.countBetween(from, to) > maxLegibleEvents)
+        this.viewport.showAround(step.entry, stepContextEvents)
     })
   }
 

@@ -33,8 +33,8 @@ export class Viewport {
 
   /** Sets the visible range, clamped to the run. */
   setView(from: number, to: number): void {
-    const { end, kind } = this.axis.value
-    const width = Math.min(end * 1.04, Math.max(to - from, kind === 'time' ? 20 : 4))
+    const { end } = this.axis.value
+    const width = this.clampWidth(to - from)
     const low = -end * 0.02
     const start = Math.max(low, Math.min(from, end * 1.02 - width))
     this.view.value = { from: start, to: start + width }
@@ -49,8 +49,13 @@ export class Viewport {
   showAround(entry: number, count: number): void {
     const last = this.run.value.timeline.length - 1
     const first = Math.max(0, Math.min(entry - Math.round(count * 0.8), last - count))
+    this.showEntries(first, Math.min(last, first + count))
+  }
+
+  /** Zooms to a range of journal entries, with a small margin. */
+  showEntries(first: number, last: number): void {
     const from = this.axis.value.entryPosition(first)
-    const to = this.axis.value.entryPosition(Math.min(last, first + count))
+    const to = this.axis.value.entryPosition(last)
     const margin = (to - from) * 0.06
     this.setView(from - margin, to + margin)
   }
@@ -60,6 +65,22 @@ export class Viewport {
     const position = this.axis.value.entryPosition(this.cursor.value)
     const centre = position >= from && position <= to ? position : (from + to) / 2
     this.setView(centre - (centre - from) / factor, centre + (to - centre) / factor)
+  }
+
+  /**
+   * Zooms by `factor` around the point at `anchor`, and moves that point to `target`. Both are
+   * fractions of the visible range.
+   */
+  zoomAndPan(anchor: number, target: number, factor: number): void {
+    const { from, to } = this.view.value
+    const width = this.clampWidth((to - from) / factor)
+    const start = from + anchor * (to - from) - target * width
+    this.setView(start, start + width)
+  }
+
+  private clampWidth(width: number): number {
+    const { end, kind } = this.axis.value
+    return Math.min(end * 1.04, Math.max(width, kind === 'time' ? 20 : 4))
   }
 
   switchAxis(): void {

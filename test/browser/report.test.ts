@@ -1,7 +1,7 @@
 import { cpSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import type { Browser } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { liveScenario } from '../../src/explore/recording/live-scenario.ts'
 import { planOf } from '../../src/simulation/scenario/plan.ts'
@@ -24,6 +24,7 @@ afterAll(async () => {
   await browser.close()
 })
 
+const showOriginalRun = (page: Page) => page.getByRole('button', { name: 'Original run' }).click()
 const extractHash = (out: string) => /hash ([0-9a-f]{16})/.exec(out)![1]!
 
 test.each([
@@ -42,6 +43,7 @@ test.each([
       '--seed',
       seed,
     ])
+    if (verdict !== 'passed') await showOriginalRun(page)
     expect(await page.locator('header code').textContent()).toBe(extractHash(out))
     expect(await page.locator('.verdict').textContent()).toContain(verdict)
     expect(await page.locator('.lane-names li').count()).toBeGreaterThan(1)
@@ -78,7 +80,7 @@ test('the scrubber steps through events by keyboard and mouse, and the states fo
   await page.close()
 })
 
-test('metrics are charted, and clicking a chart seeks to that time', async () => {
+test("metrics are charted on the diagram's axis, and clicking a chart seeks to that time", async () => {
   const args = [
     'replay',
     'queues/a-retry-storm-outlives-its-cause',
@@ -88,23 +90,29 @@ test('metrics are charted, and clicking a chart seeks to that time', async () =>
     '20s',
   ]
   const { page, problems } = await openReport(browser, command, args)
-  const chart = page.getByRole('button', { name: 'latency of patient over time' })
-  const width = await chart
-    .getByRole('img')
-    .evaluate((image) => (image as unknown as { naturalWidth: number }).naturalWidth)
-  expect(width).toBeGreaterThan(0)
+  const chart = page.getByRole('img', { name: 'latency of patient', exact: true })
   const box = (await chart.boundingBox())!
+  const diagram = (await page.locator('.diagram-frame').boundingBox())!
+  expect([box.x, box.width]).toEqual([
+    expect.closeTo(diagram.x, 0),
+    expect.closeTo(diagram.width, 0),
+  ])
   await chart.click({ position: { x: box.width / 2, y: box.height / 2 } })
   const style = (await page.locator('.overview .playhead').getAttribute('style'))!
-  expect(Number(/left: ([\d.]+)%/.exec(style)![1])).toBeCloseTo(46, -1)
+  expect(Number(/left: ([\d.]+)%/.exec(style)![1])).toBeCloseTo(50, -1)
+  const points = () => chart.locator('polyline').first().getAttribute('points')
+  const beforeZoom = await points()
+  await page.getByRole('button', { name: 'Zoom in' }).click()
+  expect(await points()).not.toBe(beforeZoom)
   expect(await page.getByRole('img', { name: /cumulative distribution/ }).count()).toBe(2)
   expect(problems).toEqual([])
   await page.close()
 })
 
-test('a report opens at the violation, and its light cones exclude concurrent events', async () => {
+test('the original run opens at the violation, and its light cones exclude concurrent events', async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
+  await showOriginalRun(page)
   await page.getByRole('tab', { name: 'State' }).click()
   expect(await page.locator('.event-line').textContent()).toContain('✗ election safety')
   await page.getByRole('tab', { name: 'Why' }).click()
@@ -139,7 +147,7 @@ test('a shrunk failure shows its causal trace, with each line linking to its eve
   const args = ['explain', 'raft/bugs/forgets-its-vote', '--seed', '1', '--budget', '20s']
   const { page, problems } = await openReport(browser, command, args)
   await page.getByRole('tab', { name: 'Why' }).click()
-  const lines = page.locator('.told .story').getByRole('button')
+  const lines = page.locator('.explanation .story').getByRole('button')
   expect(await lines.count()).toBeGreaterThan(3)
   await lines.first().click()
   expect(await lines.first().getAttribute('class')).toBe('chosen')
@@ -149,20 +157,40 @@ test('a shrunk failure shows its causal trace, with each line linking to its eve
   await page.close()
 })
 
-test('the report of a failing seed also contains the shrunk failure', async () => {
-  const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
+test.each([
+  ['handlers', 'raft/bugs/forgets-its-vote'],
+  ['a real program', 'programs/bugs/the-directory-is-not-synced'],
+])('a failure of %s opens on its shrunk run, and every step is clickable', async (_kind, name) => {
+  const args = ['replay', name, '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
-  await page.getByRole('tab', { name: 'Why' }).click()
-  const events = async () => {
-    const text = await page.locator('header p span', { hasText: 'events in' }).textContent()
-    return Number(text!.split(' ')[0]!.replaceAll(',', ''))
+  const countEvents = async () => {
+    const inHeader = await page.locator('header p span', { hasText: 'events in' }).textContent()
+    const [count] = inHeader!.split(' ')
+    expect(await page.locator('.now small').textContent()).toMatch(new RegExp(` of ${count}$`))
+    return Number(count!.replaceAll(',', ''))
   }
-  const ofSeed = await events()
-  await page.locator('.told .story').getByRole('button').last().click()
-  expect(await page.locator('[data-run]').count()).toBe(2)
-  expect(await events()).toBeLessThan(ofSeed)
-  await page.getByRole('tab', { name: 'State' }).click()
-  expect(await page.locator('.event-line').textContent()).toContain('✗ election safety')
+  const shrunkEvents = await countEvents()
+  expect(await page.locator('.steps [aria-current]').count()).toBe(1)
+  expect(await page.locator('.steps .fault .badge').count()).toBeGreaterThan(0)
+  await showOriginalRun(page)
+  expect(await countEvents()).toBeGreaterThan(shrunkEvents)
+
+  const sourceLines = new Set<string>()
+  for (const step of await page.locator('.steps li button').all()) {
+    await step.dispatchEvent('click')
+    expect(await step.getAttribute('aria-current')).toBe('step')
+    const time = await step.locator('time').textContent()
+    expect(await page.locator('.now b').textContent()).toBe(time)
+    for (const line of await page.locator('.source mark').allTextContents()) sourceLines.add(line)
+  }
+  expect(sourceLines.size).toBeGreaterThan(1)
+  expect(await countEvents()).toBe(shrunkEvents)
+
+  await page.setViewportSize({ width: 390, height: 844 })
+  const top = async (selector: string) => (await page.locator(selector).boundingBox())!.y
+  expect(await top('.headline')).toBeLessThan(await top('h1'))
+  expect(await top('.steps')).toBeLessThan(await top('.diagram'))
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390)
   expect(problems).toEqual([])
   await page.close()
 })
@@ -172,6 +200,7 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
   const args = ['replay', name, '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
   const original = await page.locator('header code').textContent()
+  await page.locator('.reproduced').waitFor()
   await page.locator('.overview').click({ position: { x: 150, y: 10 } })
   await page.getByRole('tab', { name: 'What if' }).click()
   await page.getByLabel('How long').selectOption('for 1 s')
@@ -182,6 +211,7 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
   await drop.click()
   const hash = await page.locator('.branch-hash').textContent()
   expect(hash).not.toBe(original)
+  expect(await page.locator('.reproduced').count()).toBe(0)
   expect(await page.locator('header code').textContent()).toBe(hash)
   expect(await page.locator('[data-run]').count()).toBe(2)
 
@@ -211,6 +241,7 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
 test("clicking the diagram offers what-if changes, and the branch's differences are described", async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
+  await showOriginalRun(page)
   const menu = page.getByRole('dialog', { name: 'What else could have happened' })
   const mark = (await page.locator('.overlay circle.chosen').boundingBox())!
   await page.mouse.click(mark.x + mark.width / 2, mark.y + mark.height / 2)
@@ -289,7 +320,7 @@ test('the client history is drawn with its linearization points and the operatio
   )
   const args = ['replay', 'register/reads-are-stale', '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
-  expect(await page.locator('.message-charts').count()).toBe(1)
+  await showOriginalRun(page)
   expect(await page.locator('.protocol').count()).toBe(0)
   await page.getByRole('tab', { name: 'History' }).click()
   expect(await page.locator('.history-drawing .point').count()).toBe(3)
@@ -327,14 +358,35 @@ test('a scenario that needs Node is shown as a recording, and says why', async (
   await page.close()
 })
 
-test('a page without its recording is under 170 kB compressed, whatever protocol it carries', async () => {
+test('a page without its recording is under 176 kB compressed, whatever protocol it carries', async () => {
   for (const name of ['raft/leader-crashes', 'consistent-hashing/a-node-joins']) {
     await command.run(['replay', name, '--seed', '1', '--report', 'size.html'])
     const html = readFileSync(join(command.folder, 'size.html'), 'utf8')
     const rest = html.replace(/(id="lightcone-recording">)[^<]*/, '$1')
     expect(rest.length).toBeLessThan(html.length)
-    expect(gzipSync(rest).length).toBeLessThan(170_000)
+    expect(gzipSync(rest).length).toBeLessThan(176_000)
   }
+})
+
+test('the wheel zooms the diagram, and dragging pans it without selecting an event', async () => {
+  const args = ['replay', 'raft/leader-crashes', '--seed', '1']
+  const { page, problems } = await openReport(browser, command, args)
+  const getView = () => parseUrlState(new URL(page.url()).hash).view!
+  const getWidth = () => getView()[1] - getView()[0]
+  await page.waitForURL(/event=1&/)
+  const openingWidth = getWidth()
+  const { x, y, width } = (await page.locator('.diagram-frame').boundingBox())!
+  await page.mouse.move(x + width / 2, y + 100)
+  await page.mouse.wheel(0, -500)
+  await expect.poll(() => getWidth() / openingWidth).toBeCloseTo(0.5, 2)
+  const [from] = getView()
+  await page.mouse.down()
+  await page.mouse.move(x + width / 4, y + 100, { steps: 3 })
+  await page.mouse.up()
+  await expect.poll(() => (getView()[0] - from) / getWidth()).toBeCloseTo(0.25, 2)
+  expect(page.url()).toMatch(/event=1&/)
+  expect(problems).toEqual([])
+  await page.close()
 })
 
 test('playback advances by itself and stops on request', async () => {

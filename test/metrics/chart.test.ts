@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { ms } from '../../src/kernel/time.ts'
-import { type Chart, getEdgeValues, renderChartsSvg } from '../../src/metrics/chart.ts'
+import { type Chart, renderChartsSvg } from '../../src/metrics/chart.ts'
 
 const chart = (ys: readonly number[], words?: readonly string[]): Chart => ({
   title: 'latency & <more>',
@@ -30,12 +30,4 @@ it('labels a categorical axis, and handles degenerate data', () => {
   )
   for (const ys of [[], [0], [0, 0], [-5, 5]])
     expect(renderChartsSvg([chart(ys)])).not.toMatch(/NaN|Infinity/)
-})
-
-it('maps pixel positions to x values', () => {
-  const [from, to] = getEdgeValues(chart([5, 6, 7]))
-  // The curves begin 78 px from the left and end 18 px from the right.
-  expect([78, 350, 622].map((x) => from + (x / 640) * (to - from))).toEqual(
-    [0, 1, 2].map((x) => expect.closeTo(x)),
-  )
 })

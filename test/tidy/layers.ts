@@ -113,7 +113,7 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
     'sucrase',
     'typescript-6',
   ],
-  viewer: ['preact', '@preact/signals', 'd3-selection', 'd3-zoom'],
+  viewer: ['preact', '@preact/signals'],
 }
 
 /** Whether a file is part of the engine. */

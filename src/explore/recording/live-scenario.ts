@@ -18,6 +18,8 @@ export interface LiveScenario {
   fails(plan: Plan, property: string): boolean
   /** The plan that the scenario draws from a seed. */
   plan(seed: Seed): Plan
+  /** The same scenario with only this property checked. */
+  restrictTo(property: string): LiveScenario
 }
 
 /** @param property The only property to check, as for a saved failure; `null` to check all. */
@@ -32,5 +34,6 @@ export function liveScenario(scenario: Scenario, property: string | null): LiveS
         .length > 0,
     rewinder: (plan) => new Rewinder(checked, plan),
     plan: (seed) => planOf(checked, seed),
+    restrictTo: (only) => liveScenario(scenario, only),
   }
 }

@@ -1,7 +1,7 @@
 import type { History } from '../../checkers/history.ts'
 import type { HistoryPicture } from '../../checkers/history-diagram.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { Charts } from '../../metrics/rendered-charts.ts'
+import type { RunCharts } from '../../metrics/run-charts.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { PropertyReport } from '../../simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulation/properties/violation.ts'
@@ -45,7 +45,7 @@ export interface Recording {
   /** Diagrams produced by history checkers. */
   readonly pictures: readonly { readonly property: string; readonly picture: HistoryPicture }[]
   /** Metric charts; absent if there are no metrics or no chart builder was given. */
-  readonly charts?: Charts
+  readonly charts?: RunCharts
   readonly journal: JournalColumns
   readonly sent: SentColumns
   /**
@@ -92,7 +92,7 @@ export interface SentColumns {
 export function recordRun(
   scenario: Scenario,
   plan: Plan,
-  buildCharts?: (run: Run) => Charts | null,
+  buildCharts?: (run: Run) => RunCharts | null,
 ): Recording {
   const simulation = new Simulation(scenario, { plan, record: true, recordSent: true })
   scenario = simulation.scenario

@@ -1,3 +1,4 @@
+import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 
 /**
@@ -9,9 +10,31 @@ export interface CausalTraceLine {
   readonly text: string
 }
 
+/** A line of the short timeline that `lightcone explain` prints. */
+export interface FailureStep extends CausalTraceLine {
+  /** The indexes of all events that the line covers. */
+  readonly events: readonly number[]
+  /** Virtual time in µs. */
+  readonly at: Micros
+  /** The location of the code that ran, such as `lock.ts:12`; `null` if there is none. */
+  readonly source: string | null
+  /** Why the step matters, such as `fault` or `operation`; empty if it is context. */
+  readonly reasons: readonly string[]
+  /** The script entries that caused or delayed it, such as `fault#2`. */
+  readonly entries: readonly string[]
+}
+
+/** The code around a source location. Line numbers start at 1. */
+export interface SourceExcerpt {
+  readonly line: number
+  readonly firstLine: number
+  readonly lines: readonly string[]
+}
+
 /** A shrunk failure with its script and causal trace. */
 export interface ExplainedFailure {
-  /** The shrunk plan; `null` if it is the plan that the report shows. */
+  readonly property: string
+  /** The shrunk plan; `null` if its run is the report's own recording. */
   readonly plan: Plan | null
   /** The shrunk plan as human-readable lines. */
   readonly script: readonly string[]
@@ -21,8 +44,11 @@ export interface ExplainedFailure {
   readonly necessary: readonly string[]
   /** The causal trace. */
   readonly story: readonly CausalTraceLine[]
-  /** The most relevant lines of `story`. */
-  readonly steps: readonly CausalTraceLine[]
+  /** What was expected, what happened and which faults were necessary, in a few sentences. */
+  readonly summary: readonly string[]
+  readonly steps: readonly FailureStep[]
+  /** The code of the steps, by their `source`. */
+  readonly sources: Readonly<Record<string, SourceExcerpt>>
 }
 
 /** Provenance data embedded in an HTML report. */

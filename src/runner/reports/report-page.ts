@@ -6,18 +6,23 @@ import type { ReportOrigin } from '../../explore/recording/report-origin.ts'
 import { escapeMarkup } from '../../kernel/markup.ts'
 import { findViewerAsset, readProtocolViews } from './page-assets.ts'
 
+interface ReportExtras {
+  /** The run of the shrunk failure, if it differs from the main recording. */
+  readonly shrunk?: Recording | null
+  /** Whether the report may connect to its server for live reload. */
+  readonly isServed?: boolean
+}
+
 /**
- * Renders a self-contained HTML report: the viewer, the recording and, if available, the scenario's
+ * Renders a self-contained HTML report: the viewer, the recordings and, if available, the scenario's
  * code.
- * @param isServed whether the report may connect to its server for live reload
  */
 export function renderReportHtml(
   recording: Recording,
   origin: ReportOrigin,
   code: string | null,
-  isServed = false,
+  { shrunk = null, isServed = false }: ReportExtras = {},
 ): string {
-  const compressed = gzipSync(serialize(recording)).toString('base64')
   const kinds = new Set(recording.nodes.map(({ kind }) => kind))
   const views = readProtocolViews().filter((view) => view.kinds.some((kind) => kinds.has(kind)))
   return `<!doctype html>
@@ -34,12 +39,17 @@ export function renderReportHtml(
 <body>
 <div id="page"><noscript>This page draws a run of a simulated system, and needs JavaScript for it.</noscript></div>
 <script type="application/json" id="lightcone-origin">${escapeJson(serialize(origin))}</script>
-<script type="application/gzip" id="lightcone-recording">${compressed}</script>
+<script type="application/gzip" id="lightcone-recording">${compress(recording)}</script>
+${shrunk === null ? '' : `<script type="application/gzip" id="lightcone-shrunk">${compress(shrunk)}</script>`}
 ${code === null ? '' : `<script type="module" id="lightcone-live">${escapeScript(code)}</script>`}
 ${views.map(({ script }) => `<script>${escapeScript(script)}</script>\n`).join('')}<script type="module">${escapeScript(readViewerAsset('page.js'))}</script>
 </body>
 </html>
 `
+}
+
+function compress(recording: Recording): string {
+  return gzipSync(serialize(recording)).toString('base64')
 }
 
 function readViewerAsset(name: string): string {

@@ -1,11 +1,13 @@
 import { version } from '../../corpus/version.ts'
 import { type Explanation, explain } from '../../explore/explain/explain.ts'
-import { recordRun } from '../../explore/recording/recording.ts'
+import { type Recording, recordRun } from '../../explore/recording/recording.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
-import { renderMetricCharts } from '../../metrics/rendered-charts.ts'
+import { createRunCharts } from '../../metrics/run-charts.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { SourceLocator } from '../loader/function-locations.ts'
+import { findImportedFiles } from '../loader/imported-files.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { renderReportHtml } from './report-page.ts'
 import { bundleScenario } from './scenario-bundle.ts'
@@ -25,7 +27,7 @@ export interface RenderTask {
 export interface RenderOptions {
   /** Progress counters read by the watchdog. */
   readonly vitals: Int32Array
-  /** Shrinking budget, in wall-clock ms. `lightcone explain` allows more. */
+  /** Time for shrinking and explaining a failure, in wall-clock ms. */
   readonly budget: number
   /** Whether the report may connect to its server for live reload. */
   readonly isServed?: boolean
@@ -42,9 +44,7 @@ export async function runAndRenderReport(
 ): Promise<{ readonly html: string; readonly problem: string | null }> {
   const { file, plan, property, commands } = task
   const checkedScenario = property === null ? scenario : restrictToProperty(scenario, property)
-  const recording = recordRun(checkedScenario, plan, ({ measures, endedAt }) =>
-    renderMetricCharts(measures, endedAt, scenario.measures.warmUp),
-  )
+  const recording = recordWithCharts(checkedScenario, plan)
   const { code, problem } = await bundleScenario(file.path, property)
   const violated = property ?? recording.violations[0]?.property
   const explanation =
@@ -52,17 +52,27 @@ export async function runAndRenderReport(
     (recording.verdict === 'violated' && violated !== undefined
       ? explainWithinBudget(budget, scenario, plan, violated, vitals)
       : null)
-  const viewerExplanation = explanation && toViewerExplanation(explanation, plan)
+  const failure =
+    explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))
+  const shrunk = failure?.plan
+    ? recordWithCharts(
+        restrictToProperty(selectVariant(scenario, failure.plan), failure.property),
+        failure.plan,
+      )
+    : null
   // `notLive` is why the viewer cannot rerun the scenario; `told` is the explanation it shows.
   const origin = {
     engine: version,
     scenario: file.name,
     commands,
     notLive: problem,
-    told: viewerExplanation,
+    told: failure,
   }
-  return { html: renderReportHtml(recording, origin, code, isServed), problem }
+  return { html: renderReportHtml(recording, origin, code, { shrunk, isServed }), problem }
 }
+
+/** The rest of the budget is for finding the necessary faults and the relevant steps. */
+const shrinkingShare = 0.6
 
 function explainWithinBudget(
   budget: number,
@@ -77,9 +87,16 @@ function explainWithinBudget(
     return explain(scenario, plan, property, {
       vitals,
       sourceOf: (handler) => locator.locate(handler),
-      stop: () => Date.now() - startTime > budget,
+      stop: () => Date.now() - startTime > budget * shrinkingShare,
+      stopAnalysis: () => Date.now() - startTime > budget,
     })
   } finally {
     locator.close()
   }
+}
+
+function recordWithCharts(scenario: Scenario, plan: Plan): Recording {
+  return recordRun(scenario, plan, ({ measures, endedAt }) =>
+    createRunCharts(measures, endedAt, scenario.measures.warmUp),
+  )
 }

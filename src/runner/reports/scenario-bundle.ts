@@ -45,25 +45,6 @@ export async function bundleScenario(
     const build = await rolldown({
       input: entry,
       platform: 'browser',
-      // Calls to these functions are dropped if their results are unused.
-      treeshake: {
-        manualPureFunctions: [
-          'always',
-          'defineNode',
-          'defineProgram',
-          'keyValueWorkload',
-          'registerWorkload',
-          'Object.keys',
-          'Uint16Array.from',
-          'Uint32Array.from',
-          // The scenario was already validated when it was loaded.
-          'validateNodeParts',
-          'validateParameters',
-          'validateParts',
-          'validateProgramParts',
-          'validateProperty',
-        ],
-      },
       plugins: [
         {
           name: 'lightcone-live',
@@ -77,6 +58,7 @@ export async function bundleScenario(
             return null
           },
           load: (id) => (id === entry ? code : id === immer ? immerStub : null),
+          transform: (text, id) => (id.startsWith(libraryRoot) ? markPureCalls(text) : null),
         },
         createCompilerPlugin(),
       ],
@@ -97,6 +79,35 @@ export async function bundleScenario(
       problem: `The code could not be bundled into the page: ${describeBundleError(error as BuildError)}.`,
     }
   }
+}
+
+/** Functions that only build a value, or validate a scenario that has already been loaded. */
+const pureFunctions = [
+  'always',
+  'defineNode',
+  'defineProgram',
+  'keyValueWorkload',
+  'registerWorkload',
+  'validateNodeParts',
+  'validateParameters',
+  'validateParts',
+  'validateProgramParts',
+  'validateProperty',
+]
+const pureDeclaration = new RegExp(
+  `^(?=(?:export )?function (?:${pureFunctions.join('|')})[(<])`,
+  'gm',
+)
+const pureInitializer = /(?<=^(?:export )?const \w+ = )(?=(?:Object\.keys|Uint\d+Array\.from)\()/gm
+
+/**
+ * Annotates a module of the library, so that the bundler drops calls whose results are unused. Its
+ * option `manualPureFunctions` matches by name, and would also drop calls of a user's `always`.
+ */
+function markPureCalls(code: string): string {
+  return code
+    .replace(pureDeclaration, '/* @__NO_SIDE_EFFECTS__ */ ')
+    .replace(pureInitializer, '/* @__PURE__ */ ')
 }
 
 function describeBundleError(error: BuildError): string {

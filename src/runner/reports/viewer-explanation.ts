@@ -1,19 +1,56 @@
 import { equal } from '../../data/equal.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
+import type { Recording } from '../../explore/recording/recording.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
-import type { Plan } from '../../simulation/scenario/plan.ts'
+import { readSourceExcerpts } from './source-excerpts.ts'
 
-/** Selects what the viewer shows of an explanation. `originalPlan` is the plan of the shown run. */
+/** A location in a step's text, such as that of a program's call: `(server.ts:31)`. */
+const quotedLocation = /(?<=\()[\w.-]+\.[cm]?[jt]sx?:\d+(?=\))/
+
+/**
+ * Selects what the viewer shows of an explanation, and adds the source of its steps.
+ * @param recording The report's main run. If the steps refer to another, the result has its plan.
+ * @param userFiles The paths of the scenario's files.
+ */
 export function toViewerExplanation(
-  { plan, script, minimal, necessary, sentences, brief }: Explanation,
-  originalPlan: Plan,
+  {
+    violation: { property },
+    plan,
+    script,
+    minimal,
+    necessary,
+    sentences,
+    summary,
+    brief,
+  }: Explanation,
+  recording: Pick<Recording, 'plan' | 'violations'>,
+  userFiles: readonly string[],
 ): ExplainedFailure {
+  // The explanation checks one property. Another violation would shift the indexes of its events.
+  const isRecordedRun =
+    equal(plan, recording.plan) &&
+    recording.violations.every((other) => other.property === property)
+  const steps = brief.steps.map(({ event, events, at, text, source, reasons, entries }) => ({
+    entry: event,
+    events,
+    at,
+    text,
+    source: source ?? quotedLocation.exec(text)?.[0] ?? null,
+    reasons,
+    entries,
+  }))
   return {
-    plan: equal(plan, originalPlan) ? null : plan,
+    property,
+    plan: isRecordedRun ? null : plan,
     script,
     minimal,
     necessary,
     story: sentences.map(({ event, text }) => ({ entry: event, text })),
-    steps: brief.steps.map(({ event, text }) => ({ entry: event, text })),
+    summary,
+    steps,
+    sources: readSourceExcerpts(
+      steps.flatMap(({ source }) => source ?? []),
+      userFiles,
+    ),
   }
 }

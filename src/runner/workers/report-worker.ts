@@ -12,8 +12,8 @@ export interface ReportTask extends RenderTask {
 /** The reason why the scenario's code could not be embedded, or `null` if it was. */
 export type ReportResult = string | null
 
-/** Shrinking budget for a report, in wall-clock ms. */
-const SHRINK_BUDGET_MS = 5_000
+/** Time for shrinking and explaining a report's failure, in wall-clock ms. */
+const EXPLAIN_BUDGET_MS = 8_000
 
 /** Runs a plan and writes its HTML report. */
 export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
@@ -21,7 +21,7 @@ export default defineWorker(async (task: ReportTask & ThreadTask): Promise<Repor
   const progressCounters = new Int32Array(watchdogBuffer)
   const { html, problem } = await runAndRenderReport(await loadScenario(file), task, {
     vitals: progressCounters,
-    budget: SHRINK_BUDGET_MS,
+    budget: EXPLAIN_BUDGET_MS,
   })
   try {
     writeFileSync(target, html)

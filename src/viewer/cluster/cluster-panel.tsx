@@ -1,10 +1,9 @@
+import { DistributionCharts } from '../charts/distribution-charts.tsx'
 import { MessagesInFlight } from '../panels/messages-in-flight.tsx'
-import { MessageCharts } from '../views/shared/message-charts.tsx'
-import { MetricCharts } from '../views/shared/metric-charts.tsx'
 import { ClusterRing } from './cluster-ring.tsx'
 import { ProtocolPanels } from './protocol-panels.tsx'
 
-/** The cluster at the current time: the node ring, protocol views and message charts. */
+/** The cluster at the current time: the node ring, protocol views and messages in flight. */
 export function ClusterPanel() {
   return (
     <>
@@ -12,9 +11,7 @@ export function ClusterPanel() {
       <ProtocolPanels />
       <h3>In flight</h3>
       <MessagesInFlight />
-      <h3>Messages over time</h3>
-      <MessageCharts />
-      <MetricCharts />
+      <DistributionCharts />
     </>
   )
 }

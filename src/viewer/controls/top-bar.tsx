@@ -7,7 +7,7 @@ import { Notice } from './notice.tsx'
 /** The run's title, verdict, seed and hash, and the global buttons. */
 export function TopBar() {
   const viewer = useViewer()
-  const { recording } = viewer.run.value
+  const { recording, timeline } = viewer.run.value
   const { origin, live } = viewer.embedded
   const [first] = recording.violations
   const verdict = first
@@ -26,7 +26,7 @@ export function TopBar() {
             seed <b>{recording.plan.seed}</b>
           </span>
           <span>
-            {formatCount(recording.events)} events in {formatTime(recording.endedAt)}
+            {formatCount(timeline.length)} events in {formatTime(recording.endedAt)}
           </span>
           <span title="Trace hash over all events: equal hashes mean identical runs">
             hash <code>{recording.hash}</code>
@@ -66,16 +66,20 @@ export function TopBar() {
   )
 }
 
-/** Shows whether replaying in this browser reproduces the recorded trace hash. */
+/** Shows whether replaying in this browser reproduces the shown run's trace hash. */
 function ReplayBadge() {
   const viewer = useViewer()
-  const replayHash = viewer.replayHash.value
-  if (replayHash === null) return null
-  if (replayHash === viewer.runs.original.recording.hash)
+  const recorded = viewer.runs.baseline.value
+  const replayHash = viewer.replayHashes.value.get(recorded)
+  if (replayHash === undefined) return null
+  if (replayHash === recorded.recording.hash)
+    // A what-if branch exists only in this browser, so there is no hash to compare it with.
     return (
-      <span class="reproduced" title="This browser replayed the run and got the same hash">
-        ✓ replayed here
-      </span>
+      viewer.run.value === recorded && (
+        <span class="reproduced" title="This browser replayed the run and got the same hash">
+          ✓ replayed here
+        </span>
+      )
     )
   return (
     <span class="badge bad" role="alert">

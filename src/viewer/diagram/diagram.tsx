@@ -1,5 +1,6 @@
 import { useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
+import { TimeCharts } from '../charts/time-charts.tsx'
 import { useViewer } from '../viewer-context.ts'
 import { type Colours, readColours } from './colours.ts'
 import { Legend } from './legend.tsx'
@@ -17,10 +18,10 @@ export function Diagram() {
     read()
     const darkScheme = matchMedia('(prefers-color-scheme: dark)')
     darkScheme.addEventListener('change', read)
-    // On small screens, leave the space to the diagram.
-    viewer.display.showsLegend.value = matchMedia(
-      '(min-width: 700px) and (min-height: 800px)',
-    ).matches
+    // Leave the space to the diagram on small screens, and if steps or charts need some too.
+    const isCrowded = viewer.steps.length > 0 || viewer.runs.original.recording.charts !== undefined
+    viewer.display.showsLegend.value =
+      !isCrowded && matchMedia('(min-width: 700px) and (min-height: 800px)').matches
     const themeObserver = new MutationObserver(read)
     themeObserver.observe(document.documentElement, {
       attributes: true,
@@ -40,6 +41,7 @@ export function Diagram() {
     <section ref={section} class="diagram" aria-label="Space–time diagram">
       <Track key="original" run={viewer.runs.baseline.value} colours={colours} />
       {branchRun && <Track key="branch" run={branchRun} colours={colours} />}
+      <TimeCharts />
       <Legend colours={colours} />
     </section>
   )

@@ -2,6 +2,7 @@ import type { ReadonlySignal } from '@preact/signals'
 import { formatTime } from '../../kernel/time.ts'
 import { formatMessage } from '../../trace/message-text.ts'
 import { describeEvent } from '../../trace/transcript.ts'
+import { StepMarkers } from '../failure/step-markers.tsx'
 import type { Flight } from '../model/flights.ts'
 import type { Timeline } from '../model/timeline.ts'
 import { SearchHighlights } from '../panels/search-highlights.tsx'
@@ -83,6 +84,7 @@ export function Overlay({
             />
           ))}
         {node >= 0 && <circle class="chosen" cx={x} cy={lanes.y[node]} r="8" />}
+        <StepMarkers scene={scene} />
         {hit?.type === 'flight' && <FlightLine scene={scene} flight={hit.flight} kind="hovered" />}
         {hit?.type === 'event' && run.timeline.entryNodes[hit.entry]! >= 0 && (
           <circle

@@ -121,7 +121,7 @@ export function Track({
     frame.current!.style.cursor = hovered.value?.type === 'fold' ? 'zoom-in' : ''
   })
 
-  useZoom(viewer, frame, size)
+  useZoom(viewer.viewport, frame)
 
   const hitTestEvent = (event: { clientX: number; clientY: number }): Hit | null => {
     if (scene.value === null) return null

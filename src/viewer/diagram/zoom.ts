@@ -1,67 +1,67 @@
-import type { Signal } from '@preact/signals'
-import { select } from 'd3-selection'
-import { type D3ZoomEvent, type ZoomBehavior, zoom, zoomIdentity } from 'd3-zoom'
 import type { RefObject } from 'preact'
 import { useEffect } from 'preact/hooks'
-import type { Viewer } from '../viewer.ts'
+import type { Viewport } from '../viewport.ts'
 
-/** Padding at each end when fully zoomed out, as a fraction of the run. */
-const margin = 0.02
+/** A pointer that moves further than this drags instead of clicking, in pixels. */
+const clickDistanceMax = 4
 
-/**
- * Binds wheel, pinch and drag to the visible range, and keeps d3-zoom in sync with other changes.
- */
-export function useZoom(
-  viewer: Viewer,
-  frame: RefObject<HTMLDivElement | null>,
-  size: Signal<{ readonly width: number }>,
-): void {
+/** Doublings of the zoom per unit of a wheel's movement, by `deltaMode`: pixel, line or page. */
+const wheelZoomRates = [0.002, 0.05, 1]
+
+/** Lets the user pan the visible range by dragging, and zoom it with the wheel or by pinching. */
+export function useZoom(viewport: Viewport, frame: RefObject<HTMLDivElement | null>): void {
   useEffect(() => {
     const element = frame.current!
-    const selection = select<HTMLElement, unknown>(element)
-    let isSyncing = false
-    const behaviour: ZoomBehavior<HTMLElement, unknown> = zoom<HTMLElement, unknown>()
-      .clickDistance(4)
-      .filter(
-        (event: Event) =>
-          !(event instanceof WheelEvent && event.shiftKey) && !(event as MouseEvent).button,
-      )
-      .on('zoom', ({ transform }: D3ZoomEvent<HTMLElement, unknown>) => {
-        if (isSyncing) return
-        const { end } = viewer.viewport.axis.value
-        const [width, fullRange] = [size.value.width, end * (1 + 2 * margin)]
-        const from = (-transform.x / transform.k / width) * fullRange - end * margin
-        viewer.viewport.setView(from, from + fullRange / transform.k)
-      })
-    selection.call(behaviour).on('dblclick.zoom', null)
-    const unsubscribeView = viewer.viewport.view.subscribe(syncZoom)
-    const unsubscribeSize = size.subscribe(syncZoom)
-    function syncZoom(): void {
-      const { from, to } = viewer.viewport.view.peek()
-      const { end, kind } = viewer.viewport.axis.peek()
-      const width = size.peek().width
-      if (width === 0) return
-      const fullRange = end * (1 + 2 * margin)
-      const k = fullRange / (to - from)
-      const x = (-(from + end * margin) / fullRange) * width * k
-      isSyncing = true
-      behaviour
-        .scaleExtent([1, Math.max(2, fullRange / (kind === 'time' ? 20 : 4))])
-        .translateExtent([
-          [0, 0],
-          [width, 1],
-        ])
-        .extent([
-          [0, 0],
-          [width, 1],
-        ])
-      selection.call(behaviour.transform, zoomIdentity.translate(x, 0).scale(k))
-      isSyncing = false
+    /** The x position of each pressed pointer, by its id. */
+    const pointers = new Map<number, number>()
+    let isDragging = false
+
+    /** Zooms by `factor` around the screen position `fromX`, and moves that position to `toX`. */
+    const transform = (fromX: number, toX: number, factor: number) => {
+      const { left, width } = element.getBoundingClientRect()
+      viewport.zoomAndPan((fromX - left) / width, (toX - left) / width, factor)
     }
-    return () => {
-      unsubscribeView()
-      unsubscribeSize()
-      selection.on('.zoom', null)
+    const onWheel = (event: WheelEvent) => {
+      if (event.shiftKey) return
+      const before = viewport.view.value
+      // Browsers report a pinch on a touchpad as a small wheel movement with Ctrl.
+      const rate = wheelZoomRates[event.deltaMode]! * (event.ctrlKey ? 10 : 1)
+      transform(event.clientX, event.clientX, 2 ** (-event.deltaY * rate))
+      // At the limit of the zoom, the wheel scrolls the lanes.
+      const { from, to } = viewport.view.value
+      if (Math.abs(to - from - (before.to - before.from)) > 1e-6) event.preventDefault()
     }
+    const onPress = ({ button, pointerId, clientX }: PointerEvent) => {
+      if (button !== 0) return
+      if (pointers.size === 0) isDragging = false
+      pointers.set(pointerId, clientX)
+    }
+    const onMove = ({ pointerId, clientX }: PointerEvent) => {
+      const previousX = pointers.get(pointerId)
+      if (previousX === undefined) return
+      isDragging ||= Math.abs(clientX - previousX) > clickDistanceMax
+      if (!isDragging) return
+      pointers.set(pointerId, clientX)
+      const otherX = [...pointers].find(([id]) => id !== pointerId)?.[1]
+      if (otherX === undefined) transform(previousX, clientX, 1)
+      else {
+        const getSpread = (x: number) => Math.max(clickDistanceMax, Math.abs(x - otherX))
+        transform(otherX, otherX, getSpread(clientX) / getSpread(previousX))
+      }
+    }
+    const onRelease = ({ pointerId }: PointerEvent) => pointers.delete(pointerId)
+    const onClick = (event: MouseEvent) => {
+      if (isDragging) event.stopImmediatePropagation()
+    }
+
+    const listening = new AbortController()
+    const { signal } = listening
+    element.addEventListener('wheel', onWheel, { signal, passive: false })
+    element.addEventListener('pointerdown', onPress, { signal })
+    element.addEventListener('click', onClick, { signal, capture: true })
+    addEventListener('pointermove', onMove, { signal })
+    addEventListener('pointerup', onRelease, { signal })
+    addEventListener('pointercancel', onRelease, { signal })
+    return () => listening.abort()
   }, [])
 }

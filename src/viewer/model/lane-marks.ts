@@ -2,6 +2,7 @@ import type { RecordedNode } from '../../explore/recording/recording.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { ParentState } from '../../node/parts/part-kind.ts'
 import { shortJson } from '../../trace/short-json.ts'
+import { getEpoch } from './epochs.ts'
 import type { ShownRun } from './shown-run.ts'
 
 /** A node's role from a given time on, as shown on its lane. */
@@ -69,18 +70,42 @@ export function getStatusFromFields(
 }
 
 function isLeaderRole(role: string): boolean {
-  return /leader|primary|master|coordinat/i.test(role)
+  return /^lead|leader|primary|master|coordinat/i.test(role)
 }
 
 /** Guesses the role and epoch from conventional field names. */
-export function inferStatus(state: unknown): NodeStatus | null {
+export function inferStatus(state: unknown, id?: string): NodeStatus | null {
   if (typeof state !== 'object' || state === null) return null
   const fields = state as Readonly<Record<string, unknown>>
-  const role = getTagName(fields.role ?? fields.status ?? fields.phase)
-  const epoch = fields.currentTerm ?? fields.term ?? fields.view ?? fields.epoch ?? fields.ballot
+  const role = getRoleName(fields, id)
+  const epoch =
+    fields.currentTerm ??
+    fields.term ??
+    fields.currentEpoch ??
+    fields.viewNumber ??
+    fields.view ??
+    fields.epoch ??
+    fields.ballot
   if (role === null) return getStatusFromNestedProtocols(fields.parts)
-  const hasEpoch = typeof epoch === 'number' || typeof epoch === 'string'
-  return { role, epoch: hasEpoch ? String(epoch) : '', strong: isLeaderRole(role) }
+  const epochText = typeof epoch === 'string' ? epoch : getEpoch({ epoch })
+  return { role, epoch: epochText, strong: isLeaderRole(role) }
+}
+
+/** Reads a role from a tag such as `role: 'leader'`, a flag such as `isLeader`, or `leader: 'n1'`. */
+function getRoleName(
+  fields: Readonly<Record<string, unknown>>,
+  id: string | undefined,
+): string | null {
+  const tag = getTagName(
+    fields.role ?? fields.status ?? fields.phase ?? fields.state ?? fields.mode,
+  )
+  if (tag !== null) return tag
+  const leader = fields.isLeader ?? fields.leads ?? fields.leader ?? fields.leaderId
+  if (typeof leader === 'boolean') return leader ? 'leader' : 'follower'
+  if (typeof fields.isPrimary === 'boolean') return fields.isPrimary ? 'primary' : 'backup'
+  const namesLeader = typeof leader === 'string' || leader === null || fields.leader === null
+  if (id === undefined || !namesLeader) return null
+  return leader === id ? 'leader' : 'follower'
 }
 
 /**

@@ -17,6 +17,8 @@ export interface ShownRun {
   readonly flightIndex: FlightIndex
   readonly bands: readonly Band[]
   readonly operations: readonly ShownOperation[]
+  /** The scenario that reruns it; `null` if the page does not embed the code. */
+  readonly live: LiveScenario | null
   /** Recomputes node states at any step; `null` without the scenario's code. */
   readonly rewinder: Rewinder | null
 }
@@ -37,6 +39,7 @@ export function createShownRun(
     flightIndex: new FlightIndex(flights),
     bands: computeBands(timeline),
     operations: listOperations(timeline),
+    live,
     rewinder: live?.rewinder(recording.plan) ?? null,
   }
 }

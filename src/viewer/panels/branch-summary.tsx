@@ -10,7 +10,7 @@ export function BranchSummary() {
   const viewer = useViewer()
   const changes = viewer.runs.changes.value
   const branch = viewer.runs.branch.value
-  if (changes.length === 0) return null
+  if (branch === null) return null
   return (
     <section class="branch-summary" aria-label="The branch">
       <ol>
@@ -32,12 +32,12 @@ export function BranchSummary() {
           </li>
         ))}
       </ol>
-      {branch !== null && 'problem' in branch && (
+      {'problem' in branch && (
         <p class="problem" role="alert">
           {branch.problem}
         </p>
       )}
-      {branch !== null && 'run' in branch && <BranchOutcome />}
+      {'run' in branch && <BranchOutcome />}
     </section>
   )
 }

@@ -12,7 +12,7 @@ export function FailureExplanation({
   const isShown = viewer.showsExplainedRun.value
   const { timeline } = viewer.run.value
   return (
-    <section class="told">
+    <section class="explanation">
       <h3>{plan === null ? 'What happens' : 'The same failure, shrunk'}</h3>
       {!minimal && (
         <p class="compare">
@@ -34,16 +34,9 @@ export function FailureExplanation({
           ))}
         </ol>
       </details>
-      {!isShown && viewer.embedded.live !== null && (
+      {!isShown && (
         <p>
-          <button
-            type="button"
-            onClick={() => {
-              viewer.showExplainedRun()
-              viewer.select(story.at(-1)?.entry ?? 0)
-              viewer.viewport.fit()
-            }}
-          >
+          <button type="button" onClick={() => viewer.showFailure()}>
             Show this run
           </button>
         </p>
@@ -54,9 +47,8 @@ export function FailureExplanation({
             <button
               type="button"
               class={isShown && entry === viewer.cursor.value ? 'chosen' : ''}
-              disabled={!isShown && viewer.embedded.live === null}
               onClick={() => {
-                viewer.showExplainedRun()
+                if (!isShown) viewer.showFailure()
                 viewer.select(entry)
               }}
             >

@@ -23,11 +23,16 @@ export default {
     }
     if ('positions' in node)
       return { role: `reads ${Object.keys(node.positions).length}`, epoch: '', strong: false }
-    const led = Object.values(node.replicas).filter(({ role }) => role.type === 'leader').length
+    const led = Object.values(node.replicas).filter(({ role }) => role.type === 'leader')
     return {
-      role: node.brokerEpoch === null ? 'registering' : led > 0 ? `leads ${led}` : 'follows',
-      epoch: '',
-      strong: led > 0,
+      role:
+        node.brokerEpoch === null
+          ? 'registering'
+          : led.length > 0
+            ? `leads ${led.length}`
+            : 'follows',
+      epoch: led.map(({ metadata }) => metadata.leaderEpoch).join(', '),
+      strong: led.length > 0,
     }
   },
   Panel: Cluster,

@@ -11,8 +11,10 @@ export default {
   getStatus(state) {
     const led = getNestedRaftServers(state, 'ranges').filter(
       (group) => group.role.type === 'leader' && !getRange(group).isOver,
-    ).length
-    return { role: led === 0 ? 'follows' : `leads ${led}`, epoch: '', strong: led > 0 }
+    )
+    if (led.length === 0) return { role: 'follows', epoch: '', strong: false }
+    const terms = led.map(({ currentTerm }) => currentTerm).join(', ')
+    return { role: `leads ${led.length}`, epoch: terms, strong: true }
   },
   Panel: Ranges,
 } satisfies ProtocolView

@@ -5,13 +5,15 @@ import { expect, it, onTestFinished } from 'vitest'
 import { browserModules } from '../../../src/runner/package-paths.ts'
 import { bundleScenario } from '../../../src/runner/reports/scenario-bundle.ts'
 
-async function getBundleError(code: string): Promise<string | null> {
+function bundleSource(code: string) {
   const folder = mkdtempSync(join(tmpdir(), 'lightcone-pack-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const path = join(folder, 'world.ts')
   writeFileSync(path, code)
-  return (await bundleScenario(path, null)).problem
+  return bundleScenario(path, null)
 }
+
+const getBundleError = async (code: string) => (await bundleSource(code)).problem
 
 it('bundles every protocol and system for the browser', async () => {
   const lines = Object.keys(browserModules).map(
@@ -29,4 +31,13 @@ it.each([
   ],
 ])('explains why %j cannot be bundled', async (code, message) => {
   expect(await getBundleError(code)).toMatch(message)
+})
+
+it("keeps calls to a user's function that has the name of a pure one of the library", async () => {
+  const { code } = await bundleSource(`
+    const registered: string[] = []
+    function always(name: string) { registered.push(name) }
+    always('needed for its side effect')
+    export default { registered }`)
+  expect(code).toContain('needed for its side effect')
 })

@@ -76,3 +76,25 @@ it("marks use the fields that a node's definition names", () => {
     [ms(30), 'on', '3'],
   ])
 })
+
+it.each([
+  [
+    { isLeader: true, term: 3 },
+    { role: 'leader', epoch: '3', strong: true },
+  ],
+  [
+    { leader: 'n1', viewNumber: 2 },
+    { role: 'leader', epoch: '2', strong: true },
+  ],
+  [
+    { leader: 'n2', epoch: 2 },
+    { role: 'follower', epoch: '2', strong: false },
+  ],
+  [
+    { state: 'leading', ballot: { round: 4 } },
+    { role: 'leading', epoch: '4', strong: true },
+  ],
+  [{ count: 1 }, null],
+])('infers the role and term of n1 from %j', (state, status) => {
+  expect(inferStatus(state, 'n1')).toEqual(status)
+})

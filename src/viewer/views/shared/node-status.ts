@@ -9,11 +9,11 @@ import { embeddedViews } from './embedded-views.ts'
 export function getNodeStatus({ id, kind, lane }: RecordedNode, state: unknown): NodeStatus | null {
   if (lane) return getStatusFromFields(lane, state)
   const view = embeddedViews.find(({ kinds }) => kinds.includes(kind))
-  if (!view) return inferStatus(state)
+  if (!view) return inferStatus(state, id)
   try {
     return view.getStatus(state, id)
   } catch {
     // A user's protocol may reuse a built-in kind name with a different state shape.
-    return inferStatus(state)
+    return inferStatus(state, id)
   }
 }

@@ -62,7 +62,7 @@ export function createProgressRow({
 /** A worker's number of running tasks, in any framework; `null` for a master. */
 export function getWorkerStatus(state: unknown): NodeStatus | null {
   const node = state as { readonly scheduler: Scheduler } | TaskRunner
-  if ('scheduler' in node) return null
+  if ('scheduler' in node) return { role: 'master', epoch: '', strong: true }
   const { length } = Object.keys(node.attempts)
   return { role: length === 0 ? 'idle' : `runs ${length}`, epoch: '', strong: false }
 }

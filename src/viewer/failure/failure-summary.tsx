@@ -1,0 +1,24 @@
+import { InevitabilityPanel } from '../forecast/inevitability-panel.tsx'
+import { useViewer } from '../viewer-context.ts'
+
+/** The headline of a failure, and a few sentences on what happened. */
+export function FailureSummary() {
+  const viewer = useViewer()
+  const [violation] = viewer.runs.baseline.value.recording.violations
+  const [shown = violation] = viewer.showsExplainedRun.value
+    ? viewer.run.value.recording.violations
+    : []
+  if (shown === undefined) return null
+  const summary = viewer.showsExplainedRun.value ? viewer.embedded.origin.told!.summary : []
+  return (
+    <section class="failure" aria-label="What went wrong">
+      <p class="headline">
+        <button type="button" title={shown.message} onClick={() => viewer.showFailure()}>
+          ✗ {shown.message.split('\n', 1)[0]}
+        </button>
+      </p>
+      <InevitabilityPanel />
+      {summary.length > 0 && <p class="summary">{summary.join(' ')}</p>}
+    </section>
+  )
+}

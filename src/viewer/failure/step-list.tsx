@@ -1,0 +1,91 @@
+import { useEffect, useRef } from 'preact/hooks'
+import type { FailureStep } from '../../explore/recording/report-origin.ts'
+import { formatTime } from '../../kernel/time.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** In pixels. */
+const nextStepPeek = 56
+
+/** The steps that lead to the failure, as in the timeline of `lightcone explain`. */
+export function StepList() {
+  const viewer = useViewer()
+  const list = useRef<HTMLOListElement>(null)
+  const current = viewer.currentStep.value
+  useEffect(() => {
+    // `scrollIntoView` would also scroll the page, and move the headline off a phone's screen.
+    const item = current === null ? undefined : (list.current?.children[current] as HTMLElement)
+    if (!item) return
+    const { scrollTop, clientHeight } = list.current!
+    // Also show the start of the next step, so that the list does not seem to end here.
+    const bottomAligned = item.offsetTop + item.offsetHeight + nextStepPeek - clientHeight
+    list.current!.scrollTop = Math.min(item.offsetTop, Math.max(scrollTop, bottomAligned))
+  }, [current])
+  if (viewer.steps.length === 0) return null
+  return (
+    <nav class="steps" aria-label="Steps to the failure">
+      <header>
+        <h2>{viewer.steps.length} steps</h2>
+        <RunChoice />
+      </header>
+      <ol ref={list}>
+        {viewer.steps.map((step, index) => (
+          <li key={step.entry} class={step.reasons.join(' ')}>
+            <button
+              type="button"
+              aria-current={index === current ? 'step' : undefined}
+              title={step.text}
+              onClick={() => viewer.showStep(index)}
+            >
+              <span class="number">{index + 1}</span>
+              <StepText step={step} />
+            </button>
+          </li>
+        ))}
+      </ol>
+    </nav>
+  )
+}
+
+function StepText({ step: { at, text, source, entries } }: { step: FailureStep }) {
+  const { necessary } = useViewer().embedded.origin.told!
+  const location = source?.split(/[\\/]/).at(-1)
+  return (
+    <span>
+      <small>
+        <time>{formatTime(at)}</time>{' '}
+        {entries.some((entry) => necessary.includes(entry)) && (
+          <span class="badge" title="Without it the property holds">
+            necessary
+          </span>
+        )}{' '}
+        {location}
+      </small>
+      <span class="text">{text.replace(` (${location})`, '')}</span>
+    </span>
+  )
+}
+
+/** Switches between the shrunk run, which the steps describe, and the run that first failed. */
+function RunChoice() {
+  const viewer = useViewer()
+  const { original, shrunk } = viewer.runs
+  if (shrunk === null) return null
+  return (
+    <span>
+      <button
+        type="button"
+        aria-pressed={viewer.run.value === shrunk}
+        onClick={() => viewer.showFailure()}
+      >
+        Shrunk run
+      </button>{' '}
+      <button
+        type="button"
+        aria-pressed={viewer.run.value === original}
+        onClick={() => viewer.showOriginalRun()}
+      >
+        Original run
+      </button>
+    </span>
+  )
+}

@@ -1,0 +1,36 @@
+import { entryToX, type Scene } from '../diagram/scene.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** The least distance between two markers on a lane, in pixels. */
+const markerSpacing = 17
+
+/** Numbers the failure's steps in the diagram. Where markers collide, important steps win. */
+export function StepMarkers({ scene }: { scene: Scene }) {
+  const viewer = useViewer()
+  if (scene.run !== viewer.runs.explained) return null
+  const current = viewer.currentStep.value
+  const candidates = viewer.steps.map(({ entry, reasons }, index) => {
+    const node = scene.run.timeline.entryNodes[entry]!
+    const x = entryToX(scene, entry)
+    const y = node < 0 ? scene.lanes.headroom + 6 : scene.lanes.y[node]! + 16
+    return { index, x, y, reasons, priority: index === current ? 2 : Math.min(1, reasons.length) }
+  })
+  const placed: typeof candidates = []
+  for (const marker of candidates.sort((a, b) => b.priority - a.priority))
+    if (!placed.some(({ x, y }) => y === marker.y && Math.abs(x - marker.x) < markerSpacing))
+      placed.push(marker)
+  return (
+    <g class="step-markers">
+      {placed.map(({ index, x, y, reasons }) => (
+        <g
+          key={index}
+          class={index === current ? 'current' : reasons.join(' ')}
+          transform={`translate(${x} ${y})`}
+        >
+          <circle r="8" />
+          <text y="3.5">{index + 1}</text>
+        </g>
+      ))}
+    </g>
+  )
+}
