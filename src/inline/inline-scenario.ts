@@ -43,7 +43,7 @@ export class InlineScenario {
   isDiagnostic = false
   /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
   exposesValues = false
-  /** While a hang is shrunk: the awaits that must be pending for a run to count as the same hang. */
+  /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
   requiredAwaits: readonly string[] = []
   private readonly body: TestBody
   private readonly runs = new WeakMap<object, TestRun>()

@@ -10,7 +10,7 @@ interface DraftDescription {
 
 const describers = new WeakMap<object, NodeDescriber>()
 
-/** Returns the describer of a `NodeInstance`, which exists only in a run that is being explained. */
+/** Returns the describer of a `NodeInstance`. Only a run that is being explained has them. */
 export const getDescriber = (instance: object): NodeDescriber | undefined =>
   describers.get(instance)
 

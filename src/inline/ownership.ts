@@ -12,7 +12,7 @@ import { drainMicrotasks } from './microtasks.ts'
 export interface Owner {
   /** Fails the run with an error that the owner's code threw and did not catch. */
   fail(error: unknown): void
-  /** Reports that the owner created a real timer, or started real I/O, of an async resource type. */
+  /** Reports a real timer or real I/O of the owner. `type` is that of its async resource. */
   onLeak(type: string): void
   /** Called before one of the owner's callbacks runs during an event of `active`. */
   onResume(active: this): void

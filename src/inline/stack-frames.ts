@@ -7,7 +7,7 @@ import { findSourceLocation } from '../kernel/stack-location.ts'
 const libraryUrl = new URL('..', import.meta.url)
 const libraryPrefixes = [libraryUrl.href, fileURLToPath(libraryUrl).replaceAll('\\', '/')]
 
-/** Async callers follow the engine's frames in a stack trace, so the default of 10 cuts them off. */
+/** Async callers follow the engine's frames in a stack trace, beyond the default limit of 10. */
 export const deepStackLimit = 100
 
 /** A stack trace that is formatted only when `stack` is read. */

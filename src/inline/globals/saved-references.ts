@@ -5,6 +5,7 @@
 
 import nodeCrypto from 'node:crypto'
 import inspector from 'node:inspector'
+import { assert } from '../../kernel/errors.ts'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
 import { getCurrentOwner } from '../ownership.ts'
 
@@ -35,30 +36,47 @@ function reportCall(name: string, argumentCount: number): false {
   return false
 }
 
+/** Never disconnected, because disabling V8's debugger discards the counters of block coverage. */
+let session: inspector.Session | null = null
+
+/** Sends a command to V8's inspector. A session on the same thread answers synchronously. */
+function post<Reply>(method: string, parameters: object): Reply {
+  if (session === null) {
+    session = new inspector.Session()
+    session.connect()
+    post('Debugger.enable', { maxScriptsCacheSize: 0 })
+  }
+  let outcome: { readonly error: Error | null; readonly reply: unknown } | undefined
+  session.post(method, parameters, (error, reply) => {
+    outcome = { error, reply }
+  })
+  assert(outcome?.error === null, `the inspector accepts ${method}: ${outcome?.error}`)
+  return outcome.reply as Reply
+}
+
+/** Sets a breakpoint on one of the `originals`, and returns its id. */
+function watchOriginal(name: string): string {
+  const { result } = post<inspector.Runtime.EvaluateReturnType>('Runtime.evaluate', {
+    expression: `${bridgeName}.originals['${name}']`,
+  })
+  const argumentCount = name === 'Date' ? 'arguments.length' : 0
+  return post<{ readonly breakpointId: string }>('Debugger.setBreakpointOnFunctionCall', {
+    objectId: result.objectId,
+    condition: `${bridgeName}.reportCall('${name}', ${argumentCount})`,
+  }).breakpointId
+}
+
 /**
- * Runs `work`, refusing any node that calls an original function. It deoptimizes running code, so
- * it is used for single runs only.
+ * Runs `work`, refusing any node that calls an original function. Setting the breakpoints
+ * deoptimizes running code, so this is used for single runs only.
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {
-  const session = new inspector.Session()
   Reflect.set(globalThis, bridgeName, { originals, reportCall })
-  // A session on the same thread answers synchronously.
-  session.connect()
+  const breakpointIds = Object.keys(originals).map(watchOriginal)
   try {
-    session.post('Debugger.enable')
-    for (const name of Object.keys(originals)) {
-      const expression = `${bridgeName}.originals['${name}']`
-      const argumentCount = name === 'Date' ? 'arguments.length' : 0
-      const condition = `${bridgeName}.reportCall('${name}', ${argumentCount})`
-      session.post('Runtime.evaluate', { expression }, (error, evaluated) => {
-        if (error !== null) return
-        const { objectId } = evaluated.result
-        session.post('Debugger.setBreakpointOnFunctionCall', { objectId, condition }, () => {})
-      })
-    }
     return work()
   } finally {
-    session.disconnect()
+    for (const breakpointId of breakpointIds) post('Debugger.removeBreakpoint', { breakpointId })
     Reflect.deleteProperty(globalThis, bridgeName)
   }
 }
