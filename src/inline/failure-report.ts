@@ -4,11 +4,12 @@
 import { pathToFileURL } from 'node:url'
 import { format, types } from 'node:util'
 import { version } from '../corpus/version.ts'
-import { type Explanation, explain } from '../explore/explain/explain.ts'
+import { explain } from '../explore/explain/explain.ts'
 import { explanationText } from '../explore/explain/explanation-text.ts'
 import { recordRun } from '../explore/recording/recording.ts'
 import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
 import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
+import { UsageError } from '../kernel/errors.ts'
 import { formatTime, type Micros } from '../kernel/time.ts'
 import { renderReportHtml } from '../runner/reports/report-page.ts'
 import { toViewerExplanation } from '../runner/reports/viewer-explanation.ts'
@@ -17,7 +18,12 @@ import { simulate } from '../simulation/simulate.ts'
 import type { Run } from '../simulation/simulation.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { type InlineScenario, terminationName } from './inline-scenario.ts'
-import { identifyAwait, listPendingAwaits, trackAwaits } from './pending-awaits.ts'
+import {
+  identifyAwait,
+  isWaitingForImport,
+  listPendingAwaits,
+  trackAwaits,
+} from './pending-awaits.ts'
 import type { OutputLine } from './run-state.ts'
 import { deepStackLimit, listForeignFrames } from './stack-frames.ts'
 import { testNodeName } from './test-run.ts'
@@ -32,6 +38,9 @@ export interface FoundFailure {
   /** The time limit for shrinking, in µs of real time. */
   readonly budget: Micros
 }
+
+/** The share of the budget for shrinking. The rest is for selecting the events to show. */
+const shrinkingShare = 0.7
 
 /** Unaffected by fake timers that a test installs later. */
 const readRealClock = performance.now.bind(performance)
@@ -64,14 +73,20 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
   const scenario = restrictToProperty(inline.scenario, property)
   if (property === terminationName) {
     simulate(scenario, { plan: run.plan })
+    if (isWaitingForImport(inline.latestRun.state))
+      return new UsageError(
+        'The test waits for an import(), which needs real I/O. Import the module before simulated().',
+      )
     // Background loops are at some await too, but have not been there for long.
     inline.requiredAwaits = listPendingAwaits(inline.latestRun.state)
       .filter(({ node, since }) => node === testNodeName || since < run.endedAt / 2)
       .map(identifyAwait)
   }
-  const deadline = readRealClock() + budget / 1_000
+  const startedAt = readRealClock()
+  const hasSpent = (share: number) => readRealClock() - startedAt > (share * budget) / 1_000
   const explanation = explain(scenario, run.plan, property, {
-    stop: () => readRealClock() > deadline,
+    stop: () => hasSpent(shrinkingShare),
+    stopAnalysis: () => hasSpent(1),
   })
   inline.keepsOutput = true
   const recording = recordRun(scenario, explanation.plan)
@@ -100,25 +115,24 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
     }),
   ]
   const thrown = property === noCrash.name ? state.failure : null
-  const error = thrown === null ? createViolationError(explanation) : toError(thrown.error)
+  const { violation } = explanation
+  // The command line's `--full` does not exist here.
+  const text = explanationText(explanation).replace('; --full shows more', '')
+  // The opening paragraph describes the violation. An error or a hang has a message of its own.
+  const [opening, ...details] = text.trimEnd().split(/\n\n(?=\S)/)
+  const error =
+    thrown === null
+      ? Object.assign(new Error(property === terminationName ? violation.message : opening), {
+          stack: violation.stack ?? '',
+        })
+      : toError(thrown.error)
   const frames =
     property === terminationName
       ? listPendingAwaits(state).map(({ frame }) => frame)
       : listForeignFrames(error)
-  // The first paragraph repeats the error's own message.
-  const details = explanationText(explanation).trimEnd().split('\n\n').slice(1)
   const message = [error.message, origin, ...details, notes.filter(Boolean).join('\n')].join('\n\n')
   const stack = [`${error.name}: ${message}`, ...frames].join('\n')
   return Object.assign(error, { message, stack, seed: run.plan.seed, hash: run.hash })
-}
-
-function createViolationError({ violation, statesRead }: Explanation): Error {
-  const { property, message, node, at, stack = '' } = violation
-  const text =
-    property === terminationName
-      ? message
-      : `${property} is violated${node ? ` at ${node}` : ''} after ${formatTime(at)}: ${statesRead ?? message}`
-  return Object.assign(new Error(text), { stack })
 }
 
 /** Returns an error that can be modified. The original may be frozen, or not an error at all. */

@@ -161,7 +161,8 @@ export class InlineScenario {
       for (const [key, field] of Object.entries(
         summarizeValue(incarnations.get(instance.id)?.result?.value),
       ))
-        if (key !== 'saved' && !equal(instance.state[key], field)) instance.state[key] = field
+        if (key !== 'saved' && field !== instance.id && !equal(instance.state[key], field))
+          instance.state[key] = field
     if (state.refusal !== null) throw state.refusal
     if (state.failure !== null) throw state.failure.error
   }

@@ -68,6 +68,13 @@ export function listPendingAwaits(run: RunState): PendingAwait[] {
   return [...found.values()]
 }
 
+/** Whether a run waits inside Node's or vitest's module loader, which needs real I/O. */
+export function isWaitingForImport(run: RunState): boolean {
+  return [...(awaitsByRun.get(run)?.values() ?? [])].some(({ origin }) =>
+    /node:internal\/modules\/esm|[\\/]vite[\\/].*module-runner/.test(origin.stack ?? ''),
+  )
+}
+
 /** Identifies an await across runs, by its node, file and line. */
 export function identifyAwait({ node, frame }: PendingAwait): string {
   return `${node} ${/([^ (]+:\d+):\d+\)?$/.exec(frame)?.[1]}`

@@ -37,9 +37,22 @@ export function reportMisuse<Args extends unknown[], Result>(
 
 /** Creates an error whose stack trace is that of the call that it rejects, if one was captured. */
 export function createRejection(name: string, text: string, origin: CapturedStack | null): Error {
-  const frames = origin === null ? [] : listForeignFrames(origin)
-  const stack = [`${name}: ${text}`, ...frames].join('\n')
-  return Object.assign(new Error(text), { name, stack })
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  const error = Object.assign(new Error(text), { name })
+  Error.stackTraceLimit = stackTraceLimit
+  // Formatted on demand: that is slow, and most of these errors are caught and never read.
+  let stack: string | undefined
+  return Object.defineProperty(error, 'stack', {
+    configurable: true,
+    get() {
+      stack ??= [`${name}: ${text}`, ...listForeignFrames(origin ?? {})].join('\n')
+      return stack
+    },
+    set(replacement: string) {
+      stack = replacement
+    },
+  })
 }
 
 /** @param isConnected False while the test's nodes are being discovered; messages are dropped. */

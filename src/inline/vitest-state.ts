@@ -1,5 +1,7 @@
 // Reads vitest's worker state without importing vitest, so that other test runners work too.
 
+import { isBuiltin } from 'node:module'
+
 /** The parts of a vitest file, suite or test that are used here. */
 interface Task {
   readonly type: string
@@ -15,8 +17,33 @@ interface Task {
   onFinished?: unknown[] | undefined
 }
 
+interface Worker {
+  readonly current?: Task
+  readonly filepath?: string
+  readonly evaluatedModules?: { readonly idToModuleMap?: ReadonlyMap<string, { file: string }> }
+}
+
+function getWorker(): Worker | undefined {
+  return (globalThis as { __vitest_worker__?: Worker }).__vitest_worker__
+}
+
 function getCurrentTask(): Task | undefined {
-  return (globalThis as { __vitest_worker__?: { current?: Task } }).__vitest_worker__?.current
+  return getWorker()?.current
+}
+
+/**
+ * Whether any module may have been loaded so far, apart from the test file, vitest, lightcone and
+ * the built-in modules. True outside vitest, where that is unknown.
+ */
+export function mayHaveLoadedUserModules(): boolean {
+  const { filepath, evaluatedModules } = getWorker() ?? {}
+  if (evaluatedModules?.idToModuleMap === undefined) return true
+  return [...evaluatedModules.idToModuleMap.values()].some(
+    ({ file }) =>
+      file !== filepath &&
+      !isBuiltin(file) &&
+      !/\/node_modules\/(?:vitest|@vitest|lightcone)\//.test(file),
+  )
 }
 
 const callCounts = new WeakMap<Task, Map<string, number>>()

@@ -9,7 +9,7 @@ import { clockJump, defineNode, ms } from 'lightcone'
 import { describe, expect, it, vi } from 'vitest'
 import { runOnce } from './run-once.ts'
 
-describe('inside a node', () => {
+describe('inside a node', { tags: 'long' }, () => {
   it.each<[string, () => Promise<unknown>]>([
     ['setTimeout', () => new Promise((resolve) => setTimeout(resolve, 5_000))],
     ['timers/promises', () => delay(5_000)],

@@ -46,7 +46,7 @@ describe('a failure', () => {
   it('is shrunk, explained, saved and replayed first, until it is fixed', async () => {
     const corpus = mkdtempSync(join(tmpdir(), 'lightcone-inline-'))
     onTestFinished(() => rmSync(corpus, { recursive: true }))
-    const options = { ...crashing, corpus, title: 'tickets' }
+    const options = { ...crashing, corpus, title: 'tickets', budget: seconds(600) }
     const error = await catchFailure(simulated(options, takeTickets(true)))
     expect(error).toMatchObject({ name: 'AssertionError', actual: expect.anything() })
     expect(error.stack).toMatch(/\n\s+at .*simulated.test.ts:\d+/)
@@ -67,6 +67,30 @@ describe('a failure', () => {
     expect(await simulated(options, takeTickets(false))).toHaveLength(20)
   })
 
+  it('that no seed shows is found by the guided search', { tags: 'long' }, async () => {
+    // The server is inconsistent for only 20 µs, which a crash at a random time rarely hits.
+    const body = async (sim: Sim) => {
+      const server = sim.node('server', (node) => {
+        const state = { isWriting: false, isTorn: node.load('isWriting') === true }
+        const setWriting = (isWriting: boolean) => {
+          state.isWriting = isWriting
+          node.save('isWriting', isWriting)
+        }
+        setInterval(() => {
+          setWriting(true)
+          setImmediate(() => setWriting(false))
+        }, 50)
+        return state
+      })
+      sim.always(() => !server.value?.isTorn)
+      await sim.sleep(ms(900))
+    }
+    const rare = [crashes({ every: ms(400), downFor: [ms(1), ms(5)] })]
+    const options = { faults: rare, until: seconds(1), corpus: false, budget: 0 } as const
+    const { message } = await catchFailure(simulated(options, body))
+    expect(message).toMatch(/returned false\s+None of 100 seeds fails/)
+  })
+
   it('lists the awaits of a deadlock', async () => {
     const outside = new Promise(() => {})
     const { message } = await catchFailure(
@@ -82,7 +106,7 @@ describe('a failure', () => {
   })
 })
 
-describe('properties', () => {
+describe('properties', { tags: 'long' }, () => {
   const names = Object.keys(cluster(3, raft()))
   const hasLeader = eventually('a leader', raft, (all) =>
     all.some(({ role }) => role.type === 'leader'),
@@ -120,7 +144,7 @@ describe('properties', () => {
   })
 })
 
-describe('a test does not pass', () => {
+describe('a test does not pass', { tags: 'long' }, () => {
   it('if no property is exercised', async () => {
     const test = simulated({ seeds: 2, holds: [linearizable(counterModel())] }, () => {})
     await expect(test).rejects.toThrow(/vacuously/)

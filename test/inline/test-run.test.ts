@@ -77,7 +77,7 @@ describe('an async node', () => {
     }))
 })
 
-describe('a test', () => {
+describe('a test', { tags: 'long' }, () => {
   it('ends when its body returns, whatever timers remain', async () => {
     const [run] = await runOnce(async (sim) => {
       sim.node('a', () => setInterval(() => {}, 10))

@@ -8,6 +8,10 @@ import inspector from 'node:inspector'
 import { assert } from '../../kernel/errors.ts'
 import { type Incarnation, importOrderAdvice } from '../incarnation.ts'
 import { getCurrentOwner } from '../ownership.ts'
+import { mayHaveLoadedUserModules } from '../vitest-state.ts'
+
+/** If the wrappers are installed first, no module can have saved an original. */
+const isLoadedLate = mayHaveLoadedUserModules()
 
 /** Read when this module is loaded, which is before the wrappers are installed. */
 const originals: Readonly<Record<string, unknown>> = {
@@ -68,9 +72,10 @@ function watchOriginal(name: string): string {
 
 /**
  * Runs `work`, refusing any node that calls an original function. Setting the breakpoints
- * deoptimizes running code, so this is used for single runs only.
+ * takes tens of milliseconds and deoptimizes running code, so this is used for single runs only.
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {
+  if (!isLoadedLate) return work()
   Reflect.set(globalThis, bridgeName, { originals, reportCall })
   const breakpointIds = Object.keys(originals).map(watchOriginal)
   try {
