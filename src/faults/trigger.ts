@@ -13,6 +13,8 @@ export interface TriggerContext {
   readonly states: States
   /** The trigger's own random stream, derived from the run's seed. */
   readonly random: Random
+  /** An object, empty at first, in which the trigger may keep plain data during one run. */
+  readonly memory: Record<string, unknown>
   /** Whether a node is running or paused, as opposed to crashed or absent. */
   isUp(node: NodeId): boolean
   /** Returns the most recent output of a type from any node, or `undefined` if there is none. */
@@ -79,7 +81,7 @@ const checkOptions = is.options<FaultTriggerOptions>({
 
 /**
  * A repeatable fault whose target is chosen during the run. The trigger fires whenever its callback
- * returns a fault, until `healAt`. The callback must keep no state between calls.
+ * returns a fault, until `healAt`. The callback may keep data only in `memory`.
  * @throws UsageError for invalid options.
  * @example
  * faultTrigger('crash whoever leads', {

@@ -75,6 +75,8 @@ export interface NodeEnvironment extends DiskEnvironment {
   locate(from: RunningNode, node: NodeId): Location
   /** Whether a message of a connection is passing through limited bandwidth. */
   isTransferring(connection: Connection): boolean
+  /** Returns the kind of a declared node, present or not; `null` for an unknown name. */
+  findKind(node: NodeId): string | null
   /**
    * Adds a node after `delay` µs. Returns its index, or −1 if none is left.
    * @throws UsageError if no such node is declared.

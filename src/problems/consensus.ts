@@ -8,6 +8,12 @@ import type { Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 
+/** A client's request that a value be chosen. Clients repeat it until they get a response. */
+export type ConsensusRequest = { readonly type: 'propose'; readonly value: string }
+
+/** The response to a proposal: the chosen value, which may be another client's. */
+export type ConsensusResponse = { readonly type: 'decided'; readonly value: string }
+
 /**
  * Returns the value that a node has decided, or `null` or `undefined` if it is undecided. This
  * connects a protocol to the *consensus* properties: exactly one proposed value is chosen, and

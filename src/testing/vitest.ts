@@ -58,4 +58,5 @@ declare module 'vitest' {
   interface AsymmetricMatchersContaining extends LightconeMatchers {}
 }
 
+export { type TestSuiteOptions, testSuite } from './vitest/test-suite.ts'
 export type { ExplainedOptions, Replayable, UpholdOptions }

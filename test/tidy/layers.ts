@@ -29,27 +29,28 @@ const ranks: Readonly<Record<string, number>> = {
   workloads: 9,
   simulation: 10,
   systems: 10,
-  entries: 11,
-  explore: 11,
-  verify: 11,
-  'index.ts': 12,
-  'learn/exercises': 12,
-  'lightcone.ts': 13,
-  'course.ts': 13,
-  corpus: 13,
-  compiler: 13,
-  runtime: 14,
-  runner: 15,
-  'learn/grading': 16,
-  testing: 17,
-  'learn/browser': 17,
-  cli: 17,
-  viewer: 17,
-  inline: 18,
+  conformance: 11,
+  entries: 12,
+  explore: 12,
+  verify: 12,
+  'index.ts': 13,
+  'learn/exercises': 13,
+  'lightcone.ts': 14,
+  'course.ts': 14,
+  corpus: 14,
+  compiler: 14,
+  runtime: 15,
+  runner: 16,
+  'learn/grading': 17,
+  testing: 18,
+  'learn/browser': 18,
+  cli: 18,
+  viewer: 18,
+  inline: 19,
 }
 
 /** The highest rank of the engine, which runs unchanged in a browser. */
-const engineRank = 12
+const engineRank = 13
 
 /**
  * The only lower-rank modules that protocols and systems may import, so that they can run outside

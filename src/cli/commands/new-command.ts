@@ -7,6 +7,7 @@ import { projectFolder, scenarioFolder } from '../../corpus/project.ts'
 import { formatCommand, quoteShellArgument } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import * as is from '../../options/checks.ts'
 import { findUserFile } from '../../runner/loader/scenario-files.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
@@ -15,12 +16,17 @@ import { console } from '../output/console.ts'
 /** Folder of the starter protocol and test that are copied into projects. */
 const templates = resolvePackagePath('templates')
 
+/** The problems that have a template which starts from their conformance suite. */
+const checkProblem = is.oneOf(['consensus', 'replicated-log', 'atomic-commit', 'placement'])
+
 /**
  * `lightcone new`: creates a starter protocol and test, and prints the next steps. Never overwrites
  * files.
  */
-export async function newCommand(name: string): Promise<ExitCode> {
+export async function newCommand(name: string, problem?: string): Promise<ExitCode> {
   requireName(name)
+  const [template, testTemplate] =
+    problem === undefined ? ['lock', 'lock'] : [checkProblem(problem, '--suite'), 'suite']
   const project = projectFolder()
   // The templates are ES modules. The test imports the protocol as `.js` or `.mjs`, because
   // importing `.ts` requires `allowImportingTsExtensions`.
@@ -36,25 +42,41 @@ export async function newCommand(name: string): Promise<ExitCode> {
     )
   try {
     if (!existsSync(scenarioFolder())) mkdirSync(scenarioFolder())
-    writeFileSync(protocol, readFileSync(join(templates, 'lock.ts')), { flag: 'wx' })
-    const text = readFileSync(join(templates, 'lock.test.ts'), 'utf8')
-    writeFileSync(test, text.replace('./lock.ts', `./${name}.${compiledExtension}`), { flag: 'wx' })
+    writeFileSync(protocol, readFileSync(join(templates, `${template}.ts`)), { flag: 'wx' })
+    const text = readFileSync(join(templates, `${testTemplate}.test.ts`), 'utf8')
+    writeFileSync(test, text.replace(/\.\/\w+\.ts/, `./${name}.${compiledExtension}`), {
+      flag: 'wx',
+    })
   } catch (error) {
     throw new UsageError(
       `Expected to write into the folder of the project, but that failed: ${(error as Error).message}. Go to a folder of your own.`,
     )
   }
   const cwd = process.cwd()
+  const introduction =
+    problem === undefined
+      ? [
+          `Written: ${relative(cwd, protocol)}, a server that lends a lock to one client at a time,`,
+          `and ${relative(cwd, test)}, its test. It has a bug that appears when the server crashes.`,
+          '',
+          'To find it:',
+          `  ${formatCommand('run', name)}`,
+          `  ${formatCommand('explain', name, '--seed', '1')}`,
+          '',
+          'To test it; it passes once you apply the fix in its comment:',
+        ]
+      : [
+          `Written: ${relative(cwd, protocol)}, a naive solution in the ${problem} suite,`,
+          `and ${relative(cwd, test)}, its test.`,
+          '',
+          'To see what it lacks:',
+          `  ${formatCommand('run', name)}`,
+          '',
+          'To test it; it passes once you have completed it:',
+        ]
   console.log(
     [
-      `Written: ${relative(cwd, protocol)}, a server that lends a lock to one client at a time,`,
-      `and ${relative(cwd, test)}, its test. It has a bug that appears when the server crashes.`,
-      '',
-      'To find it:',
-      `  ${formatCommand('run', name)}`,
-      `  ${formatCommand('explain', name, '--seed', '1')}`,
-      '',
-      'To test it; it passes once you apply the fix in its comment:',
+      ...introduction,
       ...(cwd === project ? [] : [`  cd ${quoteShellArgument(relative(cwd, project))}`]),
       ...formatInstallCommands(project).map((command) => `  ${command}`),
       `  npx vitest run ${quoteShellArgument(relative(project, test))}`,

@@ -48,7 +48,7 @@ const optionGroups: Readonly<Record<string, Groups>> = {
 const examples: Readonly<Record<string, readonly string[]>> = {
   '': ['demo', 'new lock', 'run lock --seeds 1000', 'explain lock --seed 1', 'help run'],
   demo: ['demo', 'demo --no-open --report demo.html'],
-  new: ['new lock'],
+  new: ['new lock', 'new my-raft --suite replicated-log'],
   run: [
     'run',
     'run raft/leader-crashes --seeds 1000',

@@ -32,9 +32,13 @@ export function addLearningCommands(program: Command): void {
     .command('new')
     .description('create a starter protocol and its test')
     .argument('<name>', 'such as lock')
+    .option(
+      '--suite <problem>',
+      'start from a conformance suite: consensus, replicated-log, atomic-commit or placement',
+    )
     .action(
-      withExitCode(async (name: string) =>
-        (await import('../commands/new-command.ts')).newCommand(name),
+      withExitCode(async (name: string, { suite }: { readonly suite?: string }) =>
+        (await import('../commands/new-command.ts')).newCommand(name, suite),
       ),
     )
 

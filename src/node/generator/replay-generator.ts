@@ -91,6 +91,10 @@ class ReplayEnvironment implements NodeEnvironment {
     return this.environment.isTransferring(connection)
   }
 
+  findKind(node: NodeId): string | null {
+    return this.environment.findKind(node)
+  }
+
   random(label: string): Random {
     return this.environment.random(label)
   }

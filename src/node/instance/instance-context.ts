@@ -107,6 +107,10 @@ export class InstanceContext
     return isOfKind(this.sameKindNodes, node)
   }
 
+  isDeclaredWithSameKind(node: NodeId): boolean {
+    return this.isSameKind(node) || this.environment.findKind(node) === this.instance.spec.kind
+  }
+
   get from(): NodeId {
     return this.allNodes[this.sender]!
   }

@@ -56,13 +56,15 @@ export interface PartName {
   readonly id: string
 }
 
-/** An internal context method for nested protocols. */
+/** Internal context methods that compare node kinds. */
 export interface SameKindCheck {
   /**
    * Whether a node has this node's kind, and therefore the same nested protocols. Does not build
    * the peer list.
    */
   isSameKind(node: NodeId): boolean
+  /** Like `isSameKind`, but also true for such a node that was absent when this one started. */
+  isDeclaredWithSameKind(node: NodeId): boolean
 }
 
 /** Callbacks from a nested protocol's context to its parent node. */
@@ -254,6 +256,10 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
 
   isSameKind(node: NodeId): boolean {
     return (this.parentContext as Context & SameKindCheck).isSameKind(node)
+  }
+
+  isDeclaredWithSameKind(node: NodeId): boolean {
+    return (this.parentContext as Context & SameKindCheck).isDeclaredWithSameKind(node)
   }
 
   /**

@@ -56,6 +56,7 @@ export const learnerHandlers = {
     )
       return
     state.decided ??= value
+    ctx.output({ type: 'decided', value })
     ctx.cancel('inquire')
     // Announced in every ballot, so that restarted proposers learn it too.
     ctx.broadcast({ type: 'chosen', value }, settings.proposers)

@@ -36,5 +36,8 @@ export type PaxosMessage =
   | { readonly type: 'unlearned' }
   /** A learner tells proposers that there is nothing left to propose. */
   | { readonly type: 'chosen'; readonly value: Value }
+  /** A client's request, and the response to it. */
+  | { readonly type: 'propose'; readonly value: Value }
+  | { readonly type: 'decided'; readonly value: Value }
 
 export type Messages = MessagesByType<PaxosMessage>

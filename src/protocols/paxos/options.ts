@@ -21,7 +21,9 @@ export interface PaxosOptions {
   /** The quorums, which also name the acceptors. @defaultValue majorities of the acceptors */
   readonly quorums?: Quorums
   /**
-   * The values that a proposer may propose; it picks one at each start. @defaultValue its own name
+   * The values that a proposer may propose; it picks one at each start. With none, a `paxos` node
+   * waits for a client's `propose` request.
+   * @defaultValue its own name
    */
   readonly values?: readonly Value[]
   /**
@@ -74,10 +76,7 @@ const shape: is.Shape<PaxosOptions> = {
   learners: is.names([]),
   quorums: (value, option) => validateQuorums(value as Quorums, { option }),
   // `null` stands for "nothing decided", so it cannot be proposed.
-  values: is.list(
-    is.satisfying('plain data other than null', () => true),
-    { min: 1 },
-  ),
+  values: is.list(is.satisfying('plain data other than null', () => true)),
   backOff: is.range('[ms(50), ms(250)]', 0),
   inquireEvery: is.time(),
   bug: (value) => selectRules(value as string),

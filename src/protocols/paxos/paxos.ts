@@ -10,6 +10,7 @@ import {
   withCheckedOptions,
 } from './options.ts'
 import {
+  adoptValue,
   createProposer,
   type Proposer,
   propose,
@@ -31,7 +32,16 @@ const definition = defineNode<PaxosNode, PaxosMessage, PaxosOptions, Timeout>('p
     if (proposers.includes(ctx.self)) startProposing(state, ctx)
     ctx.after(inquireEvery, 'inquire')
   },
-  on: { ...proposerHandlers, ...acceptorHandlers, ...learnerHandlers },
+  on: {
+    ...proposerHandlers,
+    ...acceptorHandlers,
+    ...learnerHandlers,
+    /** A client's request. The client repeats it until this node knows the decision. */
+    propose(state, { value }, ctx) {
+      if (state.decided === null) adoptValue(state, value, ctx)
+      else ctx.reply({ type: 'decided', value: state.decided })
+    },
+  },
   timeout: { propose, inquire },
 })
 

@@ -49,6 +49,13 @@ export function startProposing(_state: Proposer, ctx: Ctx): void {
   for (const valueIndex of values.keys()) ctx.after(backOff, 'propose', toTimerKey(valueIndex))
 }
 
+/** Adopts a client's value, unless the proposer has a value already. */
+export function adoptValue(state: Proposer, value: Value, ctx: Ctx): void {
+  if (state.own !== null) return
+  state.own = value
+  scheduleProposal(ctx)
+}
+
 /** Backs off for a random time, so that duelling proposers do not retry in lockstep (§2.4). */
 function scheduleProposal(ctx: Ctx): void {
   const { backOff } = resolvePaxosOptions(ctx)
@@ -60,6 +67,7 @@ export function propose(state: Proposer, ctx: Ctx, timerKey: string): void {
   if (state.isDone) return
   const { acceptors, values, rules } = resolvePaxosOptions(ctx)
   if (state.own === null) {
+    if (values.length === 0) return
     state.own = values[Number(timerKey)]!
     for (const other of values.keys()) if (other > 0) ctx.cancel('propose', toTimerKey(other))
   }

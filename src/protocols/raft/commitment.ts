@@ -51,6 +51,7 @@ export function applyCommitted(server: Server, ctx: Ctx): void {
   while (server.lastApplied < server.commitIndex) {
     const index = ++server.lastApplied
     const entry = entryAt(server, index)!
+    ctx.output({ type: 'applied', index, entry })
     if (entry.type === 'register' || entry.type === 'command')
       respondToClient(server, index, rules.apply(server.replica, machine, index, entry), ctx)
     else if (entry.type === 'configuration')

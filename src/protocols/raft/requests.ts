@@ -1,5 +1,6 @@
 import { equal } from '../../data/equal.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
+import type { SameKindCheck } from '../../node/parts/part-context.ts'
 import type { LogRequest } from '../../problems/replicated-log.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
@@ -54,20 +55,9 @@ export function handleQuery(server: Server, message: Messages['query'], ctx: Ctx
   advanceCommitIndex(server, leader, ctx)
 }
 
-/**
- * Returns whether a node may become a member: a Raft server known at startup, or any node added
- * since.
- */
+/** Whether a node may become a member: a Raft server, which may have been added since startup. */
 function isServer(node: NodeId, ctx: Ctx): boolean {
-  if (node === ctx.self || ctx.peers.includes(node)) return true
-  if (ctx.nodes.includes(node)) return false
-  try {
-    ctx.locate(node)
-    return true
-  } catch {
-    // No node has that id.
-    return false
-  }
+  return (ctx as Ctx & SameKindCheck).isDeclaredWithSameKind(node)
 }
 
 /** Starts a membership change. The administrator gets a response once it is committed. */

@@ -57,7 +57,10 @@ export function beginTransaction(
   } as const
   site.log.push(vote)
   prepare(site, vote, ctx)
-  if (hasWork) results[ctx.self] = readWork(site, ownWork, ctx)
+  if (hasWork) {
+    results[ctx.self] = readWork(site, ownWork, ctx)
+    ctx.output({ type: 'prepared', transaction, work: ownWork })
+  }
   const missing = participants.filter((id) => id !== ctx.self)
   const openTransaction = getActiveTransaction(site, transaction)!
   openTransaction.round = { awaits: 'votes', missing, results, client }

@@ -65,6 +65,7 @@ export function decide(site: Site, transaction: TransactionId, decision: Decisio
   const { round } = openTransaction
   const others = listSites(openTransaction).filter((id) => id !== ctx.self)
   applyDecision(site, transaction, decision, ctx)
+  ctx.output({ type: 'decided', transaction, decision })
   if (round === null) return
   sendToSites(site, others, { type: decision, transaction }, ctx)
   if (round.awaits === 'states' || round.client === null) return

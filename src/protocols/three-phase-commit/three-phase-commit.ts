@@ -181,6 +181,7 @@ function castVote(
   } as const
   site.log.push(yes)
   prepare(site, yes, ctx)
+  ctx.output({ type: 'prepared', transaction, work })
   ctx.reply({ type: 'yes', transaction, result: readWork(site, work, ctx) })
   ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }

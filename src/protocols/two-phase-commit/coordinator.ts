@@ -167,7 +167,13 @@ function beginTransaction(
   state.voting[transaction] = { participants, yes: [], results: {}, client }
   for (const id of participants)
     ctx.send(id, { type: 'voteReq', transaction, participants, work: work[id] })
-  ctx.after(ctx.options.timeout ?? defaultTimeout, 'votes', transaction)
+  if (participants.length > 0)
+    ctx.after(ctx.options.timeout ?? defaultTimeout, 'votes', transaction)
+  else {
+    // Nobody can vote no, and nobody will acknowledge.
+    commit(state, transaction, state.voting[transaction], ctx)
+    endTransaction(state, transaction, ctx)
+  }
 }
 
 function commit(

@@ -88,6 +88,7 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
           }
           selectRules(ctx.options.bug).logYes(state, vote)
           prepare(state, vote, ctx)
+          ctx.output({ type: 'prepared', transaction, work })
           ctx.after(ctx.options.timeout ?? defaultTimeout, 'decision', transaction)
         } else if (entry === undefined) voteNo(state, transaction, ctx)
         sendVote(state, transaction, ctx)
@@ -203,6 +204,7 @@ function decide(
     getResource(ctx.options).apply(state.database, entry.work)
   }
   applyDecision(state, transaction, decision, ctx)
+  ctx.output({ type: 'decided', transaction, decision })
 }
 
 function applyDecision(

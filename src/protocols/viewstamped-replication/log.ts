@@ -44,6 +44,7 @@ export function commitUpTo(state: ViewstampedReplica, opNumber: number, ctx: Ctx
   while (state.commitNumber < last) {
     const entry = state.log[state.commitNumber - state.checkpoint.opNumber]!
     const committed = ++state.commitNumber
+    ctx.output({ type: 'applied', index: committed, entry })
     const applied = applyOnce(state.replica, machine, committed, entry)
     if (status.type !== 'primary') continue
     for (const waiting of status.waiting)

@@ -158,6 +158,11 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return this.connections.isTransferring(connection)
   }
 
+  findKind(node: NodeId): string | null {
+    const index = this.indexes.get(node)
+    return index === undefined ? null : this.instances[index]!.spec.kind
+  }
+
   connect(
     from: NodeInstance,
     to: NodeId,

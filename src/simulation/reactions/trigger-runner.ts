@@ -1,8 +1,9 @@
-import type { Fault } from '../../faults/fault.ts'
+import type { Fault, States } from '../../faults/fault.ts'
 import type { FaultTrigger, TriggerContext, TriggerResult } from '../../faults/trigger.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
+import type { NodeId } from '../../node/context.ts'
 import type { Output, Send } from '../../node/effects.ts'
 import type { EffectReader } from './effect-feed.ts'
 import type { RunControls, TimerTarget } from './run-controls.ts'
@@ -11,7 +12,7 @@ import type { RunControls, TimerTarget } from './run-controls.ts'
 export class TriggerRunner implements EffectReader, TimerTarget {
   private readonly source: FaultTrigger
   private readonly controls: RunControls
-  private readonly random: Random
+  private readonly context: TriggerContext
   /** The earliest time in µs of the next firing. */
   private readyAt: Micros
   /** The number of firings so far, including skipped ones. */
@@ -21,7 +22,7 @@ export class TriggerRunner implements EffectReader, TimerTarget {
     const { onTimer, start, every } = source.trigger
     this.source = source
     this.controls = controls
-    this.random = random
+    this.context = new RunContext(controls, random)
     this.readyAt = start ?? (onTimer === undefined ? 0 : every!)
     if (onTimer !== undefined) controls.setTimer(this.readyAt, this)
   }
@@ -61,23 +62,43 @@ export class TriggerRunner implements EffectReader, TimerTarget {
   }
 
   private chooseFaults(choose: (context: TriggerContext) => TriggerResult): readonly Fault[] {
-    const { controls, random } = this
     try {
-      const result = choose({
-        now: controls.now,
-        random,
-        get states() {
-          return Object.fromEntries(controls.instances.map(({ id, state }) => [id, state]))
-        },
-        isUp: (node) => controls.getInstance(node).up,
-        latest: (type) => controls.feed.getLatest(type),
-      })
-      return [result || []].flat()
+      const result = choose(this.context)
+      return result ? [result].flat() : []
     } catch (error) {
       throw new UsageError(
         `Expected faultTrigger('${this.source.name}') to return a fault or null, but it threw ${String(error)}.`,
         { cause: error },
       )
     }
+  }
+}
+
+class RunContext implements TriggerContext {
+  readonly random: Random
+  readonly memory: Record<string, unknown> = {}
+  private readonly controls: RunControls
+
+  constructor(controls: RunControls, random: Random) {
+    this.controls = controls
+    this.random = random
+  }
+
+  get now(): Micros {
+    return this.controls.now
+  }
+
+  get states(): States {
+    return Object.fromEntries(this.controls.instances.map(({ id, state }) => [id, state]))
+  }
+
+  // Getters instead of methods, so that callers can destructure them. Instead of fields, so that a
+  // copy of the run does not share closures over the original.
+  get isUp(): TriggerContext['isUp'] {
+    return (node: NodeId) => this.controls.getInstance(node).up
+  }
+
+  get latest(): TriggerContext['latest'] {
+    return (type) => this.controls.feed.getLatest(type)
   }
 }

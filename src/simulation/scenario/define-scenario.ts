@@ -107,5 +107,6 @@ function buildScenario<const N extends Nodes>(
     verify,
     variable,
     ...(swarm && { swarm }),
+    ...(parts.seeds !== undefined && { seeds: parts.seeds }),
   })
 }

@@ -99,6 +99,11 @@ export interface ScenarioParts<N extends Nodes> {
    * `{ servers: [3, 5], preVote: [false, true] }`. `verify` uses the defaults.
    */
   readonly swarm?: Swarm
+  /**
+   * How many seeds `lightcone run` tries unless `--seeds` or `--for` says otherwise.
+   * @defaultValue 100
+   */
+  readonly seeds?: number
 }
 
 /** A validated scenario with defaults filled in. */
@@ -126,6 +131,7 @@ export interface Scenario {
   /** The scenario's parameters and builder; `null` if it declares no parameters. */
   readonly variable: Variable | null
   readonly swarm?: Swarm
+  readonly seeds?: number
 }
 
 /** A scenario's parameter values, by name. */

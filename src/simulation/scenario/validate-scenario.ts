@@ -97,6 +97,7 @@ function checkFields(value: unknown, where: string): Parts {
       reaches: properties,
       verify: object,
       swarm: object,
+      seeds: is.integer(),
     },
     ['title', 'nodes', 'until'],
     // Names that other tools use, each with the option to suggest instead.

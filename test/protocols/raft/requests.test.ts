@@ -1,8 +1,12 @@
 import {
+  type AnyMessage,
+  addNode,
   at,
   cluster,
   constant,
+  defineProgram,
   delayMessages,
+  later,
   ms,
   partition,
   type RaftAdministrator,
@@ -105,4 +109,23 @@ test('a deposed leader does not report a numbered change as complete', () => {
   const isolate = at(ms(300), partition([['n1'], ['n2', 'n3', 'n4']], { lasts: ms(1_200) }))
   const result = run({ admin, other }, [isolate], { checkQuorum: false })
   expect(result).toMatchObject({ fulfilled: 1, voters: three })
+})
+
+test('a client that joined after the leader started is refused as a member', () => {
+  const client = defineProgram<{ response: unknown }, AnyMessage>('client', {
+    initial: () => ({ response: null }),
+    *run(state, ctx) {
+      const request = { type: 'changeMembership', members: ['n1', ctx.self] }
+      state.response = yield* ctx.call('n1', request, ms(100))
+    },
+  })
+  const world = scenario({
+    title: 'A late client',
+    nodes: { n1: raft(), c1: later(client()) },
+    faults: [at(ms(500), addNode('c1'))],
+    until: ms(700),
+  })
+  const simulation = new Simulation(world, { seed: 1 })
+  simulation.run()
+  expect(simulation.states.c1).toMatchObject({ response: { type: 'refused' } })
 })

@@ -2,7 +2,8 @@ import { parseStrategy } from '../../../explore/search/strategy-names.ts'
 import { parseTime } from '../../../kernel/time.ts'
 import { runFolders } from '../../../runner/campaign/scenario-scheduler.ts'
 import { LocalWorkers } from '../../../runner/campaign/seed-pool.ts'
-import { countSeeds } from '../../../runner/campaign/seed-range.ts'
+import { countSeeds, type SeedRange } from '../../../runner/campaign/seed-range.ts'
+import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import type { ExitCode } from '../../exit-codes.ts'
 import { parseOptionalJobs } from '../../options/jobs.ts'
 import { applyParamOptions } from '../../options/parameters.ts'
@@ -21,7 +22,7 @@ export async function runCommand(
   validateOptionCombinations(isGiven)
   const seeds = parseSeedOptions(options)
   const isTimed = options.for !== undefined
-  const threads = new LocalWorkers(parseOptionalJobs(options.jobs), isTimed ? null : seeds)
+  const jobs = parseOptionalJobs(options.jobs)
   // With `--for`, the report shows the campaign log instead of a single run.
   const session = new RunSession(isTimed ? { ...options, report: undefined } : options)
   const settings = {
@@ -36,9 +37,15 @@ export async function runCommand(
   const scenarios = (await loadScenarios(args)).map((loaded) =>
     applyParamOptions(loaded, options.param),
   )
-  const request = { scenarios, seeds, options, session, settings }
+  const usesOwnSeeds = !isGiven('seeds') && !isGiven('seed')
+  const getSeeds = ({ scenario }: LoadedScenario) =>
+    usesOwnSeeds && scenario.seeds !== undefined ? { first: 1, last: scenario.seeds } : seeds
+  const last = Math.max(seeds.last, ...scenarios.map((loaded) => getSeeds(loaded).last))
+  const widest = { first: seeds.first, last }
+  const request = { scenarios, seeds: widest, getSeeds, options, session, settings }
   if (options.queue !== undefined)
     return (await import('./queued-run.ts')).runOnQueue(options.queue, request, mode)
+  const threads = new LocalWorkers(jobs, isTimed ? null : widest)
   try {
     return await mode(request, threads)
   } finally {
@@ -52,9 +59,21 @@ async function selectMode(options: RunCommandOptions): Promise<RunMode> {
   return runAll
 }
 
-const runAll: RunMode = async ({ scenarios, seeds, session, settings }, workers) => {
+const runAll: RunMode = async ({ scenarios, seeds, getSeeds, session, settings }, workers) => {
   await session.begin(scenarios)
-  const progress = session.createProgressReporter({ runs: scenarios.length * countSeeds(seeds) })
-  const outcomes = runFolders(scenarios, { ...settings, workers, seeds, progress })
-  return session.conclude(outcomes, { ...settings, seeds })
+  const runs = scenarios.reduce((sum, loaded) => sum + countSeeds(getSeeds(loaded)), 0)
+  const progress = session.createProgressReporter({ runs })
+  // Adjacent scenarios with the same seeds run together, so that they share the threads.
+  const groups: { readonly seeds: SeedRange; readonly members: LoadedScenario[] }[] = []
+  for (const loaded of scenarios) {
+    const range = getSeeds(loaded)
+    if (groups.at(-1)?.seeds.last !== range.last) groups.push({ seeds: range, members: [] })
+    groups.at(-1)!.members.push(loaded)
+  }
+  async function* runGroups() {
+    for (const group of groups)
+      if (group === groups[0] || !settings.signal.aborted)
+        yield* runFolders(group.members, { ...settings, workers, seeds: group.seeds, progress })
+  }
+  return session.conclude(runGroups(), { ...settings, seeds })
 }

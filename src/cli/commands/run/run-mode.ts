@@ -9,7 +9,10 @@ import type { RunSession } from './run-session.ts'
 /** The parsed arguments of `lightcone run`. */
 export interface RunRequest {
   readonly scenarios: readonly LoadedScenario[]
+  /** The seeds that were asked for; by default, enough for the scenario that declares most. */
   readonly seeds: SeedRange
+  /** Returns the seeds for one scenario, which by default are those that it declares. */
+  readonly getSeeds: (loaded: LoadedScenario) => SeedRange
   readonly options: RunCommandOptions
   readonly session: RunSession
   readonly settings: Omit<CampaignOptions, 'progress'>

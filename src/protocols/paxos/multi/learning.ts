@@ -26,6 +26,7 @@ export function applyChosen(state: MultiPaxosNode, ctx: Ctx): void {
     const value = state.chosen[slot]
     if (value === undefined) break
     state.lastApplied = slot
+    ctx.output({ type: 'applied', index: slot, entry: value })
     const applied =
       value.type === 'noOp' ? null : applyOnce(state.replica, getMachine(ctx.options), slot, value)
     if (role.type !== 'leader') continue

@@ -112,6 +112,10 @@ export class RecordingContext implements Context, SameKindCheck {
     return node === this.self || this.peers.includes(node)
   }
 
+  isDeclaredWithSameKind(node: NodeId): boolean {
+    return this.isSameKind(node)
+  }
+
   get now(): Micros {
     return this.requireTime('ctx.now')
   }

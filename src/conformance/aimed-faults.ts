@@ -1,0 +1,136 @@
+/**
+ * Faults that are timed by what the nodes send. They know no protocol: a node that sends a type of
+ * message that it has not sent lately has probably changed its role (it votes, takes over or
+ * recovers), and that is when a fault is most likely to expose a bug.
+ */
+import { delayMessages } from '../faults/delay.ts'
+import { crash, type Fault, partition, partitionOneWay, pause } from '../faults/fault.ts'
+import { drawLogUniform } from '../faults/generator.ts'
+import { type FaultTrigger, faultTrigger, type TriggerContext } from '../faults/trigger.ts'
+import type { Random } from '../kernel/random.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { NodeId } from '../node/context.ts'
+
+export type AimedFaultKind = 'crash' | 'partition' | 'pause' | 'delay'
+
+interface AimSettings {
+  readonly kinds: readonly AimedFaultKind[]
+  /** The nodes under test. */
+  readonly targets: readonly NodeId[]
+  /** Those among them that may crash. */
+  readonly crashTargets: readonly NodeId[]
+  /** The protocol's longest timeout in µs. */
+  readonly timeout: Micros
+}
+
+/** Each run draws one of these values n, and hits one in n of the unusual events. */
+const unusualOdds = [2, 4, 8, 16]
+/** How many times less likely a routine event is to be hit. */
+const routineFactor = 20
+
+/** Injects the given kinds of fault at nodes that have just sent a message or output something. */
+export function createAimedFaults(settings: AimSettings): FaultTrigger[] {
+  const { kinds, targets, timeout } = settings
+  /** @param key Events with the same key are routine if they follow each other closely. */
+  const aim = (key: string, event: AimedEvent, { random, memory, now }: TriggerContext) => {
+    // Each run uses its own subset of the kinds, since one kind can mask what another exposes.
+    memory.kinds ??= [random.pick(kinds), random.pick(kinds), random.pick(kinds)]
+    memory.odds ??= random.pick(unusualOdds)
+    const isUnusual = !(now - Number(memory[key]) < timeout)
+    memory[key] = now
+    if (random.int(1, Number(memory.odds) * (isUnusual ? 1 : routineFactor)) > 1) return null
+    return drawFaults(random.pick(memory.kinds as AimedFaultKind[]), event, random, settings)
+  }
+  return [
+    faultTrigger('faults aimed at a node that has just sent a message', {
+      onSend: ({ from, to, message: { type } }, context) =>
+        targets.includes(from) && aim(`${from} ${type}`, { from, to, type }, context),
+    }),
+    faultTrigger('faults aimed at the first node to report progress', {
+      onOutput: ({ node, value: { type } }, context) =>
+        targets.includes(node) && aim(`output ${type}`, { from: node }, context),
+    }),
+  ]
+}
+
+/** A sent message or, with only `from`, an output. */
+interface AimedEvent {
+  readonly from: NodeId
+  readonly to?: NodeId
+  readonly type?: string
+}
+
+function drawFaults(
+  kind: AimedFaultKind,
+  { from, to, type }: AimedEvent,
+  random: Random,
+  { kinds, targets, crashTargets, timeout }: AimSettings,
+): Fault[] {
+  const listOthers = (node: NodeId) => targets.filter((id) => id !== node)
+  const others = listOthers(from)
+  const peer = others.find((id) => id === to)
+  const isFirstOf = (count: number) => random.int(1, count) === 1
+  const lasts = random.int(timeout, 3 * timeout)
+  // The node still hears the others, so it may win an election or commit without their knowing.
+  const mute = (node: NodeId) => partitionOneWay([node], listOthers(node), { lasts })
+  switch (kind) {
+    case 'crash': {
+      // A quick restart lets the node meet the rest of the exchange that it has forgotten.
+      const downtime = isFirstOf(3) ? lasts : drawLogUniform(random, 1, Math.ceil(timeout / 50))
+      const victims = (isFirstOf(8) ? targets : [from]).filter((id) => crashTargets.includes(id))
+      // Muting the recipient keeps it from reminding the node of what that has just said.
+      const isMuted = peer !== undefined && kinds.includes('partition') && isFirstOf(2)
+      return [
+        ...victims.map((id) => crash(id, { lasts: downtime })),
+        ...(isMuted ? [mute(peer)] : []),
+      ]
+    }
+    case 'partition': {
+      if (isFirstOf(2)) return [mute(peer ?? from)]
+      // Clients stay connected to both sides. Keeping the recipient makes a broadcast partial.
+      const side = others.length > 1 && peer !== undefined && isFirstOf(2) ? [from, peer] : [from]
+      const rest = targets.filter((id) => !side.includes(id))
+      return [
+        isFirstOf(6) ? partitionOneWay(rest, side, { lasts }) : partition([side, rest], { lasts }),
+      ]
+    }
+    case 'pause':
+      // Nodes that resume together find their timers expired together, and so compete.
+      return (isFirstOf(2) ? others : [from]).map((id) => pause(id, { lasts }))
+    case 'delay': {
+      const by = drawLogUniform(random, Math.ceil(timeout / 30), 5 * timeout)
+      // Holds back either the replies to this message, or the sender's next ones of its type.
+      const selection = isFirstOf(2) ? { to: [from] } : { from: [from], ...(type && { type }) }
+      return [delayMessages({ ...selection, by, lasts: Math.ceil(timeout / 10) })]
+    }
+    default:
+      return kind satisfies never
+  }
+}
+
+/**
+ * Crashes `count` nodes for good, at a random message before the time `before` in µs. The latest
+ * sender, which is often the leader, is among them in half of the runs.
+ */
+export function crashMinority(
+  targets: readonly NodeId[],
+  count: number,
+  before: Micros,
+): FaultTrigger {
+  return faultTrigger('a minority crashes for good', {
+    times: 1,
+    onSend({ from, at }, { random, memory }) {
+      if (memory.at === undefined) {
+        const isAtStart = random.int(1, 3) === 1
+        memory.at = isAtStart ? 0 : drawLogUniform(random, 1, before >> 1)
+        memory.sendsLeft = isAtStart ? 0 : random.int(0, 4 * targets.length)
+      }
+      if (at < Number(memory.at) || at >= before) return null
+      memory.sendsLeft = Number(memory.sendsLeft) - 1
+      if (Number(memory.sendsLeft) >= 0) return null
+      const victims = new Set(targets.includes(from) && random.int(0, 1) === 0 ? [from] : [])
+      while (victims.size < count) victims.add(random.pick(targets))
+      return [...victims].slice(0, count).map((id) => crash(id))
+    },
+  })
+}

@@ -1,0 +1,100 @@
+import { cluster } from '../node/define-node.ts'
+import type { NodeSpec } from '../node/definition.ts'
+import * as is from '../options/checks.ts'
+import type { TransactionalResource } from '../problems/transactional-resource.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+import { clientsMakeProgress } from './client-progress.ts'
+import {
+  commitAgreement,
+  commitNeedsAllVotes,
+  commitsWithoutFaults,
+  outcomesMatchOutputs,
+  preparedNodesDecide,
+} from './commit-properties.ts'
+import { appendResource, auditor, worker } from './commit-workload.ts'
+import { defineSuite, getProtocolKind, type SuiteOptions, suiteShape } from './suite.ts'
+
+/** The roles of a commit protocol. They may be the same node kind. */
+export interface CommitProtocol {
+  /** Creates the node that receives the clients' requests. */
+  readonly coordinator: () => NodeSpec
+  /** Creates a node that manages `resource`. */
+  readonly participant: (options: { readonly resource: TransactionalResource }) => NodeSpec
+}
+
+/** The options of {@link atomicCommitSuite}. */
+export interface AtomicCommitSuiteOptions extends SuiteOptions {
+  /**
+   * Whether the running participants must decide while a minority of the nodes, which may include
+   * the coordinator, stays down.
+   * @defaultValue false
+   */
+  readonly nonBlocking?: boolean
+}
+
+const checkProtocol = is.options<CommitProtocol>(
+  { coordinator: is.anything, participant: is.anything },
+  ['coordinator', 'participant'],
+)
+const checkOptions = is.options<AtomicCommitSuiteOptions>({
+  ...suiteShape,
+  nonBlocking: is.boolean(),
+})
+
+/**
+ * The conformance suite for commit protocols such as two-phase commit. The coordinator answers each
+ * `CommitRequest` with a `CommitResponse`. Participants output
+ * `{ type: 'prepared', transaction, work }` when they vote yes, and
+ * `{ type: 'decided', transaction, decision }` when they commit or abort.
+ * @throws UsageError for invalid arguments.
+ * @example
+ * export default atomicCommitSuite({ coordinator, participant })
+ */
+export function atomicCommitSuite(
+  protocol: CommitProtocol,
+  options: AtomicCommitSuiteOptions = {},
+): Scenario {
+  const { nonBlocking = false } = checkOptions(options, 'atomicCommitSuite()')
+  const { coordinator, participant } = checkProtocol(protocol, 'the roles of atomicCommitSuite()')
+  const createParticipant = () => participant({ resource: appendResource })
+  getProtocolKind(participant, createParticipant, 'the participant of atomicCommitSuite()')
+  const where = 'the coordinator of atomicCommitSuite()'
+  const kind = getProtocolKind(coordinator, () => coordinator(), where)
+  return defineSuite(
+    {
+      title: `${kind} implements atomic commit`,
+      seeds: 1_500,
+      servers: [2, 3],
+      faultTimeouts: 15,
+      survivesMinority: nonBlocking,
+      build(variant) {
+        const { profile, servers: participants, timeout, stableAt, deadline } = variant
+        const clientOptions = { participants, timeout, stableAt }
+        // Without faults, one slow client avoids lock conflicts, so every abort is an error.
+        const isSerial = profile === 'none'
+        const thinkTime = isSerial
+          ? ([2 * timeout, 2 * timeout] as const)
+          : ([1, timeout >> 1] as const)
+        // With a node down for good, no transaction on all data can commit.
+        const isAudited = profile !== 'minority-down'
+        return {
+          nodes: {
+            coordinator: coordinator(),
+            ...cluster(participants.length, createParticipant()),
+            ...cluster(isSerial ? 1 : 2, worker({ ...clientOptions, thinkTime }), 'c'),
+            ...(isAudited && { auditor: auditor(clientOptions) }),
+          },
+          holds: [
+            commitAgreement(),
+            commitNeedsAllVotes(),
+            outcomesMatchOutputs(),
+            commitsWithoutFaults(isSerial),
+            preparedNodesDecide(deadline >> 1),
+            ...(isAudited ? [clientsMakeProgress(auditor, variant)] : []),
+          ],
+        }
+      },
+    },
+    options,
+  )
+}

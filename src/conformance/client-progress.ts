@@ -1,0 +1,43 @@
+import { filterByKind, type Property } from '../checkers/property.ts'
+import { formatTime, type Micros } from '../kernel/time.ts'
+import type { NodeKind } from '../node/context.ts'
+import type { ClientProgress } from '../workloads/client-progress.ts'
+import type { Variant } from './suite.ts'
+
+/**
+ * Once faults have stopped, no client with operations left goes longer than the deadline without
+ * finishing one. It reads the suite's own clients, never the protocol.
+ */
+export function clientsMakeProgress(
+  client: NodeKind<Pick<ClientProgress, 'over' | 'planned'>>,
+  { stableAt, deadline }: Variant,
+): Property {
+  return {
+    name: 'clients make progress',
+    type: 'eventually',
+    kinds: [client.kind],
+    monitor(nodes) {
+      const clients = filterByKind(nodes, client)
+      /** By node index: the number of finished operations, and when the latest finished. */
+      const finished: number[] = []
+      const finishedAt: Micros[] = []
+      return {
+        changed({ index }, now) {
+          const { over } = clients.find((view) => view.index === index)!.state
+          if (over !== finished[index]) finishedAt[index] = now
+          finished[index] = over
+          return null
+        },
+        ended({ at }) {
+          for (const { id, index, state } of clients) {
+            const since = Math.max(stableAt, finishedAt[index] ?? 0)
+            if (state.over < state.planned && at - since > deadline)
+              return `${id} finished ${state.over} of ${state.planned} operations, and none in the last ${formatTime(at - since)}, although no fault began in that time`
+          }
+          return null
+        },
+        exercised: () => clients.length,
+      }
+    },
+  }
+}

@@ -1,0 +1,112 @@
+/** The clients and the data of the atomic commit suite. */
+import type { Micros } from '../kernel/time.ts'
+import type { NodeId, ProgramContext, Wait } from '../node/context.ts'
+import { defineProgram } from '../node/define-node.ts'
+import type { CommitRequest, CommitResponse } from '../problems/atomic-commit.ts'
+import type { TransactionalResource } from '../problems/transactional-resource.ts'
+
+/** A participant's share of a transaction: append `id` to the lists named by `keys`. */
+export interface AppendWork {
+  /** Identifies the client's request. */
+  readonly id: string
+  readonly keys: readonly string[]
+  /** The vote that the resource calls for. */
+  readonly vote: 'yes' | 'no'
+}
+
+/** The input of an operation in the history: the work by participant. */
+export type Transaction = Readonly<Record<NodeId, AppendWork>>
+
+/** For each key, the ids of the requests that have been applied to it, in order. */
+export type Lists = Record<string, string[]>
+
+const allKeys = ['x', 'y']
+
+/** Each transaction reads its lists before it appends, and so reveals what was applied. */
+export const appendResource: TransactionalResource<Lists, AppendWork> = {
+  initial: () => Object.fromEntries(allKeys.map((key) => [key, []])),
+  locks: ({ keys }) => keys,
+  canPromise: (_lists, { vote }) => vote === 'yes',
+  read: (lists, { keys }) => Object.fromEntries(keys.map((key) => [key, [...lists[key]!]])),
+  apply(lists, { id, keys }) {
+    for (const key of keys) lists[key]!.push(id)
+  },
+}
+
+/** Times are in µs. */
+interface ClientOptions {
+  readonly participants: readonly NodeId[]
+  readonly timeout: Micros
+  /** When workers stop and the auditor begins. */
+  readonly stableAt: Micros
+}
+
+type Message = CommitRequest | CommitResponse
+
+/** Sends one request without retrying it. Returns whether it is known to have committed. */
+function* transact(
+  ctx: ProgramContext<Message, ClientOptions>,
+  request: number,
+  work: Transaction,
+): Wait<boolean> {
+  const operation = ctx.invoke(work)
+  const begin = { type: 'begin', request, work } as const
+  const response = yield* ctx.call('coordinator', begin, 3 * ctx.options.timeout)
+  if (response?.type !== 'outcome') return false
+  const { transaction, decision, results } = response
+  if (decision === 'commit') ctx.complete(operation, { transaction, results })
+  else ctx.fail(operation, { transaction })
+  return decision === 'commit'
+}
+
+/** Runs random transactions until faults stop. One in ten votes is no. */
+export const worker = defineProgram<
+  object,
+  Message,
+  ClientOptions & { readonly thinkTime: readonly [min: Micros, max: Micros] }
+>('commit-client', {
+  client: true,
+  initial: () => ({}),
+  operations({ participants, stableAt, thinkTime }, random, { self }) {
+    const operations: { after: Micros; input: Transaction }[] = []
+    for (let time = 0; time < stableAt; time += operations.at(-1)!.after) {
+      const id = `${self}.${operations.length + 1}`
+      const keys = [random.pick(allKeys)]
+      const absent = random.int(0, 3) === 0 ? random.pick(participants) : null
+      const input: Record<NodeId, AppendWork> = {}
+      for (const participant of participants)
+        if (participant !== absent || participants.length === 1)
+          input[participant] = { id, keys, vote: random.int(1, 10) === 1 ? 'no' : 'yes' }
+      operations.push({ after: random.int(...thinkTime), input })
+    }
+    return operations
+  },
+  *run(_state, ctx) {
+    const operations = ctx.operations as readonly { after: Micros; input: Transaction }[]
+    for (const [index, { after, input }] of operations.entries()) {
+      yield* ctx.sleep(after)
+      if (ctx.now >= ctx.options.stableAt) return
+      yield* transact(ctx, index + 1, input)
+    }
+  },
+})
+
+/** After the faults, tries a transaction on all data until one commits. */
+export const auditor = defineProgram<{ over: number; planned: number }, Message, ClientOptions>(
+  'commit-auditor',
+  {
+    client: true,
+    // `over` counts the finished operations.
+    initial: () => ({ over: 0, planned: 1 }),
+    *run(state, ctx) {
+      const { participants, stableAt, timeout } = ctx.options
+      yield* ctx.sleep(stableAt)
+      for (let request = 1; state.over === 0; request++) {
+        yield* ctx.sleep(2 * timeout)
+        const work: AppendWork = { id: `${ctx.self}.${request}`, keys: allKeys, vote: 'yes' }
+        if (yield* transact(ctx, request, Object.fromEntries(participants.map((id) => [id, work]))))
+          state.over++
+      }
+    },
+  },
+)

@@ -1,0 +1,155 @@
+import type { Answer, Property } from '../checkers/property.ts'
+import { traceProperty } from '../checkers/trace-property.ts'
+import { equal } from '../data/equal.ts'
+import { formatValue } from '../data/format.ts'
+import { drawLogUniform } from '../faults/generator.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { NodeId } from '../node/context.ts'
+import { cluster, defineProgram } from '../node/define-node.ts'
+import type { NodeSpec } from '../node/definition.ts'
+import * as is from '../options/checks.ts'
+import type { ConsensusRequest, ConsensusResponse } from '../problems/consensus.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+import { clientsMakeProgress } from './client-progress.ts'
+import { defineSuite, getProtocolKind, type SuiteOptions, suiteShape } from './suite.ts'
+
+const checkOptions = is.options<SuiteOptions>(suiteShape)
+
+/**
+ * The conformance suite for agreement on one value, as in Paxos. Clients repeat
+ * `{ type: 'propose', value }` to one server after another until one replies
+ * `{ type: 'decided', value }`. A server outputs the same record when it learns the decision.
+ * @param server Creates a server.
+ * @throws UsageError for invalid arguments.
+ * @example
+ * export default consensusSuite(() => paxos({ values: [] }))
+ */
+export function consensusSuite(server: () => NodeSpec, options: SuiteOptions = {}): Scenario {
+  checkOptions(options, 'consensusSuite()')
+  const kind = getProtocolKind(server, () => server(), 'the server of consensusSuite()')
+  return defineSuite(
+    {
+      title: `${kind} implements consensus`,
+      seeds: 4_000,
+      servers: [3, 3, 3, 4, 5],
+      faultTimeouts: 10,
+      survivesMinority: true,
+      build(variant) {
+        const { servers, timeout } = variant
+        const clients = servers.map((_, first) => [
+          `c${first + 1}`,
+          proposer({ servers, first, timeout }),
+        ])
+        return {
+          nodes: { ...cluster(servers.length, server()), ...Object.fromEntries(clients) },
+          holds: [
+            agreement(),
+            validity(),
+            responsesMatchOutputs(),
+            clientsMakeProgress(proposer, variant),
+          ],
+        }
+      },
+    },
+    options,
+  )
+}
+
+interface ProposerOptions {
+  readonly servers: readonly NodeId[]
+  /** The index of the server to ask first. */
+  readonly first: number
+  readonly timeout: Micros
+}
+
+/** A planned proposal, with the think time before it in µs. */
+interface Proposal {
+  readonly after: Micros
+  readonly input: string
+}
+
+/** Proposes values that no server could guess. The later ones test that a decision is kept. */
+const proposer = defineProgram<
+  { over: number; planned: number },
+  ConsensusRequest | ConsensusResponse,
+  ProposerOptions
+>('consensus-client', {
+  client: true,
+  // `over` counts the finished operations.
+  initial: () => ({ over: 0, planned: 0 }),
+  operations: ({ timeout }, random, { self }) =>
+    [drawLogUniform(random, 1, 2 * timeout), random.int(1, 8 * timeout)].map(
+      (after): Proposal => ({ after, input: `${self}-${random.int(1_000, 9_999)}` }),
+    ),
+  *run(state, ctx) {
+    const { servers, first, timeout } = ctx.options
+    state.planned = ctx.operations.length
+    let attempt = first
+    for (const { after, input: value } of ctx.operations as readonly Proposal[]) {
+      yield* ctx.sleep(after)
+      const operation = ctx.invoke({ f: 'propose', value })
+      let decided: ConsensusResponse | null = null
+      while (decided === null) {
+        ctx.send(servers[attempt++ % servers.length]!, { type: 'propose', value })
+        const retryAt = ctx.now + timeout
+        while (decided === null && ctx.now < retryAt) {
+          const received = yield* ctx.receive(retryAt - ctx.now)
+          if (received?.message.type === 'decided') decided = received.message
+        }
+      }
+      ctx.complete(operation, decided.value)
+      state.over++
+    }
+  },
+})
+
+/** All `decided` outputs name the same value, also across restarts. */
+function agreement(): Property {
+  return traceProperty('agreement', {
+    memory: () => ({ first: null as { readonly value: unknown; readonly by: NodeId } | null }),
+    onOutput(memory, { node, value: { type, value } }) {
+      if (type !== 'decided') return null
+      const first = (memory.first ??= { value, by: node })
+      return (
+        equal(first.value, value) ||
+        `${node} decided ${formatValue(value)}, where ${first.by} had decided ${formatValue(first.value)}`
+      )
+    },
+  })
+}
+
+/** The decided value is one that a client has proposed. */
+function validity(): Property {
+  return traceProperty('validity', {
+    memory: () => new Map<unknown, NodeId>(),
+    onOutput(decisions, { node, value: { type, value } }) {
+      if (type === 'decided' && !decisions.has(value)) decisions.set(value, node)
+      return null
+    },
+    atEnd(decisions, { history }) {
+      const proposed = history.map(({ input }) => (input as { readonly value: string }).value)
+      for (const [value, node] of decisions)
+        if (!proposed.includes(value as string))
+          return `${node} decided ${formatValue(value)}, which no client proposed`
+      return decisions.size > 0 ? true : null
+    },
+  })
+}
+
+/** Outputs are claims, so each value that a client was told must be one of them. */
+function responsesMatchOutputs(): Property {
+  return traceProperty('responses match the decision', {
+    memory: () => new Set<unknown>(),
+    onOutput(decided, { value: { type, value } }) {
+      if (type === 'decided') decided.add(value)
+      return null
+    },
+    atEnd(decided, { history }): Answer | null {
+      const completed = history.filter(({ outcome }) => outcome === 'ok')
+      for (const { process, output } of completed)
+        if (!decided.has(output))
+          return `${process} was told ${formatValue(output)}, which no server output as decided`
+      return completed.length > 0 ? true : null
+    },
+  })
+}

@@ -1,0 +1,143 @@
+/** The fault profiles of the suites: a ladder from no faults to all tolerated faults at once. */
+import { at, degrade } from '../faults/fault.ts'
+import { clockSkews } from '../faults/generators/clock-skews.ts'
+import { crashes } from '../faults/generators/crashes.ts'
+import { lateMessages } from '../faults/generators/late-messages.ts'
+import { partitions } from '../faults/generators/partitions.ts'
+import { pauses } from '../faults/generators/pauses.ts'
+import { percent } from '../kernel/probability.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { NodeId } from '../node/context.ts'
+import * as is from '../options/checks.ts'
+import type { FaultSource } from '../simulation/scenario/scenario.ts'
+import { type AimedFaultKind, crashMinority, createAimedFaults } from './aimed-faults.ts'
+
+/** The faults that a protocol is meant to survive. Each defaults to true. */
+export interface Tolerance {
+  /** Messages are lost. */
+  readonly loss?: boolean
+  /** Messages arrive twice. */
+  readonly duplicates?: boolean
+  /** Messages arrive up to ten timeouts late. */
+  readonly delays?: boolean
+  /** Links are cut, in one direction or both. */
+  readonly partitions?: boolean
+  /** Nodes crash and restart. Disk writes take time, so a crash can interrupt one. */
+  readonly crashes?: boolean
+  /**
+   * Any nodes crash, even all at once. If false, only a fixed minority ever does, which suits
+   * protocols that keep no data on disk.
+   */
+  readonly majorityCrashes?: boolean
+  /** Nodes freeze, and later handle their backlog. */
+  readonly pauses?: boolean
+  /** Clocks run fast or slow: by up to this many parts per million, or 10% if true. */
+  readonly clockDrift?: boolean | number
+}
+
+export const checkTolerance = is.options<Tolerance>({
+  loss: is.boolean(),
+  duplicates: is.boolean(),
+  delays: is.boolean(),
+  partitions: is.boolean(),
+  crashes: is.boolean(),
+  majorityCrashes: is.boolean(),
+  pauses: is.boolean(),
+  clockDrift: is.either((value) => typeof value === 'number', is.perMillion(1, 1), is.boolean()),
+})
+
+/** For each profile that mixes faults, the kinds that it injects if they are tolerated. */
+const kindsByProfile = {
+  lossy: ['loss', 'duplicates'],
+  late: ['delays'],
+  partitions: ['partitions'],
+  crashes: ['crashes'],
+  pauses: ['pauses', 'clockDrift'],
+  all: ['loss', 'duplicates', 'delays', 'partitions', 'crashes', 'pauses', 'clockDrift'],
+} as const
+
+/** A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. */
+export type FaultProfile = 'none' | 'minority-down' | keyof typeof kindsByProfile
+
+/** The ladder, simplest first, with how many shares of the seeds each profile gets. */
+const shares: Readonly<Record<FaultProfile, number>> = {
+  none: 1,
+  lossy: 1,
+  late: 1,
+  partitions: 3,
+  crashes: 3,
+  pauses: 1,
+  'minority-down': 1,
+  all: 7,
+}
+
+/** Lists the profiles that apply to a protocol, each repeated according to its share. */
+export function listProfiles(tolerates: Tolerance, survivesMinority: boolean): FaultProfile[] {
+  const applies = (profile: FaultProfile) => {
+    if (profile === 'none') return true
+    if (profile === 'minority-down') return survivesMinority
+    return kindsByProfile[profile].some((kind) => tolerates[kind] !== false)
+  }
+  return (Object.keys(shares) as FaultProfile[])
+    .filter(applies)
+    .flatMap((profile) => new Array<FaultProfile>(shares[profile]).fill(profile))
+}
+
+/** What the faults of a profile are scaled to. Times are in µs. */
+export interface FaultSettings {
+  /** The nodes under test. */
+  readonly targets: readonly NodeId[]
+  readonly timeout: Micros
+  /** No fault begins after this time. */
+  readonly stableAt: Micros
+  readonly tolerates: Tolerance
+}
+
+export function createFaults(profile: FaultProfile, settings: FaultSettings): FaultSource[] {
+  const { targets, timeout, stableAt, tolerates } = settings
+  const minority = targets.slice(0, (targets.length - 1) >> 1)
+  if (profile === 'none') return []
+  if (profile === 'minority-down') return [crashMinority(targets, minority.length, stableAt)]
+
+  const kinds: readonly (keyof Tolerance)[] = kindsByProfile[profile]
+  const has = (kind: keyof Tolerance) => kinds.includes(kind) && tolerates[kind] !== false
+  const scale = (factor: number) => Math.ceil(factor * timeout)
+  // With all kinds at once each must be rarer, or the protocol would never get to do anything.
+  const every = scale(profile === 'all' ? 10 : 4)
+  const lastFor = [scale(0.1), scale(5)] as const
+  const rate = percent(profile === 'all' ? 4 : 20)
+  const crashTargets = tolerates.majorityCrashes === false ? minority : targets
+  const sources: FaultSource[] = []
+  const aimed: AimedFaultKind[] = []
+
+  if (has('loss') || has('duplicates')) {
+    const change = { loss: has('loss') ? rate : 0, duplication: has('duplicates') ? rate : 0 }
+    sources.push(at(0, degrade(change)))
+  }
+  if (has('delays')) {
+    const duplicates = tolerates.duplicates !== false
+    sources.push(lateMessages({ every: scale(0.5), by: [scale(0.03), scale(10)], duplicates }))
+    aimed.push('delay')
+  }
+  if (has('partitions') && targets.length > 1) {
+    sources.push(partitions({ every, lastFor }))
+    aimed.push('partition')
+  }
+  if (has('crashes') && crashTargets.length > 0) {
+    const downFor = [scale(0.003), scale(3)] as const
+    sources.push(crashes({ every, downFor, nodes: crashTargets, atMost: crashTargets.length }))
+    aimed.push('crash')
+  }
+  if (has('pauses')) {
+    sources.push(pauses({ every, lastFor, atMost: targets.length }))
+    aimed.push('pause')
+  }
+  if (has('clockDrift')) {
+    const { clockDrift } = tolerates
+    const drift = typeof clockDrift === 'number' ? clockDrift : percent(10)
+    sources.push(clockSkews({ every, lastFor, kinds: ['clockDrift'], drift }))
+  }
+  if (aimed.length > 0)
+    sources.push(...createAimedFaults({ kinds: aimed, targets, crashTargets, timeout }))
+  return sources
+}

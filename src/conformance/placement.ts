@@ -1,0 +1,159 @@
+import type { Answer, Property } from '../checkers/property.ts'
+import { traceProperty } from '../checkers/trace-property.ts'
+import { equal } from '../data/equal.ts'
+import type { AnyMessage } from '../node/context.ts'
+import { defineNode } from '../node/define-node.ts'
+import * as is from '../options/checks.ts'
+import {
+  loadsOf,
+  monotonicity,
+  type Places,
+  replicationFactor,
+} from '../protocols/consistent-hashing/placement/properties.ts'
+import { scenario } from '../simulation/scenario/define-scenario.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+
+/**
+ * A pure function from the members, in the order in which they joined, to a lookup. The lookup
+ * returns the members that hold a key, the primary first: `replicas` of them, or all if fewer.
+ */
+export type PlacementFunction = (
+  members: readonly string[],
+) => (key: string, replicas: number) => readonly string[]
+
+const propertyNames = [
+  'distinct replicas',
+  'independent of join order',
+  'minimal movement',
+  'balance',
+] as const
+
+type PlacementProperty = (typeof propertyNames)[number]
+
+/** The options of {@link placementSuite}. */
+export interface PlacementSuiteOptions {
+  /**
+   * The scenario's title.
+   * @defaultValue 'A function implements key placement'
+   */
+  readonly title?: string
+  /**
+   * The properties that the algorithm does not promise.
+   * @defaultValue none
+   */
+  readonly except?: readonly PlacementProperty[]
+  /**
+   * The most keys of which one member may be the primary, as a multiple of the mean. The fewest is
+   * the mean divided by the square of this.
+   * @defaultValue 2
+   */
+  readonly imbalance?: number
+}
+
+const checkOptions = is.options<PlacementSuiteOptions>({
+  title: is.name(),
+  except: is.list(is.oneOf(propertyNames)),
+  imbalance: is.number(),
+})
+
+const memberCountMax = 10
+const replicas = 3
+/** Similar keys, as applications have them, expose weak hash functions. */
+const createKeys = (count: number) => Array.from({ length: count }, (_, index) => `user:${index}`)
+
+/** Outputs a random membership. The members are its operations, so a failure shrinks to a few. */
+const membership = defineNode<object, AnyMessage>('membership', {
+  initial: () => ({}),
+  operations(_options, random) {
+    const members = new Set<string>()
+    const count = random.int(1, memberCountMax)
+    while (members.size < count) members.add(`node-${random.int(1, 999)}`)
+    return [...members]
+  },
+  boot(_state, ctx) {
+    if (ctx.operations.length > 0) ctx.output({ type: 'members', members: ctx.operations })
+  },
+})
+
+/**
+ * The conformance suite for functions that place keys on members, such as consistent hashing. Each
+ * seed draws up to ten members.
+ * @throws UsageError for invalid arguments.
+ * @example
+ * export default placementSuite((members) => {
+ *   const ring = hashRing(members.map((id) => ({ id })))
+ *   return (key, replicas) => ring.place(key, replicas)
+ * })
+ */
+export function placementSuite(
+  placement: PlacementFunction,
+  options: PlacementSuiteOptions = {},
+): Scenario {
+  const { title, except = [], imbalance = 2 } = checkOptions(options, 'placementSuite()')
+  is.callback()(placement, 'the first argument of placementSuite()')
+  const build = (members: readonly string[]): Places => ({
+    nodes: members,
+    place: placement([...members]),
+  })
+  const manyKeys = createKeys(2_000)
+  const keys = manyKeys.slice(0, 300)
+  const checks: Record<PlacementProperty, (members: readonly string[]) => string | null> = {
+    // More keys, because only few fall on special positions such as the end of a ring.
+    'distinct replicas': (members) =>
+      replicationFactor(build(members), manyKeys, replicas) ??
+      replicationFactor(build(members), keys, memberCountMax + 1),
+    'independent of join order': (members) =>
+      findOrderDependence(build(members), build(members.toReversed()), keys) ??
+      findOrderDependence(build(members), build(members.toSorted()), keys),
+    'minimal movement'(members) {
+      if (members.length < 2) return null
+      const all = build(members)
+      return (
+        monotonicity(build(members.slice(0, -1)), all, keys, replicas) ??
+        monotonicity(all, build(members.slice(1)), keys, replicas)
+      )
+    },
+    balance: (members) => findImbalance(build(members), manyKeys, imbalance),
+  }
+  const names = propertyNames.filter((name) => !except.includes(name))
+  is.ensure(names.length > 0, 'Expected except of placementSuite() to leave a property to check.')
+  return scenario({
+    title: title ?? 'A function implements key placement',
+    nodes: { membership: membership() },
+    until: 1,
+    holds: names.map((name) => createProperty(name, checks[name])),
+  })
+}
+
+function createProperty(
+  name: string,
+  check: (members: readonly string[]) => string | null,
+): Property {
+  return traceProperty<null, { type: 'members'; members: readonly string[] }>(name, {
+    memory: () => null,
+    onOutput(_memory, { value: { members } }): Answer {
+      try {
+        return check(members) ?? true
+      } catch (error) {
+        return `with the members ${members.join(', ')}, the placement threw ${String(error)}`
+      }
+    },
+  })
+}
+
+function findOrderDependence(a: Places, b: Places, keys: readonly string[]): string | null {
+  const key = keys.find((key) => !equal([...a.place(key, replicas)], [...b.place(key, replicas)]))
+  if (key === undefined) return null
+  const describe = ({ place, nodes }: Places) =>
+    `on ${place(key, replicas).join(', ')} if members join in the order ${nodes.join(', ')}`
+  return `Key '${key}' is ${describe(a)}, but ${describe(b)}.`
+}
+
+function findImbalance(places: Places, keys: readonly string[], imbalance: number): string | null {
+  const mean = keys.length / places.nodes.length
+  const [least, most] = [Math.ceil(mean / imbalance / imbalance), Math.floor(mean * imbalance)]
+  for (const [member, load] of loadsOf(places, keys))
+    if (load < least || load > most)
+      return `${member} is the primary of ${load} of ${keys.length} keys; with ${places.nodes.length} members it should have ${least} to ${most}.`
+  return null
+}

@@ -1,0 +1,126 @@
+/**
+ * The frame that the suites of distributed protocols share. A suite is one swarm scenario: each
+ * seed draws a fault profile (the parameter `faults`) and a cluster size (`servers`). All durations
+ * are multiples of the protocol's declared timeout, so a suite fits protocols of any speed.
+ */
+import type { Property } from '../checkers/property.ts'
+import { type Micros, ms } from '../kernel/time.ts'
+import { uniform } from '../network/latency.ts'
+import type { NodeId } from '../node/context.ts'
+import * as is from '../options/checks.ts'
+import { scenario } from '../simulation/scenario/define-scenario.ts'
+import type { Nodes, Scenario } from '../simulation/scenario/scenario.ts'
+import {
+  checkTolerance,
+  createFaults,
+  type FaultProfile,
+  listProfiles,
+  type Tolerance,
+} from './fault-profiles.ts'
+
+/** What an implementer declares about a protocol. */
+export interface SuiteOptions {
+  /**
+   * The scenario's title. Give each suite of a project its own, since saved failures refer to it.
+   * @defaultValue one that names the problem and the node kind
+   */
+  readonly title?: string
+  /**
+   * The protocol's longest timeout in µs, at least 1 ms. Messages normally take 1/300 to 1/60 of
+   * it, and faults last up to five times as long.
+   * @defaultValue 300 ms
+   */
+  readonly timeout?: Micros
+  /**
+   * How long the protocol may take to make progress once faults have stopped, in µs.
+   * @defaultValue 20 × `timeout`
+   */
+  readonly deadline?: Micros
+  /** The faults that the protocol is meant to survive. */
+  readonly tolerates?: Tolerance
+  /**
+   * The cluster sizes to try; for atomic commit, the numbers of participants.
+   * @defaultValue 3, 4 and 5; for atomic commit, 2 and 3
+   */
+  readonly servers?: readonly number[]
+}
+
+export const suiteShape: is.Shape<SuiteOptions> = {
+  title: is.name(),
+  timeout: is.time(undefined, ms(1)),
+  deadline: is.time(),
+  tolerates: checkTolerance,
+  servers: is.list(is.integer(), { min: 1 }),
+}
+
+/** The settings of one variant of a suite. Times are in µs. */
+export interface Variant {
+  readonly profile: FaultProfile
+  /** The servers or participants: n1, n2, …. */
+  readonly servers: readonly NodeId[]
+  readonly timeout: Micros
+  readonly deadline: Micros
+  /** No fault begins after this time. Progress is required from here on. */
+  readonly stableAt: Micros
+}
+
+/** What a problem contributes to its suite. */
+export interface Problem {
+  readonly title: string
+  /** The number of seeds that `lightcone run` tries by default. */
+  readonly seeds: number
+  /** The default cluster sizes. Repeating one makes seeds draw it more often. */
+  readonly servers: readonly number[]
+  /** How long faults are injected, in multiples of the timeout. */
+  readonly faultTimeouts: number
+  /** Whether progress is required while a minority stays down. */
+  readonly survivesMinority: boolean
+  /** Builds the nodes, including clients, and the properties, which must not vary by name. */
+  build(variant: Variant): { readonly nodes: Nodes; readonly holds: readonly Property[] }
+}
+
+export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
+  const { title = problem.title, timeout = ms(300), tolerates = {} } = options
+  const { servers: sizes = problem.servers, deadline = 20 * timeout } = options
+  const profiles = listProfiles(tolerates, problem.survivesMinority)
+  const stableAt = problem.faultTimeouts * timeout
+  const fastest = Math.round(timeout / 300)
+  const defaults = { faults: profiles.at(-1) as string, servers: sizes[0]! }
+  return scenario(defaults, (parameters) => {
+    const profile = is.oneOf([...new Set(profiles)])(parameters.faults, 'the parameter faults')
+    const count = is.integer()(parameters.servers, 'the parameter servers')
+    const servers = Array.from({ length: count }, (_, index) => `n${index + 1}`)
+    const { nodes, holds } = problem.build({ profile, servers, timeout, deadline, stableAt })
+    const targets = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
+    const diskTime = profile === 'crashes' || profile === 'all' ? 2 * fastest : 0
+    return {
+      title,
+      seeds: problem.seeds,
+      swarm: { faults: profiles, servers: sizes },
+      nodes,
+      network: { latency: uniform(fastest, 5 * fastest) },
+      storage: { persist: diskTime, fsync: diskTime },
+      faults: createFaults(profile, { targets, timeout, stableAt, tolerates }),
+      ...(profile !== 'minority-down' && { healAt: stableAt }),
+      until: stableAt + deadline + timeout,
+      holds,
+    }
+  })
+}
+
+/**
+ * Validates a protocol given to a suite, and returns its node kind.
+ * @param create Calls the protocol's factory as the suite will.
+ */
+export function getProtocolKind(protocol: unknown, create: () => unknown, where: string): string {
+  is.satisfying(
+    'a node definition such as raft, or a function that calls one',
+    (value) => typeof value === 'function',
+  )(protocol, where)
+  const spec = create()
+  is.ensure(
+    is.isObject(spec) && spec.definition !== undefined,
+    `Expected ${where} to return a node, as in (options) => raft({ ...options, batch: 1 }).`,
+  )
+  return String(spec.kind)
+}

@@ -1,0 +1,20 @@
+/** `lightcone/conformance`: black-box test suites for your own protocols, one per problem. */
+
+export {
+  type AtomicCommitSuiteOptions,
+  atomicCommitSuite,
+  type CommitProtocol,
+} from '../conformance/atomic-commit.ts'
+export { consensusSuite } from '../conformance/consensus.ts'
+export type { Tolerance } from '../conformance/fault-profiles.ts'
+export {
+  type PlacementFunction,
+  type PlacementSuiteOptions,
+  placementSuite,
+} from '../conformance/placement.ts'
+export {
+  type ReplicatedLogSuiteOptions,
+  replicatedLogSuite,
+} from '../conformance/replicated-log.ts'
+export type { SuiteOptions } from '../conformance/suite.ts'
+export type { ConsensusRequest, ConsensusResponse } from '../problems/consensus.ts'

@@ -1,0 +1,4 @@
+import { testSuite } from 'lightcone/vitest'
+import suite from './consensus.ts'
+
+testSuite(suite)

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest'
+import { atomicCommitSuite } from '../../src/entries/conformance.ts'
+import * as twoPhase from '../../src/entries/two-phase-commit.ts'
+import type { TransactionalResource } from '../../src/index.ts'
+import naive, { coordinator, participant } from '../../templates/atomic-commit.ts'
+import { rewriteOutputs } from './outputs.ts'
+import { findViolation } from './runs.ts'
+
+const findWith = (create: Parameters<typeof atomicCommitSuite>[0]['participant']) =>
+  findViolation(atomicCommitSuite({ coordinator, participant: create }), 5, { faults: 'none' })
+const findWithResource = (change: Partial<TransactionalResource>) =>
+  findWith(({ resource }) => participant({ resource: { ...resource, ...change } }))
+const findWithOutputs = (rewrite: Parameters<typeof rewriteOutputs>[1]) =>
+  findWith((options) => rewriteOutputs(participant(options), rewrite))
+
+it('a protocol without timeouts passes only until messages are lost', () => {
+  expect(findViolation(naive, 5, { faults: 'none' })).toBeNull()
+  expect(findViolation(naive, 5, { faults: 'lossy' })).not.toBeNull()
+})
+
+it('participants that ignore their resource fail', () => {
+  expect(findWithResource({ canPromise: () => true })).toBe('commit only if all voted yes')
+  expect(findWithResource({ canPromise: () => false })).toBe('commit if all can and nothing fails')
+  expect(findWithResource({ apply() {} })).toBe('outcomes match the decisions')
+})
+
+it('missing and contradictory outputs fail', () => {
+  expect(findWithOutputs(() => [])).toBe('outcomes match the decisions')
+  expect(findWithOutputs((value) => (value.decision === 'abort' ? [] : [value]))).toBe(
+    'prepared participants decide',
+  )
+  expect(
+    findWithOutputs((value, { self }) => [self === 'n1' ? { ...value, decision: 'abort' } : value]),
+  ).toBe('agreement')
+})
+
+it('two-phase commit fails if it is declared non-blocking', () => {
+  const { coordinator, participant } = twoPhase
+  const suite = atomicCommitSuite({ coordinator, participant }, { nonBlocking: true })
+  expect(findViolation(suite, 100, { faults: 'minority-down' })).toBe(
+    'prepared participants decide',
+  )
+})

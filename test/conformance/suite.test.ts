@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest'
+import { consensusSuite, replicatedLogSuite } from '../../src/entries/conformance.ts'
+import { paxos } from '../../src/entries/paxos.ts'
+import { planOf, simulate, withParameters } from '../../src/index.ts'
+import { testSuite } from '../../src/testing/vitest.ts'
+import { builtIns } from './built-in-suites.ts'
+import { findViolation } from './runs.ts'
+
+describe('a built-in protocol passes the suite of its problem', () => {
+  it.each(Object.entries(builtIns))('%s', { tags: 'long' }, (_name, { createSuite }) => {
+    const suite = createSuite()
+    expect(findViolation(suite, suite.seeds! / 25)).toBeNull()
+  })
+})
+
+testSuite(builtIns.paxos!.createSuite(), { seeds: 18, corpus: false })
+
+it('injects no fault that the protocol does not tolerate', () => {
+  const suite = consensusSuite(() => paxos({ values: [] }), {
+    tolerates: { partitions: false, delays: false, majorityCrashes: false },
+    servers: [3],
+  })
+  const faults = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((seed) => {
+    const { plan, triggered = [] } = simulate(withParameters(suite, { faults: 'all' }), { seed })
+    return [...plan.faults, ...triggered].map(({ fault }) => fault)
+  })
+  const types = new Set(faults.map(({ type }) => type))
+  expect(types).toEqual(new Set(['degrade', 'crash', 'pause', 'clockDrift']))
+  expect(faults.filter((fault) => fault.type === 'crash' && fault.node !== 'n1')).toEqual([])
+  expect(() => planOf(withParameters(suite, { faults: 'late' }), 1)).toThrow(/faults/)
+})
+
+it('refuses a node in place of a node definition', () => {
+  expect(() => replicatedLogSuite(paxos() as never)).toThrow(/node definition/)
+  expect(() => replicatedLogSuite((() => paxos) as never)).toThrow(/to return a node/)
+})
