@@ -35,7 +35,7 @@ export interface Ending {
   readonly at: Micros
   readonly history: History
   /**
-   * Whether the run stopped before the scenario's end, as runs guided by the adversarial search do.
+   * Whether the run stopped before the scenario's end, as with `until`.
    */
   readonly isCutShort?: boolean
   /** The number of `ctx.note` calls per label. */

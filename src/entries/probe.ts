@@ -32,6 +32,12 @@ export const expose: (fields: object | (() => object)) => void = noop
 export const note: (label: string) => void = noop
 
 /**
+ * Whether to take a rare but legal code path now; always `false` outside the simulator. Half of the
+ * seeds enable each label, and there a call returns `true` one time in four.
+ */
+export const buggify: (label: string) => boolean = () => false
+
+/**
  * Records a metric sample for tables, charts and properties. The unit `µs` formats it as a
  * duration.
  */

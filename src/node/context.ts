@@ -113,6 +113,15 @@ export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = 
   /** The node's own random stream. */
   readonly random: Random
   /**
+   * Whether to take a rare but legal code path now, as FoundationDB's `BUGGIFY` does. Half of the
+   * seeds enable each label, for all nodes; there a call returns `true` one time in four, and is
+   * recorded as the note `buggify: <label>`.
+   * @example
+   * if (state.log.length > 1_000 || ctx.buggify('early snapshot')) takeSnapshot(state)
+   * @throws UsageError if the label is not a non-empty string, or under the model checker.
+   */
+  buggify(label: string): boolean
+  /**
    * The node's planned workload: the result of the definition's `operations`, minus any that were
    * removed to minimize a failure.
    */

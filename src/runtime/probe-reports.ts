@@ -101,6 +101,7 @@ export const probe: typeof Probe = {
     const { ctx } = currentProcess().host
     getProbeReports().submit(() => ctx.note(label))
   },
+  buggify: (label) => currentProcess().host.ctx.buggify(label),
   measure: (name, value, unit) => currentProcess().host.ctx.measure(name, value, unit),
   operations: <Operation>() => toPlainData(currentProcess().host.ctx.operations) as Operation[],
 }

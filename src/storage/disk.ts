@@ -115,6 +115,10 @@ export class DiskImage {
   private readonly files = new Map<string, File>()
   readonly faults = new Set<DiskFaultKind>()
   mounted: MountedFileSystem | null = null
+  /** The number of operations so far, and the last one. Guided runs aim crashes at them. */
+  operationCount = 0
+  lastOperation = ''
+  lastFile = ''
   private readonly environment: DiskEnvironment
   private readonly label: string
   private stream: Random | null = null
@@ -123,6 +127,12 @@ export class DiskImage {
   constructor(environment: DiskEnvironment, label: string) {
     this.environment = environment
     this.label = label
+  }
+
+  recordOperation(operation: string, file: string): void {
+    this.operationCount++
+    this.lastOperation = operation
+    this.lastFile = file
   }
 
   /** Appends to a file. Returns false, writing nothing, if the disk is full. */
@@ -139,6 +149,7 @@ export class DiskImage {
       this.environment.recordDiskFault('full')
       return false
     }
+    this.recordOperation('write', file)
     this.open(file).write(offset, bytes)
     return true
   }

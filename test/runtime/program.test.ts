@@ -250,6 +250,7 @@ describe('the tools of the simulator', () => {
 })
 
 it('the probe does nothing outside the simulator', () => {
+  expect(probe.buggify('rare path')).toBe(false)
   expect([probe.isSimulated, probe.invoke({}).complete(1), probe.operations()]).toEqual([
     false,
     undefined,

@@ -1,13 +1,13 @@
+import type { Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { FaultCoveragePoint } from '../../simulation/faults/fault-coverage.ts'
+import type { Violation } from '../../simulation/properties/violation.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { drawParameters, selectVariant } from '../../simulation/scenario/swarm.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { AllowedFaults } from './allowed-faults.ts'
-import { FaultInjectionRun } from './fault-injection-run.ts'
-import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
-import { LateDeliveryRun } from './late-delivery-run.ts'
+import { AllowedFaults, hasAimableFaults } from './allowed-faults.ts'
+import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
 
 /** The outcome of a guided run. */
 export interface GuidedRunResult {
@@ -18,27 +18,33 @@ export interface GuidedRunResult {
   readonly failingRun: Run | null
 }
 
-/** Every nth guided run is a `LateDeliveryRun`, if the scenario allows late messages. */
-const lateDeliveryOneIn = 5
+/** The scenario with one choice of its swarm parameters. */
+interface Variant {
+  readonly scenario: Scenario
+  /** The scenario with only the properties that a guided run may check. */
+  readonly checked: Scenario
+  readonly allowedFaults: AllowedFaults
+}
+
+const cachedVariantsMax = 512
 
 /**
  * Guided (adversarial) search. An ordinary seed draws its faults before the run. A guided run
- * instead observes the nodes, and injects faults, delays messages and makes timers expire together
- * right after a state change. It has no protocol knowledge, and uses only the fault kinds that the
- * scenario's generators can produce. A violation counts only if it recurs when the run's decisions
- * are replayed as an ordinary plan.
+ * instead observes the nodes, and aims faults at particular steps and messages. It has no protocol
+ * knowledge, and uses only faults that the scenario's generators can produce. A violation counts
+ * only if it recurs when the run's decisions are replayed as an ordinary plan. A violation of
+ * liveness counts only if the faults end (`healAt`) and the crashes allowed a recovery.
  */
 export class Adversary {
-  /** The faults that the scenario allows with its default parameters. */
-  readonly allowedFaults: AllowedFaults
   private readonly scenario: Scenario
   private readonly until: Micros | undefined
+  /** By the JSON of their parameters. */
+  private readonly variants = new Map<string, Variant>()
 
-  /** @param until Overrides the scenario's end time, in µs. */
+  /** @param until An earlier end time for each run, in µs. */
   constructor(scenario: Scenario, until?: Micros) {
     this.scenario = scenario
     this.until = until
-    this.allowedFaults = new AllowedFaults(scenario)
   }
 
   /**
@@ -49,32 +55,49 @@ export class Adversary {
   run(runNumber: number, options: Omit<GuidedRunOptions, 'until'> = {}): GuidedRunResult {
     // The seed label of guided runs. It is stored in saved failures, so it cannot change.
     const seed = `game ${runNumber}`
-    const parameters = drawParameters(this.scenario, seed)
-    const scenario = parameters ? selectVariant(this.scenario, { parameters }) : this.scenario
-    const allowedFaults = parameters ? new AllowedFaults(scenario) : this.allowedFaults
-    const { withholds, repeats } = allowedFaults.lateDelivery
-    const deliversLate = runNumber % lateDeliveryOneIn === 0 && (withholds || repeats)
-    const create = (isRecorded: boolean): GuidedRun =>
-      new (deliversLate ? LateDeliveryRun : FaultInjectionRun)(
-        scenario,
-        allowedFaults,
-        seed,
-        isRecorded,
-      )
-    const until = this.until ?? scenario.until
-    const {
-      events,
-      violations,
-      perils: faultCoverage = [],
-    } = create(false).execute({ ...options, until })
-    if (violations.length === 0) return { events, faultCoverage, failingRun: null }
+    const { scenario, checked, allowedFaults } = this.getVariant(seed)
+    const until = Math.min(this.until ?? scenario.until, scenario.until)
+    const guided = new GuidedRun(checked, allowedFaults, seed, { ...options, until }, false)
+    const run = guided.execute()
+    const result = { events: run.events, faultCoverage: run.perils ?? [], failingRun: null }
+    const checksLiveness = !hasEndlessFaults(scenario) && !guided.mayPreventRecovery
+    const isFinding = ({ property }: Violation) =>
+      checksLiveness || !scenario.holds.some((one) => one.name === property && isLiveness(one))
+    if (!run.violations.some(isFinding)) return result
 
-    const progressOptions = options.vitals && { vitals: options.vitals }
-    const recorded = create(true)
-    const plan = recorded.toPlan(recorded.execute({ ...progressOptions, until }))
-    const replayed = allowedFaults.allows(plan)
-      ? simulate(scenario, { plan, ...progressOptions })
-      : null
-    return { events, faultCoverage, failingRun: replayed?.verdict === 'violated' ? replayed : null }
+    const progress = options.vitals && { vitals: options.vitals }
+    const recorded = new GuidedRun(checked, allowedFaults, seed, { ...progress, until }, true)
+    // A run that stops just short of the end skips the final checks that assume progress.
+    const endsAt = checksLiveness ? run.endedAt : Math.min(run.endedAt, scenario.until - 1)
+    const plan = {
+      ...recorded.toPlan(recorded.execute()),
+      ...(endsAt < scenario.until && { until: endsAt }),
+    }
+    const replayed = simulate(scenario, { plan, ...progress })
+    return replayed.violations.some(isFinding) ? { ...result, failingRun: replayed } : result
   }
+
+  private getVariant(seed: string): Variant {
+    const parameters = drawParameters(this.scenario, seed)
+    const key = JSON.stringify(parameters ?? {})
+    let variant = this.variants.get(key)
+    if (variant === undefined) {
+      const scenario = parameters ? selectVariant(this.scenario, { parameters }) : this.scenario
+      const checked = hasEndlessFaults(scenario)
+        ? { ...scenario, holds: scenario.holds.filter((property) => !isLiveness(property)) }
+        : scenario
+      variant = { scenario, checked, allowedFaults: new AllowedFaults(scenario) }
+      if (this.variants.size >= cachedVariantsMax) this.variants.clear()
+      this.variants.set(key, variant)
+    }
+    return variant
+  }
+}
+
+function hasEndlessFaults(scenario: Scenario): boolean {
+  return scenario.healAt === null && hasAimableFaults(scenario)
+}
+
+function isLiveness({ type }: Property): boolean {
+  return type === 'eventually'
 }

@@ -2,7 +2,13 @@ import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
 import type { TimerPin, TimerPolicy } from '../../simulation/scenario/timer-pins.ts'
-import type { FaultInjectionStrategy } from './fault-injection-strategy.ts'
+
+export interface TimerStrategy {
+  /** The number of distinct values that a randomized timer may take. */
+  readonly distinctDelays: number
+  /** One in this many timers keeps its random delay, so that ties are eventually broken. */
+  readonly unalignedOneIn: number
+}
 
 /**
  * Restricts randomized timers to a few values of their range, so that several nodes' timers expire
@@ -11,32 +17,38 @@ import type { FaultInjectionStrategy } from './fault-injection-strategy.ts'
 export class AlignedTimers implements TimerPolicy {
   /** The timer delays that were overridden. A plan that lists them reproduces this run. */
   readonly pins: TimerPin[] = []
+  /** `null` leaves timers alone. */
+  strategy: TimerStrategy | null = null
   private readonly countsByTimer = new Map<string, number>()
   private readonly random: Random
-  private readonly strategy: FaultInjectionStrategy
+  private readonly end: Micros
   private readonly isRecorded: boolean
 
-  constructor(random: Random, strategy: FaultInjectionStrategy, isRecorded: boolean) {
+  /**
+   * @param end The time in µs from which timers are left alone. Protocols rely on their randomness
+   *   to make progress after the faults.
+   */
+  constructor(random: Random, end: Micros, isRecorded: boolean) {
     this.random = random
-    this.strategy = strategy
+    this.end = end
     this.isRecorded = isRecorded
   }
 
   /** Returns the delay to use for a timer that is being set. `delay` was drawn from `range`. */
-  next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay): Micros {
-    const after = typeof range === 'number' ? delay : this.alignDelay(delay, range)
+  next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay, now: Micros): Micros {
+    const isAligned = typeof range !== 'number' && now + range[1] < this.end
+    const after = isAligned ? this.alignDelay(delay, range) : delay
     if (this.isRecorded) this.recordPin({ node, timer, key, after }, after !== delay)
     return after
   }
 
-  /**
-   * Picks one of `distinctTimerDelays` evenly spaced delays, or occasionally keeps the random one.
-   */
+  /** Picks one of a few evenly spaced delays, or occasionally keeps the random one. */
   private alignDelay(delay: Micros, [min, max]: readonly [Micros, Micros]): Micros {
     const { random, strategy } = this
-    const { distinctTimerDelays: levels, unalignedTimerOneIn } = strategy
-    if (levels === 0 || random.chance(1, unalignedTimerOneIn)) return delay
-    return min + Math.floor(((max - min) * random.int(0, levels - 1)) / levels)
+    if (strategy === null) return delay
+    const { distinctDelays, unalignedOneIn } = strategy
+    if (random.chance(1, unalignedOneIn)) return delay
+    return min + Math.floor(((max - min) * random.int(0, distinctDelays - 1)) / distinctDelays)
   }
 
   private recordPin(pin: Required<Omit<TimerPin, 'nth'>>, isPinned: boolean): void {

@@ -1,193 +1,263 @@
-import { filterByGeneratorBudgets } from '../../faults/admission.ts'
-import { crash, type Fault, type TimedFault } from '../../faults/fault.ts'
-import type { FaultGenerator } from '../../faults/generator.ts'
+/**
+ * The fault model of guided runs. Fault generators are opaque functions, so their output is
+ * sampled: a guided run may inject a fault that a generator was seen to draw, on the same nodes,
+ * for a duration within the range that it declares or was seen to use, and within that generator's budget. It is free to
+ * choose when, and (except for wipes and generators without a budget) how often.
+ */
+import type { Fault, TimedFault } from '../../faults/fault.ts'
+import type { FaultGenerator, FaultOutlook, Span } from '../../faults/generator.ts'
 import { faultLabel } from '../../faults/label.ts'
+import { listUnavoidableFaults } from '../../faults/program-faults.ts'
+import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { createLatencySampler } from '../../network/latency.ts'
-import { defaultLink } from '../../network/link.ts'
-import { listNamedNodes } from '../../network/partition.ts'
-import {
-  createPlanWithout,
-  drawFaults,
-  getFaultContext,
-  type Plan,
-} from '../../simulation/scenario/plan.ts'
+import { listNamedNodes, type PartitionShape } from '../../network/partition.ts'
+import { createPlanWithout, getFaultContext, type Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { AllowedDeliveries } from './allowed-deliveries.ts'
 
 /**
- * A fault that a guided run can inject on a node. A cut isolates the node from the other servers.
+ * A fault that a guided run can aim at a node. An `isolation` is a partition into two sides, with
+ * the node on the smaller one; `partition` includes all other shapes too.
  */
-export type NodeFaultKind = 'crash' | 'pause' | 'cut' | 'cut one way'
+export type AimedFaultKind = 'crash' | 'wipe' | 'pause' | 'isolation' | 'partition' | 'clog'
 
-const kindByLabel: Readonly<Record<string, NodeFaultKind>> = {
-  crash: 'crash',
-  pause: 'pause',
-  partition: 'cut',
-  'partition-isolate': 'cut',
-  'partition-oneWay': 'cut one way',
+/** A fault that a generator drew, which a guided run may repeat at another time. */
+export interface FaultTemplate {
+  readonly fault: Fault
+  readonly limits: FaultLimits
 }
 
-/**
- * Whether guided search applies: the scenario generates suitable faults and expects no violations.
- */
-export function supportsGuidedSearch({ faults, violates }: Scenario): boolean {
+/** What one generator was seen to do with one type of fault. */
+export interface FaultLimits {
+  readonly generator: FaultGenerator
+  /** The shortest and the longest duration in µs. */
+  readonly durations: Span
+  /** The most faults of this type in one run; `Infinity` if only the budget limits them. */
+  readonly countMax: number
+  /** Whether even the densest sample hits its nodes only a few times each. */
+  readonly isRare: boolean
+}
+
+/** Fault kinds that are independent of others. Clock and disk faults come in related sequences. */
+const standaloneKinds = /^(?:crash|wipe|pause|slow|partition|clog|degrade|delay)\b/
+
+/** Number of schedules sampled from each generator. */
+const sampleCount = 24
+
+/** A generator that draws this many faults per node in one run leaves no time for repairs. */
+const frequentFaultsPerNode = 4
+
+/** Whether guided runs can do something that seeds cannot, and no violation is expected. */
+export function supportsGuidedSearch(scenario: Scenario): boolean {
   return (
-    violates.length === 0 &&
-    faults.some(
-      (source) =>
-        'generate' in source &&
-        source.kinds.some((kind) => kind in kindByLabel || kind === 'delay'),
-    )
+    scenario.violates.length === 0 &&
+    (hasAimableFaults(scenario) || listPrograms(scenario).length > 0)
   )
 }
 
-/**
- * Fault kinds that can be injected independently. Clock and disk faults come in related sequences.
- */
-const standaloneKinds = /^(?:crash|wipe|pause|slow|partition|clog|degrade|delay)\b/
+/** Whether the scenario generates faults that a guided run can aim at steps and messages. */
+export function hasAimableFaults({ faults, nodes }: Scenario): boolean {
+  const canBeAimed = (kind: string) => kind !== 'slow' && standaloneKinds.test(kind)
+  return (
+    Object.values(nodes).some(({ definition }) => !definition.client) &&
+    faults.some((source) => 'generate' in source && source.kinds.some(canBeAimed))
+  )
+}
 
-/** Number of plans sampled to learn which faults a scenario's generators produce. */
-const samplePlanCount = 24
+/** Lists the nodes that are real Node.js programs. */
+export function listPrograms({ nodes }: Scenario): string[] {
+  return Object.keys(nodes).filter((id) => nodes[id]!.definition.isReal)
+}
 
-/**
- * The faults that a guided run may inject: only those that the scenario's generators can produce.
- * Any violation it finds is therefore within the scenario's fault model.
- */
+/** The faults that guided runs may inject into one scenario. */
 export class AllowedFaults {
-  /** The nodes of the system under test. */
-  readonly servers: readonly string[]
-  /** The nodes that each fault kind may target; empty for kinds that are never generated. */
-  readonly targets: Readonly<Record<NodeFaultKind, readonly string[]>>
-  /** The nodes that may lose their disks, and the most wipes in one run. */
-  readonly wipes: { readonly nodes: readonly string[]; readonly countMax: number }
-  /** The maximum number of nodes that may be down at once. */
-  readonly downMax: number
-  /** Whether server-to-server messages may be heavily reordered. */
-  readonly delaysMessages: boolean
-  /** Whether server-to-server messages may be duplicated. */
-  readonly repeatsMessages: boolean
-  /**
-   * Whether a `LateDeliveryRun` may withhold or duplicate messages, and the maximum delay in µs.
-   */
-  readonly lateDelivery: {
-    readonly withholds: boolean
-    readonly repeats: boolean
-    readonly delayMax: Micros
-  }
-  /** Median message latency in µs. */
-  readonly medianLatency: Micros
-  /** The time after which no more faults are injected, in µs. */
-  readonly end: Micros
+  /** The nodes of the system under test, and the time in µs by which all faults must end. */
+  readonly context: FaultOutlook
+  /** What may happen to individual messages. */
+  readonly deliveries: AllowedDeliveries
   private readonly scenario: Scenario
   private readonly generators: readonly FaultGenerator[]
-  /** The generators that the guided run replaces. */
-  private readonly replacedGenerators: readonly FaultGenerator[]
+  /** By fault kind, then by the node that the fault is aimed at. */
+  private readonly templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
 
   constructor(scenario: Scenario) {
-    const { faults, network } = scenario
-    const { nodes, until } = getFaultContext(scenario)
     this.scenario = scenario
-    this.generators = faults.filter((source) => 'generate' in source)
-    this.replacedGenerators = this.generators.filter(({ kinds }) =>
-      kinds.every((kind) => standaloneKinds.test(kind)),
+    this.context = getFaultContext(scenario)
+    this.generators = scenario.faults.filter((source) => 'generate' in source)
+    const sampled = this.generators.flatMap((generator, index) => this.sample(generator, index))
+    this.deliveries = new AllowedDeliveries(
+      scenario,
+      sampled,
+      this.generators.some((generator) => this.limitsPartitions(generator)),
     )
-    this.servers = nodes
-    this.end = until
-    // The sampler maps a uniform 32-bit draw to a latency, so the midpoint gives the median.
-    this.medianLatency = createLatencySampler(network.latency ?? defaultLink.latency)(0x8000_0000)
-    const schedules = this.drawSchedules()
-    const drawn = schedules.flat()
-    const findTargets = (faultKind: NodeFaultKind) => {
-      const affected = new Set(
-        drawn.flatMap((fault) =>
-          kindByLabel[faultLabel(fault)] === faultKind ? getAffectedNodes(fault) : [],
-        ),
-      )
-      return this.servers.filter((id) => affected.has(id))
-    }
-    this.targets = {
-      crash: findTargets('crash'),
-      pause: findTargets('pause'),
-      cut: findTargets('cut'),
-      'cut one way': findTargets('cut one way'),
-    }
-    const wipes = schedules.map((schedule) =>
-      schedule.filter(({ type }) => type === 'wipe').flatMap(getAffectedNodes),
+  }
+
+  allows(kind: AimedFaultKind): boolean {
+    return this.templates.has(kind)
+  }
+
+  /** Lists the nodes that a kind of fault can be aimed at. */
+  listTargets(kind: AimedFaultKind): string[] {
+    return [...(this.templates.get(kind)?.keys() ?? [])]
+  }
+
+  /** Lists the faults of a kind that can be aimed at a node. */
+  listTemplates(kind: AimedFaultKind, node: string): readonly FaultTemplate[] {
+    return this.templates.get(kind)?.get(node) ?? []
+  }
+
+  /**
+   * Returns the seed's plan without the faults that a guided run injects itself. Real programs
+   * get a random half of the faults that any healthy machine has, such as reordered writes.
+   * @param keepsBackground Keeps the seed's network faults and slowdowns.
+   */
+  createBasePlan(seed: string, keepsBackground: boolean): Plan {
+    const omitted = this.generators.filter(
+      ({ kinds }) => !keepsBackground && kinds.every((kind) => standaloneKinds.test(kind)),
     )
-    this.wipes = {
-      nodes: this.servers.filter((id) => wipes.some((wiped) => wiped.includes(id))),
-      countMax: Math.max(...wipes.map(({ length }) => length)),
-    }
-    this.downMax = this.computeDownMax()
-    const linkChanges = drawn.flatMap((fault) => (fault.type === 'degrade' ? fault.change : []))
-    const allowsReordering = [network, ...Object.values(network.links ?? {})].every(
-      ({ order }) => order !== 'fifo',
-    )
-    this.delaysMessages =
-      allowsReordering && linkChanges.some(({ latency }) => latency !== undefined)
-    this.repeatsMessages =
-      allowsReordering && [network, ...linkChanges].some(({ duplication = 0 }) => duplication > 0)
-
-    const delays = drawn.filter((fault) => fault.type === 'delay')
-    const delayMax =
-      this.delaysMessages || this.repeatsMessages
-        ? until
-        : Math.max(0, ...delays.map(({ by }) => by))
-    const delaysOriginals = delays.some(({ duplicate }) => !duplicate)
-    this.lateDelivery = {
-      delayMax,
-      // A message that is withheld for longer than it may be delayed is lost, as in a partition.
-      withholds:
-        this.delaysMessages ||
-        (delaysOriginals && (delayMax >= until || this.targets.cut.length > 0)),
-      repeats: this.repeatsMessages || delays.some(({ duplicate }) => duplicate),
-    }
+    const plan = createPlanWithout(omitted, this.scenario, seed)
+    const isKept = ({ fault }: TimedFault) =>
+      this.isExplicit(fault) || !isMovable(fault) || (keepsBackground && !stopsNode(fault))
+    return { ...plan, faults: [...this.drawUnavoidableFaults(seed), ...plan.faults.filter(isKept)] }
   }
 
-  /** Returns the seed's plan without the faults that a guided run injects itself. */
-  createBasePlan(seed: string): Plan {
-    const plan = createPlanWithout(this.replacedGenerators, this.scenario, seed)
-    return { ...plan, faults: plan.faults.filter(({ fault }) => !this.isReplaceable(fault)) }
-  }
-
-  /** Whether a plan stays within the limits of the scenario's generators. */
-  allows({ faults }: Plan): boolean {
-    const drawn = faults.filter(({ fault }) => !this.isExplicit(fault))
-    return this.filterWithinBudgets(drawn).length === drawn.length
-  }
-
-  /** Whether the fault was generated, and could equally occur at another time. */
-  private isReplaceable(fault: Fault): boolean {
-    return standaloneKinds.test(faultLabel(fault)) && !this.isExplicit(fault)
-  }
-
-  /** Whether the scenario specifies this very fault, as opposed to a generator drawing it. */
-  private isExplicit(fault: Fault): boolean {
+  /** Whether the scenario lists this very fault, as opposed to a generator drawing it. */
+  isExplicit(fault: Fault): boolean {
     if (fault.type === 'delay' && fault.where !== undefined) return true
     return this.scenario.faults.some((source) => 'fault' in source && source.fault === fault)
   }
 
-  private filterWithinBudgets(schedule: readonly TimedFault[]): readonly TimedFault[] {
-    return filterByGeneratorBudgets(this.generators, schedule, getFaultContext(this.scenario))
+  private drawUnavoidableFaults(seed: string): TimedFault[] {
+    const programs = listPrograms(this.scenario)
+    if (programs.length === 0 || this.context.until === 0) return []
+    const random = new Random(`${seed}/unavoidable faults`)
+    return programs
+      .flatMap(listUnavoidableFaults)
+      .filter(() => random.chance(1, 2))
+      .map((fault) => ({ at: 0, fault }))
   }
 
-  /** Samples fault schedules from the generators, with the scenario's current parameters. */
-  private drawSchedules(): Fault[][] {
-    return Array.from({ length: samplePlanCount }, (_, number) =>
-      drawFaults(this.scenario, `${number}~repertoire`)
-        .map(({ fault }) => fault)
-        .filter((fault) => this.isReplaceable(fault)),
+  /** Adds the templates of a generator, and returns all faults that it drew. */
+  private sample(generator: FaultGenerator, index: number): Fault[] {
+    const { context } = this
+    const schedules = Array.from({ length: sampleCount }, (_, number) =>
+      generator
+        .generate(new Random(`sample ${number}/faults/${index}`), context)
+        .filter(({ fault }) => isMovable(fault)),
     )
+    const faults = schedules.flat().map(({ fault }) => fault)
+    const limitsByKey = new Map<string, FaultLimits>()
+    for (const fault of faults) {
+      const declared = generator.ranges?.(fault, context).lasts
+      // Without a declared range, the generator may treat each node differently.
+      const getKey = (other: Fault) =>
+        declared === undefined && 'node' in other ? `${other.type} ${other.node}` : other.type
+      const key = getKey(fault)
+      const limits = limitsByKey.get(key) ?? {
+        generator,
+        durations:
+          declared ??
+          findDurationRange(
+            schedules.flat().filter((timed) => getKey(timed.fault) === key),
+            context.until,
+          ),
+        ...deriveFrequency(generator, fault, schedules),
+      }
+      limitsByKey.set(key, limits)
+      for (const [kind, targets] of classifyFault(fault))
+        for (const node of targets) this.addTemplate(kind, node, { fault, limits })
+    }
+    return faults
   }
 
-  private computeDownMax(): number {
-    return this.filterWithinBudgets(
-      this.targets.crash.map((node) => ({ at: 0, fault: crash(node) })),
-    ).length
+  private addTemplate(kind: AimedFaultKind, node: string, template: FaultTemplate): void {
+    const byNode = this.templates.get(kind) ?? new Map<string, FaultTemplate[]>()
+    const templates = byNode.get(node) ?? []
+    this.templates.set(kind, byNode.set(node, templates))
+    templates.push(template)
+  }
+
+  /** Whether a generator's budget counts the nodes that partitions cut off. */
+  private limitsPartitions({ within, kinds }: FaultGenerator): boolean {
+    const groups = this.context.nodes.map((node) => [node])
+    const fault: Fault = { type: 'partition', cut: { shape: 'groups', groups }, lasts: 1 }
+    const cutsLinks = kinds.some((kind) => /^(?:partition|clog)/.test(kind))
+    return cutsLinks && groups.length > 1 && within?.([{ at: 0, fault }], this.context).length === 0
   }
 }
 
-function getAffectedNodes(fault: Fault): readonly string[] {
-  if (fault.type === 'partition') return listNamedNodes(fault.cut)
-  return 'node' in fault ? [fault.node] : []
+/** Whether the fault takes a node down. */
+export function stopsNode({ type }: Fault): boolean {
+  return type === 'crash' || type === 'wipe' || type === 'pause'
+}
+
+/** The duration of a fault in µs; `undefined` if it does not end by itself. */
+function getDuration(fault: Fault): Micros | undefined {
+  return 'lasts' in fault ? fault.lasts : undefined
+}
+
+/** Whether a generated fault could equally occur at another time. */
+function isMovable(fault: Fault): boolean {
+  return getDuration(fault) !== undefined && standaloneKinds.test(faultLabel(fault))
+}
+
+function findDurationRange(faults: readonly TimedFault[], until: Micros): Span {
+  let [shortest, longest] = [Number.POSITIVE_INFINITY, 1]
+  for (const { at, fault } of faults) {
+    const lasts = getDuration(fault)!
+    longest = Math.max(longest, lasts)
+    // A fault at the very end is cut short, which says nothing about the shortest duration.
+    if (at + lasts < until - 1) shortest = Math.min(shortest, lasts)
+  }
+  return [Math.max(1, Math.min(shortest, longest)), longest]
+}
+
+/**
+ * A system survives a wipe only if it has time for repairs, and a generator without a budget may
+ * draw exactly as many crashes as the system tolerates. These are limited to the most in a sample.
+ */
+function deriveFrequency(
+  { within }: FaultGenerator,
+  fault: Fault,
+  schedules: readonly (readonly TimedFault[])[],
+): Pick<FaultLimits, 'countMax' | 'isRare'> {
+  const isSameType = (timed: TimedFault) => timed.fault.type === fault.type
+  const count = Math.max(...schedules.map((all) => all.filter(isSameType).length))
+  const nodes = new Set(
+    schedules
+      .flat()
+      .filter(isSameType)
+      .map((timed) => ('node' in timed.fault ? timed.fault.node : '')),
+  )
+  const isLimited = fault.type === 'wipe' || (within === undefined && stopsNode(fault))
+  return {
+    countMax: isLimited ? count : Number.POSITIVE_INFINITY,
+    isRare: count < frequentFaultsPerNode * nodes.size,
+  }
+}
+
+/** Lists the kinds that a fault belongs to, each with the nodes that it counts as aimed at. */
+function classifyFault(fault: Fault): [AimedFaultKind, readonly string[]][] {
+  if (fault.type === 'crash' || fault.type === 'wipe' || fault.type === 'pause')
+    return [[fault.type, [fault.node]]]
+  if (fault.type === 'clog') return [['clog', listSmallestSides([fault.from, fault.to])]]
+  if (fault.type !== 'partition') return []
+  const { cut } = fault
+  const targets = listCutOffNodes(cut)
+  const isIsolation = cut.shape === 'isolate' || (cut.shape === 'groups' && cut.groups.length === 2)
+  return [
+    ['partition', targets],
+    ['isolation', isIsolation ? targets : []],
+  ]
+}
+
+function listCutOffNodes(cut: PartitionShape): readonly string[] {
+  if (cut.shape === 'groups') return listSmallestSides(cut.groups)
+  if (cut.shape === 'oneWay') return listSmallestSides([cut.from, cut.to])
+  return cut.shape === 'bridge' ? cut.sides.flat() : listNamedNodes(cut)
+}
+
+function listSmallestSides(sides: readonly (readonly string[])[]): string[] {
+  const size = Math.min(...sides.map(({ length }) => length))
+  return sides.filter(({ length }) => length === size).flat()
 }

@@ -8,25 +8,38 @@ interface MessageKey {
   readonly nth: number
 }
 
+interface Change {
+  /** The delay of each copy in µs, as chosen when it was sent; `null` if the network chose. */
+  readonly delays: readonly Micros[] | null
+  /** The times in µs of the arrivals that were added later. */
+  readonly lateArrivals: Micros[]
+}
+
 /**
- * Records the messages that a guided (adversarial) run withheld or delivered late, so that a plan
- * can reproduce their arrival times.
+ * Records the messages whose delivery a guided run changed, so that a plan can reproduce their
+ * arrival times.
  */
 export class ChangedArrivals {
-  /** The times of the late arrivals of each message in µs. */
-  private readonly lateArrivalTimes = new Map<string, Micros[]>()
+  private readonly changes = new Map<string, Change>()
+  private readonly isRecorded: boolean
 
-  withhold(message: MessageKey): void {
-    this.lateArrivalTimes.set(formatKey(message), [])
+  /** @param isRecorded False if no plan will be needed, which saves the work. */
+  constructor(isRecorded: boolean) {
+    this.isRecorded = isRecorded
   }
 
+  /** Notes the delays in µs that the run chose for a message when it was sent. */
+  decide(message: MessageKey, delays: readonly Micros[]): void {
+    if (this.isRecorded) this.changes.set(formatKey(message), { delays, lateArrivals: [] })
+  }
+
+  /** Notes a further arrival of a message that was sent earlier. */
   add(message: MessageKey, arrival: Micros): void {
+    if (!this.isRecorded) return
     const key = formatKey(message)
-    this.lateArrivalTimes.set(key, [...(this.lateArrivalTimes.get(key) ?? []), arrival])
-  }
-
-  arrivesLate(message: MessageKey): boolean {
-    return (this.lateArrivalTimes.get(formatKey(message))?.length ?? 0) > 0
+    const change = this.changes.get(key) ?? { delays: null, lateArrivals: [] }
+    this.changes.set(key, change)
+    change.lateArrivals.push(arrival)
   }
 
   /**
@@ -35,11 +48,12 @@ export class ChangedArrivals {
   toPins(sent: readonly SentMessage[], nodes: readonly string[]): Pin[] {
     return sent.flatMap((message) => {
       const { from, to, nth, at, arrivals } = message
-      const late = this.lateArrivalTimes.get(
+      const change = this.changes.get(
         formatKey({ from: nodes.indexOf(from), to: nodes.indexOf(to), nth }),
       )
-      if (late === undefined) return []
-      return { ...toPin(message), arrivals: [...arrivals, ...late.map((time) => time - at)] }
+      if (change === undefined) return []
+      const lateDelays = change.lateArrivals.map((time) => time - at)
+      return { ...toPin(message), arrivals: [...(change.delays ?? arrivals), ...lateDelays] }
     })
   }
 }

@@ -1,53 +1,77 @@
-// Limits the CPU time of guided runs (adversarial runs that choose faults by observing the nodes)
-// to a fraction of the time spent on ordinary seeds.
+// Decides how many guided runs (adversarial runs that choose faults by observing the nodes) follow
+// the ordinary seeds. The budget is estimated CPU time, computed from counts of runs and events and
+// never from a clock, so a campaign gives the same results on any machine.
 
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { Batch } from '../batch.ts'
 import { Adversary } from './adversary.ts'
-import { supportsGuidedSearch } from './allowed-faults.ts'
+import { hasAimableFaults, listPrograms, supportsGuidedSearch } from './allowed-faults.ts'
 
 // CPU costs, in units of one event of an ordinary run. The overheads are per run. A guided event
-// costs more because it is observed, and comes from the busy start of a run.
+// costs more because it is observed.
 const seedOverhead = 1_700
 const guidedRunOverhead = 1_100
-const guidedEventCost = 3
+const guidedEventCost = 2
 
-/** Guided runs may cost this fraction of the ordinary runs. */
+/** Guided runs may always cost this fraction of the ordinary runs. */
 const budgetFraction = 0.35
 
-/**
- * Number of guided runs before their cost is known, and the maximum before the budget is
- * recomputed.
- */
-const firstBatchSize = 8
+/** The allowance on top of that after the default number of seeds: about two seconds. */
+const defaultAllowance = 1_000_000
+const defaultSeeds = 100
+/** Beyond this many seeds, the allowance grows in proportion to them. */
+const proportionalSeedsMin = 1_000
+
+/** An event of a real program costs many ordinary ones, so the allowance buys fewer. */
+const programAllowanceDivisor = 5
+
+/** Runs come in growing batches, and the search ends after the batch with the first failure. */
+const batchSizeMin = 8
 const batchSizeMax = 256
 
 /** The work done so far. `games` counts guided runs, and `eventsOfGames` their events. */
 type Tally = Pick<Batch, 'seeds' | 'events' | 'games' | 'eventsOfGames'>
 
+/** A `light` search has no allowance. It is for callers that search many variants of the code. */
+export type SearchEffort = 'full' | 'light'
+
+/** Returns the size of the next batch of guided runs; 0 once the budget is spent. */
+export function countAffordableGuidedRuns(
+  scenario: Scenario,
+  { seeds, events, games, eventsOfGames }: Tally,
+  effort: SearchEffort = 'full',
+): number {
+  if (seeds === 0 || !supportsGuidedSearch(scenario)) return 0
+  const allowance = effort === 'full' ? computeAllowance(scenario, seeds) : 0
+  const budget = allowance + budgetFraction * (events + seedOverhead * seeds)
+  const eventsPerRun = games === 0 ? events / seeds : eventsOfGames / games
+  const affordable = Math.floor(budget / (guidedRunOverhead + guidedEventCost * eventsPerRun))
+  const batchSize = Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(games / 4)))
+  return Math.max(0, Math.min(batchSize, affordable - games))
+}
+
 /**
- * Returns how many more guided runs the budget allows. The budget depends only on event counts, so
- * a campaign gives the same results on any machine.
+ * Few seeds ask for a quick check, so the allowance rises steeply up to the default number: at half
+ * of it, it is a sixteenth. From there it grows with the square root.
  */
-export function countAffordableGuidedRuns(scenario: Scenario, tally: Tally): number {
-  if (!supportsGuidedSearch(scenario)) return 0
-  const { seeds, events, games, eventsOfGames } = tally
-  const cost = guidedEventCost * eventsOfGames + guidedRunOverhead * games
-  const remaining = budgetFraction * (events + seedOverhead * seeds) - cost
-  if (remaining <= 0) return 0
-  return games === 0
-    ? firstBatchSize
-    : Math.min(batchSizeMax, Math.floor((remaining * games) / cost))
+function computeAllowance(scenario: Scenario, seeds: number): number {
+  if (!hasAimableFaults(scenario)) return 0
+  const ratio = Math.min(seeds, proportionalSeedsMin) / defaultSeeds
+  const scale = ratio < 1 ? ratio * ratio * ratio * ratio : Math.sqrt(ratio)
+  const divisor = listPrograms(scenario).length > 0 ? programAllowanceDivisor : 1
+  return (defaultAllowance * scale * Math.max(1, seeds / proportionalSeedsMin)) / divisor
 }
 
 /** Executes guided runs on this thread, within the budget that ordinary runs have accrued. */
 export class GuidedRunScheduler {
   private readonly scenario: Scenario
+  private readonly effort: SearchEffort
   private readonly tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
   private adversary: Adversary | null = null
 
-  constructor(scenario: Scenario) {
+  constructor(scenario: Scenario, effort: SearchEffort = 'full') {
+    this.effort = effort
     this.scenario = scenario
   }
 
@@ -56,10 +80,10 @@ export class GuidedRunScheduler {
     return this.tally.eventsOfGames
   }
 
-  /** Adds a passing run to the budget, weighted as `seeds` seeds. */
-  recordRun({ events }: Run, seeds = 1): void {
-    this.tally.seeds += seeds
-    this.tally.events += seeds * events
+  /** Adds an ordinary run to the budget. */
+  recordRun({ events }: Run): void {
+    this.tally.seeds++
+    this.tally.events += events
   }
 
   /**
@@ -67,11 +91,11 @@ export class GuidedRunScheduler {
    * @param first The number of the first guided run.
    */
   runWithinBudget(first = 1): Run | null {
-    const { scenario, tally } = this
+    const { scenario, tally, effort } = this
     for (
-      let remaining = countAffordableGuidedRuns(scenario, tally);
+      let remaining = countAffordableGuidedRuns(scenario, tally, effort);
       remaining > 0;
-      remaining = countAffordableGuidedRuns(scenario, tally)
+      remaining = countAffordableGuidedRuns(scenario, tally, effort)
     ) {
       this.adversary ??= new Adversary(scenario)
       for (; remaining > 0; remaining--) {

@@ -1,17 +1,225 @@
+/**
+ * One guided run. It observes the servers' steps and messages, and passes them to the tactics that
+ * its strategy enables: nemeses inject faults after selected steps, message rules lose, delay or
+ * duplicate groups of messages, stale messages arrive after role changes, and timers are aligned.
+ *
+ * Invariants: every decision comes from one random stream, so the run depends only on its seed; no
+ * tactic exceeds `AllowedFaults`; faults end and late messages arrive by `healAt`, after which the
+ * run continues undisturbed; and `toPlan` lists every decision, so it replays without this class.
+ */
+import type { NodeView, WatchedNodes } from '../../checkers/property.ts'
+import { sortByTime } from '../../faults/generator.ts'
+import { Random } from '../../kernel/random.ts'
+import { hashText } from '../../kernel/text-hash.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { AnyMessage } from '../../node/context.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
-import type { Run } from '../../simulation/simulation.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { type Run, Simulation } from '../../simulation/simulation.ts'
 import type { SimulationOptions } from '../../simulation/simulation-options.ts'
+import {
+  type DeliveryDecision,
+  type DeliveryPolicy,
+  LinkMessageCounter,
+} from '../../simulation/transport/pinned-network.ts'
+import { ChangeDetector, listKindsUnderTest } from '../search/change-detector.ts'
+import { AlignedTimers } from './aligned-timers.ts'
+import { type AllowedFaults, hasAimableFaults } from './allowed-faults.ts'
+import { ChangedArrivals } from './changed-arrivals.ts'
+import { FaultScheduler } from './fault-scheduler.ts'
+import { LossyPartition } from './lossy-partition.ts'
+import { MessageClassifier } from './message-classifier.ts'
+import { lost, MessageRules } from './message-rules.ts'
+import { Nemesis } from './nemesis.ts'
+import { RoleTracker } from './role-tracker.ts'
+import type { RunContext } from './run-context.ts'
+import { StaleMessages } from './stale-messages.ts'
+import type { Signal } from './step-selector.ts'
+import { drawStrategy, type Strategy } from './strategy.ts'
 
 /**
- * The end time, progress counters for a watchdog (`vitals`), and whether to track fault coverage
- * (`perils`).
+ * An earlier end time in µs, progress counters for a watchdog (`vitals`), and whether to track
+ * fault coverage (`perils`).
  */
 export type GuidedRunOptions = Pick<SimulationOptions, 'until' | 'vitals' | 'perils'>
 
-/** A run that chooses faults and message deliveries on the fly, by observing the nodes. */
-export interface GuidedRun {
-  /** Runs once. The result depends only on the scenario and the run's seed. */
-  execute(options: GuidedRunOptions): Run
-  /** Converts the decisions of a recorded `execute` into an ordinary plan. */
-  toPlan(run: Run): Plan
+export class GuidedRun implements DeliveryPolicy {
+  readonly strategy: Strategy
+  private readonly context: RunContext
+  private readonly counts: LinkMessageCounter
+  private readonly classifier = new MessageClassifier()
+  private readonly arrivals: ChangedArrivals
+  private readonly scheduler: FaultScheduler
+  private readonly staleMessages: StaleMessages | null
+  private readonly lossyPartition: LossyPartition | null
+  private readonly timers: AlignedTimers
+  private readonly roles: RoleTracker
+  private stateChanges!: ChangeDetector
+  /** The tactics of the current phase. */
+  private nemeses: readonly Nemesis[] = []
+  private rules: MessageRules | null = null
+  private signals: readonly Signal[] = []
+  /** By node index, as of the node's last event. */
+  private readonly wasDown: boolean[]
+  private readonly diskOperations: { readonly count: number; readonly hash: number }[]
+  /** Whether a message was sent over a connection, which a lossy partition cannot affect. */
+  private usesConnections = false
+
+  /** @param isRecorded Whether `toPlan` will be called. */
+  constructor(
+    scenario: Scenario,
+    allowedFaults: AllowedFaults,
+    seed: string,
+    options: GuidedRunOptions,
+    isRecorded: boolean,
+  ) {
+    const random = new Random(`${seed}/adversary`)
+    const end = hasAimableFaults(scenario)
+      ? Math.min(allowedFaults.context.until, options.until ?? scenario.until)
+      : 0
+    const strategy = drawStrategy(random, allowedFaults, end)
+    this.strategy = strategy
+    this.timers = new AlignedTimers(random, end, isRecorded)
+    const simulation = new Simulation(scenario, {
+      ...options,
+      plan: allowedFaults.createBasePlan(seed, strategy.keepsBackgroundFaults),
+      // The policy that decides how each message is delivered; see `next`.
+      fates: this,
+      timers: this.timers,
+      watch: (nodes) => this.watch(scenario, nodes),
+      // Skips copying messages and checking them for mutation.
+      messages: 'trusted',
+      recordSent: isRecorded,
+    })
+    const { nodes } = simulation
+    const isServer = nodes.map((id) => !scenario.nodes[id]!.definition.client)
+    const fixedTarget = end === 0 ? -1 : nodes.indexOf(random.pick(allowedFaults.context.nodes))
+    const context = { simulation, allowedFaults, random, nodes, isServer, fixedTarget, end }
+    const { phases, lossyPartition, timeScale } = strategy
+    this.context = context
+    this.counts = new LinkMessageCounter(nodes.length)
+    this.arrivals = new ChangedArrivals(isRecorded)
+    this.scheduler = new FaultScheduler(context, strategy.allowsRecovery)
+    this.staleMessages = phases.some(({ staleMessages }) => staleMessages !== null)
+      ? new StaleMessages(context, this.arrivals)
+      : null
+    this.lossyPartition = lossyPartition && new LossyPartition(context, lossyPartition)
+    this.roles = new RoleTracker(context, timeScale)
+    this.wasDown = nodes.map(() => false)
+    this.diskOperations = nodes.map(() => ({ count: 0, hash: 0 }))
+  }
+
+  /** Whether its crashes may rightly prevent progress; see `FaultScheduler`. */
+  get mayPreventRecovery(): boolean {
+    return this.scheduler.mayPreventRecovery
+  }
+
+  execute(): Run {
+    const { context, scheduler } = this
+    const { simulation } = context
+    for (const { until, nemeses, messageRules, staleMessages, timers } of this.strategy.phases) {
+      this.nemeses = nemeses.map((nemesis) => new Nemesis(context, nemesis, scheduler))
+      this.signals = nemeses.flatMap(({ steps }) => steps.signals)
+      this.rules = messageRules && new MessageRules(context, messageRules)
+      this.staleMessages?.setStrategy(staleMessages)
+      this.timers.strategy = timers
+      simulation.runUntil(until)
+    }
+    return simulation.run()
+  }
+
+  /** Converts the decisions of a recorded run into an ordinary plan. */
+  toPlan({ plan, sent = [] }: Run): Plan {
+    const pins = this.arrivals.toPins(sent, this.context.nodes)
+    const timers = this.timers.pins
+    return {
+      ...plan,
+      faults: sortByTime([...plan.faults, ...this.scheduler.listFaults()]),
+      ...(pins.length > 0 && { pins }),
+      ...(timers.length > 0 && { timers }),
+    }
+  }
+
+  /** Decides the delivery of a message that is being sent; `null` leaves it to the network. */
+  next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null {
+    const nth = this.counts.next(from, to)
+    const { now } = this.context.simulation
+    if (from === to || now >= this.context.end) return null
+    const messageClass = this.observeSend(from, to, message, now)
+    const sent = { from, to, message, call, nth, messageClass, sentAt: now }
+    const isCut = this.lossyPartition?.loses(from, to, now) ?? false
+    const isLost = this.staleMessages?.onSend(sent, isCut, this.roles.epochs[from]!) ?? isCut
+    const decision = isLost ? lost : (this.rules?.decide(sent) ?? null)
+    if (decision !== null) this.arrivals.decide(sent, decision.arrivals)
+    return decision
+  }
+
+  onConnectionSend(from: number, to: number, message: AnyMessage): void {
+    const { now } = this.context.simulation
+    this.usesConnections = true
+    if (now < this.context.end) this.observeSend(from, to, message, now)
+  }
+
+  /** Reports a message to the nemeses, and returns its class. */
+  private observeSend(from: number, to: number, message: AnyMessage, now: Micros): number {
+    const { isServer, simulation } = this.context
+    const messageClass = this.classifier.classify(message)
+    if (!isServer[from]) return messageClass
+    if (isServer[to]) for (const nemesis of this.nemeses) nemesis.countSend(from)
+    this.reportStep('send', messageClass, from, now)
+    const isProgram = simulation.hosts[from]!.spec.definition.isReal
+    if (isProgram && this.roles.onProgramSend(from, messageClass, now))
+      this.onRoleChange(from, messageClass, now)
+    return messageClass
+  }
+
+  private watch(scenario: Scenario, nodes: WatchedNodes) {
+    this.stateChanges = new ChangeDetector(nodes, listKindsUnderTest(scenario), scenario.abstract)
+    return (node: NodeView, now: Micros) => {
+      if (now < this.context.end && this.context.isServer[node.index]) this.onServerEvent(node, now)
+    }
+  }
+
+  /** Called after a server has handled an event, crashed or started. */
+  private onServerEvent(node: NodeView, now: Micros): void {
+    const { index, up } = node
+    const { roles, stateChanges, staleMessages, lossyPartition, signals } = this
+    const hasRestarted = this.wasDown[index]
+    this.wasDown[index] = !up
+    if (!up) return
+    if (hasRestarted) {
+      roles.onRestart(index)
+      staleMessages?.onRestart(index)
+      this.reportStep('restart', 0, index, now)
+    }
+    if (signals.includes('disk')) this.observeDisk(index, now)
+    const role = staleMessages !== null || signals.includes('role') ? roles.onEvent(node) : null
+    if (role !== null) this.onRoleChange(index, role, now)
+    if (signals.includes('state') && stateChanges.detectChange(node))
+      this.reportStep('state', stateChanges.getAbstractStates(node)[0]!, index, now)
+    this.reportStep('event', 0, index, now)
+    if (lossyPartition !== null && now < lossyPartition.until)
+      staleMessages?.whileIsolated(lossyPartition.target, now)
+  }
+
+  /** Reports a disk operation together with the previous one, which tells code paths apart. */
+  private observeDisk(node: number, now: Micros): void {
+    const { operationCount, lastOperation, lastFile } = this.context.simulation.hosts[node]!.disk
+    const previous = this.diskOperations[node]!
+    if (operationCount === previous.count) return
+    // Numbered files, such as the segments of a log, count as one.
+    const hash = hashText(`${lastOperation} ${lastFile.replace(/\d+/g, '')}`)
+    this.diskOperations[node] = { count: operationCount, hash }
+    this.reportStep('disk', hash ^ (previous.hash >>> 1), node, now)
+  }
+
+  private onRoleChange(node: number, role: number, now: Micros): void {
+    this.staleMessages?.onRoleChange(node)
+    this.reportStep('role', role, node, now)
+  }
+
+  private reportStep(signal: Signal, detail: number, node: number, now: Micros): void {
+    const lossyPartition = this.usesConnections ? null : this.lossyPartition
+    for (const nemesis of this.nemeses) nemesis.onStep(signal, detail, node, now, lossyPartition)
+  }
 }

@@ -32,7 +32,7 @@ const maxFailures = 10
 export function runTrials(scenario: Scenario, seeds: number, { salt }: Grading): TrialResults {
   const limited: Scenario = { ...scenario, events: Math.min(scenario.events, maxEvents) }
   const exercisedNames = new Set<string>()
-  const guidedRuns = new GuidedRunScheduler(limited)
+  const guidedRuns = new GuidedRunScheduler(limited, 'light')
   let [runs, failures] = [0, 0]
   let failing: TrialResults['failing'] = null
   while (runs < seeds && failures < maxFailures) {

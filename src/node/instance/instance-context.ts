@@ -57,6 +57,8 @@ export class InstanceContext
   private cachedPeers: readonly NodeId[] | null = null
   /** The node's random stream; `null` until first used. */
   stream: Random | null = null
+  /** Whether this run enables each label of `buggify`; `null` until the first call. */
+  private rarePaths: Map<string, boolean> | null = null
   instance!: RunningNode
   private environment: NodeEnvironment
 
@@ -129,6 +131,23 @@ export class InstanceContext
 
   get random(): Random {
     return this.stream ?? this.createRandomStream()
+  }
+
+  buggify(label: string): boolean {
+    this.rarePaths ??= new Map()
+    let isEnabled = this.rarePaths.get(label)
+    if (isEnabled === undefined) {
+      if (typeof label !== 'string' || label === '')
+        throw new UsageError(
+          `Expected ctx.buggify(label) with a name for the code path, such as 'early snapshot', got ${JSON.stringify(label)}.`,
+        )
+      // The stream depends only on the seed and the label, so all nodes agree.
+      isEnabled = this.environment.random(`buggify/${label}`).chance(1, 2)
+      this.rarePaths.set(label, isEnabled)
+    }
+    if (!isEnabled || !this.random.chance(1, 4)) return false
+    this.note(`buggify: ${label}`)
+    return true
   }
 
   randomPeer(): NodeId {

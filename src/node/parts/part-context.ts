@@ -127,6 +127,10 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     return this.parentContext.random
   }
 
+  buggify(label: string): boolean {
+    return this.parentContext.buggify(label)
+  }
+
   get from(): NodeId {
     const { node } = this.caller
     return isConnection(node) ? getPeer(node, this.self) : node

@@ -111,7 +111,7 @@ class MutantRunner {
       if (failure !== null) return { runs: baselineRuns, failure }
     }
     const remainingGuidedRuns = () =>
-      useAdversary ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally) : 0
+      useAdversary ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally, 'light') : 0
     for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
       for (; remaining > 0; remaining--) {
         const failure = attempt({ scenario, type: 'game', number: seeds.first + tally.games })

@@ -37,6 +37,11 @@ function sampleLatency(ioKind: 'read' | 'write' | 'fsync'): Micros {
   return host.environment.storage[ioKind] || host.disk.random.int(...launch.diskLatency)
 }
 
+/** Tells guided runs about an operation. A file that is given by its descriptor has no name. */
+function recordOperation(name: string, [file]: unknown[]): void {
+  currentProcess().host.disk.recordOperation(name, typeof file === 'string' ? file : '')
+}
+
 function startOperation(name: string, args: unknown[], isSync: boolean): IoSteps {
   const steps = fsOperations[name]!(...args)
   return currentProcess().describer?.files.track(name, args, steps, isSync) ?? steps
@@ -45,7 +50,10 @@ function startOperation(name: string, args: unknown[], isSync: boolean): IoSteps
 export function callSync(name: string, args: unknown[]): unknown {
   const steps = startOperation(name, args, true)
   for (let step = steps.next(); ; step = steps.next()) {
-    if (step.done) return step.value
+    if (step.done) {
+      recordOperation(name, args)
+      return step.value
+    }
     currentProcess().block(
       step.value === 'fsync'
         ? sampleLatency('fsync')
@@ -71,6 +79,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
       unknown,
       ReturnType<IoSteps['next']>?,
     ]
+    if (!isFirst) recordOperation(name, args)
     if (step !== undefined && !step.done) {
       currentProcess().scheduleRequest('disk', sampleLatency(step.value), advance)
       return

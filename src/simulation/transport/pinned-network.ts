@@ -55,6 +55,8 @@ export interface IndexedMessage {
  */
 export interface DeliveryPolicy {
   next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null
+  /** Called for each message that is sent over a connection, whose delivery it cannot decide. */
+  onConnectionSend?(from: number, to: number, message: AnyMessage): void
 }
 
 /** The delivery policy given by a plan's pins. */

@@ -119,8 +119,10 @@ export class Transmission {
             call,
             isOnConnection,
           )
-    if (isOnConnection) connections.send(from, to, type, sent, call)
-    else if (traffic === null) this.sendOnLink(from, to, type, sent, call)
+    if (isOnConnection) {
+      this.policy?.onConnectionSend?.(from, connections.getRecipient(to), sent)
+      connections.send(from, to, type, sent, call)
+    } else if (traffic === null) this.sendOnLink(from, to, type, sent, call)
     else traffic.enqueue(from, to, type, sent, call)
   }
 

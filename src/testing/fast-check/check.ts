@@ -212,9 +212,7 @@ function runPlans(
   const { runs, plan = plans(scenario), seed } = options
   const property = fc.property(plan, (generated) => {
     const run = simulate(scenario, { plan: generated })
-    // Tests run fewer plans than campaigns run seeds, so each plan counts double towards the budget
-    // of guided runs.
-    guidedRuns.recordRun(run, 2)
+    guidedRuns.recordRun(run)
     if (!passes(run)) throw new ReturnedFalse('it returned false.')
   })
   return fc.check(property, { numRuns: runs, ...(seed !== undefined && { seed }), ...parameters })

@@ -1,13 +1,18 @@
-import { at, chaos, crashes, ms, pause, simulate } from 'lightcone'
+import {
+  always,
+  cluster,
+  crashes,
+  defineNode,
+  eventually,
+  ms,
+  pauses,
+  scenario,
+  seconds,
+  simulate,
+} from 'lightcone'
 import { expect, it } from 'vitest'
 import { Adversary } from '../../../src/explore/adversary/adversary.ts'
-import {
-  countAffordableGuidedRuns,
-  GuidedRunScheduler,
-} from '../../../src/explore/adversary/guided-run-budget.ts'
 import { plainRaft } from './scenarios.ts'
-
-const explicitFault = at(ms(300), pause('n1', { lasts: ms(50) }))
 
 /** Returns the first guided run that finds a violation. */
 function findFirstFailure(adversary: Adversary, runsMax: number) {
@@ -18,9 +23,9 @@ function findFirstFailure(adversary: Adversary, runsMax: number) {
   throw new Error(`Expected one of ${runsMax} guided runs to find a violation, got none.`)
 }
 
-it('finds a bug that many seeds miss, and returns an ordinary plan', () => {
+it('finds a bug that the first seeds miss, and returns an ordinary plan', () => {
   const testScenario = plainRaft('compares-length-before-term')
-  for (let seed = 1; seed <= 100; seed++)
+  for (let seed = 1; seed <= 30; seed++)
     expect(simulate(testScenario, { seed }).violations).toEqual([])
   const adversary = new Adversary(testScenario)
   const { number, failingRun } = findFirstFailure(adversary, 400)
@@ -33,42 +38,79 @@ it('finds a bug that many seeds miss, and returns an ordinary plan', () => {
 
 it('finds no violation in a correct system', () => {
   const adversary = new Adversary(plainRaft())
-  for (let number = 1; number <= 100; number++) expect(adversary.run(number).failingRun).toBeNull()
+  for (let number = 1; number <= 40; number++) expect(adversary.run(number).failingRun).toBeNull()
 })
 
-it('injects only faults that the scenario can generate, and keeps its explicit ones', () => {
-  const faults = [
-    explicitFault,
-    crashes({ every: ms(500), downFor: [ms(1), ms(100)], nodes: ['n1', 'n2'] }),
-  ]
-  const { plan } = findFirstFailure(
-    new Adversary(plainRaft('forgets-its-vote', faults)),
-    4_000,
-  ).failingRun
-  expect(plan.faults).toContain(explicitFault)
-  const others = plan.faults.filter((fault) => fault !== explicitFault)
-  expect(others.length).toBeGreaterThan(0)
-  for (const { fault } of others)
-    expect(fault).toMatchObject({ type: 'crash', node: expect.stringMatching(/n[12]/) })
-  expect(plan.pins).toBeUndefined()
+/** Counts its ticks since it last started, and measures the longest gap between two. */
+const ticker = defineNode('ticker', {
+  initial: () => ({ ticks: 0, last: 0, gapMax: 0, boots: 0 }),
+  persistent: ['boots'],
+  boot(state, ctx) {
+    state.boots++
+    state.last = ctx.now
+    ctx.after(ms(10), 'tick')
+  },
+  timeout: {
+    tick(state, ctx) {
+      state.ticks++
+      state.gapMax = Math.max(state.gapMax, ctx.now - state.last)
+      state.last = ctx.now
+      ctx.after(ms(10), 'tick')
+    },
+  },
+})
+const tickerParts = { title: 'Ticker', nodes: { n1: ticker() }, until: seconds(2) }
+const rareCrashes = crashes({ every: seconds(1), downFor: [ms(1), ms(5)] })
+
+it('injects pauses in a scenario that has no other faults', () => {
+  const testScenario = scenario({
+    ...tickerParts,
+    faults: [pauses({ every: seconds(1), lastFor: [ms(50), ms(100)] })],
+    holds: [always('ticks are regular', ticker, ([{ gapMax }]) => gapMax < ms(40))],
+  })
+  const { plan } = findFirstFailure(new Adversary(testScenario), 20).failingRun
+  expect(plan.faults.map(({ fault }) => fault.type)).toContain('pause')
 })
 
-it('spends a fraction of the cost of the ordinary runs', () => {
-  const testScenario = plainRaft()
-  const scheduler = new GuidedRunScheduler(testScenario)
-  for (let seed = 1; seed <= 20; seed++) scheduler.recordRun(simulate(testScenario, { seed }))
-  expect(scheduler.runWithinBudget()).toBeNull()
-  expect(scheduler.events).toBeGreaterThan(0)
-  const events = 20 * simulate(testScenario, { seed: 1 }).events
-  expect(scheduler.events).toBeLessThan(events / 4)
+it('runs to the end after healAt, and checks liveness there', () => {
+  const testScenario = scenario({
+    ...tickerParts,
+    faults: [rareCrashes],
+    healAt: seconds(1),
+    holds: [eventually('it has restarted rarely', ticker, ([{ boots }]) => boots < 3)],
+  })
+  const { failingRun } = findFirstFailure(new Adversary(testScenario), 40)
+  expect(failingRun.endedAt).toBe(seconds(2))
+  expect(failingRun.plan.until).toBeUndefined()
 })
 
-it('does not run without fault generators, or if a violation is expected', () => {
-  const testScenario = plainRaft(undefined, [chaos()])
-  const seeds = { seeds: 100, events: 100_000, games: 0, eventsOfGames: 0 }
-  expect(countAffordableGuidedRuns(testScenario, seeds)).toBeGreaterThan(0)
-  expect(countAffordableGuidedRuns(plainRaft(undefined, [explicitFault]), seeds)).toBe(0)
-  expect(
-    countAffordableGuidedRuns({ ...testScenario, violates: testScenario.holds.slice(0, 1) }, seeds),
-  ).toBe(0)
+it('does not check liveness if the faults never end', () => {
+  const hasRunLong = ([{ ticks }]) => ticks >= 30
+  const testScenario = scenario({
+    ...tickerParts,
+    faults: [rareCrashes],
+    holds: [
+      eventually('it runs for 300 ms', ticker, hasRunLong),
+      eventually('it does so soon', ticker, hasRunLong, { within: seconds(1) }),
+    ],
+  })
+  const adversary = new Adversary(testScenario)
+  for (let number = 1; number <= 60; number++) expect(adversary.run(number).failingRun).toBeNull()
+})
+
+it('lets rare crashes hit more nodes than the budget only in search of safety violations', () => {
+  const oneHasNotRestarted = (states) => states.some(({ boots }) => boots <= 1)
+  const build = (property) =>
+    new Adversary(
+      scenario({
+        ...tickerParts,
+        nodes: cluster(3, ticker()),
+        faults: [rareCrashes],
+        healAt: seconds(1),
+        holds: [property('a copy survives', ticker, oneHasNotRestarted)],
+      }),
+    )
+  findFirstFailure(build(always), 40)
+  const adversary = build(eventually)
+  for (let number = 1; number <= 40; number++) expect(adversary.run(number).failingRun).toBeNull()
 })

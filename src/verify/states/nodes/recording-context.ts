@@ -140,6 +140,13 @@ export class RecordingContext implements Context, SameKindCheck {
     )
   }
 
+  buggify(): boolean {
+    throw this.reportUnsupported(
+      'ctx.buggify',
+      'the model checker does not explore random choices. Make the rare path an option of the node, and verify with and without it',
+    )
+  }
+
   randomPeer(): NodeId {
     return this.random.pick(this.peers)
   }

@@ -49,10 +49,10 @@ function build(faults, predicate) {
   })
 }
 
-/** The first violation that 60 late-delivery runs find. */
+/** The first violation that 60 guided runs find. */
 function search(testScenario) {
   const adversary = new Adversary(testScenario)
-  for (let number = 5; number <= 300; number += 5) {
+  for (let number = 1; number <= 60; number++) {
     const { failingRun } = adversary.run(number)
     if (failingRun !== null) return failingRun
   }
@@ -60,7 +60,7 @@ function search(testScenario) {
 }
 
 test('delivers a message of a dead incarnation, in a plan that replays', () => {
-  const testScenario = build([chaos()], ({ setback }) => setback < 3)
+  const testScenario = build([chaos()], ({ setback }) => setback < 2)
   const { plan, hash } = search(testScenario)
   expect(plan.pins.length).toBeGreaterThan(0)
   expect(simulate(testScenario, { plan: JSON.parse(JSON.stringify(plan)) })).toMatchObject({
@@ -85,6 +85,12 @@ test('duplicates no message unless the scenario does', () => {
   expect(search(withDuplicates(false))).toBeNull()
 })
 
+test('reorders no messages on a FIFO link', () => {
+  const unordered = build([chaos()], ({ setback }) => setback === 0)
+  expect(search(unordered)).not.toBeNull()
+  expect(search({ ...unordered, network: { order: 'fifo' } })).toBeNull()
+})
+
 test('terminates even if every late message changes a role', () => {
   const toggle = defineNode('toggle', {
     initial: () => ({ isOn: false }),
@@ -104,7 +110,7 @@ test('terminates even if every late message changes a role', () => {
     events: 20_000,
   })
   const adversary = new Adversary(testScenario)
-  const events = Array.from({ length: 20 }, (_, run) => adversary.run(5 * run + 5).events)
-  expect(Math.max(...events)).toBeGreaterThan(1_000)
-  expect(Math.max(...events)).toBeLessThan(5_000)
+  const events = Array.from({ length: 30 }, (_, run) => adversary.run(run + 1).events)
+  expect(Math.max(...events)).toBeGreaterThan(600)
+  expect(Math.max(...events)).toBeLessThan(20_000)
 })

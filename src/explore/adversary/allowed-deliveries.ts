@@ -1,0 +1,132 @@
+import type { Fault } from '../../faults/fault.ts'
+import type { Micros } from '../../kernel/time.ts'
+import { createLatencySampler } from '../../network/latency.ts'
+import type { LinkBehaviour } from '../../network/link-behaviour.ts'
+import { Network } from '../../network/network.ts'
+import { listCutPairs } from '../../network/partition.ts'
+import { resolveLocations } from '../../node/machine.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+
+/** What a guided run may do to the individual messages of one link. */
+export interface LinkLimits {
+  readonly canLose: boolean
+  /** Whether a message may be delayed while later ones overtake it. */
+  readonly canDelay: boolean
+  readonly canDuplicate: boolean
+  /** The longest time in µs from sending a message to the arrival of it or of a copy. */
+  readonly delayMax: Micros
+  /** The link without faults. */
+  readonly behaviour: LinkBehaviour
+}
+
+// A latency sampler maps a uniform 32-bit draw to a latency, so these draws give the median and
+// the 99.6th percentile.
+const medianDraw = 0x8000_0000
+const highDraw = 0xff00_0000
+
+/** Derives the limits of each link from a sample of the scenario's generated faults. */
+export class AllowedDeliveries {
+  /** The median latency between the first and the last server in µs, at least 1. */
+  readonly typicalLatency: Micros
+  /**
+   * Whether a budget limits the nodes that may be cut off. Losing chosen messages could cut off
+   * more, so it is then not allowed.
+   */
+  readonly limitsPartitions: boolean
+  private readonly scenario: Scenario
+  private readonly nodes: readonly string[]
+  private readonly network: Network
+  private readonly faults: readonly Fault[]
+  /** The links that some partition cuts, as `from · nodeCount + to`. */
+  private cutLinks: Set<number> | null = null
+  private readonly limitsByLink = new Map<number, LinkLimits>()
+
+  constructor(scenario: Scenario, faults: readonly Fault[], limitsPartitions: boolean) {
+    const { machines, network } = scenario
+    const nodes = Object.keys(scenario.nodes)
+    const locations =
+      Object.keys(machines).length > 0
+        ? resolveLocations(nodes, machines, network.topology ?? null)
+        : null
+    this.scenario = scenario
+    this.nodes = nodes
+    this.network = new Network(nodes, network, 'link limits', locations)
+    this.faults = faults
+    this.limitsPartitions = limitsPartitions
+    const isServer = (id: string) => !scenario.nodes[id]!.definition.client
+    const [first, last] = [nodes.findIndex(isServer), nodes.findLastIndex(isServer)]
+    const behaviour =
+      first !== last && this.network.crossesMachines(first, last)
+        ? this.network.getBehaviour(first, last)
+        : this.network.defaultBehaviour
+    this.typicalLatency = Math.max(1, behaviour.latency(medianDraw))
+  }
+
+  /** Returns the limits of the link between two nodes, given by their indexes. */
+  getLimits(from: number, to: number): LinkLimits {
+    const link = from * this.nodes.length + to
+    let limits = this.limitsByLink.get(link)
+    if (limits === undefined) {
+      limits = this.computeLimits(from, to)
+      this.limitsByLink.set(link, limits)
+    }
+    return limits
+  }
+
+  private computeLimits(from: number, to: number): LinkLimits {
+    const behaviour = this.network.getBehaviour(from, to)
+    const [sender, receiver] = [this.nodes[from]!, this.nodes[to]!]
+    const coversLink = (fault: { from?: readonly string[]; to?: readonly string[] }) =>
+      fault.from?.includes(sender) !== false && fault.to?.includes(receiver) !== false
+    const isRemote = this.network.crossesMachines(from, to)
+    const faults = isRemote ? this.faults : []
+    const changes = faults.flatMap((fault) =>
+      fault.type === 'degrade' && coversLink(fault) ? fault.change : [],
+    )
+    const delays = faults
+      .filter((fault) => fault.type === 'delay')
+      .filter((fault) => coversLink(fault) && fault.message === undefined)
+    const canReorder = isRemote && !behaviour.isFifo
+    const degradedLatencies = changes.flatMap(({ latency }) =>
+      canReorder && latency !== undefined ? createLatencySampler(latency)(highDraw) : [],
+    )
+    // A message that was overtaken on a slow link may then wait in a clog as well.
+    const clogDurations = faults.flatMap((fault) =>
+      fault.type === 'clog' && degradedLatencies.length > 0 && coversLink(fault)
+        ? (fault.lasts ?? 0)
+        : [],
+    )
+    const isDuplicating = [this.scenario.network, ...changes].some(
+      ({ duplication = 0 }) => duplication > 0,
+    )
+    return {
+      canLose:
+        isRemote &&
+        !this.limitsPartitions &&
+        (changes.some(({ loss = 0 }) => loss > 0) || this.isEverCut(from, to)),
+      canDelay: degradedLatencies.length > 0 || delays.some(({ duplicate }) => !duplicate),
+      canDuplicate: (canReorder && isDuplicating) || delays.some(({ duplicate }) => duplicate),
+      delayMax:
+        findMax([behaviour.latency(highDraw), ...degradedLatencies]) +
+        findMax(clogDurations) +
+        findMax(delays.map(({ by }) => by)),
+      behaviour,
+    }
+  }
+
+  private isEverCut(from: number, to: number): boolean {
+    const { nodes } = this
+    if (this.cutLinks === null) {
+      const indexes = new Map(nodes.map((id, index) => [id, index]))
+      this.cutLinks = new Set()
+      for (const fault of this.faults)
+        for (const [a, b] of fault.type === 'partition' ? listCutPairs(fault.cut, nodes) : [])
+          this.cutLinks.add(indexes.get(a)! * nodes.length + indexes.get(b)!)
+    }
+    return this.cutLinks.has(from * nodes.length + to)
+  }
+}
+
+function findMax(values: readonly number[]): number {
+  return values.reduce((a, b) => Math.max(a, b), 0)
+}

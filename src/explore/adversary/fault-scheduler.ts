@@ -1,0 +1,139 @@
+import { type Fault, heal, restart, resume, type TimedFault } from '../../faults/fault.ts'
+import { type Span, sortByTime } from '../../faults/generator.ts'
+import { faultLabel } from '../../faults/label.ts'
+import type { Micros } from '../../kernel/time.ts'
+import { type FaultTemplate, stopsNode } from './allowed-faults.ts'
+import { drawDuration, type RunContext } from './run-context.ts'
+
+/** A fault that a guided run has scheduled. Times are in µs. */
+export interface ScheduledFault extends FaultTemplate {
+  readonly at: Micros
+  lasts: Micros
+}
+
+/**
+ * Injects faults into a guided run, within the scenario's limits, and records them.
+ *
+ * Generators can draw crashes in any density, so safety must not depend on it. Liveness may: if a
+ * scenario's crashes are rare, its replicas may need the time in between to recover lost state. A
+ * guided run can hold up that recovery, so the scheduler counts a node that has had a rare crash as
+ * down for good, and reports when such nodes exceed the budget.
+ */
+export class FaultScheduler {
+  /** Whether more nodes have had rare crashes than may be down at once. */
+  mayPreventRecovery = false
+  private readonly allowsRecovery: boolean
+  /** The first rare crash of each node, made permanent. */
+  private readonly rareCrashes = new Map<string, TimedFault>()
+  private readonly context: RunContext
+  /** The faults that the run's plan had from the start, without those that the scenario lists. */
+  private readonly generated: readonly TimedFault[]
+  /** Whether a `heal` fault would end nothing but the faults injected here. */
+  private readonly ownsNetwork: boolean
+  private readonly scheduled: ScheduledFault[] = []
+  /** The scheduled faults that have not ended. */
+  private active: ScheduledFault[] = []
+
+  /** @param allowsRecovery Whether to refuse crashes that would set `mayPreventRecovery`. */
+  constructor(context: RunContext, allowsRecovery: boolean) {
+    this.allowsRecovery = allowsRecovery
+    const { faults, conditions } = context.simulation.plan
+    this.context = context
+    this.generated = faults.filter(({ fault }) => !context.allowedFaults.isExplicit(fault))
+    this.ownsNetwork =
+      conditions.length === 0 &&
+      !faults.some(({ fault }) => /^(?:partition|clog|degrade|delay|outage)$/.test(fault.type))
+  }
+
+  /** The injected faults, as a plan lists them. */
+  listFaults(): TimedFault[] {
+    return this.scheduled.map(toTimedFault)
+  }
+
+  /**
+   * Injects a fault at time `at`, for a duration from `durations` or else the nearest allowed one.
+   * Returns `null` if that is not possible.
+   */
+  inject(template: FaultTemplate, at: Micros, [min, max]: Span): ScheduledFault | null {
+    const { simulation, random, end } = this.context
+    const { limits } = template
+    const [shortest, longest] = limits.durations
+    const clamp = (duration: Micros) => Math.min(longest, Math.max(shortest, duration))
+    const lasts = Math.min(drawDuration(random, clamp(min), clamp(max)), end - at - 1)
+    const scheduled = { fault: template.fault, limits, at, lasts }
+    if (lasts < shortest || this.hasReachedCountMax(template) || !this.isWithinBudget(scheduled))
+      return null
+    if (!this.admitRareCrash(template)) return null
+    this.scheduled.push(scheduled)
+    this.active.push(scheduled)
+    simulation.strikeLater(at - simulation.now, toTimedFault(scheduled).fault)
+    return scheduled
+  }
+
+  /** Ends a fault at time `at`, unless that is too soon. Returns whether it is over by then. */
+  endBy(scheduled: ScheduledFault, at: Micros): boolean {
+    const { simulation } = this.context
+    const { fault, limits } = scheduled
+    if (scheduled.at + scheduled.lasts <= at) return true
+    if (at - scheduled.at < limits.durations[0]) return false
+    const isOtherNetworkFault = (other: ScheduledFault) =>
+      other !== scheduled && !stopsNode(other.fault) && other.at + other.lasts > at
+    if ('node' in fault)
+      simulation.strikeLater(
+        at - simulation.now,
+        (fault.type === 'pause' ? resume : restart)(fault.node),
+      )
+    else if (this.ownsNetwork && !this.active.some(isOtherNetworkFault))
+      simulation.strikeLater(at - simulation.now, heal())
+    else return false
+    scheduled.lasts = at - scheduled.at
+    return true
+  }
+
+  /** Records the fault if it is a rare crash. Returns false if it must not be injected. */
+  private admitRareCrash({ fault, limits }: FaultTemplate): boolean {
+    const { rareCrashes } = this
+    if (fault.type !== 'crash' && fault.type !== 'wipe') return true
+    if (!limits.isRare || rareCrashes.has(fault.node)) return true
+    const permanent = { at: 0, fault: { type: fault.type, node: fault.node } }
+    const all = [...rareCrashes.values(), permanent]
+    const admitted = limits.generator.within?.(all, this.context.allowedFaults.context)
+    if ((admitted?.length ?? 1) < all.length) {
+      if (this.allowsRecovery) return false
+      this.mayPreventRecovery = true
+    }
+    rareCrashes.set(fault.node, permanent)
+    return true
+  }
+
+  private hasReachedCountMax({ fault, limits }: FaultTemplate): boolean {
+    const isSameKind = (other: FaultTemplate) =>
+      other.limits.generator === limits.generator && other.fault.type === fault.type
+    return (
+      Number.isFinite(limits.countMax) &&
+      this.scheduled.filter(isSameKind).length >= limits.countMax
+    )
+  }
+
+  private isWithinBudget(candidate: ScheduledFault): boolean {
+    const { simulation, allowedFaults } = this.context
+    const { generator } = candidate.limits
+    this.active = this.active.filter(({ at, lasts }) => at + lasts >= simulation.now)
+    const active = this.active.filter(({ limits }) => limits.generator === generator)
+    if (generator.within === undefined)
+      return !stopsNode(candidate.fault) || !active.some(({ fault }) => stopsNode(fault))
+    const others = [
+      ...this.generated.filter(
+        ({ fault }) => fault.type === 'restart' || generator.kinds.includes(faultLabel(fault)),
+      ),
+      ...active.map(toTimedFault),
+    ]
+    const countAdmitted = (faults: readonly TimedFault[]) =>
+      faults.length === 0 ? 0 : generator.within!(sortByTime(faults), allowedFaults.context).length
+    return countAdmitted([...others, toTimedFault(candidate)]) > countAdmitted(others)
+  }
+}
+
+function toTimedFault({ at, fault, lasts }: ScheduledFault): TimedFault {
+  return { at, fault: { ...fault, lasts } as Fault }
+}

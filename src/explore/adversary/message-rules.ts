@@ -1,0 +1,108 @@
+import type { Micros } from '../../kernel/time.ts'
+import type { DeliveryDecision } from '../../simulation/transport/pinned-network.ts'
+import { drawDuration, drawOneIn, type OutgoingMessage, type RunContext } from './run-context.ts'
+
+/**
+ * `delay` gives each message its own delay. `hold` makes all messages arrive together when the
+ * phase ends, so that they race. `duplicate` delivers a message on time and again later.
+ */
+export type MessageAction = 'lose' | 'delay' | 'hold' | 'duplicate'
+
+/** Which messages share a rule. With `message`, each one is treated on its own. */
+export type RuleScope = 'class and link' | 'class and receiver' | 'class' | 'link' | 'message'
+
+export interface MessageRuleStrategy {
+  readonly scope: RuleScope
+  /** One in this many groups of messages gets a rule. */
+  readonly ruleOneIn: number
+  /** The actions that rules are drawn from. */
+  readonly actions: readonly MessageAction[]
+  /** The longest time in µs until all rules are drawn again. */
+  readonly phaseMax: Micros
+  /** The longest extra delay in µs, unless the link allows less. */
+  readonly delayMax: Micros
+  /** Whether messages from and to clients are affected. */
+  readonly includesClients: boolean
+}
+
+export const lost: DeliveryDecision = { arrivals: [] }
+
+/**
+ * Loses, delays or duplicates groups of messages, such as those of one type on one link, for a
+ * phase of the run. Random loss almost never removes every retry of one message while all others
+ * arrive; a rule does.
+ */
+export class MessageRules {
+  private readonly context: RunContext
+  private readonly strategy: MessageRuleStrategy
+  private readonly actionsByGroup = new Map<number, MessageAction | null>()
+  private phaseEnd: Micros = 0
+
+  constructor(context: RunContext, strategy: MessageRuleStrategy) {
+    this.context = context
+    this.strategy = strategy
+  }
+
+  /** Returns `null` to leave the message to the network. */
+  decide(sent: OutgoingMessage): DeliveryDecision | null {
+    const { random, isServer, allowedFaults, end } = this.context
+    const { from, to, sentAt } = sent
+    if (!this.strategy.includesClients && !(isServer[from] && isServer[to])) return null
+    const action = this.selectAction(sent)
+    if (action === null) return null
+    const limits = allowedFaults.deliveries.getLimits(from, to)
+    if (action === 'lose') return limits.canLose ? lost : null
+    if (!(action === 'duplicate' ? limits.canDuplicate : limits.canDelay)) return null
+    const latency = limits.behaviour.latency(random.word())
+    const extraDelay = action === 'hold' ? this.phaseEnd - sentAt : this.drawDelay()
+    const late = Math.min(latency + extraDelay, limits.delayMax, end - sentAt)
+    if (late <= latency) return null
+    return { arrivals: action === 'duplicate' ? [latency, late] : [late] }
+  }
+
+  private drawDelay(): Micros {
+    const { random, allowedFaults } = this.context
+    const { delayMax } = this.strategy
+    return random.chance(1, 2)
+      ? random.int(0, delayMax)
+      : drawDuration(random, allowedFaults.deliveries.typicalLatency, delayMax)
+  }
+
+  private selectAction(sent: OutgoingMessage): MessageAction | null {
+    const { scope, phaseMax } = this.strategy
+    if (sent.sentAt >= this.phaseEnd) {
+      this.actionsByGroup.clear()
+      this.phaseEnd = sent.sentAt + this.context.random.int(Math.ceil(phaseMax / 2), phaseMax)
+    }
+    if (scope === 'message') return this.drawAction()
+    const group = this.getGroup(scope, sent)
+    let action = this.actionsByGroup.get(group)
+    if (action === undefined) {
+      action = this.drawAction()
+      this.actionsByGroup.set(group, action)
+    }
+    return action
+  }
+
+  private drawAction(): MessageAction | null {
+    const { random } = this.context
+    return drawOneIn(random, this.strategy.ruleOneIn) ? random.pick(this.strategy.actions) : null
+  }
+
+  private getGroup(scope: Exclude<RuleScope, 'message'>, sent: OutgoingMessage): number {
+    const { from, to, messageClass } = sent
+    const count = this.context.nodes.length
+    switch (scope) {
+      case 'class and link':
+        return (messageClass * count + from) * count + to
+      case 'class and receiver':
+        return messageClass * count + to
+      case 'class':
+        return messageClass
+      case 'link':
+        return from * count + to
+      default:
+        return scope satisfies never
+    }
+  }
+}

@@ -1,0 +1,48 @@
+import { drawLogUniform } from '../../faults/generator.ts'
+import type { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Simulation } from '../../simulation/simulation.ts'
+import type { IndexedMessage } from '../../simulation/transport/pinned-network.ts'
+import type { AllowedFaults } from './allowed-faults.ts'
+
+/** What the parts of a guided run share. */
+export interface RunContext {
+  readonly simulation: Simulation
+  readonly allowedFaults: AllowedFaults
+  readonly random: Random
+  /** The ids of all nodes, by node index. */
+  readonly nodes: readonly string[]
+  /** Whether a node belongs to the system under test, by node index. */
+  readonly isServer: readonly boolean[]
+  /** The index of one server, for tactics that keep aiming at the same one. */
+  readonly fixedTarget: number
+  /** The time in µs by which faults have ended and late messages have arrived. */
+  readonly end: Micros
+}
+
+/** A message at the moment it is sent. */
+export interface OutgoingMessage extends IndexedMessage {
+  /** Its 1-based position on its link. */
+  readonly nth: number
+  /** See `MessageClassifier`. */
+  readonly messageClass: number
+  /** In µs. */
+  readonly sentAt: Micros
+}
+
+/**
+ * The shortest time in µs from a step to the reaction to it. Events at the same time may replay in
+ * another order, and a node's message to itself takes 1 µs.
+ */
+export const delayMin: Micros = 5
+
+/** Returns `true` with probability 1/n; never for 0. */
+export function drawOneIn(random: Random, n: number): boolean {
+  return n > 0 && random.chance(1, n)
+}
+
+/** Draws a log-uniform duration of at least 1 µs. If `min` exceeds `max`, it is `max`. */
+export function drawDuration(random: Random, min: number, max: number): Micros {
+  const longest = Math.max(1, Math.floor(max))
+  return drawLogUniform(random, Math.min(longest, Math.max(1, Math.floor(min))), longest)
+}

@@ -1,0 +1,216 @@
+import type { Micros } from '../../kernel/time.ts'
+import type { ChangedArrivals } from './changed-arrivals.ts'
+import { type ArchivedMessage, MessageArchive } from './message-archive.ts'
+import {
+  delayMin,
+  drawDuration,
+  drawOneIn,
+  type OutgoingMessage,
+  type RunContext,
+} from './run-context.ts'
+
+/** A field `xOneIn` of n means that x happens with probability 1/n; 0 means never. */
+export interface StaleMessageStrategy {
+  /** Odds that a class of messages is archived. */
+  readonly archivesClassOneIn: number
+  /** Odds that the first message of its class, link and epoch is not delivered on time. */
+  readonly withholdsOneIn: number
+  /** The most messages in one burst. */
+  readonly burstMax: number
+  /** Whether all messages of a burst have the same class. */
+  readonly isBurstOneClass: boolean
+  /** The longest time in µs over which the messages of a burst arrive. */
+  readonly burstSpread: Micros
+  /** Odds that a role change triggers a burst. */
+  readonly burstsAtChangeOneIn: number
+  /** Odds that a restart triggers a burst. */
+  readonly burstsAtRestartOneIn: number
+  /** The mean time in µs between bursts to an isolated server; `Infinity` for none. */
+  readonly isolatedBurstInterval: Micros
+  /** Odds that the reply to a late message is lost. Otherwise it crosses any lossy partition. */
+  readonly losesReplyOneIn: number
+  /** Odds that a class of requests can get stale replies. */
+  readonly answersClassOneIn: number
+  /** Odds that such a request, or a broadcast of it, does. */
+  readonly answersRequestOneIn: number
+  /** Odds that a request that gets stale replies is lost. */
+  readonly losesRequestOneIn: number
+}
+
+/** Fills the archive for a later phase, and delivers nothing. */
+const archiveOnly: StaleMessageStrategy = {
+  archivesClassOneIn: 1,
+  withholdsOneIn: 0,
+  burstMax: 1,
+  isBurstOneClass: false,
+  burstSpread: 1,
+  burstsAtChangeOneIn: 0,
+  burstsAtRestartOneIn: 0,
+  isolatedBurstInterval: Number.POSITIVE_INFINITY,
+  losesReplyOneIn: 0,
+  answersClassOneIn: 0,
+  answersRequestOneIn: 0,
+  losesRequestOneIn: 0,
+}
+
+/** A late message may change a role, which triggers another burst. This limit ends that feedback. */
+const lateDeliveriesMax = 600
+
+/** The most stale replies to one request. */
+const staleRepliesMax = 3
+
+/**
+ * Looks for stale-message bugs. It archives a sample of the messages between servers, and delivers
+ * them in bursts when their sender or receiver has another role or incarnation. It also answers
+ * requests with the replies to earlier ones, which arrive before the real replies can.
+ */
+export class StaleMessages {
+  private readonly context: RunContext
+  private strategy = archiveOnly
+  private readonly arrivals: ChangedArrivals
+  private readonly archive: MessageArchive
+  /** By message class. */
+  private isArchived: boolean[] = []
+  /** By node index: when late messages arrive, in µs. What it sends at these times is a reply. */
+  private readonly lateArrivals: Set<Micros>[]
+  /** By link: the class of the last message, until one is sent in the other direction. */
+  private readonly unanswered = new Map<number, number>()
+  /** By message class: the class that last followed it in the other direction. */
+  private readonly replyClasses: number[] = []
+  /** By message class. */
+  private getsStaleReplies: boolean[] = []
+  /** The decision for the last request, which also applies to the rest of its broadcast. */
+  private lastRequest: { readonly sent: OutgoingMessage; readonly isAnswered: boolean } | null =
+    null
+  /** When an isolated server gets its next burst, in µs. */
+  private nextBurstAt: Micros = 0
+  private deliveriesLeft = lateDeliveriesMax
+
+  constructor(context: RunContext, arrivals: ChangedArrivals) {
+    this.context = context
+    this.arrivals = arrivals
+    this.archive = new MessageArchive(context.nodes.length)
+    this.lateArrivals = context.nodes.map(() => new Set())
+  }
+
+  /** Begins a phase. With `null`, messages are only archived. */
+  setStrategy(strategy: StaleMessageStrategy | null): void {
+    this.strategy = strategy ?? archiveOnly
+    this.isArchived = []
+    this.getsStaleReplies = []
+  }
+
+  /**
+   * Archives a message that is being sent, and returns whether it is lost for now.
+   * @param isCut Whether a lossy partition would lose it.
+   * @param epoch The sender's epoch: its number of restarts and role changes.
+   */
+  onSend(sent: OutgoingMessage, isCut: boolean, epoch: number): boolean {
+    const { strategy, archive } = this
+    const { random, allowedFaults, isServer, end } = this.context
+    const { from, to, messageClass, sentAt } = sent
+    if (!isServer[from] || !isServer[to]) return isCut
+    const { canLose, canDelay, canDuplicate, delayMax } = allowedFaults.deliveries.getLimits(
+      from,
+      to,
+    )
+    const isReplyToLate = this.lateArrivals[from]!.has(sentAt)
+    let isLost = isReplyToLate ? canLose && drawOneIn(random, strategy.losesReplyOneIn) : isCut
+    if (strategy.answersClassOneIn > 0 && this.deliverStaleReplies(sent))
+      isLost ||= canLose && drawOneIn(random, strategy.losesRequestOneIn)
+    this.isArchived[messageClass] ??= drawOneIn(random, strategy.archivesClassOneIn)
+    if (!this.isArchived[messageClass]) return isLost
+    // A withheld message may never be sampled, so the link must allow its loss.
+    isLost ||= canLose && drawOneIn(random, strategy.withholdsOneIn) && archive.isFirst(sent, epoch)
+    if (isLost ? canDelay : canDuplicate)
+      archive.add({
+        sent,
+        epoch,
+        expiresAt: Math.min(sentAt + delayMax, end),
+        wasDelivered: !isLost,
+      })
+    return isLost
+  }
+
+  onRoleChange(node: number): void {
+    const { random, nodes } = this.context
+    const { burstsAtChangeOneIn } = this.strategy
+    if (drawOneIn(random, burstsAtChangeOneIn)) this.deliverBurst(node)
+    if (drawOneIn(random, 2 * burstsAtChangeOneIn))
+      this.deliverBurst(random.int(0, nodes.length - 1))
+  }
+
+  onRestart(node: number): void {
+    if (drawOneIn(this.context.random, this.strategy.burstsAtRestartOneIn)) this.deliverBurst(node)
+  }
+
+  /** Called after each event while a server is isolated. Sends it a burst now and then. */
+  whileIsolated(node: number, now: Micros): void {
+    const interval = this.strategy.isolatedBurstInterval
+    if (now < this.nextBurstAt || !Number.isFinite(interval)) return
+    this.nextBurstAt = now + this.context.random.int(0, 2 * interval)
+    this.deliverBurst(node)
+  }
+
+  /** Delivers several archived messages that were sent to the node, or by it. */
+  private deliverBurst(node: number): void {
+    const { random, simulation } = this.context
+    const { burstMax, isBurstOneClass: isOneClass, burstSpread } = this.strategy
+    const { now } = simulation
+    if (this.deliveriesLeft === 0) return
+    const count = random.int(1, burstMax)
+    const includesOutgoing = random.chance(1, 2)
+    const isSelected = ({ from, to }: OutgoingMessage) =>
+      to === node || (includesOutgoing && from === node)
+    for (const archived of this.archive.sample(random, isSelected, { count, isOneClass, now }))
+      this.deliver(archived, drawDuration(random, burstSpread / 32, burstSpread))
+  }
+
+  /** May answer a message with earlier replies to its class. Returns whether it did. */
+  private deliverStaleReplies(sent: OutgoingMessage): boolean {
+    const { random, allowedFaults } = this.context
+    const { answersClassOneIn, answersRequestOneIn } = this.strategy
+    const { from, to, messageClass, sentAt } = sent
+    this.learnReplyClass(sent)
+    const replyClass = this.replyClasses[messageClass]
+    this.getsStaleReplies[messageClass] ??= drawOneIn(random, answersClassOneIn)
+    if (replyClass === undefined || !this.getsStaleReplies[messageClass]) return false
+    const last = this.lastRequest?.sent
+    if (last?.sentAt !== sentAt || last.from !== from || last.messageClass !== messageClass)
+      this.lastRequest = { sent, isAnswered: drawOneIn(random, answersRequestOneIn) }
+    if (!this.lastRequest!.isAnswered) return false
+    const { typicalLatency } = allowedFaults.deliveries
+    const candidates = this.archive
+      .list(replyClass, to, from)
+      .filter(({ expiresAt }) => expiresAt > sentAt)
+    return random
+      .sample(candidates, staleRepliesMax)
+      .map((reply) => this.deliver(reply, delayMin + random.int(0, typicalLatency)))
+      .includes(true)
+  }
+
+  /** Takes a message for the reply to the last one in the other direction. */
+  private learnReplyClass({ from, to, messageClass }: OutgoingMessage): void {
+    const { unanswered, replyClasses } = this
+    const { length } = this.context.nodes
+    const requestClass = unanswered.get(to * length + from) ?? -1
+    unanswered.set(to * length + from, -1).set(from * length + to, messageClass)
+    if (requestClass >= 0) replyClasses[requestClass] = messageClass
+  }
+
+  /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */
+  private deliver(archived: ArchivedMessage, delay: Micros): boolean {
+    const { random, simulation, allowedFaults } = this.context
+    const { sent, expiresAt, wasDelivered } = archived
+    const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
+    const arrival = Math.max(simulation.now + delay, sent.sentAt + behaviour.latency(random.word()))
+    if (this.deliveriesLeft === 0 || arrival > expiresAt || (wasDelivered && !canDuplicate))
+      return false
+    archived.wasDelivered = true
+    this.deliveriesLeft--
+    simulation.deliverLater(arrival - simulation.now, sent)
+    this.arrivals.add(sent, arrival)
+    this.lateArrivals[sent.to]!.add(arrival)
+    return true
+  }
+}

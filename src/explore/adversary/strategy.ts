@@ -1,0 +1,271 @@
+/**
+ * Draws the strategy of a guided run. This is swarm testing (Groce et al., ISSTA 2012): a tactic
+ * that exposes one bug masks another, so each phase of a run enables its own subset of the tactics,
+ * with its own parameters. A phase has a theme, which is one family of bugs: the theme's main
+ * tactic is intense, and the others join it at random. All times derive from the network's latency
+ * and the length of the scenario.
+ */
+import { drawLogUniform } from '../../faults/generator.ts'
+import type { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { TimerStrategy } from './aligned-timers.ts'
+import type { AimedFaultKind, AllowedFaults } from './allowed-faults.ts'
+import type { LossyPartitionStrategy } from './lossy-partition.ts'
+import type { MessageAction, MessageRuleStrategy, RuleScope } from './message-rules.ts'
+import type { NemesisStrategy, TargetChoice } from './nemesis.ts'
+import { drawDuration } from './run-context.ts'
+import type { StaleMessageStrategy } from './stale-messages.ts'
+import type { Signal, StepSelection } from './step-selector.ts'
+
+export interface Strategy {
+  /** A guess at the protocol's timeouts, in µs. */
+  readonly timeScale: Micros
+  /** Whether the network faults and slowdowns that an ordinary seed would draw occur as well. */
+  readonly keepsBackgroundFaults: boolean
+  /** Whether rare crashes hit so few nodes that liveness can be checked; see `FaultScheduler`. */
+  readonly allowsRecovery: boolean
+  /** `null` to use `partition` faults. */
+  readonly lossyPartition: LossyPartitionStrategy | null
+  readonly phases: readonly Phase[]
+}
+
+/** The tactics that are enabled for a part of a run; `null` disables one. */
+interface Tactics {
+  readonly nemeses: readonly NemesisStrategy[]
+  readonly messageRules: MessageRuleStrategy | null
+  readonly staleMessages: StaleMessageStrategy | null
+  readonly timers: TimerStrategy | null
+}
+
+interface Phase extends Tactics {
+  readonly theme: Theme
+  /** When it ends, in µs. */
+  readonly until: Micros
+}
+
+/**
+ * - `restarts`: state that should have been durable, and recovery code
+ * - `failovers`: handing over between leaders or owners
+ * - `stale messages`: messages from an earlier term, request or incarnation
+ * - `message rules`: retries, duplicates and unexpected orders
+ * - `rare steps`: the few steps of a long run in which a crash does harm, such as a checkpoint
+ */
+type Theme = 'restarts' | 'failovers' | 'stale messages' | 'message rules' | 'rare steps'
+
+const never = Number.POSITIVE_INFINITY
+
+/** @param end The time in µs by which faults must end; 0 for no tactics at all. */
+export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: Micros): Strategy {
+  if (end === 0)
+    return {
+      timeScale: 1,
+      keepsBackgroundFaults: true,
+      allowsRecovery: true,
+      lossyPartition: null,
+      phases: [],
+    }
+  const timeScale = drawDuration(random, 12 * allowedFaults.deliveries.typicalLatency, end / 12)
+  const tactics = new TacticDrawer(random, allowedFaults, timeScale)
+  // Late messages would not get past `partition` faults.
+  const isLossy = !allowedFaults.deliveries.limitsPartitions && random.chance(3, 4)
+  const themes: Theme[] = ['restarts', 'failovers', 'message rules', 'rare steps']
+  if (isLossy) themes.push('stale messages', 'stale messages')
+  const phaseEnds = Array.from({ length: random.pick([0, 2, 5]) }, () => random.int(0, end))
+  return {
+    timeScale,
+    keepsBackgroundFaults: !isLossy && random.chance(1, 3),
+    allowsRecovery: random.chance(1, 3),
+    lossyPartition: isLossy
+      ? {
+          sparesLinkOneIn: random.pick([0, 0, 3]),
+          staggerMax: Math.floor(timeScale * random.pick([0, 0, 0, 0.5, 1.5])),
+        }
+      : null,
+    phases: [...phaseEnds.sort((a, b) => a - b), end].map((until) => {
+      const theme = random.pick(themes)
+      return { theme, until, ...tactics.draw(theme, isLossy) }
+    }),
+  }
+}
+
+class TacticDrawer {
+  private readonly random: Random
+  private readonly allowedFaults: AllowedFaults
+  /** In µs. */
+  private readonly latency: Micros
+  private readonly timeScale: Micros
+
+  constructor(random: Random, allowedFaults: AllowedFaults, timeScale: Micros) {
+    this.random = random
+    this.allowedFaults = allowedFaults
+    this.latency = allowedFaults.deliveries.typicalLatency
+    this.timeScale = timeScale
+  }
+
+  draw(theme: Theme, allowsStaleMessages: boolean): Tactics {
+    const { random } = this
+    const isEnabled = (mainTheme: Theme, percent: number) =>
+      theme === mainTheme || random.chance(percent, 100)
+    const isSparse = theme === 'rare steps'
+    const nemeses = [
+      ...(isSparse || isEnabled('restarts', 40) ? [this.drawRestarts(theme)] : []),
+      ...(isEnabled(
+        'failovers',
+        theme === 'stale messages' ? 85 : isSparse || theme === 'restarts' ? 20 : 50,
+      )
+        ? [this.drawOutages(theme)]
+        : []),
+    ]
+    return {
+      nemeses: nemeses.filter(({ kinds }) => kinds.length > 0),
+      messageRules: isEnabled('message rules', 40) ? this.drawMessageRules(theme) : null,
+      staleMessages:
+        allowsStaleMessages && isEnabled('stale messages', 40) ? this.drawStaleMessages() : null,
+      timers: isEnabled('restarts', 60)
+        ? {
+            distinctDelays: theme === 'restarts' ? 1 : random.pick([1, 1, 2, 4]),
+            unalignedOneIn: random.pick([8, 16]),
+          }
+        : null,
+    }
+  }
+
+  /** Restarts that are over before anyone notices, so that a node forgets in mid-conversation. */
+  private drawRestarts(theme: Theme): NemesisStrategy {
+    const { random, latency } = this
+    const isMain = theme === 'restarts'
+    return {
+      steps: isMain ? this.drawFrequentSteps(2, 7) : this.drawRareSteps(),
+      kinds: this.drawKinds(['crash'], ['crash'], ['crash', 'wipe'], ['crash', 'crash', 'pause']),
+      targets: random.pick<TargetChoice[]>([['actor'], ['actor'], ['actor'], ['fixed']]),
+      durations: [Math.ceil(latency / 50), Math.ceil(latency * random.pick([0.2, 0.2, 0.2, 4]))],
+      delayMax: latency * random.pick([0, 0, 0, 0, 3]),
+      cooldown: 0,
+      idleMax: never,
+      followsUpOneIn: random.pick([0, 2, 4]),
+      isRolling: false,
+    }
+  }
+
+  /** Faults that outlast a timeout, so that the other nodes move on without their target. */
+  private drawOutages(theme: Theme): NemesisStrategy {
+    const { random, latency, timeScale } = this
+    const isMain = theme === 'failovers'
+    // Larger clusters have more events per round, and must still make progress between faults.
+    const size = this.allowedFaults.context.nodes.length
+    return {
+      steps:
+        isMain || random.chance(1, 2)
+          ? this.drawFrequentSteps(size + 1, 10 * size)
+          : this.drawRareSteps(),
+      kinds: this.drawKinds(
+        ['isolation'],
+        ['isolation'],
+        ['isolation'],
+        ['isolation'],
+        ['partition'],
+        ['partition'],
+        ['crash'],
+        ['partition', 'crash', 'pause', 'pause', 'clog'],
+      ),
+      targets: random.pick<TargetChoice[]>([
+        ['actor', 'actor', 'busiest', 'any'],
+        ['busiest'],
+        ['busiest', 'busiest', 'busiest', 'actor'],
+      ]),
+      durations: [timeScale * (isMain ? 8 : random.pick([1, 4])), 8 * timeScale],
+      delayMax: random.pick([0, 0, 3 * latency, isMain ? 0 : Math.floor(timeScale / 2)]),
+      cooldown: timeScale * random.pick([0, 0, 0, 1]),
+      idleMax: timeScale * random.pick([1, 2, 4, 4]),
+      followsUpOneIn: 0,
+      isRolling: true,
+    }
+  }
+
+  /** Selects one in `min` to `max` of the steps that change something. */
+  private drawFrequentSteps(min: number, max: number): StepSelection {
+    const { random } = this
+    const signals = random.pick<Signal[]>([['state', 'disk'], ['state', 'role', 'disk'], ['send']])
+    const countsSends = signals.includes('send')
+    return {
+      signals,
+      eligibleOneIn: countsSends ? 2 : 1,
+      selectsOneIn: drawLogUniform(random, min, max),
+      damping: 'none',
+      memory: this.timeScale,
+    }
+  }
+
+  private drawRareSteps(): StepSelection {
+    const { random } = this
+    const signals = random.pick<Signal[]>([
+      ['send'],
+      ['send', 'disk', 'restart'],
+      ['state', 'disk'],
+      ['role', 'disk'],
+      ['event', 'restart'],
+    ])
+    const isUniform = signals.includes('event')
+    return {
+      signals,
+      eligibleOneIn: isUniform ? 1 : random.pick([1, 1, 3]),
+      selectsOneIn: drawLogUniform(random, 2, 7),
+      damping: isUniform ? 'recency' : random.pick(['first', 'count', 'recency'] as const),
+      memory: this.timeScale * random.pick([1, 4]),
+    }
+  }
+
+  private drawMessageRules(theme: Theme): MessageRuleStrategy {
+    const { random, latency, timeScale } = this
+    return {
+      scope: random.pick<RuleScope>([
+        'class and link',
+        'class and link',
+        'class and receiver',
+        'class',
+        'link',
+        'message',
+      ]),
+      ruleOneIn: random.pick([2, 3, 5]),
+      actions: random.pick<MessageAction[]>([
+        ['lose'],
+        ['delay'],
+        ['hold'],
+        ['duplicate'],
+        ['lose', 'delay'],
+        ['lose', 'duplicate'],
+        ['lose', 'delay', 'hold', 'duplicate'],
+      ]),
+      phaseMax: timeScale * random.pick([1, 3, 8]),
+      delayMax:
+        theme === 'restarts' ? 8 * latency : random.pick([8 * latency, timeScale, 4 * timeScale]),
+      includesClients: this.allowedFaults.context.nodes.length === 1 || random.chance(1, 3),
+    }
+  }
+
+  private drawStaleMessages(): StaleMessageStrategy {
+    const { random, latency, timeScale } = this
+    return {
+      archivesClassOneIn: random.pick([1, 1, 1, 3]),
+      withholdsOneIn: random.pick([0, 0, 2, 4]),
+      burstMax: random.pick([2, 6, 20]),
+      isBurstOneClass: random.chance(1, 2),
+      burstSpread: random.pick([latency, Math.ceil(timeScale / 5)]),
+      burstsAtChangeOneIn: random.pick([0, 1, 2, 4]),
+      burstsAtRestartOneIn: random.pick([0, 1, 4]),
+      isolatedBurstInterval: Math.ceil(timeScale * random.pick([0.3, 1, never])),
+      losesReplyOneIn: random.pick([0, 0, 2, 3]),
+      answersClassOneIn: random.pick([0, 1, 1, 3]),
+      answersRequestOneIn: random.pick([1, 2, 6]),
+      losesRequestOneIn: random.pick([0, 1, 2]),
+    }
+  }
+
+  /** Picks one of the lists, reduced to the kinds that the scenario allows. */
+  private drawKinds(...choices: AimedFaultKind[][]): AimedFaultKind[] {
+    const allowed = choices
+      .map((kinds) => kinds.filter((kind) => this.allowedFaults.allows(kind)))
+      .filter(({ length }) => length > 0)
+    return allowed.length === 0 ? [] : this.random.pick(allowed)
+  }
+}

@@ -1,0 +1,34 @@
+import { at, ms, pause, type Scenario } from 'lightcone'
+import { expect, it } from 'vitest'
+import {
+  countAffordableGuidedRuns,
+  type SearchEffort,
+} from '../../../src/explore/adversary/guided-run-budget.ts'
+import { plainRaft } from './scenarios.ts'
+
+/** Counts all guided runs that follow the seeds, if every run has 1,000 events. */
+function countRuns(scenario: Scenario, seeds: number, effort?: SearchEffort): number {
+  for (let games = 0; ; ) {
+    const tally = { seeds, events: 1_000 * seeds, games, eventsOfGames: 1_000 * games }
+    const batchSize = countAffordableGuidedRuns(scenario, tally, effort)
+    if (batchSize === 0) return games
+    games += batchSize
+  }
+}
+
+it('follows the default 100 seeds with hundreds of runs, and a few seeds with fewer', () => {
+  expect(countRuns(plainRaft(), 100)).toBeGreaterThan(300)
+  expect(countRuns(plainRaft(), 50)).toBeLessThan(50)
+  expect(countRuns(plainRaft(), 15)).toBeLessThan(6)
+  expect(countRuns(plainRaft(), 100, 'light')).toBeLessThan(50)
+})
+
+it('gives a long range of seeds as many runs as its generations get one by one', () => {
+  expect(countRuns(plainRaft(), 4_000) / countRuns(plainRaft(), 1_000)).toBeCloseTo(4, 1)
+})
+
+it('makes no runs without fault generators, or if a violation is expected', () => {
+  const scenario = plainRaft()
+  expect(countRuns(plainRaft(undefined, [at(ms(300), pause('n1'))]), 100)).toBe(0)
+  expect(countRuns({ ...scenario, violates: scenario.holds.slice(0, 1) }, 100)).toBe(0)
+})

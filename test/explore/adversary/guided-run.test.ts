@@ -1,0 +1,88 @@
+import {
+  at,
+  chaos,
+  crash,
+  crashes,
+  type FaultGenerator,
+  ms,
+  pause,
+  type Scenario,
+  seconds,
+  simulate,
+} from 'lightcone'
+import { expect, it } from 'vitest'
+import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
+import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
+import { filterByBudget } from '../../../src/faults/budget.ts'
+import { plainRaft } from './scenarios.ts'
+
+const healAt = seconds(1.5)
+const servers = ['n1', 'n2', 'n3']
+
+/** Executes guided runs of a short Raft scenario, and returns each with its plan. */
+function record(faults: Scenario['faults'], count: number) {
+  const scenario = { ...plainRaft(undefined, faults), healAt, until: seconds(2), holds: [] }
+  const allowedFaults = new AllowedFaults(scenario)
+  return Array.from({ length: count }, (_, number) => {
+    const guided = new GuidedRun(scenario, allowedFaults, `game ${number}`, {}, true)
+    const run = guided.execute()
+    return { scenario, run, plan: guided.toPlan(run) }
+  })
+}
+
+it('ends all faults and delivers all late messages by healAt', () => {
+  const runs = record([chaos()], 20)
+  expect(runs.flatMap(({ plan }) => plan.pins ?? []).length).toBeGreaterThan(100)
+  for (const { scenario, plan } of runs) {
+    for (const { at, fault } of plan.faults) expect(at + fault.lasts).toBeLessThan(healAt)
+    const { sent } = simulate(scenario, { plan, recordSent: true })
+    const pinned = new Set(plan.pins?.map(({ from, to, nth }) => `${from} ${to} ${nth}`))
+    const lateArrivals = sent
+      .filter(({ from, to, nth }) => pinned.has(`${from} ${to} ${nth}`))
+      .flatMap(({ at, arrivals }) => arrivals.map((delay) => at + delay))
+    // The margin is the network's own latency.
+    expect(Math.max(...lateArrivals)).toBeLessThanOrEqual(healAt + ms(10))
+  }
+})
+
+it('lists its decisions in a plan that gives the same client history', () => {
+  for (const { scenario, run, plan } of record([chaos()], 20))
+    expect(simulate(scenario, { plan }).history).toEqual(run.history)
+})
+
+it("keeps to each generator's nodes, durations and budget, and keeps explicit faults", () => {
+  const explicit = at(ms(300), pause('n3', { lasts: ms(50) }))
+  const generator = crashes({ every: ms(500), downFor: [ms(20), ms(100)], nodes: ['n1', 'n2'] })
+  const plans = record([explicit, generator], 20).map(({ plan }) => plan)
+  expect(Math.max(...plans.map(({ faults }) => faults.length))).toBeGreaterThan(8)
+  for (const { faults, pins } of plans) {
+    expect(faults).toContain(explicit)
+    expect(pins).toBeUndefined()
+    const injected = faults.filter((fault) => fault !== explicit)
+    expect(filterByBudget(injected, servers, { atMost: 1 })).toEqual(injected)
+    for (const { fault } of injected) {
+      expect(fault).toMatchObject({ type: 'crash', node: expect.stringMatching(/n[12]/) })
+      expect(fault.lasts).toBeGreaterThanOrEqual(ms(20))
+      expect(fault.lasts).toBeLessThanOrEqual(ms(100))
+    }
+  }
+})
+
+it('injects no more crashes than a generator without a budget draws', () => {
+  const oneCrash: FaultGenerator = {
+    name: 'one crash',
+    kinds: ['crash'],
+    generate: (random) => [at(random.int(0, ms(900)), crash('n1', { lasts: ms(30) }))],
+  }
+  const counts = record([oneCrash], 10).map(({ plan }) => plan.faults.length)
+  expect(Math.max(...counts)).toBe(1)
+})
+
+it('loses no chosen messages if the budget counts partitions', () => {
+  for (const { plan } of record([chaos({ countPartitions: true })], 15)) {
+    expect(plan.pins?.filter(({ arrivals }) => arrivals.length === 0) ?? []).toEqual([])
+    expect(filterByBudget(plan.faults, servers, { atMost: 1, countPartitions: true })).toEqual(
+      plan.faults,
+    )
+  }
+})
