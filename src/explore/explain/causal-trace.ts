@@ -3,6 +3,7 @@
 
 import { cloneGraph } from '../../data/clone.ts'
 import type { EventDescription } from '../../node/event-describer.ts'
+import { getMonotonicOrigin } from '../../node/instance/clock.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { Interceptor } from '../../simulation/interceptor.ts'
 import type { Plan } from '../../simulation/scenario/plan.ts'
@@ -57,6 +58,8 @@ export interface FinalNode {
   readonly state: object
   /** The time that each pending timer has left, in µs. */
   readonly timers: ReadonlyMap<string, number>
+  /** What its monotonic clock (`ctx.steadyNow`) read at the start of the run, in µs. */
+  readonly clockOrigin: number
   /** What a Node.js program is waiting for; `null` for other nodes. */
   readonly pending: readonly string[] | null
 }
@@ -138,8 +141,9 @@ class Annotator {
       handle: (instance, _event, proceed) => {
         const event = this.findCurrentEvent(instance.id)
         this.annotateUpTo(event.index)
+        if (event.kind === 'timeout') this.effects.recordTimeout(instance, event)
         try {
-          this.effects.recordHandler(instance, event, proceed)
+          proceed()
         } catch (error) {
           this.nodeAtError ??= this.describeNode(instance)
           throw error
@@ -219,6 +223,7 @@ class Annotator {
       status: !isMember ? 'absent' : !up ? 'down' : paused ? 'paused' : 'up',
       state,
       timers: listPendingTimers(instance),
+      clockOrigin: getMonotonicOrigin(instance.environment.locate(instance, id).machine),
       pending: this.describers.get(id)?.listPending() ?? null,
     }
   }
@@ -257,6 +262,7 @@ class Annotator {
       }
       const after = simulation.states[node]
       snapshots.set(node, after)
+      this.effects.recordCancellations(this.instances.get(node)!, index, before !== undefined)
       if (before !== undefined)
         this.changes.set(index, describeStateChanges(before, after, detailedStyle))
     }

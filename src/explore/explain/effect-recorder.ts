@@ -49,6 +49,8 @@ export class EffectRecorder implements TimerPolicy {
   /** By the object that travels through the network. */
   private readonly sends = new Map<unknown, Send[]>()
   private readonly timerSettings = new Map<string, TimerSetting[]>()
+  /** Each node's timers after its latest event. */
+  private readonly pendingTimers = new Map<string, ReadonlyMap<string, Micros>>()
   private readonly pinnedTimers: PinnedTimers
   private readonly findCurrentEvent: (node: string) => TraceEvent
   private stackCount = 0
@@ -94,20 +96,26 @@ export class EffectRecorder implements TimerPolicy {
     append(this.sends, message, send)
   }
 
-  /** Runs a handler, and records which timer started it and which timers it cancels. */
-  recordHandler(instance: NodeInstance, event: TraceEvent, proceed: () => void): void {
-    const { id, timers } = instance
-    const effects = this.getEffects(event.index)
-    if (event.kind === 'timeout') {
-      const key = timers.getKey(timers.firingId)
-      effects.timerFired = this.listTimerSettings(id, String(event.detail), key).at(-1)
-      if (effects.timerFired !== undefined) effects.timerFired.firedIn = event.index
-    }
-    const pending = listPendingTimers(instance)
-    proceed()
+  /** Records which timer a timeout event is for. Call it before the handler runs. */
+  recordTimeout({ id, timers }: NodeInstance, { index, detail }: TraceEvent): void {
+    const setting = this.listTimerSettings(id, String(detail), timers.getKey(timers.firingId)).at(
+      -1,
+    )
+    this.getEffects(index).timerFired = setting
+    if (setting !== undefined) setting.firedIn = index
+  }
+
+  /**
+   * Records the timers that an event cancelled or, in a crash, lost.
+   * @param isConsecutive Whether this was also called after the node's previous event.
+   */
+  recordCancellations(instance: NodeInstance, index: number, isConsecutive: boolean): void {
+    if (!isConsecutive) this.pendingTimers.delete(instance.id)
+    const { timersCancelled, timerFired } = this.getEffects(index)
     const remaining = listPendingTimers(instance)
-    for (const label of pending.keys())
-      if (!remaining.has(label)) effects.timersCancelled.push(label)
+    for (const label of this.pendingTimers.get(instance.id)?.keys() ?? [])
+      if (!remaining.has(label) && label !== timerFired?.label) timersCancelled.push(label)
+    this.pendingTimers.set(instance.id, remaining)
   }
 
   next(node: string, timer: string, key: string, delay: Micros, _range: Delay): Micros {

@@ -16,6 +16,7 @@ import { annotateRun, type RecordedEvent, type SourceLocator } from './causal-tr
 import { renderDiagram } from './diagram.ts'
 import { formatAnnotatedEvent, formatTimeColumn } from './event-text.ts'
 import { findHandlerReads, findPropertyReads } from './field-reads.ts'
+import { formatFinalStates } from './final-states.ts'
 import { findHistoryEvidence, renderIntervals } from './history-evidence.ts'
 import { findNecessaryEntries } from './necessity.ts'
 import { formatScript } from './script.ts'
@@ -25,7 +26,6 @@ import {
   describeExpectation,
   describeNecessaryFaults,
   describeOutcome,
-  formatFinalStates,
   formatStack,
 } from './summary.ts'
 import { type Brief, createBrief } from './timeline/brief.ts'
@@ -147,7 +147,7 @@ export function explain(
     hash: run.hash,
   })
 
-  const historyEvidence = findHistoryEvidence(checked, run.history)
+  const historyEvidence = findHistoryEvidence(checked, run.history, violation.message)
   const findings: Findings = {
     message: violation.message,
     isLiveness: checked?.type === 'eventually',
@@ -159,7 +159,7 @@ export function explain(
   }
   const nodes = shrunk.plan.nodes ?? Object.keys(variant.nodes)
   const graph = buildSteps(annotated.events, handlerReads)
-  const brief = createBrief(graph, findings, nodes)
+  const brief = createBrief(graph, findings, annotated.nodes)
   const causalTrace = selectCausalTrace(annotated.events, graph, slice, brief)
   const sentences = causalTrace.map((each) => ({
     event: each.event.index,

@@ -2,18 +2,24 @@
 // states. A rerun that differs from the original, because some code noticed the proxies, is
 // discarded: the explanation then has less detail, but none that is wrong.
 
-import type { NodeView, Property, WatchedNodes } from '../../checkers/property.ts'
+import type { Monitor, NodeView, Property, WatchedNodes } from '../../checkers/property.ts'
+import type { TraceMonitor } from '../../checkers/trace-property.ts'
+import type { Micros } from '../../kernel/time.ts'
 import type { Interceptor } from '../../simulation/interceptor.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
+import type { Journal } from '../../trace/journal.ts'
+import { handlerKinds } from './causal-trace.ts'
 import { type Reads, ReadTracker } from './read-tracker.ts'
 
-/** What a property read, by node. */
+/** What a property read: fields by node, and events. */
 export interface PropertyReads {
   /** In the evaluation that failed. */
   readonly last: ReadonlyMap<string, Reads>
   /** In any evaluation. */
   readonly ever: ReadonlyMap<string, Reads>
+  /** The journal indexes of the events whose outputs or messages it checked. */
+  readonly events: readonly number[]
 }
 
 /** The options of both reruns. */
@@ -55,57 +61,82 @@ export function findHandlerReads(
   return isReproduced(simulation, run, options) ? found : new Map()
 }
 
+/** The hooks of a monitor that are called with a node whose state it may read. */
+const stateHooks = ['changed', 'regrouped', 'missed'] as const
+/** The most paths to remember of one node. */
+const pathsMax = 1_000
+
 /** @param scenario The scenario, restricted to the violated property. */
 export function findPropertyReads(
   scenario: Scenario,
   run: Run,
   options: ReadOptions,
 ): PropertyReads {
-  const none = { last: new Map(), ever: new Map() }
+  const none = { last: new Map(), ever: new Map(), events: [] }
   const [property] = scenario.holds
-  if (property === undefined || property.kinds.length === 0) return none
+  if (property === undefined || property.type === 'history') return none
   const tracker = new ReadTracker()
   const ever = new Map<string, Reads>()
+  const events: number[] = []
   let last = new Map<string, Reads>()
   let watchedNodes: WatchedNodes = []
-  const capture = (nodes: WatchedNodes) => {
-    watchedNodes = nodes.map((node) =>
-      Object.create(node, { state: { get: () => tracker.watch(node.id, node.state) } }),
-    )
-  }
   const record = <Result>(evaluate: () => Result): Result => {
     const reads = new Map<string, Reads>()
     const result = tracker.record(reads, evaluate)
     if (reads.size > 0) last = reads
-    for (const [node, fields] of reads)
-      if (!ever.has(node) || ever.get(node)!.size < 1_000)
-        ever.set(node, new Map([...(ever.get(node) ?? []), ...fields]))
+    for (const [node, fields] of reads) {
+      const known = ever.get(node) ?? new Map()
+      ever.set(node, known)
+      if (known.size < pathsMax) for (const [path, value] of fields) known.set(path, value)
+    }
+    return result
+  }
+  /** Notes the current event if the monitor counts it as a check that could have failed. */
+  const recordEvent = <Result>(inner: Monitor, evaluate: () => Result): Result => {
+    const checks = inner.exercised()
+    const result = evaluate()
+    if (inner.exercised() > checks) events.push(findLastHandled(simulation.journal!))
     return result
   }
   const { rule } = property
   const isStateless = rule?.type === 'state' || rule?.type === 'progress'
   const monitor: Property['monitor'] = (nodes) => {
-    capture(nodes)
+    watchedNodes = nodes.map((node) =>
+      Object.create(node, { state: { get: () => tracker.watch(node.id, node.state) } }),
+    )
     // A predicate on one state is evaluated once, at the end.
     if (isStateless) return property.monitor(nodes)
-    const inner = property.monitor(watchedNodes)
-    const probes = (['changed', 'regrouped', 'missed'] as const).flatMap((name) => {
+    const inner: TraceMonitor = property.monitor(watchedNodes)
+    for (const name of stateHooks) {
       const notify = inner[name]?.bind(inner)
-      const probe = (node: NodeView, now: number) =>
-        record(() => notify!(watchedNodes[node.index]!, now))
-      return notify === undefined ? [] : [[name, probe] as const]
-    })
-    return Object.assign(inner, Object.fromEntries(probes))
+      if (notify === undefined) continue
+      const probe = ({ index }: NodeView, now: Micros) =>
+        record(() => notify(watchedNodes[index]!, now))
+      Object.assign(inner, { [name]: probe })
+    }
+    const { ended, onOutput, onSend } = inner
+    if (ended) inner.ended = (ending) => record(() => ended.call(inner, ending))
+    if (onOutput)
+      inner.onOutput = (output) => recordEvent(inner, () => onOutput.call(inner, output))
+    if (onSend) inner.onSend = (send) => recordEvent(inner, () => onSend.call(inner, send))
+    return inner
   }
   const probed = { ...scenario, holds: [{ ...property, monitor }] }
-  if (!isReproduced(createRerun(probed, run, options), run, options)) return none
+  const simulation = createRerun(probed, run, options, { record: property.readsTrace === true })
+  if (!isReproduced(simulation, run, options)) return none
   try {
     if (isStateless) record(() => rule.begin(watchedNodes)())
   } catch {
     // The predicate does not accept proxies, as with `structuredClone`.
     return none
   }
-  return { last, ever }
+  return { last, ever, events }
+}
+
+function findLastHandled(journal: Journal): number {
+  let index = journal.length - 1
+  while (!handlerKinds.has(journal.at(index)!.kind)) index--
+  return index
 }
 
 function createRerun(

@@ -12,13 +12,14 @@ export interface HistoryEvidence {
   readonly sentence: string | null
 }
 
-/** A history this short is shown whole if its checker does not name the offending operations. */
-const shortHistoryLength = 6
+/** The most operations to show if the checker does not say which ones it objects to. */
+const guessedOperationsMax = 6
 
 /** Returns the operations of the smallest failing sub-history, or of the forbidden cycle. */
 export function findHistoryEvidence(
   property: Property | undefined,
   history: History,
+  message: string,
 ): HistoryEvidence {
   const picture = property?.depict?.(history)
   const stuck = picture?.linearizations.find((each) => each.stuck !== null)?.stuck
@@ -30,12 +31,31 @@ export function findHistoryEvidence(
       sentence: `No order of the operations explains "${stuck.text}", which ${process} got at ${formatTime(returnedAt)}; those that returned earlier leave ${states}.`,
     }
   }
-  const isShort = property?.type === 'history' && history.length <= shortHistoryLength
-  const indexes = picture?.cycles[0]?.operations ?? (isShort ? [...history.keys()] : [])
+  const indexes =
+    picture?.cycles[0]?.operations ??
+    (property?.type === 'history' ? findMentionedOperations(history, message) : [])
   return {
     operations: new Map(indexes.map((index) => [index, describeOperation(history[index]!)])),
     sentence: null,
   }
+}
+
+/**
+ * Returns a short history whole. Of a longer one, it returns the last operations with the rarest of
+ * the values that the checker's message mentions.
+ */
+function findMentionedOperations(history: History, message: string): number[] {
+  if (history.length <= guessedOperationsMax) return [...history.keys()]
+  const listValues = (text: string) => new Set(text.match(/[\w.-]*\d(?:[\w.-]*\w)?/g))
+  const values = history.map((operation) => listValues(describeOperation(operation)))
+  const mentions = [...listValues(message)]
+    .map((value) => [...history.keys()].filter((index) => values[index]!.has(value)))
+    .filter(({ length }) => length <= guessedOperationsMax)
+    .sort((a, b) => a.length - b.length)
+  return [...new Set(mentions.flatMap((indexes) => indexes.toReversed()))].slice(
+    0,
+    guessedOperationsMax,
+  )
 }
 
 /** Returns the index of each client's last operation, if that one never returned. */

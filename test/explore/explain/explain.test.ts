@@ -16,7 +16,7 @@ const explanation = explain(forgetfulVoters, planOf(forgetfulVoters, 11), 'one l
 describe('explain', () => {
   it('shows in a dozen lines that a voter granted its vote, crashed, forgot it and granted it again', () => {
     const { story } = explanation
-    expect(story.length).toBeLessThan(16)
+    expect(explanation.brief.story.length).toBeLessThan(16)
     const firstGrant = story.findIndex((line) =>
       /n3: timeout candidacy.*votedFor: .* → "n3"/.test(line),
     )

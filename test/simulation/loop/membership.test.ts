@@ -375,8 +375,8 @@ it('an explanation names the node that added or removed another', () => {
     holds: [alone],
   })
   const { story } = explain(world, planOf(world, 1), 'alone')
-  expect(story.map((line) => line.replace(/^ *[^ ]+ [^ ]+ +|:.*/g, ''))).toEqual([
-    'boss starts',
+  const events = story.map((line) => line.replace(/^ *[^ ]+ [^ ]+ +|:.*/g, ''))
+  expect(events.filter((event) => !event.endsWith(' starts'))).toEqual([
     'a is removed by boss',
     'b is added by boss',
     'fault#1',

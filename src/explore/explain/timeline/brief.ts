@@ -4,9 +4,11 @@
 // effects: repetitions at one node, or one broadcast at several nodes.
 
 import { formatTime, type Micros } from '../../../kernel/time.ts'
+import type { FinalNode } from '../causal-trace.ts'
 import { renderDiagram } from '../diagram.ts'
 import { append } from '../effect-recorder.ts'
 import { formatTimeColumn, joinWithAnd, truncateLine } from '../event-text.ts'
+import { createClockAnnotator } from './clock-readings.ts'
 import { findDependencies } from './dependencies.ts'
 import { computeRelevance, type Relevance } from './relevance.ts'
 import { type Findings, findRequiredSteps, type StepReason } from './required-steps.ts'
@@ -60,11 +62,12 @@ const extraLineScoreMin = 1
 /** Lines that are left for context, however many are required. */
 const contextLinesMin = 12
 /** The violation recurs without these steps, but they may explain a value that the others show. */
-const linesOutsideSliceMax = 6
+const linesOutsideSliceMax = 8
 /** Each line lowers the score of further lines with its kind of trigger by this factor. */
 const repeatedTriggerFactor = 0.9
 /** The score that the best keyword adds. */
 const keywordBonus = 0.7
+const sourceBonus = 0.5
 
 const keyStepLengths: Lengths = { message: 170, changes: 170, sends: 130, reads: 110 }
 const contextLengths: Lengths = { message: 140, changes: 120, sends: 100, reads: 70 }
@@ -72,7 +75,12 @@ const contextLengths: Lengths = { message: 140, changes: 120, sends: 100, reads:
 /** Steps that share a line, in order. */
 type Line = readonly Step[]
 
-export function createBrief(graph: StepGraph, findings: Findings, nodes: readonly string[]): Brief {
+export function createBrief(
+  graph: StepGraph,
+  findings: Findings,
+  nodes: readonly FinalNode[],
+): Brief {
+  const annotateClocks = createClockAnnotator(nodes, graph.steps.at(-1)!.event.at)
   const { dependencies, writers } = findDependencies(graph)
   const required = findRequiredSteps(graph, writers, findings)
   const relevance = computeRelevance(graph, dependencies, required, findings)
@@ -85,6 +93,7 @@ export function createBrief(graph: StepGraph, findings: Findings, nodes: readonl
   const context: TextContext = {
     graph,
     shown: new Set(lines.flat()),
+    isLiveness: findings.isLiveness,
     usualLatency: findMedianLatency(graph),
     scoreDetail,
   }
@@ -102,11 +111,9 @@ export function createBrief(graph: StepGraph, findings: Findings, nodes: readonl
       events: parts.map(({ index }) => index),
       at: event.at,
       node: event.node,
-      text: formatLine(
-        line,
-        entries,
-        context,
-        reasons.length > 0 ? keyStepLengths : contextLengths,
+      text: annotateClocks(
+        formatLine(line, entries, context, reasons.length > 0 ? keyStepLengths : contextLengths),
+        [event.node, event.peer],
       ),
       label: truncateLine(formatTrigger(line[0]!, 40), 100),
       source,
@@ -118,7 +125,10 @@ export function createBrief(graph: StepGraph, findings: Findings, nodes: readonl
   return {
     story: steps.map(({ text }, row) => `${times[row]}  ${text}`),
     steps,
-    diagram: renderDiagram(lines.flatMap(listDistinctRecipients), nodes),
+    diagram: renderDiagram(
+      lines.flatMap(listDistinctRecipients),
+      nodes.map(({ id }) => id),
+    ),
     events: steps.reduce((sum, { events }) => sum + events.length, 0),
     parts: steps.flatMap(({ entries }) => entries),
   }
@@ -133,17 +143,19 @@ function foldSteps(
   // A repetition that follows a fault or a change at its node may mean something else, so it gets a
   // new line. A stuck system, however, repeats itself while counters keep changing.
   let faultCount = 0
+  // By node, and in all under `null`.
   const changeCounts = new Map<string | null, number>()
   const repetitions = new Map<string, Step[]>()
   for (const step of steps) {
     const { index, kind, node, peer } = step.event
     if (kind === 'fault' || kind === 'crash' || (kind === 'boot' && step.event.at > 0)) faultCount++
     if (step.changes.length > 0 && !isLiveness)
-      changeCounts.set(node, (changeCounts.get(node) ?? 0) + 1)
+      for (const scope of [node, null]) changeCounts.set(scope, (changeCounts.get(scope) ?? 0) + 1)
     const isFoldable =
       ['deliver', 'timeout', 'lost', 'held'].includes(kind) &&
       !required.get(step)?.some((reason) => reason === 'operation' || reason === 'violation')
-    const changeCount = kind === 'lost' ? 0 : changeCounts.get(node)
+    // What a repetition sends may find other nodes changed.
+    const changeCount = kind === 'lost' ? 0 : changeCounts.get(step.sends.length > 0 ? null : node)
     const key = [faultCount, changeCount, node, peer, getBehaviourKey(step, graph)].join('\n')
     append(repetitions, isFoldable ? key : String(index), step)
   }
@@ -167,6 +179,8 @@ function getBehaviourKey(step: Step, graph: StepGraph): string {
     event.kind,
     content,
     timerFired?.label,
+    // A generator node has one timer for all its waits.
+    reads === undefined ? timerFired?.delay : '',
     ...changes,
     ...sends.map((send) => `${send.to} ${formatContent(send.message)} ${isLost(send, graph)}`),
     ...children.map(({ kind, index, detail }) => (kind === 'note' ? detail : index)),
@@ -198,6 +212,18 @@ function selectLines(
       (step) =>
         step.event.kind === 'lost' && step.scriptEntries.length === 0 && !required.has(step),
     ) && selected.has(lineOfEvent.get(line[0]!.origin?.step) ?? [])
+  // A reader who sees a timeout or a second delivery asks for the step that led to it.
+  const promoteSource = ([step]: Line) => {
+    const isPeriodic = step!.timersSet.some(({ label }) => label === step!.timerFired?.label)
+    const setter = isPeriodic || step!.reads === undefined ? undefined : step!.timerFired?.step
+    const isRepeatedEffect = step!.changes.length > 0 && step!.content.includes('{')
+    const source = lineOfEvent.get(
+      setter ?? (isRepeatedEffect ? step!.firstDelivery?.event.index : undefined),
+    )
+    if (source !== undefined && candidates.has(source))
+      candidates.set(source, candidates.get(source)! + sourceBonus)
+  }
+  for (const line of selected) promoteSource(line)
   let linesOutsideSlice = 0
   while (candidates.size > 0 && selected.size < Math.max(linesMax, linesTarget + extra)) {
     // Ties go to the later step.
@@ -211,6 +237,7 @@ function selectLines(
     if (isOutside && ++linesOutsideSlice > linesOutsideSliceMax) continue
     selected.add(best)
     keywords.markShown(best[0]!)
+    promoteSource(best)
     for (const [line, other] of candidates)
       if (line[0]!.trigger === best[0]!.trigger) candidates.set(line, other * repeatedTriggerFactor)
   }

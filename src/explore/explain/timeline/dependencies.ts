@@ -18,7 +18,7 @@ const weights = {
   /** The previous step of a node whose reads are unknown. */
   programOrder: 0.85,
   writerOfRead: 0.8,
-  timerSetter: 0.75,
+  timerSetter: 0.9,
   overwrittenWriter: 0.65,
   /** The previous tick of a periodic timer. */
   previousTick: 0.3,

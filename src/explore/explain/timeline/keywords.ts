@@ -1,13 +1,14 @@
 import { abbreviate } from '../../../trace/abbreviate.ts'
 import type { Findings, StepReason } from './required-steps.ts'
 import type { Step } from './steps.ts'
+import { findOutliers } from './watched-fields.ts'
 
 /** The weight of a keyword from a required step's message, against one from the violation. */
 const indirectWeight = 0.6
 /** The weight of a mention among a step's effects or inside a longer string, against a whole field. */
 const passingMentionWeight = 0.6
 /** Each line that shows a keyword lowers its weight by this factor, so that others get a turn. */
-const repetitionFactor = 0.9
+const repetitionFactor = 0.85
 
 /**
  * The values that identify what a violation is about, such as `tx: 7` or `a4`, weighted as in a text
@@ -23,7 +24,7 @@ export class Keywords {
   constructor(
     steps: readonly Step[],
     required: ReadonlyMap<Step, readonly StepReason[]>,
-    { message, history, offendingOperations }: Findings,
+    { message, history, offendingOperations, propertyReads }: Findings,
   ) {
     const { weights } = this
     for (const [{ content }, reasons] of required)
@@ -32,8 +33,15 @@ export class Keywords {
     const operations = offendingOperations.map((index) =>
       abbreviate([history[index]!.input, history[index]!.output], 200),
     )
-    // A history checker's message consists of the operations and their positions.
-    for (const word of listKeywords(operations.join(' ') || message)) weights.set(word, 1)
+    // A linearizability message consists of the operations and their positions.
+    for (const word of listKeywords(
+      /^Not linearizable/.test(message)
+        ? operations.join(' ')
+        : `${message} ${operations.join(' ')}`,
+    ))
+      weights.set(word, 1)
+    for (const { path } of findOutliers(propertyReads))
+      for (const word of listKeywords(path)) weights.set(word, 1)
     for (const { event } of steps) weights.delete(event.node ?? '')
     const counts = new Map<string, number>()
     for (const step of steps) {
@@ -47,7 +55,7 @@ export class Keywords {
       for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1)
     }
     for (const [word, count] of counts) {
-      const rarity = 2 * count > steps.length ? 0 : Math.min(1, 4 / Math.sqrt(count))
+      const rarity = 2 * count > steps.length ? 0 : Math.min(1, 3 / Math.sqrt(count))
       weights.set(word, weights.get(word)! * rarity)
     }
   }

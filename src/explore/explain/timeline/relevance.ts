@@ -2,15 +2,16 @@
 // closeness: the required steps have closeness 1, and each step passes a share of its own to the
 // steps that it depends on. Bonuses go to what a person debugging would look for: the values that
 // the violation names, steps unlike any other in the run, data that is lost or goes backwards, and
-// a node's first steps after a fault. The weights were tuned by reading explanations of planted
+// new behaviour after a fault. The weights were tuned by reading explanations of planted
 // bugs. They decide only what is shown besides the required steps.
 
 import { getChangePath } from '../../../trace/state-changes.ts'
 import { append } from '../effect-recorder.ts'
 import type { Dependency } from './dependencies.ts'
 import { Keywords } from './keywords.ts'
-import { createWatchTest, type Findings, type StepReason } from './required-steps.ts'
+import type { Findings, StepReason } from './required-steps.ts'
 import { generalizePath, hasEffect, type Step, type StepGraph } from './steps.ts'
+import { createWatchTest } from './watched-fields.ts'
 
 const bonuses = {
   inSlice: 0.45,
@@ -20,6 +21,7 @@ const bonuses = {
   watchedField: 0.3,
   regression: 0.3,
   afterFault: 0.35,
+  novelty: 0.5,
   fault: 1,
 }
 /** The closeness that a step outside the causal slice needs to be shown at all. */
@@ -27,6 +29,10 @@ const closenessOutsideSliceMin = 0.7
 /** The initial closeness of the steps that a liveness failure may be waiting for. */
 const stuckCloseness = 0.7
 const stepsAfterFault = 3
+/** A shape that occurs at most this often in a run is not routine. */
+const rareCountMax = 4
+/** Before the first necessary fault the system still works, so closeness counts for less. */
+const beforeFaultFactor = 0.7
 
 /** Scores the steps, and their changes. */
 export interface Relevance {
@@ -51,20 +57,42 @@ export function computeRelevance(
     isLiveness ? listLastSteps(steps).map((step) => [step, stuckCloseness]) : [],
   )
   for (const step of required.keys()) closeness.set(step, 1)
+  const keywords = new Keywords(steps, required, findings)
+  // A check at the end of the run has no event that revealed it, so start from what it names.
+  if (steps.at(-1)?.event.cause === null && findings.offendingOperations.length === 0)
+    for (const step of steps) {
+      const named = step.children.length > 0 ? keywords.scoreStep(step) : 0
+      if (named > (closeness.get(step) ?? 0)) closeness.set(step, named)
+    }
   const isInSlice = createSliceTest(graph, slice)
   for (const step of steps.toReversed())
     for (const { step: earlier, weight } of dependencies.get(step) ?? []) {
       // Hidden plumbing does not lengthen a chain.
-      const passed = (closeness.get(step) ?? 0) * (step.description?.isRoutine ? 1 : weight)
+      const passed =
+        (closeness.get(step) ?? 0) *
+        (step.description?.isRoutine ? 1 : required.has(step) ? Math.sqrt(weight) : weight)
       if (passed > (closeness.get(earlier) ?? 0)) closeness.set(earlier, passed)
     }
 
-  const keywords = new Keywords(steps, required, findings)
   const centralNodes = findCentralNodes(required, findings.message)
   const changesWatched = createWatchTest(findings.propertyReads)
+  const checkedEvents = new Set(findings.propertyReads.events)
   const afterFault = findStepsAfterFaults(steps)
   const shapes = new Map<string, Step[]>()
   for (const step of steps) append(shapes, step.shape, step)
+  // Rare or new behaviour after a necessary fault is recovery code, where most bugs are. If
+  // the bug is an omission, the violation does not need these steps, so the slice lacks them.
+  const firstFault = steps.find(
+    (step) => step.event.at > 0 && required.get(step)?.includes('fault'),
+  )
+  const faultIndex = firstFault?.event.index ?? Number.POSITIVE_INFINITY
+  const isNovel = (step: Step) => {
+    const alike = shapes.get(step.shape)!
+    const isFirst = alike[0] === step
+    return (
+      step.event.index > faultIndex && hasEffect(step) && (isFirst || alike.length <= rareCountMax)
+    )
+  }
   const scores = new Map<Step, number>()
   const outsideSlice = new Set<Step>()
   for (const step of steps) {
@@ -73,9 +101,11 @@ export function computeRelevance(
     const isFault = ['fault', 'crash'].includes(event.kind) || isRestart(step)
     const isIdleStart = event.kind === 'boot' && !isFault && !hasEffect(step)
     const isIdleTimer = event.kind === 'timeout' && !hasEffect(step) && step.timersSet.length > 0
+    const isBeforeFault = firstFault !== undefined && event.index < faultIndex
     const isCentral = slice === undefined || isInSlice(step) || isFault || scriptEntries.length > 0
     const isCandidate =
       isCentral ||
+      isNovel(step) ||
       near >= closenessOutsideSliceMin ||
       (keywords.scoreStep(step) >= 0.5 && (changes.length > 0 || event.kind === 'lost')) ||
       (event.kind === 'lost' && isInSlice(graph.byEvent.get(step.origin?.step ?? -1)))
@@ -84,13 +114,15 @@ export function computeRelevance(
     if (!isCentral) outsideSlice.add(step)
     scores.set(
       step,
-      near * (isIdleTimer && !isLiveness ? 0.5 : 1) +
-        bonuses.inSlice * Number(isInSlice(step)) +
+      near * (isIdleTimer && !isLiveness ? 0.5 : 1) * (isBeforeFault ? beforeFaultFactor : 1) +
+        bonuses.inSlice * Number(isInSlice(step)) * (0.5 + 0.5 * Math.sqrt(near)) +
         bonuses.note * Number(step.children.some(({ kind }) => kind === 'note')) +
         bonuses.centralNode * Number(centralNodes.has(event.node)) +
         bonuses.rareShape / Math.sqrt(shapes.get(step.shape)!.length) +
-        bonuses.watchedField * Number(changes.some(changesWatched)) +
+        bonuses.watchedField *
+          Number(changes.some(changesWatched) || checkedEvents.has(event.index)) +
         bonuses.regression * Number(changes.some(isRegression)) +
+        bonuses.novelty * Number(isNovel(step)) +
         bonuses.afterFault * Number(afterFault.has(step)) +
         bonuses.fault * Number(['fault', 'crash', 'heal', 'fault-end'].includes(event.kind)),
     )
@@ -100,10 +132,12 @@ export function computeRelevance(
     1.5 * Number(changesWatched(text)) +
     keywords.scoreText(text) +
     scoreRarity(text) +
+    // A handler that reads a time compares it with the clock.
+    Number(/: \d{7,}$/.test(text) && !text.includes('→')) +
     0.5 * Number(isRegression(text)) +
     // Roles, phases and flags say more than counters, and those more than timestamps.
     0.7 * Number(/(: |→ )("[^"]*"|true|false)$/.test(text)) -
-    2 * Number(/(: |→ )\d{5,}$/.test(text))
+    1.5 * Number(/→ \d{5,}$/.test(text))
   return { scores, outsideSlice, keywords, scoreDetail }
 }
 
@@ -126,7 +160,7 @@ function findCentralNodes(required: ReadonlyMap<Step, unknown>, message: string)
   ])
 }
 
-/** A step counts as part of the slice if it is in it, or sent a message that is. */
+/** A step counts as part of the slice if it is in it, or sent a message or set a timer that is. */
 export function createSliceTest(
   { steps, byEvent }: StepGraph,
   slice: ReadonlySet<number> | undefined,
@@ -136,7 +170,11 @@ export function createSliceTest(
     const { index, kind, cause } = step.event
     if (slice?.has(index) !== true) continue
     members.add(step)
-    if (kind !== 'timeout') members.add(byEvent.get(cause ?? -1) ?? step)
+    const source = byEvent.get(step.timerFired?.step ?? cause ?? -1)
+    const isPreviousTick =
+      kind === 'timeout' && source?.timerFired?.label === step.timerFired?.label
+    const isStartTimer = kind === 'timeout' && source?.event.kind === 'boot'
+    if (source !== undefined && !isPreviousTick && !isStartTimer) members.add(source)
   }
   return (step) => members.has(step)
 }

@@ -1,17 +1,16 @@
 import type { History } from '../../../checkers/history.ts'
-import { getChangePath } from '../../../trace/state-changes.ts'
 import { append } from '../effect-recorder.ts'
 import type { PropertyReads } from '../field-reads.ts'
 import { findPendingOperations } from '../history-evidence.ts'
-import { listEnclosingPaths } from '../read-tracker.ts'
 import type { WriterIndex } from './dependencies.ts'
-import { generalizePath, hasEffect, type Step, type StepGraph } from './steps.ts'
+import { hasEffect, type Step, type StepGraph } from './steps.ts'
+import { createWatchTest, findOutliers, listFieldsRead } from './watched-fields.ts'
 
 /**
  * Why the timeline must show a step.
  * - `fault`: it is a necessary fault, or a necessary lost, delayed or duplicated message or timer.
  * - `operation`: it invokes or completes an operation that the history checker objects to.
- * - `property`: it wrote what the property read.
+ * - `property`: it wrote a field, or emitted an output or a message, that the property read.
  * - `stuck`: it shows what a liveness failure waits for or repeats.
  * - `violation`: it is the violation, or the event that revealed it.
  */
@@ -53,8 +52,13 @@ export function findRequiredSteps(
   add(violation, 'violation')
   if (!isLiveness) add(byEvent.get(violation?.event.cause ?? -1), 'violation')
 
-  for (const step of steps)
-    if (step.scriptEntries.some((entry) => necessary.has(entry))) add(step, 'fault')
+  const crashed = new Set<string | null>()
+  for (const step of steps) {
+    const { kind, node } = step.event
+    const isNecessary = step.scriptEntries.some((entry) => necessary.has(entry))
+    if (isNecessary && kind === 'crash') crashed.add(node)
+    if (isNecessary || (kind === 'boot' && crashed.delete(node))) add(step, 'fault')
+  }
 
   const operationSteps = listOperationSteps(steps)
   for (const index of offendingOperations)
@@ -66,12 +70,15 @@ export function findRequiredSteps(
       if (isResponse && responder?.description?.isRoutine !== true) add(responder, 'operation')
     }
 
-  const readWriters = [...propertyReads.last].flatMap(([node, reads]) =>
-    [...reads.keys()].flatMap((path) => writers.find(node, path) ?? []),
-  )
+  const outliers = findOutliers(propertyReads)
+  const fields = outliers.length > 0 ? outliers : listFieldsRead(propertyReads)
+  const readWriters = fields.flatMap(({ node, path }) => writers.find(node, path) ?? [])
   const isInSlice = ({ event }: Step) =>
     findings.slice?.has(event.index) !== false || event.kind === 'crash'
-  const latestFirst = [...new Set(readWriters)].sort((a, b) => b.event.index - a.event.index)
+  const checked = propertyReads.events.flatMap((index) => byEvent.get(index) ?? [])
+  const latestFirst = [...new Set([...readWriters, ...checked])].sort(
+    (a, b) => b.event.index - a.event.index,
+  )
   for (const step of latestFirst.filter(isInSlice).slice(0, propertyWritersMax))
     add(step, 'property')
 
@@ -112,17 +119,6 @@ export function findRetries(steps: readonly Step[], reads: PropertyReads): Step[
   return [...groups.values()]
     .filter((group) => group.length >= retriesMin && lastsToEnd(group))
     .sort((a, b) => Number(hasEffect(a[0]!)) - Number(hasEffect(b[0]!)) || a.length - b.length)
-}
-
-/** Returns a test of whether a change concerns a field that the property reads, at any node. */
-export function createWatchTest({ ever }: PropertyReads): (change: string) => boolean {
-  const paths = [...ever.values()].flatMap((reads) => [...reads.keys()].map(generalizePath))
-  const enclosing = new Set(paths.flatMap((path) => listEnclosingPaths(path).slice(1)))
-  const leaves = new Set(paths.filter((path) => !enclosing.has(path)))
-  return (change) => {
-    const path = generalizePath(getChangePath(change).replace(/\[\d+…\]$/, ''))
-    return enclosing.has(path) || listEnclosingPaths(path).some((outer) => leaves.has(outer))
-  }
 }
 
 /** Returns the steps that invoke and complete each operation, by its index in the history. */

@@ -18,6 +18,7 @@ export interface TextContext {
   readonly graph: StepGraph
   /** The steps that the timeline shows. */
   readonly shown: ReadonlySet<Step>
+  readonly isLiveness: boolean
   /** The latency that is not worth a mention, in µs. */
   readonly usualLatency: number
   scoreDetail(text: string): number
@@ -35,6 +36,8 @@ export interface Lengths {
 const generatorTimer = 'wake-up'
 
 const readsListedMax = 8
+const timersListedMax = 4
+const timersLength = 50
 const sendsListedMax = 4
 const recipientsListedMax = 6
 const pathLengthMax = 40
@@ -110,6 +113,9 @@ export function formatEffects(step: Step, context: TextContext, lengths: Lengths
   if (throws) effects.push('throws')
   // A generator may have changed its variables.
   else if (isIgnored && step.reads !== undefined) effects.unshift('changes and sends nothing')
+  const isIdleStart = event.kind === 'boot' && effects.length + step.timersSet.length === 0
+  if (isIdleStart && hasKnownChanges && !isProgram && context.isLiveness)
+    effects.push('sends nothing and sets no timer')
   const allReads = listReads(step)
   // The last fields that a handler reads tend to be those that decide its outcome.
   const scoreRead = (read: string) =>
@@ -200,7 +206,9 @@ function formatSends(
       isShown || left < length / 2 ? message.type : formatMessage(message, left, abbreviate)
     left -= text.length
     const list = (all: Send[]) =>
-      all.length > recipientsListedMax ? `${all.length} nodes` : all.map(getRecipient).join(', ')
+      all.length > recipientsListedMax
+        ? `${all.length} nodes`
+        : [...new Set(all.map(getRecipient))].join(', ')
     const lost = copies.filter((send) => isLost(send, graph))
     const loss = lost.length === copies.length ? ' (lost)' : ` (lost to ${list(lost)})`
     return `${text} to ${list(copies)}${lost.length === 0 ? '' : loss}`
@@ -210,14 +218,17 @@ function formatSends(
 }
 
 /** Mentions the timers that are cancelled, and those that are set and fire in a step that is shown. */
-function formatTimers(step: Step, { graph, shown }: TextContext): string {
-  const phrases = step.timersCancelled
-    .filter((label) => label !== generatorTimer)
-    .slice(0, 2)
-    .map((label) => `cancels timer ${label}`)
+function formatTimers(step: Step, { graph, shown, scoreDetail }: TextContext): string {
+  const { kind, at } = step.event
+  const cancelled = step.timersCancelled.filter((label) => label !== generatorTimer)
+  const verb = `${kind === 'crash' ? 'loses' : 'cancels'} ${cancelled.length === 1 ? 'timer' : 'timers'}`
+  const phrases =
+    cancelled.length === 0 ? [] : [`${verb} ${joinBest(cancelled, timersLength, scoreDetail)}`]
+  // What a restart fails to set again is a common cause of getting stuck.
+  const isRestart = kind === 'boot' && at > 0 && step.timersSet.length <= timersListedMax
   for (const { label, delay, firedIn } of step.timersSet) {
     const firing = graph.byEvent.get(firedIn ?? -1)
-    const isShown = firing !== undefined && shown.has(firing)
+    const isShown = isRestart || (firing !== undefined && shown.has(firing))
     if (label.startsWith(fsyncTimer))
       phrases.push(`starts an fsync of${label.slice(fsyncTimer.length)}`)
     else if (isShown && label !== generatorTimer && label !== step.timerFired?.label)

@@ -1,0 +1,105 @@
+import { formatTime } from '../../kernel/time.ts'
+import { abbreviate } from '../../trace/abbreviate.ts'
+import type { FinalNode } from './causal-trace.ts'
+import type { Reads } from './read-tracker.ts'
+import type { Findings } from './timeline/required-steps.ts'
+import { formatReads, joinBest } from './timeline/step-text.ts'
+import type { StepGraph } from './timeline/steps.ts'
+import { type FieldRead, findOutliers } from './timeline/watched-fields.ts'
+
+const nodesMax = 5
+const fieldsReadMax = 4
+const stateLength = 200
+
+/**
+ * Formats the final state and pending timers of the nodes that matter most. Of a large state, it
+ * shows the fields that the property and the given steps read.
+ */
+export function formatFinalStates(
+  nodes: readonly FinalNode[],
+  shown: StepGraph['steps'],
+  findings: Findings,
+): string[] {
+  const { propertyReads } = findings
+  const rank = ({ id }: FinalNode) =>
+    shown.filter(({ event }) => event.node === id).length + (propertyReads.last.has(id) ? 2 : 0)
+  const rows = nodes
+    .filter((node) => node.status !== 'absent' && rank(node) > 0)
+    .map((node) => ({ node, text: formatFinalState(node, shown, findings) }))
+    .filter(({ text }) => text !== '')
+  const chosen = new Set(rows.toSorted((a, b) => rank(b.node) - rank(a.node)).slice(0, nodesMax))
+  const width = Math.max(0, ...[...chosen].map(({ node }) => node.id.length))
+  return rows
+    .filter((row) => chosen.has(row))
+    .map(({ node, text }) => `${node.id.padEnd(width)}  ${text}`)
+}
+
+function formatFinalState(
+  { id, status, state, timers, pending }: FinalNode,
+  shown: StepGraph['steps'],
+  { propertyReads, isLiveness }: Findings,
+): string {
+  const fields = listFields(state, '')
+  const ownSteps = shown.filter(({ event }) => event.node === id)
+  const outliers = findOutliers(propertyReads).filter(({ node }) => node === id)
+  const stateText = formatState(state, ownSteps, propertyReads.last.get(id), outliers, isLiveness)
+  if (stateText === null) return ''
+  const timerTexts = [...timers]
+    .sort(([, a], [, b]) => a - b)
+    .map(([label, left]) => `${label} in ${formatTime(Math.max(0, left))}`)
+  const isIdle = pending === null && timers.size === 0 && status === 'up'
+  return [
+    status === 'up' ? '' : status,
+    fields.length === 0 || (pending !== null && !propertyReads.last.has(id)) ? '' : stateText,
+    pending?.length ? `waits for ${joinBest(pending, stateLength, () => 0)}` : '',
+    pending === null && timers.size > 0
+      ? `pending timers: ${joinBest(timerTexts, 80, () => 0)}`
+      : '',
+    isIdle && isLiveness ? 'no timer pending' : '',
+  ]
+    .filter((text) => text !== '')
+    .join('; ')
+}
+
+/**
+ * Formats a small state whole. Of a large one, it shows what the property read and then what the
+ * steps used; `null` if the state has no bearing on the violation.
+ */
+function formatState(
+  state: object,
+  steps: StepGraph['steps'],
+  reads: Reads | undefined,
+  outliers: readonly FieldRead[],
+  isLiveness: boolean,
+): string | null {
+  const whole = abbreviate(state, 2 * stateLength)
+  if (whole.length <= stateLength && !whole.includes('…')) return whole
+  if (reads === undefined && !isLiveness) return null
+  const allRead = formatReads(reads ?? new Map())
+  const unusual = outliers.map(({ path, value }) => `${path}: ${value}`)
+  // The last reads of a predicate are those that made it fail.
+  const read = [...new Set([...unusual, ...allRead.slice(-fieldsReadMax)])]
+  const used = steps.flatMap((step) => [...step.changes, ...(step.reads?.keys() ?? [])])
+  const getName = (field: string) => field.slice(0, field.indexOf(':'))
+  const others = listFields(state, '').filter(
+    (field) => !read.some((each) => getName(each) === getName(field)),
+  )
+  const score = (field: string) =>
+    read.includes(field)
+      ? used.length + read.length - read.indexOf(field)
+      : used.filter((text) => text.startsWith(getName(field))).length
+  return `{${joinBest([...read, ...others], isLiveness ? 1.5 * stateLength : stateLength, score)}}`
+}
+
+/** Lists a state's fields as `name: value`, with those of nested protocols as `raft.term: 2`. */
+function listFields(state: object, prefix: string): string[] {
+  return Object.entries(state).flatMap(([name, value]) => {
+    if (name !== 'parts' || Array.isArray(value))
+      return `${prefix}${name}: ${abbreviate(value, 80)}`
+    return Object.entries(value ?? {}).flatMap(([kind, instances]) =>
+      Object.entries(instances ?? {}).flatMap(([id, instance]) =>
+        listFields(instance?.state ?? {}, `${prefix}${`${kind} ${id}`.trimEnd()}.`),
+      ),
+    )
+  })
+}

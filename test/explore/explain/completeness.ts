@@ -1,0 +1,75 @@
+import { resolve } from 'node:path'
+import { expect } from 'vitest'
+import { type Explanation, explain } from '../../../src/explore/explain/explain.ts'
+import { explanationText } from '../../../src/explore/explain/explanation-text.ts'
+import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
+import type { Scenario } from '../../../src/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../../src/simulation/scenario/swarm.ts'
+import { simulate } from '../../../src/simulation/simulate.ts'
+
+const seedsMax = 100
+/** The fixed cost of a run, in events. */
+const runOverhead = 200
+
+/**
+ * Explains the first failing seed of a scenario file, and checks that the short timeline is
+ * complete.
+ * @param eventBudget The events to spend on shrinking, and again on the analysis.
+ */
+export async function expectCompleteTimeline(path: string, eventBudget: number): Promise<void> {
+  const { default: scenario } = (await import(resolve(path))) as { default: Scenario }
+  for (let seed = 1; seed <= seedsMax; seed++) {
+    const { violations, plan } = simulate(scenario, { seed })
+    if (violations.length === 0) continue
+    // Element 0 is the event count of the latest run.
+    const vitals = new Int32Array(2)
+    const createStop = () => {
+      let spent = 0
+      return () => {
+        spent += vitals[0]! + runOverhead
+        // A poll without a run in between costs nothing more.
+        vitals[0] = -runOverhead
+        return spent > eventBudget
+      }
+    }
+    const options = { vitals, stop: createStop(), stopAnalysis: createStop() }
+    expectComplete(scenario, explain(scenario, plan, violations[0]!.property, options))
+    return
+  }
+  // No single run violates a bound on a statistic.
+  expect(scenario.violates.map(({ type }) => type)).toContain('distribution')
+}
+
+/** Checks the text and the steps, which the viewer lists, against a fresh run of the plan. */
+export function expectComplete(scenario: Scenario, explanation: Explanation): void {
+  const { plan, violation, necessary, brief } = explanation
+  const restricted = restrictToProperty(selectVariant(scenario, plan), violation.property)
+  const { history, trace } = simulate(restricted, { plan, record: true })
+  const events = [...trace!.events]
+  const text = explanationText(explanation)
+  for (const step of brief.steps) expect(text).toContain(step.text)
+
+  const entries = brief.steps.flatMap((step) => step.entries)
+  const faults = necessary.filter((entry) => !entry.startsWith('operation'))
+  expect(faults.filter((entry) => !entries.includes(entry))).toEqual([])
+
+  const picture = restricted.holds[0]?.depict?.(history)
+  const offending = [
+    ...(picture?.linearizations.flatMap(({ stuck }) => stuck?.minimal ?? []) ?? []).map(
+      ({ place }) => place,
+    ),
+    ...(picture?.cycles[0]?.operations ?? []),
+  ]
+  const invocations = events.filter(({ kind }) => kind === 'invoke')
+  const wanted = [
+    ...offending.map((operation) => invocations[operation]!),
+    ...events.filter(
+      ({ kind, detail }) =>
+        kind === 'violation' ||
+        (kind === 'return' && offending.includes((detail as { operation: number }).operation)),
+    ),
+  ]
+  const shown = new Set(brief.steps.flatMap((step) => step.events))
+  expect(wanted.filter(({ index }) => !shown.has(index))).toEqual([])
+  expect(brief.steps.length).toBeGreaterThan(1)
+}
