@@ -91,6 +91,18 @@ describe('a failure', () => {
     expect(message).toMatch(/returned false\s+None of 100 seeds fails/)
   })
 
+  it('has the async callers in its stack trace, and no frames of lightcone', async () => {
+    async function inner() {
+      await delay(1)
+      throw new Error('planted')
+    }
+    async function outer() {
+      await inner()
+    }
+    const { stack } = await catchFailure(runOnce(outer, { budget: 0 }))
+    expect(stack).toMatch(/at inner .*\n\s+at (async )?outer .*$/)
+  })
+
   it('lists the awaits of a deadlock', async () => {
     const outside = new Promise(() => {})
     const { message } = await catchFailure(

@@ -6,10 +6,8 @@ import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 function capture({ run, instance, name }: Incarnation, formatText: () => string): void {
-  if (run.output === null) return
-  const text = formatText()
-  run.output.push({ at: instance.environment.now, node: name, text })
-  instance.environment.print?.(instance, text)
+  // Not added to the journal, whose indexes must be the same in runs that discard their output.
+  run.output?.push({ at: instance.environment.now, node: name, text: formatText() })
 }
 
 const log: VirtualFunction = (node, args: unknown[]) => capture(node, () => format(...args))
