@@ -1,8 +1,16 @@
 import type { Fault } from '../../faults/fault.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
-import type { Observer } from '../properties/observer.ts'
-import type { PropertyChecker } from '../properties/property-checker.ts'
 import { type EventList, entryKinds } from './event-list.ts'
+
+/** The subset of `Observer` that is used here, declared to avoid an import cycle. */
+interface Observer {
+  addListener(listener: () => void): void
+}
+
+/** The same for `PropertyChecker`. */
+interface PropertyChecker {
+  complete(): void
+}
 
 /**
  * The operations on a whole run that are open to a driver node, which runs the body of an inline
