@@ -78,7 +78,12 @@ export function composeDefinition(
   for (const part of kinds.filter(({ isSingle }) => isSingle)) addSharedHandlers(on, part)
   return {
     ...parent,
-    sizes: new Map([...parent.sizes, ...kinds.flatMap(listPrefixedSizes)]),
+    // A part's messages to other kinds of node have no prefix.
+    sizes: new Map([
+      ...kinds.flatMap(({ definition }) => [...definition.sizes]),
+      ...parent.sizes,
+      ...kinds.flatMap(listPrefixedSizes),
+    ]),
     initial(options, self) {
       const state = parent.initial(options, self)
       if ('parts' in state)

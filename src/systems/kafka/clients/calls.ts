@@ -224,7 +224,9 @@ export function createCallHandlers<State extends Client, Options>(
       const { partition, slot, correlation } = response.header
       const pending = findCall(state, partition, slot)
       const isRetriable = response.type === 'refused' && response.error in retriable
-      if (isRetriable && partition !== anyBroker) findLeader(state, partition, ctx)
+      // The response may be for another part of this node, which uses other partitions.
+      if (isRetriable && partition !== anyBroker && partition in state.routes)
+        findLeader(state, partition, ctx)
       if (pending?.correlation !== correlation) return
       if (isRetriable) fail(state, pending, response.error, ctx)
       else finish(state, pending, response, ctx)

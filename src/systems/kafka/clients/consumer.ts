@@ -154,10 +154,10 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
   },
   on: {
     recordsProcessed(state, { partition, offset }, ctx) {
-      const pending = state.unacknowledged[partition]
+      const pending = state.unacknowledged?.[partition]
       // A duplicate, or the partition has been revoked and its next owner reads the records again.
       if (pending === undefined || pending.records.at(-1)!.offset !== offset) return
-      delete state.unacknowledged[partition]
+      delete state.unacknowledged![partition]
       ctx.cancel('resend', partition)
       if (state.membership !== null) state.uncommitted[partition] = pending.reached
       pollAfterProcessing(state, partition, ctx)
@@ -165,7 +165,7 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
   },
   timeout: {
     resend({ unacknowledged }, ctx, partition) {
-      const pending = unacknowledged[partition]
+      const pending = unacknowledged?.[partition]
       if (pending !== undefined) deliver(partition, pending.records, ctx)
     },
     heartbeat: sendHeartbeat,
@@ -184,12 +184,13 @@ function consume(
   const { topics, manualAck, measure } = ctx.options
   // The history renames a node whose operations overlap, as those of a parent and its parts may.
   // Under its new name, the member must again be known to share its partitions with others.
-  if (state.clientId !== null && state.membership !== null)
+  if (state.clientId !== undefined && state.membership !== null)
     ctx.complete(ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, topics, ctx) }))
   ctx.complete(ctx.invoke({ f: 'poll', value: [['poll']] }), [toHistoryPoll(partition, records)])
   state.consumed += records.length
   const reached = getOffsetToCommit(state, partition)
-  if (manualAck) state.unacknowledged[partition] = { records, reached }
+  if (manualAck)
+    state.unacknowledged = { ...state.unacknowledged, [partition]: { records, reached } }
   else if (state.membership !== null) state.uncommitted[partition] = reached
   for (const { key, value, timestamp } of records) {
     if (measure !== undefined) ctx.measure(`${measure} end to end`, ctx.now - timestamp, 'µs')

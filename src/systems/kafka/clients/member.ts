@@ -48,8 +48,6 @@ export const createMemberState = (): Member => ({
   ...createClientState(),
   positions: {},
   lastRead: '',
-  clientId: null,
-  unacknowledged: {},
   membership: null,
   claim: { owned: [], generation: 0 },
   uncommitted: {},

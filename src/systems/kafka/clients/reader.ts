@@ -33,13 +33,13 @@ export interface Reader extends Client {
   readonly positions: Record<string, Position | null>
   /** The partition of the last fetch response, so that properties can check only that partition. */
   lastRead: string
-  /** Distinguishes consumers that are parts of the same node; `null` for a node of its own. */
-  clientId: number | null
+  /** Distinguishes consumers that are parts of the same node; absent in a node of its own. */
+  clientId?: number
   /**
    * By partition: the records that the application has yet to acknowledge, and the offset to commit
    * when it does. The partition is not fetched until then.
    */
-  readonly unacknowledged: Record<
+  unacknowledged?: Record<
     string,
     { readonly records: readonly ConsumedRecord[]; readonly reached: CommittedOffset }
   >
@@ -83,7 +83,7 @@ export function releasePartitions(
   for (const partition of partitions) {
     cancelCall(reader, partition, 'read', ctx)
     delete reader.positions[partition]
-    delete reader.unacknowledged[partition]
+    delete reader.unacknowledged?.[partition]
   }
 }
 
@@ -128,7 +128,7 @@ export function getOffsetToCommit(
 export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
   const position = reader.positions[partition]
   if (!position || findCall(reader, partition, 'read') !== undefined) return
-  if (partition in reader.unacknowledged) return
+  if (reader.unacknowledged?.[partition] !== undefined) return
   const { clientId } = reader
   const { isolation, maxPollRecords: most = 500, fetchFrom: replica = null } = ctx.options
   sendRequest(
@@ -140,7 +140,7 @@ export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
       position,
       readsCommitted: isolation === 'read_committed',
       most,
-      ...(clientId !== null && { clientId }),
+      ...(clientId !== undefined && { clientId }),
     },
     ctx,
     { replica },

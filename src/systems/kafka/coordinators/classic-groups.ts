@@ -61,6 +61,7 @@ function completeJoin(local: LeaderPartition, groupId: string, group: Group, ctx
   const [leader] = Object.keys(subscriptions)
   rebalance.phase = 'syncing'
   rebalance.parked = {}
+  rebalance.joinedAt = ctx.steadyNow
   for (const [id, { to, header }] of Object.entries(parked))
     ctx.replyTo(to, {
       type: 'joined',

@@ -36,8 +36,13 @@ export function expireMember(
   memberId: string,
 ): void {
   const group = getOrCreateGroup(getCoordinator(local), groupId)
-  // A member whose join or sync request is being held (`parked`) sends no heartbeats.
-  if (group.rebalance?.parked[memberId] !== undefined) renewSession(local, groupId, memberId, ctx)
+  // A member sends no heartbeats while its join or sync request is held (`parked`), and needs time
+  // to react to the response.
+  const joinedAt = group.rebalance?.joinedAt ?? null
+  const hasJustJoined =
+    joinedAt !== null && ctx.steadyNow - joinedAt < ctx.options.groupHeartbeatInterval
+  if (group.rebalance?.parked[memberId] !== undefined || hasJustJoined)
+    renewSession(local, groupId, memberId, ctx)
   else if (memberId in getCurrentMembers(group)) {
     ctx.note('a member is expelled')
     removeMember(local, groupId, group, memberId, ctx)

@@ -1,3 +1,4 @@
+import type { Micros } from '../../../kernel/time.ts'
 import type { Caller } from '../../../node/context.ts'
 import type { Entry } from '../log/log.ts'
 import type {
@@ -41,6 +42,8 @@ export interface Rebalance {
   /** `null` for members that have not rejoined yet. */
   readonly subscriptions: Record<string, Subscription | null>
   parked: Record<string, ParkedRequest>
+  /** When the joins were answered, in µs on the monotonic clock. */
+  joinedAt?: Micros
 }
 
 export interface Group {
