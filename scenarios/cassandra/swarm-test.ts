@@ -5,11 +5,14 @@ import {
   chaos,
   cluster,
   crashes,
+  delayMessages,
   eventuallyAlways,
+  isolate,
   lateMessages,
   later,
   linearizable,
   ms,
+  type NodeSpec,
   partitions,
   percent,
   racks,
@@ -47,6 +50,14 @@ const levels: Record<string, CassandraClientOptions> = {
   'each quorum': { consistency: 'EACH_QUORUM', reads: 'LOCAL_QUORUM' },
 }
 
+/** Messages that reach `n2` and `n3` late, so that reads meet writes that are partly done. */
+const slowSteps: Record<string, readonly string[]> = {
+  none: [],
+  write: ['mutation', 'paxosPropose'],
+  commit: ['mutation', 'readRepair', 'paxosCommit', 'stream'],
+  reply: ['mutated', 'readResponse', 'paxosAccepted', 'paxosPromise'],
+}
+
 /** Reads, writes of unique values and deletions; with `serial`, also compare-and-sets. */
 function createWorkload(keys: number, serial: boolean): Workload<CassandraInput> {
   return {
@@ -73,7 +84,8 @@ function checkReplicas(servers: readonly CassandraNode[], count: number): true |
       if (value !== null) values.set(key, [...(values.get(key) ?? []), value])
     }
   for (const [key, copies] of values)
-    if (copies.length !== count || new Set(copies).size > 1) return `${key} has ${copies.join(', ')}`
+    if (copies.length !== count || new Set(copies).size > 1)
+      return `${key} has ${copies.join(', ')}`
   return true
 }
 
@@ -95,6 +107,7 @@ export default scenario(
     diskMs: 0,
     lossPercent: 0,
     nemesis: 'chaos',
+    slowStep: 'none',
   },
   (parameters) => {
     const { level, replication, ringChange, changeAtMs, keys, thinkMs, nemesis } = parameters
@@ -139,7 +152,7 @@ export default scenario(
     )
     const repairs = servers
       .filter((node) => !(leaves && node === 'n4'))
-      .map((node) => ({ after: ms(4_500), node, command: 'repair' as const }))
+      .map((node) => ({ after: ms(5_200), node, command: 'repair' as const }))
     // A single replica shows a write that is still in progress, or that timed out, to some readers.
     const isAtomic = reads !== 'ONE' && level !== 'each quorum'
     const lastFor = [ms(5), ms(1_500)] as const
@@ -151,7 +164,7 @@ export default scenario(
         replication: [2, 3, 3, 3],
         ringChange: ['none', 'none', 'join', 'leave', 'join and leave'],
         changeAtMs: [100, 400, 1_200],
-        hints: [true, true, false],
+        hints: [true, false],
         clients: [2, 3],
         keys: [1, 2, 4],
         thinkMs: [30, 250, 250],
@@ -159,29 +172,42 @@ export default scenario(
         clientCrashes: [false, false, true],
         diskMs: [0, 0, 0, 2],
         lossPercent: [0, 2, 10],
-        nemesis: ['chaos', 'chaos', 'partitions', 'crashes', 'late messages'],
+        nemesis: ['chaos', 'chaos', 'partitions', 'crashes', 'late messages', 'outage'],
+        slowStep: ['none', 'none', 'write', 'commit', 'commit', 'reply'],
       },
       nodes: {
         ...store.nodes,
         ...(joins && { joiner: later(cassandra({ ...options, bootstrap: true })) }),
         ...clients,
-        // Its last reads come after the repairs, and after tombstones have been purged.
+        // It reads the keys only after the repairs, and after tombstones have been purged.
         auditor: cassandraClient({
           ...clientOptions,
-          workload: { name: 'reads', next: () => ({ f: 'read', key: 'k1' }), isRead: () => true },
-          operations: 7,
-          thinkTime: [ms(700), ms(750)],
+          workload: {
+            name: 'reads',
+            next: (_random, _client, number) => ({
+              f: 'read',
+              key: number <= 9 ? 'unused' : `k${number - 9}`,
+            }),
+            isRead: () => true,
+          },
+          operations: 9 + keys,
+          thinkTime: [ms(550), ms(560)],
         }),
         operator: nodetool({
           commands: [
             { after: seconds(1), node: 'n1', command: 'repair' },
             ...repairs,
-            ...(leaves ? [{ after: ms(changeAtMs), node: 'n4', command: 'decommission' as const }] : []),
+            ...(leaves
+              ? [{ after: ms(changeAtMs), node: 'n4', command: 'decommission' as const }]
+              : []),
           ],
         }),
-      },
+      } as Record<string, NodeSpec>,
       ...(hasSites && {
-        machines: { ...racks({ r1: east.slice(0, 2), r2: east.slice(2) }, 'east'), ...racks({ r3: west }, 'west') },
+        machines: {
+          ...racks({ r1: east.slice(0, 2), r2: east.slice(2) }, 'east'),
+          ...racks({ r3: west }, 'west'),
+        },
       }),
       network: {
         latency: uniform(ms(1), ms(10)),
@@ -191,20 +217,33 @@ export default scenario(
       storage: { persist: ms(parameters.diskMs) },
       faults: [
         ...(joins ? [at(ms(changeAtMs), addNode('joiner'))] : []),
-        ...(nemesis === 'chaos' ? [chaos({ nodes: store.servers, atMost: size, every: ms(200), lastFor })] : []),
+        ...(nemesis === 'chaos'
+          ? [chaos({ nodes: store.servers, atMost: size, every: ms(200), lastFor })]
+          : []),
         ...(nemesis === 'partitions'
           ? [partitions({ nodes: store.servers, every: ms(200), lastFor: [ms(100), ms(1_500)] })]
           : []),
         ...(nemesis === 'crashes'
-          ? [crashes({ nodes: store.servers, atMost: size, every: ms(60), downFor: [ms(1), ms(60)] })]
+          ? [
+              crashes({
+                nodes: store.servers,
+                atMost: size,
+                every: ms(60),
+                downFor: [ms(1), ms(60)],
+              }),
+            ]
           : []),
+        ...(nemesis === 'outage' ? [at(ms(changeAtMs), isolate('n3'))] : []),
+        ...slowSteps[parameters.slowStep]!.map((type) =>
+          at(0, delayMessages({ type, to: ['n2', 'n3'], by: ms(120) })),
+        ),
         lateMessages({ every: ms(nemesis === 'late messages' ? 20 : 100), by: [ms(20), ms(600)] }),
         ...(parameters.clientCrashes
           ? [crashes({ nodes: ['c1'], every: seconds(1), downFor: [ms(10), ms(200)] })]
           : []),
       ],
       healAt,
-      until: seconds(8),
+      until: seconds(9),
       holds: [
         ...store.safety,
         ...store.liveness,

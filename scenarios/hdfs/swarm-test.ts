@@ -8,6 +8,7 @@ import {
   lateMessages,
   megabytes,
   ms,
+  type NodeSpec,
   type Property,
   pauses,
   percent,
@@ -108,7 +109,9 @@ export default scenario(
     const masters = hdfs.servers.filter((node) => !dataNodes.includes(node))
     const nameNodes = hdfs.client.nameNodes
     const workers = cluster(users, hdfsUser({ hdfs: hdfs.client, operations: 5 }), 'u')
-    const reads = ['/logs/a', '/logs/b', '/archive'].map((path) => ({ type: 'read', path }) as const)
+    const reads = ['/logs/a', '/logs/b', '/archive'].map(
+      (path) => ({ type: 'read', path }) as const,
+    )
     const downFor = [ms(100), seconds(7)] as const
     const faultsByNemesis = {
       chaos: [chaos({ atMost: 3, every: seconds(1), lastFor: downFor, include: ['clockDrift'] })],
@@ -119,15 +122,23 @@ export default scenario(
       failovers: [
         chaos({ nodes: masters, atMost: 2, every: seconds(1), lastFor: downFor }),
         crashes({ nodes: nameNodes, every: seconds(3), downFor: [ms(10), seconds(3)] }),
-        pauses({ nodes: [...nameNodes, 'u1'], atMost: 2, every: seconds(2), lastFor: [seconds(1), seconds(5)] }),
+        pauses({
+          nodes: [...nameNodes, 'u1'],
+          atMost: 2,
+          every: seconds(2),
+          lastFor: [seconds(1), seconds(5)],
+        }),
       ],
       racks: [chaos({ nodes: dataNodes, by: 'rack', every: seconds(1), lastFor: downFor })],
       // A pipeline may shrink to one node, so disks are damaged only while no other DataNode fails.
       wipe: [at(seconds(4), wipe('d2', { lasts: seconds(1) }))],
-      'bit rot': [diskFaults({ nodes: ['d2'], kinds: ['bit-rot'], every: seconds(1), lastFor: downFor })],
+      'bit rot': [
+        diskFaults({ nodes: ['d2'], kinds: ['bit-rot'], every: seconds(1), lastFor: downFor }),
+      ],
     }
     return {
-      title: 'HDFS keeps its guarantees for random layouts and loads, while nodes, racks and disks fail',
+      title:
+        'HDFS keeps its guarantees for random layouts and loads, while nodes, racks and disks fail',
       swarm: {
         standby: [true, false],
         layout: Object.keys(layouts),
@@ -138,7 +149,15 @@ export default scenario(
         users: [2, 3],
         slowDisks: [true, false],
         lossPercent: [0, 2],
-        nemesis: [...Object.keys(faultsByNemesis), 'chaos', 'chaos', 'pipelines', 'pipelines', 'failovers', 'failovers'],
+        nemesis: [
+          ...Object.keys(faultsByNemesis),
+          'chaos',
+          'chaos',
+          'pipelines',
+          'pipelines',
+          'failovers',
+          'failovers',
+        ],
       },
       nodes: {
         ...hdfs.nodes,
@@ -156,7 +175,7 @@ export default scenario(
             ...reads,
           ],
         }),
-      },
+      } as Record<string, NodeSpec>,
       machines: hdfs.machines,
       hardware: parameters.slowDisks ? { disk: megabytes(10) } : {},
       network: {
@@ -167,11 +186,21 @@ export default scenario(
       },
       faults: [
         ...faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
-        lateMessages({ ...(damagesDisk && { nodes: masters }), every: ms(500), by: [ms(100), seconds(4)] }),
+        lateMessages({
+          ...(damagesDisk && { nodes: masters }),
+          every: ms(500),
+          by: [ms(100), seconds(4)],
+        }),
       ],
       healAt,
       until: seconds(45),
-      holds: [...hdfs.safety, ...hdfs.liveness, ...hdfsReads, ownFilesAreIntact, everyRequestIsAnswered],
+      holds: [
+        ...hdfs.safety,
+        ...hdfs.liveness,
+        ...hdfsReads,
+        ownFilesAreIntact,
+        everyRequestIsAnswered,
+      ],
       reaches: [sometimes('a pipeline breaks')],
     }
   },

@@ -98,12 +98,23 @@ const features: Record<string, (load: Load) => Feature> = {
     }
   },
   transactions() {
-    const till = { topic: 'sales', transactions: 6, size: 3, abortEvery: 3, openFor: ms(80), ...timeouts }
+    const till = {
+      topic: 'sales',
+      transactions: 6,
+      size: 3,
+      abortEvery: 3,
+      openFor: ms(80),
+      ...timeouts,
+    }
     return {
       topics: { sales: { partitions: 2 } },
       clients: {
         till: kafkaTransactionalProducer({ ...till, transactionalId: 'till' }),
-        successor: kafkaTransactionalProducer({ ...till, transactionalId: 'till', startAt: ms(1_300) }),
+        successor: kafkaTransactionalProducer({
+          ...till,
+          transactionalId: 'till',
+          startAt: ms(1_300),
+        }),
         kiosk: kafkaTransactionalProducer({ ...till, transactionalId: 'kiosk' }),
         accountant: kafkaConsumer({ topics: ['sales'], isolation: 'read_committed', ...timeouts }),
       },
@@ -114,7 +125,14 @@ const features: Record<string, (load: Load) => Feature> = {
   pipeline({ protocol, burst }) {
     const pipeline = { from: 'input', to: 'output' }
     const processor = (transactionalId: string) =>
-      kafkaProcessor({ ...pipeline, group: 'etl', protocol, transactionalId, openFor: ms(80), ...timeouts })
+      kafkaProcessor({
+        ...pipeline,
+        group: 'etl',
+        protocol,
+        transactionalId,
+        openFor: ms(80),
+        ...timeouts,
+      })
     return {
       topics: { input: { partitions: 2 }, output: {} },
       clients: {
@@ -145,6 +163,12 @@ const features: Record<string, (load: Load) => Feature> = {
       }),
       sensor: createProducer('recent', burst),
       cache: kafkaConsumer({ topics: ['table', 'recent'], ...timeouts }),
+      straggler: kafkaConsumer({
+        topics: ['table'],
+        maxPollRecords: 3,
+        processing: ms(700),
+        ...timeouts,
+      }),
       latecomer: kafkaConsumer({ topics: ['table'], startAt: seconds(7), ...timeouts }),
     },
     victims: ['cache'],
@@ -170,7 +194,11 @@ export default scenario(
   ({ bug, feature, protocol, brokers, controllers, flushMs, burst, nemesis, ...parameters }) => {
     const planted = bug === '' ? {} : { bug: bug as KafkaBug }
     const isAssignorBug = bug === 'believes-every-generation' || bug === 'moves-in-one-round'
-    const load = { protocol: protocol as GroupProtocol, burst, planted: isAssignorBug ? planted : {} }
+    const load = {
+      protocol: protocol as GroupProtocol,
+      burst,
+      planted: isAssignorBug ? planted : {},
+    }
     const names = feature === 'all' ? Object.keys(features) : [feature]
     const chosen = names.map((name) => features[name]!(load))
     const topics = chosen.flatMap((each) => Object.entries(each.topics))
@@ -178,7 +206,9 @@ export default scenario(
       ...(!isAssignorBug && planted),
       brokers,
       controllers,
-      topics: Object.fromEntries(topics.map(([name, topic]) => [name, { ...topic, minInsyncReplicas: 2 }])),
+      topics: Object.fromEntries(
+        topics.map(([name, topic]) => [name, { ...topic, minInsyncReplicas: 2 }]),
+      ),
       sessionTimeout: ms(700),
       replicaLagTime: ms(500),
       electionTimeout: ms(500),
@@ -192,13 +222,15 @@ export default scenario(
     const victims = chosen.flatMap((each) => each.victims)
     const lastFor = [ms(10), ms(1_500)] as const
     // With min ISR 2 only one replica may lose records, be they unflushed or its whole disk.
-    const mayCrash = flushMs === 0 ? nodes : nodes.filter((node) => node === 'b1' || node[0] === 'c')
+    const mayCrash =
+      flushMs === 0 ? nodes : nodes.filter((node) => node === 'b1' || node[0] === 'c')
     const cleans = names.includes('cleaning')
     return {
-      title: 'Kafka keeps its guarantees for random features, sizes and loads, under chaos and late messages',
+      title:
+        'Kafka keeps its guarantees for random features, sizes and loads, under chaos and late messages',
       swarm: {
-        feature: [...Object.keys(features), 'replication', 'replication'],
-        protocol: ['eager', 'cooperative', 'kip-848'],
+        feature: [...Object.keys(features), 'replication', 'replication', 'groups'],
+        protocol: ['eager', 'cooperative', 'cooperative', 'kip-848'],
         brokers: [3, 3, 4],
         controllers: [1, 1, 3],
         flushMs: [0, 2_000],
@@ -208,7 +240,10 @@ export default scenario(
         lossPercent: [0, 2],
         nemesis: ['chaos', 'partitions', 'crashes'],
       },
-      nodes: Object.assign({}, kafka.nodes, ...chosen.map((each) => each.clients)) as Record<string, NodeSpec>,
+      nodes: Object.assign({}, kafka.nodes, ...chosen.map((each) => each.clients)) as Record<
+        string,
+        NodeSpec
+      >,
       network: {
         latency: uniform(ms(1), ms(8)),
         loss: percent(parameters.lossPercent / 4),
@@ -218,9 +253,23 @@ export default scenario(
       faults: [
         nemesis === 'partitions'
           ? partitions({ nodes, every: ms(300), lastFor: [ms(300), ms(1_500)] })
-          : chaos({ nodes, atMost: 3, every: ms(400), lastFor, exclude: ['crash'], include: ['clockDrift'] }),
-        crashes({ nodes: mayCrash, atMost: 3, every: ms(nemesis === 'crashes' ? 400 : 1_500), downFor: lastFor }),
-        ...(flushMs > 0 ? [crashes({ nodes: ['b1'], every: seconds(2), downFor: lastFor, wipe: percent(30) })] : []),
+          : chaos({
+              nodes,
+              atMost: 3,
+              every: ms(400),
+              lastFor,
+              exclude: ['crash'],
+              include: ['clockDrift'],
+            }),
+        crashes({
+          nodes: mayCrash,
+          atMost: 3,
+          every: ms(nemesis === 'crashes' ? 400 : 1_500),
+          downFor: lastFor,
+        }),
+        ...(flushMs > 0
+          ? [crashes({ nodes: ['b1'], every: seconds(2), downFor: lastFor, wipe: percent(30) })]
+          : []),
         lateMessages({ every: ms(100), by: [ms(20), ms(1_500)] }),
         ...(parameters.clientFaults
           ? [
@@ -235,7 +284,9 @@ export default scenario(
         ...kafka.safety,
         ...kafka.liveness,
         // Cleaning removes records before slow readers get to them.
-        intactLogs(cleans ? { allow: ['lost-write', 'poll-skip', 'int-poll-skip'] } : { drained: true }),
+        intactLogs(
+          cleans ? { allow: ['lost-write', 'poll-skip', 'int-poll-skip'] } : { drained: true },
+        ),
         producerOrder,
         ...(feature === 'cleaning' ? [] : [atomicTransactions]),
         ...new Set(chosen.flatMap((each) => each.holds)),

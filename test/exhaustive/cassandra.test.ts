@@ -5,8 +5,8 @@ import { selectRules } from '../../src/systems/cassandra/bugs.ts'
 
 const world = told as Scenario
 
-it('of two compare-and-sets one at most succeeds in any of 29,033 states', () => {
-  expect(verify(world)).toMatchObject({ verdict: 'verified', states: 29_033, depth: 41 })
+it('of two compare-and-sets one at most succeeds in any of 29,329 states', () => {
+  expect(verify(world)).toMatchObject({ verdict: 'verified', states: 29_329, depth: 41 })
 })
 
 it('CA2 overlooks-accepted-proposals lets both succeed after 29 steps', () => {

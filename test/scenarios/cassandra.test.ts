@@ -3,6 +3,7 @@ import { itPassesScenarios } from './passing-scenarios.ts'
 itPassesScenarios('cassandra', {
   'replicas-converge-after-a-repair': 5,
   'quorum-reads-see-quorum-writes': 6,
+  'swarm-test': 12,
   'hint-is-delivered': 3,
   'merkle-trees-find-one-row': 3,
   'two-compare-and-sets': 6,

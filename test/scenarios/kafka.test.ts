@@ -9,6 +9,8 @@ import { chaosScenarios } from '../systems/kafka/worlds.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('kafka', {
+  'swarm-test': 12,
+  'a-node-consumes-at-least-once': 6,
   'acks-all-outlives-the-leader': 1,
   'a-divergent-follower-truncates': 1,
   'too-few-replicas-are-in-sync': 1,

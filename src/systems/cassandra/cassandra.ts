@@ -73,8 +73,6 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     hints: {},
     hintCount: 0,
     paxos: {},
-    acceptedBallots: {},
-    executedCalls: {},
     repaired: {},
     repair: null,
     hasLeft: false,
@@ -97,7 +95,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     'repaired',
     'hasLeft',
   ],
-  logs: ['rows', 'hints', 'paxos', 'acceptedBallots', 'executedCalls'],
+  logs: ['rows', 'hints', 'paxos'],
   boot(state, ctx) {
     state.generation++
     if (!ctx.options.bootstrap) state.ring ??= createInitialRing([ctx.self, ...ctx.peers])
@@ -210,6 +208,7 @@ function whenReady<S extends Statement>(
     // The network may duplicate a datagram. Only those of `ctx.call` have an id to recognize it by.
     if (statement.type !== 'select' && ctx.connection === '' && ctx.caller.call !== 0) {
       const id = `${ctx.from} ${ctx.caller.call}`
+      state.executedCalls ??= {}
       if (state.executedCalls[id]) return
       state.executedCalls[id] = true
     }

@@ -85,7 +85,7 @@ export interface CassandraClient extends ClientProgress {
     attempts: number
   } | null
   /** The statements of a parent node. The first is in flight, and has been sent `attempts` times. */
-  requests: { readonly statement: Statement; readonly caller: Caller; attempts: number }[]
+  requests?: { readonly statement: Statement; readonly caller: Caller; attempts: number }[]
 }
 
 type Settings = CassandraClientOptions & { readonly servers: readonly NodeId[] }
@@ -113,7 +113,6 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
         connection: null,
         lastTimestamp: 0,
         current: null,
-        requests: [],
       }
     },
     operations(options, random, { self }) {
@@ -244,6 +243,7 @@ function enqueueStatement(state: CassandraClient, statement: Statement, ctx: Ctx
   )
   const needsTimestamp =
     statement.type !== 'select' && statement.timestamp === undefined && isIdempotent(statement)
+  state.requests ??= []
   state.requests.push({
     statement: needsTimestamp ? { ...statement, timestamp: nextTimestamp(state, ctx) } : statement,
     caller: ctx.caller,
@@ -257,7 +257,7 @@ function sendStatement(state: CassandraClient, ctx: Ctx): void {
   const { current } = state
   if (current !== null)
     current.statement ??= toStatement(toSteps(current.input)[current.outputs.length]!, state, ctx)
-  const pending = current ?? state.requests[0]!
+  const pending = current ?? state.requests![0]!
   pending.attempts++
   state.connection ??= ctx.connect(state.favourite)
   ctx.after(ctx.options.timeout ?? seconds(3), 'timeout')
@@ -265,7 +265,7 @@ function sendStatement(state: CassandraClient, ctx: Ctx): void {
 }
 
 function handleResponse(state: CassandraClient, response: StatementResponse, ctx: Ctx): void {
-  const pending = state.current ?? state.requests[0]
+  const pending = state.current ?? state.requests?.[0]
   if (pending === undefined || ctx.connection !== state.connection) return
   if (response.type === 'timedOut') retryOrAbandon(state, ctx)
   else if (response.type === 'unavailable') {
@@ -279,8 +279,8 @@ function handleResponse(state: CassandraClient, response: StatementResponse, ctx
 }
 
 function answerParent(state: CassandraClient, response: StatementResponse, ctx: Ctx): void {
-  ctx.replyTo(state.requests.shift()!.caller, response)
-  if (state.requests.length > 0) sendStatement(state, ctx)
+  ctx.replyTo(state.requests!.shift()!.caller, response)
+  if (state.requests!.length > 0) sendStatement(state, ctx)
   else ctx.cancel('timeout')
 }
 
@@ -307,7 +307,7 @@ function completeStep(state: CassandraClient, output: unknown, ctx: Ctx): void {
 /** Handles an attempt with an unknown outcome. */
 function retryOrAbandon(state: CassandraClient, ctx: Ctx): void {
   switchCoordinator(state, ctx)
-  const pending = state.current ?? state.requests[0]
+  const pending = state.current ?? state.requests?.[0]
   if (pending === undefined) return
   const { attempts = 1, bug } = ctx.options
   if (pending.attempts < attempts && selectRules(bug).mayRepeat(isIdempotent(pending.statement!)))

@@ -1,6 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
 import { cluster } from '../../node/define-node.ts'
-import type { NodeSpec } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { cassandra } from './cassandra.ts'
@@ -14,12 +13,13 @@ import { type CassandraOptions, cassandraShape } from './options.ts'
 import { newerWritesStay } from './properties.ts'
 import type { CassandraNode } from './state.ts'
 
-interface ClusterOptions extends Omit<CassandraOptions, 'bootstrap'> {
+interface ClusterOptions<Count extends number = number>
+  extends Omit<CassandraOptions, 'bootstrap'> {
   /**
    * Number of founding members, named `n1`, `n2`, ….
    * @defaultValue 3
    */
-  readonly servers?: number
+  readonly servers?: Count
 }
 
 const { bootstrap: _bootstrap, ...serverShape } = cassandraShape
@@ -30,11 +30,13 @@ const checkOptions = is.options<ClusterOptions>({ ...serverShape, servers: is.in
  * consistency levels, so `safety` covers only the servers.
  * @throws UsageError if an option is invalid.
  */
-export function cassandraCluster(options: ClusterOptions = {}): SystemCluster<{
-  readonly servers: readonly NodeId[]
-}> & { readonly nodes: Readonly<Record<`n${number}`, NodeSpec<CassandraNode>>> } {
+export function cassandraCluster<const Count extends number = 3>(
+  options: ClusterOptions<Count> = {},
+): Omit<SystemCluster<{ readonly servers: readonly NodeId[] }>, 'nodes'> & {
+  readonly nodes: ReturnType<typeof cluster<CassandraNode, Count>>
+} {
   const { servers: count = 3, ...serverOptions } = checkOptions(options, 'cassandraCluster()')
-  const nodes = cluster(count, cassandra(serverOptions))
+  const nodes = cluster(count as Count, cassandra(serverOptions))
   const servers = Object.keys(nodes)
   return {
     nodes,

@@ -1,6 +1,7 @@
+import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Messages } from './messages.ts'
-import { type CassandraNode, type Ctx, isUp, type WriteRequest } from './state.ts'
+import { type CassandraNode, type Ctx, type Hint, isUp, type WriteRequest } from './state.ts'
 
 /**
  * Stores a write for a replica that missed it, unless the replica has been down longer than the
@@ -9,27 +10,34 @@ import { type CassandraNode, type Ctx, isUp, type WriteRequest } from './state.t
 export function storeHint(
   state: CassandraNode,
   node: NodeId,
-  { key, row, receivedAt }: WriteRequest,
+  { key, row }: WriteRequest,
   ctx: Ctx,
 ): boolean {
   const since = state.gossip.down[node]
   if (!ctx.options.hintedHandoff) return false
   if (since !== undefined && ctx.steadyNow - since > ctx.options.hintWindow) return false
-  // A value must expire before any tombstone that followed it is purged, even if the replica took
-  // a whole timeout to miss it.
-  const hasValue = Object.values(row.cells).some(({ value }) => value !== null)
-  const storedAt = hasValue ? receivedAt : ctx.now
-  state.hints[`${node}/${++state.hintCount}`] = { node, key, row, storedAt }
+  state.hints[`${node}/${++state.hintCount}`] = { node, key, row, storedAt: ctx.now }
   ctx.note('a write is kept as a hint')
   return true
+}
+
+/**
+ * When a hint's grace period began. A value must expire before a tombstone that followed it is
+ * purged, although its hint may have been stored a whole timeout after the write.
+ */
+function getWriteTime({ row, storedAt }: Hint, ctx: Ctx): Micros {
+  const written =
+    Object.values(row.cells).find(({ value }) => value !== null)?.timestamp ?? storedAt
+  return Math.max(storedAt - ctx.options.timeout, Math.min(written, storedAt))
 }
 
 /** Sends stored hints to the nodes that are up again. */
 export function deliverHints(state: CassandraNode, ctx: Ctx): void {
   const { gcGrace, rules } = ctx.options
-  for (const [name, { node, key, row, storedAt }] of Object.entries(state.hints)) {
+  for (const [name, hint] of Object.entries(state.hints)) {
+    const { node, key, row } = hint
     // A later tombstone may have been purged by now, so this hint could resurrect deleted data.
-    if (ctx.now - storedAt >= gcGrace) delete state.hints[name]
+    if (ctx.now - getWriteTime(hint, ctx) >= gcGrace) delete state.hints[name]
     else if (isUp(state, node))
       ctx.send(node, { type: 'hint', hint: name, key, row: rules.hintFor(row, ctx.now) })
   }

@@ -42,7 +42,7 @@ export const acceptorsKeepPromises: Property = alwaysWithMemory(
     const epoch = ring?.epoch ?? 0
     const earlier = seen[id]
     seen[id] = { epoch, paxos: { ...paxos } }
-    if (earlier?.epoch !== epoch) return true
+    if (earlier === undefined || earlier.epoch < epoch) return true
     for (const [key, before] of Object.entries(earlier.paxos)) {
       const after = Object.hasOwn(paxos, key) ? paxos[key]! : null
       if (after === before) continue

@@ -60,13 +60,17 @@ export function handlePropose(state: CassandraNode, message: ProposalRequest, ct
   if (!checkRingEpoch(state, epoch, ctx)) return
   const { ballot } = proposal
   const registers = getField(state.paxos, key) ?? emptyRegisters
-  const recent = getField(state.acceptedBallots, key) ?? []
+  const recent = getField(state.acceptedBallots ?? {}, key) ?? []
   const isDuplicate = recent.some((other) => compareBallots(other, ballot) === 0)
   if (mayPromise(registers, ballot)) {
     const { committed } = registers
     setField(state.paxos, key, { promised: ballot, accepted: proposal, committed })
     if (proposal.row !== null && !isDuplicate)
-      setField(state.acceptedBallots, key, [...recent, ballot].slice(-ACCEPTED_BALLOTS_MAX))
+      setField(
+        (state.acceptedBallots ??= {}),
+        key,
+        [...recent, ballot].slice(-ACCEPTED_BALLOTS_MAX),
+      )
   } else if (!isDuplicate) {
     const mayBeForgotten =
       proposal.row !== null &&

@@ -35,7 +35,6 @@ export function coordinateRead(
     sentTo: [],
     responses: {},
     repaired: null,
-    abandonedRepairs: 0,
   }
   const requestId = registerRequest(state, readRequest)
   ctx.after(ctx.options.timeout, 'timeout', requestId)
@@ -55,7 +54,8 @@ export function sendRead(
   const up = findLiveReplicas(state, key, ctx)
   readRequest.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site)
   readRequest.responses = {}
-  if (readRequest.repaired !== null) readRequest.abandonedRepairs++
+  if (readRequest.repaired !== null)
+    readRequest.abandonedRepairs = (readRequest.abandonedRepairs ?? 0) + 1
   readRequest.repaired = null
   if (!isMet(readRequest.needs, up, locate)) {
     respond(readRequest.caller, { type: 'unavailable' }, ctx)
@@ -161,7 +161,7 @@ function reconcileRows(
 
 /** Each repair of a read has its own id, because they may write different rows. */
 const getRepairId = (requestId: string, { abandonedRepairs }: ReadRequest): string =>
-  abandonedRepairs === 0 ? requestId : `${requestId}/${abandonedRepairs}`
+  abandonedRepairs === undefined ? requestId : `${requestId}/${abandonedRepairs}`
 
 export function handleReadRepairAck(
   state: CassandraNode,

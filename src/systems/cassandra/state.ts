@@ -17,7 +17,7 @@ import type { CassandraSettings } from './options.ts'
 import { type LocateNode, ReplicaLayout, type Ring } from './ring.ts'
 import type { Row } from './rows.ts'
 
-/** State of a Cassandra node. */
+/** State of a Cassandra node. Optional fields are created on first use, as states enter hashes. */
 export interface CassandraNode {
   /** Number of times the node has started. */
   generation: number
@@ -30,9 +30,9 @@ export interface CassandraNode {
   /** Paxos acceptor state, by key. */
   paxos: Record<string, PaxosRegisters>
   /** The ballots of the latest writes that this acceptor accepted, oldest first, by key. */
-  acceptedBallots: Record<string, readonly Ballot[]>
+  acceptedBallots?: Record<string, readonly Ballot[]>
   /** The ids of the `ctx.call` datagrams whose writes this node has coordinated. */
-  executedCalls: Record<string, true>
+  executedCalls?: Record<string, true>
   /** Digests of rows with tombstones that all replicas have. */
   repaired: Record<string, number>
   /** The node has been decommissioned. */
@@ -53,7 +53,6 @@ export interface Hint {
   readonly node: NodeId
   readonly key: string
   readonly row: Row
-  /** The hint expires `gcGrace` after this time. */
   readonly storedAt: Micros
 }
 
@@ -111,8 +110,6 @@ export interface WriteRequest {
   readonly key: string
   readonly row: Row
   readonly consistency: Consistency
-  /** When the statement arrived, on the wall clock. */
-  readonly receivedAt: Micros
   /** `null` once the client has its response. */
   caller: Caller | null
   /** The acknowledgements that the consistency level requires. */
@@ -135,7 +132,7 @@ export interface ReadRequest {
   /** Set after a digest mismatch: the merged row, and the replicas that have it. */
   repaired: { readonly row: Row; readonly by: NodeId[] } | null
   /** How many of its read repairs a ring change has interrupted. */
-  abandonedRepairs: number
+  abandonedRepairs?: number
 }
 
 /** Coordinator state of an in-flight lightweight transaction. */

@@ -65,7 +65,7 @@ function mergeRegisters(a: PaxosRegisters, b: PaxosRegisters): PaxosRegisters {
  */
 export function dropUnownedKeys(state: CassandraNode, ctx: Ctx): void {
   const layout = getLayout(state.ring!, ctx)
-  for (const records of [state.rows, state.paxos, state.acceptedBallots, state.repaired])
+  for (const records of [state.rows, state.paxos, state.acceptedBallots ?? {}, state.repaired])
     for (const key of Object.keys(records))
       if (!isSystemKey(key) && !layout.replicasOf(key).natural.includes(ctx.self))
         delete records[key]

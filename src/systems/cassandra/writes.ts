@@ -31,7 +31,6 @@ export function coordinateWrite(
     key,
     row,
     consistency,
-    receivedAt: ctx.now,
     caller: ctx.caller,
     needs: [],
     sentTo: [],

@@ -46,7 +46,6 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       nameNodes: {},
       receivers: {},
       connections: {},
-      reads: {},
       temporary: {},
       recoveries: {},
       audit: [],
@@ -74,7 +73,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       pipelineAck: handlePipelineAck,
       readBlock,
       blockData(state, read, ctx) {
-        delete state.reads[ctx.connection]
+        endRead(state, ctx)
         ctx.reply(read)
       },
       checksumError: (state, { id }, ctx) => verifyReplica(state, id, ctx),
@@ -90,7 +89,7 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
       updateReplicaUnderRecovery,
       replicaRecoveryInfo: handleRecoveryInfo,
       disconnected(state, _message, ctx) {
-        delete state.reads[ctx.connection]
+        endRead(state, ctx)
         if (state.nameNodes[ctx.from] === ctx.connection) delete state.nameNodes[ctx.from]
         else handlePipelineDisconnect(state, ctx)
       },
@@ -207,12 +206,19 @@ function readBlock(
     readFromDisk(state, block.id, ctx),
     isUnderConstruction ? replica.visible : block.length,
   )
+  state.reads ??= {}
   state.reads[ctx.connection] = ctx.steadyNow
   ctx.work({ disk: totalBytes(packets) }, { type: 'blockData', packets })
 }
 
+function endRead(state: DataNode, ctx: Ctx): void {
+  if (state.reads === undefined) return
+  delete state.reads[ctx.connection]
+  if (Object.keys(state.reads).length === 0) delete state.reads
+}
+
 /** Keeps readers from timing out while a slow disk is still serving them. */
-function reportSlowReads({ reads }: DataNode, ctx: Ctx): void {
+function reportSlowReads({ reads = {} }: DataNode, ctx: Ctx): void {
   const { timeout, heartbeat } = ctx.options
   for (const [connection, since] of Object.entries(reads))
     if (ctx.steadyNow - since > Math.max(timeout / 2, timeout - 2 * heartbeat))

@@ -54,8 +54,8 @@ export interface DataNode {
   readonly receivers: Record<BlockId, BlockReceiver>
   /** The block of each pipeline connection. */
   readonly connections: Record<Connection, BlockId>
-  /** When each read that is waiting for the disk began, on the monotonic clock. */
-  readonly reads: Record<Connection, Micros>
+  /** When each read that is waiting for the disk began, on the monotonic clock; absent if none. */
+  reads?: Record<Connection, Micros>
   /** Copies being written to disk (state TEMPORARY), which cannot be read. */
   readonly temporary: Record<BlockId, true>
   readonly recoveries: Record<BlockId, BlockRecovery>
