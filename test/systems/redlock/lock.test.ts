@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest'
-import { redlock, redlockInstance } from '../../../src/entries/redlock.ts'
+import { redlock, redlockCluster, redlockInstance } from '../../../src/entries/redlock.ts'
 import {
   at,
   type Context,
   cluster,
   constant,
   defineNode,
+  delayMessages,
   isolate,
   type LockAnswer,
   type LockRequest,
@@ -14,7 +15,9 @@ import {
   Simulation,
   scenario,
   seconds,
+  wipe,
 } from '../../../src/index.ts'
+import { runUsers } from '../scripted-user.ts'
 
 it('a 10 s lock that took 180 ms to acquire is valid for 9,800 ms, allowing 20 ms for clock drift', () => {
   const lock = part('lock', redlock, {
@@ -89,4 +92,20 @@ it('unlocking another name keeps the lock', () => {
 it('refuses to lock a name that it holds', () => {
   const { violations } = runRequests({ 50: lockA, 60: lockA })
   expect(violations[0]?.message).toContain('not reentrant')
+})
+
+it("a deletion from before a client's disk was wiped does not delete its new key", () => {
+  const { received } = runUsers(
+    redlock,
+    redlockCluster({ servers: 1 }),
+    { ann: { 100: lockA, 200: { ...lockA, type: 'unlock' }, 400: lockA }, bob: { 500: lockA } },
+    [
+      at(
+        ms(150),
+        delayMessages({ type: 'deleteIf', duplicate: true, by: ms(500), lasts: ms(100) }),
+      ),
+      at(ms(300), wipe('ann', { lasts: ms(10) })),
+    ],
+  )
+  expect(received.bob).toEqual([])
 })
