@@ -63,7 +63,7 @@ describe('a late duplicate', () => {
   it('of sessionOpened does not give a restarted client its old session', () => {
     const { bob } = run(
       {
-        ann: { 1100: create, 1110: write('old'), 2500: create, 2600: write('new') },
+        ann: { 1100: create, 1110: write('old'), 2500: create, 3500: write('new') },
         bob: { 4000: open, 4100: read },
       },
       at(
