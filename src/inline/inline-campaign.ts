@@ -2,6 +2,7 @@
 // failure ends it. Nodes share their modules with all other runs, so the first run is repeated
 // before and after the others, and a failing run before it is reported.
 
+import { hasAimableFaults } from '../explore/adversary/allowed-faults.ts'
 import { GuidedRunScheduler } from '../explore/adversary/guided-run-budget.ts'
 import { formatRunName } from '../explore/adversary/run-name.ts'
 import { batchFromRun, emptyBatch, evaluateBatch, mergeBatches } from '../explore/batch.ts'
@@ -113,9 +114,11 @@ export class InlineCampaign {
     }
   }
 
-  /** Spends a fraction of the seeds' work on runs that choose faults by observing the nodes. */
+  /** Follows the seeds with runs that choose faults by observing the nodes. */
   private searchWithGuidance(runs: readonly Run[], firstSeed: number): void {
     const { inline } = this
+    // The faults that guided runs add for real programs do not affect async nodes.
+    if (!hasAimableFaults(inline.scenario)) return
     const scheduler = new GuidedRunScheduler(inline.scenario)
     for (const run of runs) scheduler.recordRun(run)
     inline.exposesValues = true
