@@ -5,6 +5,7 @@
  * - `invalid-value`: an option or argument has the wrong type, is out of range or conflicts with
  *   another.
  * - `unknown-node`: a handler named a node that is not in the run.
+ * - `unsupported-feature`: a Node.js program called something that cannot be simulated.
  * - `invalid-usage`: any other mistake, such as a malformed file or a misused `ctx`.
  */
 export type UsageErrorCode =
@@ -12,6 +13,7 @@ export type UsageErrorCode =
   | 'missing-option'
   | 'invalid-value'
   | 'unknown-node'
+  | 'unsupported-feature'
   | 'invalid-usage'
 
 /**

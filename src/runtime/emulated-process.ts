@@ -9,6 +9,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
 import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
 import { restoreHooks } from '../simulation/determinism-guard.ts'
+import { describeCaller } from './describe/call-sites.ts'
 import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
 import type { LaunchConfig } from './launch.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
@@ -103,6 +104,8 @@ export class EmulatedProcess implements JobOwner {
   readonly startedAt: Micros
   /** The program's `process` object, created on first access. */
   emitter: (EventEmitter & { exitCode?: number | undefined }) | null = null
+  /** The program's `globalThis`; `null` until its first module is loaded. */
+  global: object | null = null
   exitReason: ExitReason | null = null
   hasExited = false
   /** Number of timers, sockets and requests that keep the process alive. */
@@ -268,7 +271,8 @@ export class EmulatedProcess implements JobOwner {
   /** Ends the run with a usage error, even if the program catches the exception. */
   abortUnsupported(feature: string, advice: string): never {
     const error = new UsageError(
-      `Expected the program of ${this.host.id} to use what can be simulated, got ${feature}; ${advice}.`,
+      `Expected the program of ${this.host.id} to use what can be simulated, got ${feature}; ${advice}.${describeCaller(this.launch.image)}`,
+      { code: 'unsupported-feature' },
     )
     this.end({ by: 'refusal', error })
     throw error

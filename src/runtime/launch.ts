@@ -26,6 +26,13 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
    */
   readonly files?: Readonly<Record<string, string | Uint8Array>>
   /**
+   * Replaces packages or built-in modules, wherever the program imports or requires them:
+   * `{ 'node:tls': './plain-tls.ts' }`. Paths are relative to the calling file. A replacement that
+   * imports the module it replaces gets the original.
+   * @defaultValue none
+   */
+  readonly modules?: Readonly<Record<string, string>>
+  /**
    * The entire content of standard input.
    * @defaultValue empty
    */
@@ -70,6 +77,8 @@ export interface LaunchConfig extends ProgramOptions<object> {
   /** The project's files, as the program sees them under `/app`. */
   readonly image: ProjectImage
   readonly entry: SourceFile
+  /** The files that replace modules, by specifier without `node:`. */
+  readonly replacements: ReadonlyMap<string, SourceFile>
   readonly diskLatency: readonly [min: Micros, max: Micros]
   /**
    * Receives the lines of standard output instead of the trace. If set, standard input stays open.
@@ -92,6 +101,7 @@ const checkOptions = is.options<ProgramOptions>({
   files: is.record(
     is.satisfying('a string or bytes', (file) => isString(file) || file instanceof Uint8Array),
   ),
+  modules: is.record(is.string()),
   stdin: is.string(),
   state: is.satisfying('plain data, such as { term: 0 }', is.isObject),
   kind: is.string(),
@@ -123,17 +133,28 @@ export function createLaunchConfig(
       `Expected the file of a program, such as './server.ts', got ${typeof file}.`,
     )
   checkOptions(options, `the program ${file}`)
-  const resolvedPath = resolve(getCallerFolder(apiFunction), toFilePath(String(file)))
-  if (!statSync(resolvedPath, { throwIfNoEntry: false })?.isFile())
-    throw new UsageError(
-      `Expected the program ${file} at ${resolvedPath}, got no such file; give its path relative to the calling file, with its extension.`,
-    )
-  const path = realpathSync(resolvedPath)
+  const folder = getCallerFolder(apiFunction)
+  const path = findFile(folder, String(file), `the program ${file}`)
   const image = ProjectImage.forFile(path)
   const entry = image.source(path)
-  precompile(entry)
+  const replacements = new Map(
+    Object.entries(options.modules ?? {}).map(([specifier, replacement]) => [
+      specifier.replace(/^node:/, ''),
+      image.source(findFile(folder, replacement, `the replacement of ${specifier}`)),
+    ]),
+  )
+  for (const source of [entry, ...replacements.values()]) precompile(source)
   const { kind = basename(path).replace(/\.\w+$/, ''), diskLatency = [ms(1), ms(5)] } = options
-  return { ...options, kind, diskLatency, image, entry }
+  return { ...options, kind, diskLatency, image, entry, replacements }
+}
+
+/** Returns the real path of a file. `subject` names it in the error if it is missing. */
+function findFile(folder: string, file: string, subject: string): string {
+  const path = resolve(folder, toFilePath(file))
+  if (statSync(path, { throwIfNoEntry: false })?.isFile()) return realpathSync(path)
+  throw new UsageError(
+    `Expected ${subject} at ${path}, got no such file; give its path relative to the calling file, with its extension.`,
+  )
 }
 
 function toFilePath(file: string): string {

@@ -120,7 +120,7 @@ export function createProgramNode<State>(
     on,
     timeout,
     createDescriber: (instance: NodeInstance) => new ProgramDescriber(instance),
-    hashProgram: () => hashProgram(launch.entry),
+    hashProgram: () => [launch.entry, ...launch.replacements.values()].map(hashProgram).join(''),
   }
   return { kind, definition: definition as unknown as NodeDefinition, options: {} }
 }

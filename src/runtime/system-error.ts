@@ -82,3 +82,11 @@ export function createInvalidArgTypeError(name: string, expected: string, actual
     TypeError,
   )
 }
+
+/** A catchable error, because many packages fall back to a JavaScript implementation. */
+export function createAddonError(path: string): Error {
+  return createCodedError(
+    'ERR_DLOPEN_DISABLED',
+    `Expected JavaScript, got the native addon ${path}, which can't be simulated; use a package without one.`,
+  )
+}

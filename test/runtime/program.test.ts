@@ -152,22 +152,27 @@ describe('the end of a process', () => {
   })
 })
 
-describe('an unsupported feature is reported even if the program catches the error', () => {
+describe('an unsupported feature is a usage error even if the program catches the error', () => {
   it.each([
     [`require('child_process').spawnSync()`, 'child_process.spawnSync; make each process a node'],
     [`new (require('node:worker_threads').Worker)()`, 'worker_threads.Worker'],
     [`require('tls').createServer()`, 'tls.createServer'],
-    [`require('zlib').createGzip().flush()`, 'flush() of a stream of zlib'],
-    [`require('crypto').generateKeyPairSync('ed25519')`, "OpenSSL's entropy"],
-    [`crypto.subtle.digest()`, 'crypto.subtle.digest'],
+    [`require('crypto').generateKeyPairSync('dsa')`, "OpenSSL's entropy"],
+    [`require('http2').connect()`, 'The call is at main.js:1.'],
     [`WebAssembly.compileStreaming()`, 'WebAssembly.compileStreaming'],
-    [`fs.watch('.')`, 'fs.watch'],
-    [`Promise.resolve(eval('(async () => {})()'))`, 'a promise of Node itself'],
+    [`fs.watchFile('.')`, 'fs.watchFile'],
+    [
+      `Promise.resolve((() => {}).constructor('return (async () => {})()')())`,
+      'a promise of Node itself',
+    ],
     [`while (performance.now() < 1);`, 'a loop that waits for the clock'],
   ])('%s', (code, message) => {
-    expect(getOutput(`try { ${code} } catch {} log('went on')`, { restartAfter: ms(1) })).toEqual([
-      expect.stringContaining(message),
-    ])
+    expect(() => getOutput(`try { ${code} } catch {}`, { restartAfter: ms(1) })).toThrow(
+      expect.objectContaining({
+        code: 'unsupported-feature',
+        message: expect.stringContaining(message),
+      }),
+    )
   })
 })
 

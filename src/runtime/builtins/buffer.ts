@@ -1,5 +1,4 @@
 import node from 'node:buffer'
-import { unsupported } from '../emulated-process.ts'
 
 function ZeroFilledBuffer(value: string | number, encoding?: BufferEncoding): Buffer {
   return typeof value === 'number' ? Buffer.alloc(value) : Buffer.from(value, encoding)
@@ -17,6 +16,4 @@ export const buffer = {
     allocUnsafeSlow: (size: number) => Buffer.alloc(size),
   }),
   SlowBuffer: ZeroFilledBuffer,
-  Blob: unsupported('a Blob', 'use a Buffer'),
-  File: unsupported('a File', 'use a Buffer'),
 }

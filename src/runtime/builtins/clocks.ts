@@ -2,7 +2,7 @@
 // process's monotonic clock, and `blockedTime` the time it has spent in synchronous calls during
 // this event.
 
-import { currentProcess, isInProcess, perProcess, unsupported } from '../emulated-process.ts'
+import { currentProcess, isInProcess, perProcess } from '../emulated-process.ts'
 
 const NodeDate = Date
 
@@ -134,12 +134,3 @@ if (getRealTimestamp !== undefined)
       return eventTimestamps.get(this) ?? getRealTimestamp.call(this)
     },
   })
-
-export const getPerformance = perProcess(() => ({
-  now: uptime,
-  timeOrigin: now() - uptime(),
-  mark: (name: string) => ({ name, entryType: 'mark', startTime: uptime(), duration: 0 }),
-  clearMarks() {},
-  measure: unsupported('performance.measure', 'subtract two values of performance.now()'),
-  eventLoopUtilization: () => ({ idle: uptime(), active: 0, utilization: 0 }),
-}))

@@ -1,16 +1,28 @@
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { webcrypto } from '../crypto/crypto.ts'
+import { CryptoKey } from '../crypto/crypto-key.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { fetch } from '../http/fetch.ts'
 import { getNativeHeaders, Request, Response } from '../http/fetch-messages.ts'
+import { compileFunction } from '../loader/compiler.ts'
 import { PURE_GLOBALS } from '../loader/lowering.ts'
+import { asyncFunctionPrototype } from '../loop/coroutines.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 import { intl, withUtcDates } from '../realm/locale.ts'
+import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { portableMath } from '../realm/math.ts'
 import { share } from '../realm/patches.ts'
+import { createStrictGlobal } from '../realm/strict-global.ts'
+import { Blob, File } from '../web/blob.ts'
+import { MessageEvent } from '../web/events.ts'
+import { FormData } from '../web/form-data.ts'
+import { messageChannels } from '../web/message-channels.ts'
+import { transformStreams } from '../web/transform-streams.ts'
+import { WebSocket } from '../web/web-socket.ts'
 import { buffer } from './buffer.ts'
 import { promisify, withOptionalCallback } from './callbacks.ts'
-import { createDate, getDateClass, getPerformance } from './clocks.ts'
-import { webcrypto } from './crypto.ts'
+import { createDate, getDateClass } from './clocks.ts'
+import { getPerformance, perfHooks } from './performance.ts'
 import { getProcess } from './process.ts'
 import { getConsole } from './standard-streams.ts'
 import { getWebStreams } from './streams.ts'
@@ -83,7 +95,12 @@ const PURE_NODE_GLOBALS =
   )
 const WEB_STREAM_GLOBALS = [
   'ReadableStream',
+  'ReadableStreamDefaultReader',
+  'ReadableStreamDefaultController',
+  'ReadableStreamBYOBReader',
+  'ReadableByteStreamController',
   'WritableStream',
+  'WritableStreamDefaultWriter',
   'TransformStream',
   'ByteLengthQueuingStrategy',
   'CountQueuingStrategy',
@@ -112,24 +129,22 @@ const sharedGlobals = {
       .map((name) => [name, getNativeGlobal(name)]),
   ),
   ...timers,
-  ...createUnsupportedStubs(
-    '',
-    'MessageChannel MessagePort BroadcastChannel',
-    'use an EventEmitter',
-  ),
-  ...createUnsupportedStubs(
-    '',
-    'FormData CompressionStream DecompressionStream TextDecoderStream TextEncoderStream',
-    'work on buffers',
-  ),
+  ...messageChannels,
+  ...transformStreams,
+  MessageEvent,
+  WebSocket,
+  FormData,
+  CryptoKey,
+  PerformanceObserver: perfHooks.PerformanceObserver,
+  eval: (text: unknown) => evaluateGlobally(currentProcess().global!, text),
   queueMicrotask,
   fetch,
   Request,
   Response,
   Promise: ProgramPromise,
   Buffer: buffer.Buffer,
-  Blob: buffer.Blob,
-  File: buffer.File,
+  Blob,
+  File,
   WeakRef: StrongRef,
   FinalizationRegistry: NoopFinalizationRegistry,
   AbortSignal: new Proxy(AbortSignal, {
@@ -175,6 +190,16 @@ for (const [name, create] of Object.entries(lazyGlobals))
     },
   })
 
+/** The constructor of async functions, with which template engines compile their templates. */
+function AsyncFunction(...texts: unknown[]): unknown {
+  const global = currentProcess().global!
+  return compileFunction(texts.map(String), true)(runtime, global, createStrictGlobal(global))
+}
+AsyncFunction.prototype = Object.defineProperty(asyncFunctionPrototype, 'constructor', {
+  value: AsyncFunction,
+  configurable: true,
+})
+
 // Register these as shared by all processes, so that a program's changes to them can be reverted.
 // The last entries reach intrinsic prototypes that no global exposes.
 share([
@@ -188,7 +213,7 @@ share([
   new Set().keys(),
   ''[Symbol.iterator](),
   function* () {},
-  async () => {},
+  asyncFunctionPrototype,
   async function* () {},
 ])
 

@@ -4,9 +4,12 @@ import { pathToFileURL } from 'node:url'
 import util from 'node:util'
 import { libraryRequire } from '../../compiler/files.ts'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { crypto, PURE_CRYPTO_EXPORTS } from '../crypto/crypto.ts'
+import { CryptoKey } from '../crypto/crypto-key.ts'
 import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
 import { fs } from '../files/fs.ts'
 import { fsPromises } from '../files/fs-promises.ts'
+import type { Volume } from '../files/volume.ts'
 import { Agent, getHttpModule } from '../http/agent.ts'
 import { ClientRequest } from '../http/client-request.ts'
 import { IncomingMessage } from '../http/incoming-message.ts'
@@ -18,21 +21,24 @@ import { isBuiltinModule } from '../loader/project-image.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 import { probe } from '../probe-reports.ts'
 import { withUtcDates } from '../realm/locale.ts'
-import { runtime } from '../realm/lowered-operations.ts'
+import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { share } from '../realm/patches.ts'
 import { DatagramSocket } from '../sockets/datagram-socket.ts'
 import { dns, dnsPromises } from '../sockets/dns.ts'
 import { Server } from '../sockets/server.ts'
 import { connect, Socket } from '../sockets/socket.ts'
+import { Blob, File } from '../web/blob.ts'
+import { messageChannels, receiveMessageOnPort } from '../web/message-channels.ts'
+import { installStreamAdapters } from '../web/stream-adapters.ts'
+import { transformStreams } from '../web/transform-streams.ts'
 import { AsyncLocalStorage, AsyncResource } from './async-hooks.ts'
 import { buffer } from './buffer.ts'
 import { type AnyFunction, callbackify, promisify } from './callbacks.ts'
-import { getPerformance } from './clocks.ts'
-import { crypto, PURE_CRYPTO_EXPORTS } from './crypto.ts'
 import { diagnosticsChannel } from './diagnostics-channel.ts'
 import { EventEmitter } from './events.ts'
 import { createGlobal } from './globals.ts'
-import { getProcess, os, path } from './process.ts'
+import { getPerformance, perfHooks } from './performance.ts'
+import { getProcess, heapStatistics, os, path } from './process.ts'
 import { Interface } from './readline.ts'
 import { getConsole } from './standard-streams.ts'
 import { consumers, getWebStreams, stream } from './streams.ts'
@@ -71,6 +77,7 @@ function createFactory(target: new (...args: never[]) => object): AnyFunction {
 
 const types = {
   ...util.types,
+  isCryptoKey: (value: unknown) => value instanceof CryptoKey || util.types.isCryptoKey(value),
   isPromise: (value: unknown) => value instanceof ProgramPromise,
   isAsyncFunction: (value: unknown) =>
     typeof value === 'function' && /^Async/.test(Reflect.get(value, Symbol.toStringTag)),
@@ -78,6 +85,7 @@ const types = {
 const debuglog = () => Object.assign(() => {}, { enabled: false })
 const readline: BuiltinSpec = {
   overrides: () => ({ Interface, createInterface: createFactory(Interface) }),
+  pure: /^(clearLine|clearScreenDown|cursorTo|moveCursor)$/,
   advice: 'there is no terminal',
 }
 const PASS_THROUGH: BuiltinSpec = { pure: /./ }
@@ -99,7 +107,7 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
     overrides: () => ({ AsyncLocalStorage, AsyncResource }),
     advice: 'use AsyncLocalStorage',
   },
-  buffer: { overrides: () => buffer },
+  buffer: { overrides: () => ({ ...buffer, Blob, File }) },
   child_process: { advice: USE_NODES_ADVICE },
   cluster: {
     overrides: () => ({ isPrimary: true, isMaster: true, isWorker: false }),
@@ -134,7 +142,17 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   },
   http2: { advice: USE_PLAINTEXT_ADVICE },
   https: { overrides: () => ({ Agent }), advice: USE_PLAINTEXT_ADVICE },
-  module: { overrides: () => ({ createRequire }), pure: /^isBuiltin$/ },
+  module: {
+    overrides: () => ({
+      createRequire: (file: string | URL) => getModules().createRequire(String(file)),
+      // The members of built-in modules are read at each use, and nothing is compiled twice.
+      syncBuiltinESMExports() {},
+      enableCompileCache: () => ({}),
+      findSourceMap() {},
+    }),
+    pure: /^isBuiltin$/,
+    advice: 'hook require instead, or use the option modules',
+  },
   net: {
     overrides: () => ({
       Socket: makeCallable(Socket),
@@ -150,13 +168,19 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   path: { overrides: () => path },
   'path/posix': { overrides: () => path },
   'path/win32': PASS_THROUGH,
+  perf_hooks: { overrides: () => perfHooks, pure: /^createHistogram$/ },
   punycode: { overrides: (node) => node },
   querystring: PASS_THROUGH,
   readline,
   'readline/promises': readline,
-  'stream/consumers': { overrides: () => consumers },
+  'stream/consumers': {
+    overrides: () => ({
+      ...consumers,
+      blob: (source: unknown) => consumers.buffer(source).then((bytes) => new Blob([bytes])),
+    }),
+  },
   'stream/promises': { overrides: () => stream.promises },
-  'stream/web': { overrides: getWebStreams },
+  'stream/web': { overrides: () => ({ ...getWebStreams(), ...transformStreams }) },
   string_decoder: PASS_THROUGH,
   timers: { overrides: () => timers },
   'timers/promises': { overrides: () => timerPromises },
@@ -184,17 +208,34 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   },
   'util/types': { overrides: () => types },
   v8: {
-    overrides: (node) => ({ deserialize: withUtcDates(node.deserialize as AnyFunction) }),
+    overrides: (node) => ({
+      ...heapStatistics,
+      deserialize: withUtcDates(node.deserialize as AnyFunction),
+    }),
     pure: /erialize/,
   },
+  vm: {
+    overrides: () => ({
+      runInThisContext: (text: string) => evaluateGlobally(currentProcess().global!, text),
+    }),
+    advice: 'use new Function',
+  },
   worker_threads: {
-    overrides: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
+    overrides: () => ({
+      ...messageChannels,
+      receiveMessageOnPort,
+      markAsUncloneable() {},
+      markAsUntransferable() {},
+      isMainThread: true,
+      threadId: 0,
+      parentPort: null,
+      workerData: null,
+    }),
     advice: 'do the work in the main thread, or in another node',
   },
   zlib: {
     overrides: createZlib,
     pure: /^crc32$/,
-    advice: 'use a factory function such as createGzip',
   },
 }
 
@@ -277,12 +318,18 @@ const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
   fs: withPromises,
   http: (name) => Object.assign(getHttpModule(), instantiate(name, { METHODS: [...METHODS] })),
   'lightcone/probe': () => ({ ...probe }),
+  module(name) {
+    const { Module: _, ...members } = instantiate(name)
+    return Object.assign(getModules().moduleClass, members)
+  },
   perf_hooks: (name) => instantiate(name, { performance: getPerformance() }),
   process: () => getProcess(),
   readline: withPromises,
   stream: () => stream,
   timers: withPromises,
 }
+
+installStreamAdapters()
 
 // These objects are shared by all processes, so a program's changes to them must be tracked.
 share([assert, EventEmitter, stream, probe, util.inspect.defaultOptions])
@@ -297,9 +344,15 @@ function loadBuiltin(specifier: string): unknown {
   return cache.get(name)
 }
 
-function createRequire(file: string | URL): unknown {
-  const { image } = currentProcess().launch
-  return getModules().createRequire(image.source(image.realPath(String(file))))
-}
-
-export const getModules = perProcess(() => new ProgramModules(createGlobal(), loadBuiltin, runtime))
+export const getModules = perProcess((owner) => {
+  const { launch, host } = owner
+  owner.global = createGlobal()
+  return new ProgramModules({
+    image: launch.image,
+    global: owner.global,
+    runtime,
+    getBuiltin: loadBuiltin,
+    replacements: launch.replacements,
+    onExternalPackage: (found) => (host.disk.mounted as Volume).addPackage(found),
+  })
+})

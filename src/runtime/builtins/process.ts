@@ -11,7 +11,7 @@ import { home } from '../files/volume.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { share } from '../realm/patches.ts'
 import { getNodeAddress, loopback } from '../sockets/addresses.ts'
-import { createSocketError } from '../system-error.ts'
+import { createAddonError, createSocketError } from '../system-error.ts'
 import { hrtime, uptime } from './clocks.ts'
 import { EventEmitter } from './events.ts'
 import { getOutput, getStderr, getStdin, getStdout } from './standard-streams.ts'
@@ -65,7 +65,16 @@ const processPrototype = {
   getgid: () => UID,
   getegid: () => UID,
   memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
+  constrainedMemory: () => 0,
   cpuUsage: () => ({ user: 0, system: 0 }),
+  resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: memory.rss / 1_024 }),
+  // Metrics libraries count these. The emulated handles are not listed.
+  getActiveResourcesInfo: () => [],
+  _getActiveHandles: () => [],
+  _getActiveRequests: () => [],
+  // Loaders of optional native addons read the C library here. Otherwise they would run `ldd`.
+  report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }) },
+  setSourceMapsEnabled() {},
   exit: (code?: number) =>
     currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
   reallyExit: (code = 0) => currentProcess().exit(code),
@@ -86,7 +95,9 @@ const processPrototype = {
   },
   loadEnvFile: unsupported('process.loadEnvFile', 'give the program the option env'),
   binding: unsupported('process.binding', 'use the modules that Node documents'),
-  dlopen: unsupported('a native addon', 'use a package without one'),
+  dlopen(_module: unknown, path: string): never {
+    throw createAddonError(path)
+  },
   kill(pid: number, signalOrNumber: string | number = 'SIGTERM'): boolean {
     const owner = currentProcess()
     if (pid !== owner.pid) throw createSocketError('ESRCH', 'kill')
@@ -144,6 +155,27 @@ function describeInterface(address: string, netmask: string, bits: number): obje
       cidr: `${address}/${bits}`,
     },
   ]
+}
+
+/** The heap figures of `node:v8`, which are fixed like those of `process.memoryUsage()`. */
+export const heapStatistics = {
+  getHeapStatistics: () => ({
+    total_heap_size: memory.heapTotal,
+    total_physical_size: memory.heapTotal,
+    used_heap_size: memory.heapUsed,
+    total_available_size: 2 * gibibyte - memory.heapUsed,
+    heap_size_limit: 2 * gibibyte,
+    external_memory: memory.external,
+  }),
+  getHeapSpaceStatistics: () => [
+    {
+      space_name: 'old_space',
+      space_size: memory.heapTotal,
+      space_used_size: memory.heapUsed,
+      space_available_size: memory.heapTotal - memory.heapUsed,
+      physical_space_size: memory.heapTotal,
+    },
+  ],
 }
 
 /** `node:os`: a Linux machine with one core. */

@@ -33,21 +33,24 @@ function loadSharedLibrary(name: string): unknown {
   }
   const provided: Record<string, unknown> = {
     'abort-controller': global,
-    buffer,
+    // The library only tests for this class, to accept a `Blob` as the source of a stream.
+    buffer: { Buffer: buffer.Buffer, Blob: class {} },
     events: EventEmitter,
     process,
     stream: null,
     string_decoder: stringDecoder,
   }
-  const modules = new ProgramModules(
-    Object.assign(global, { globalThis: global }),
-    (specifier) => provided[specifier.replace(/\/$/, '')],
+  const path = libraryRequire.resolve(name)
+  const image = ProjectImage.forFile(path)
+  const modules = new ProgramModules({
+    image,
+    global: Object.assign(global, { globalThis: global }),
+    getBuiltin: (specifier) => provided[specifier.replace(/\/$/, '')],
     // The library is trusted not to modify shared objects, so replace the write-tracking helpers
     // with the identity function (`same`).
-    { ...runtime, changing: runtime.same, reflecting: runtime.same },
-  )
-  const path = libraryRequire.resolve(name)
-  return modules.load(ProjectImage.forFile(path).source(path)).exports
+    runtime: { ...runtime, changing: runtime.same, reflecting: runtime.same },
+  })
+  return modules.load(image.source(path)).exports
 }
 
 /**
@@ -78,13 +81,6 @@ Object.assign(stream.Readable, {
     stream.Readable.from(source, { objectMode: false, ...options }),
 })
 
-for (const name of ['Writable', 'Duplex'] as const)
-  for (const method of ['toWeb', 'fromWeb'])
-    Reflect.set(
-      stream[name],
-      method,
-      unsupported(`stream.${name}.${method}`, 'write to the stream itself'),
-    )
 Object.assign(stream, {
   setDefaultHighWaterMark: unsupported(
     'stream.setDefaultHighWaterMark',

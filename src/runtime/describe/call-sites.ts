@@ -36,8 +36,22 @@ export function captureCallSites(image: ProjectImage): CallSite[] {
 
 /** Formats a site as `store.js:31`, or with its package as `steno/index.js:70`. */
 export function formatCallSite({ source, line, isOwn }: CallSite): string {
-  const packageName = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source.virtualPath)?.[1]
-  return `${isOwn ? '' : `${packageName}/`}${basename(source.path)}:${line}`
+  return `${isOwn ? '' : `${getPackageName(source)}/`}${basename(source.path)}:${line}`
+}
+
+function getPackageName({ virtualPath }: SourceFile): string | undefined {
+  return /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(virtualPath)?.[1]
+}
+
+/** Returns sentences that name the code which is calling the runtime, for an error message. */
+export function describeCaller(image: ProjectImage): string {
+  const sites = captureCallSites(image)
+  const [caller] = sites
+  if (caller === undefined) return ''
+  if (caller.isOwn) return ` The call is at ${formatCallSite(caller)}.`
+  const own = sites.find(({ isOwn }) => isOwn)
+  const from = own === undefined ? '' : `, from ${formatCallSite(own)}`
+  return ` The call is in the package ${getPackageName(caller.source)}, at ${formatCallSite(caller)}${from}. The option modules of program() can replace a package.`
 }
 
 /** Returns the source text from a site to the end of its statement or line. */

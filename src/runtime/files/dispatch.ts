@@ -3,6 +3,7 @@ import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/cal
 import { currentProcess } from '../emulated-process.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 import { contentOperations, type IoSteps } from './content-operations.ts'
+import { directoryOperations } from './directory-operations.ts'
 import { metadataReads, metadataWrites } from './metadata-operations.ts'
 
 type FsOperation = (...args: unknown[]) => IoSteps
@@ -27,6 +28,7 @@ export const fsOperations = {
   ...toSingleStepOperations('read', metadataReads),
   ...toSingleStepOperations('write', metadataWrites),
   ...contentOperations,
+  ...directoryOperations,
 } as unknown as Record<string, FsOperation>
 
 /**

@@ -1,8 +1,10 @@
 import { promisify } from 'node:util'
 import { requireFunction, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { Dir } from './directory-operations.ts'
 import { callSync, callWithCallback, callWithPromise, fsOperations } from './dispatch.ts'
 import { createReadStream, createWriteStream, ReadStream, WriteStream } from './file-streams.ts'
+import { watch } from './file-watcher.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
 import { Dirent, Stats } from './stats.ts'
 
@@ -27,12 +29,14 @@ function createExports(name: string): [string, unknown][] {
 /** `node:fs`. */
 export const fs = {
   ...Object.fromEntries(Object.keys(fsOperations).flatMap(createExports)),
+  Dir,
   Dirent,
   Stats,
   ReadStream,
   WriteStream,
   createReadStream,
   createWriteStream,
+  watch,
   existsSync(path?: Path): boolean {
     const exists = Boolean(toCallbackArgs(() => getOpenFiles().peek(path!))[1])
     currentProcess().describer?.files.noteExistenceCheck(path, exists)

@@ -54,6 +54,8 @@ class OpenFiles {
 
   constructor({ host, launch }: EmulatedProcess) {
     this.volume = host.disk.mounted as Volume
+    // The watchers of an earlier process ended with it.
+    this.volume.watchers.clear()
     this.descriptors = [0, O_WRONLY, O_WRONLY].map((flags) => ({
       inode: new Inode('file', 0, 0),
       flags,

@@ -7,7 +7,7 @@ import { epoch, now } from '../builtins/clocks.ts'
 import { findDescriber } from '../describe/program-describer.ts'
 import { currentProcess } from '../emulated-process.ts'
 import type { LaunchConfig } from '../launch.ts'
-import { imageFolder } from '../loader/project-image.ts'
+import { type ExternalPackage, imageFolder } from '../loader/project-image.ts'
 import { watchFile } from '../loader/watch-mode.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createFileError, type ErrorCode } from '../system-error.ts'
@@ -25,6 +25,13 @@ import { UnsyncedChanges } from './unsynced-changes.ts'
 /** The initial working directory of a process. */
 export const home = '/data'
 
+/** Is told of each change that the node's current process makes. */
+export interface VolumeWatcher {
+  onContentChange(inode: Inode): void
+  /** @param previous the inode that had the name before */
+  onEntryChange(entry: Entry, previous: Inode | undefined): void
+}
+
 const MAX_SYMLINK_DEPTH = 40
 
 /**
@@ -33,11 +40,14 @@ const MAX_SYMLINK_DEPTH = 40
  * file's contents become durable through an fsync of that file.
  */
 export class Volume implements MountedFileSystem {
+  readonly watchers = new Set<VolumeWatcher>()
   private readonly host: NodeInstance
   private readonly launch: LaunchConfig
   private readonly journal = new UnsyncedChanges<NameChange>(makeNamesDurable)
   private rootInode: Inode | null = null
   private inodeCount = 0
+  /** The real folders of loaded packages outside the project, by path; `null` once mounted. */
+  private readonly packageFolders = new Map<string, string | null>()
 
   constructor(host: NodeInstance, launch: LaunchConfig) {
     this.host = host
@@ -48,6 +58,7 @@ export class Volume implements MountedFileSystem {
   locate(path: string, followsLink: boolean, symlinkDepth = 0): Entry | ErrorCode {
     if (symlinkDepth > MAX_SYMLINK_DEPTH) return 'ELOOP'
     const root = this.rootInode ?? this.format()
+    if (this.packageFolders.size > 0) this.mountPackagesAt(root, path)
     const names = path.split('/').filter((name) => name !== '')
     let entry: Entry = { directory: root, name: '', inode: root, path }
     for (const [index, name] of names.entries()) {
@@ -67,6 +78,11 @@ export class Volume implements MountedFileSystem {
     return entry
   }
 
+  /** Makes the files of a package outside the project readable, such as a workspace's. */
+  addPackage({ virtualFolder, realFolder }: ExternalPackage): void {
+    if (!this.packageFolders.has(virtualFolder)) this.packageFolders.set(virtualFolder, realFolder)
+  }
+
   create(entry: Entry, kind: Inode['kind'], syscall: string): Inode {
     if (this.recordFaultIfActive('full')) throw createFileError('ENOSPC', syscall, entry.path)
     const inode = new Inode(kind, ++this.inodeCount, now())
@@ -83,6 +99,7 @@ export class Volume implements MountedFileSystem {
       if (inode) inode.links++
       directory.modifiedAt = now()
       putEntry(directory.entries, entry)
+      for (const watcher of this.watchers) watcher.onEntryChange(entry, previous)
     }
     const change = { entries }
     this.journal.add(this.host.environment.now, this.time, change)
@@ -164,6 +181,7 @@ export class Volume implements MountedFileSystem {
 
   private changeContents(inode: Inode, change: ContentChange): void {
     inode.contents.apply(change)
+    for (const watcher of this.watchers) watcher.onContentChange(inode)
     inode.modifiedAt = now()
     inode.unsynced.add(this.host.environment.now, this.time, change)
     currentProcess().describer?.files.noteChange(change, this.time)
@@ -214,6 +232,19 @@ export class Volume implements MountedFileSystem {
       fill(file, toBuffer(data))
     }
     return root
+  }
+
+  private mountPackagesAt(root: Inode, path: string): void {
+    for (const [folder, realFolder] of this.packageFolders) {
+      if (realFolder === null || !`${path}/`.startsWith(`${folder}/`)) continue
+      this.packageFolders.set(folder, null)
+      const names = folder.slice(1).split('/')
+      const mountPoint = names.reduce(
+        (parent, name) => this.install(parent, name, 'directory'),
+        root,
+      )
+      mountPoint.sourcePath = realFolder
+    }
   }
 
   /** Adds an entry that is durable from the start. */

@@ -1,10 +1,11 @@
 import type { ReadableStream } from 'node:stream/web'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
 import { consumers, toWeb } from '../builtins/streams.ts'
-import { currentProcess } from '../emulated-process.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
 import { toBuffer } from '../sockets/packets.ts'
+import { Blob, getBlobBytes } from '../web/blob.ts'
+import { encodeFormData, FormData, parseFormData } from '../web/form-data.ts'
 
 let cachedHeadersClass: typeof Headers | undefined
 
@@ -29,10 +30,20 @@ export let getHeaderPairs: (body: Body) => Iterable<HeaderPair>
 export let getRequestInternals: (request: Request) => {
   readonly url: URL
   readonly signal: AbortSignal | undefined
+  readonly dispatcher: object | undefined
 }
 
 /** Returns a body's content and marks the body as used. */
 export let takeContent: (body: Body) => Content
+
+/** Encodes a body that implies a content type. */
+function encodeTypedBody(source: unknown): { bytes: string | Buffer; type: string } {
+  if (source instanceof Blob) return { bytes: getBlobBytes(source), type: source.type }
+  if (source instanceof FormData) return encodeFormData(source)
+  const type =
+    source instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
+  return { bytes: String(source), type: `${type};charset=UTF-8` }
+}
 
 /**
  * The base of `Request` and `Response`. The native classes cannot be used, because they return
@@ -72,11 +83,10 @@ class Body {
     else if (typeof source === 'object' && Symbol.asyncIterator in source)
       this.#content = source as Content
     else {
-      this.#content = String(source)
-      const type =
-        source instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
-      if (!pairs.some(([name]) => name.toLowerCase() === 'content-type'))
-        pairs.push(['content-type', `${type};charset=UTF-8`])
+      const { bytes, type } = encodeTypedBody(source)
+      this.#content = bytes
+      if (type !== '' && !pairs.some(([name]) => name.toLowerCase() === 'content-type'))
+        pairs.push(['content-type', type])
     }
   }
 
@@ -112,12 +122,14 @@ class Body {
     return this.#readAll((bytes) => JSON.parse(bytes.toString()))
   }
 
-  blob(): never {
-    return currentProcess().abortUnsupported('a Blob', 'use arrayBuffer()')
+  blob(): Promise<Blob> {
+    return this.#readAll(
+      (bytes) => new Blob([bytes], { type: this.headers.get('content-type') ?? '' }),
+    )
   }
 
-  formData(): never {
-    return currentProcess().abortUnsupported('FormData', 'use text()')
+  formData(): Promise<FormData> {
+    return this.#readAll((bytes) => parseFormData(bytes, this.headers.get('content-type') ?? ''))
   }
 
   protected cloneContent(): Content {
@@ -142,6 +154,8 @@ export interface RequestOptions {
   readonly body?: unknown
   readonly signal?: AbortSignal | undefined
   readonly redirect?: string
+  /** An `undici` dispatcher that sends the request instead of the built-in agent. */
+  readonly dispatcher?: object | undefined
 }
 
 export class Request extends Body {
@@ -149,10 +163,15 @@ export class Request extends Body {
   readonly method: string
   readonly redirect: string
   readonly #url: URL
+  readonly #dispatcher: object | undefined
   #signal: AbortSignal | undefined
 
   static {
-    getRequestInternals = (request) => ({ url: request.#url, signal: request.#signal })
+    getRequestInternals = (request) => ({
+      url: request.#url,
+      signal: request.#signal,
+      dispatcher: request.#dispatcher,
+    })
   }
 
   constructor(input: string | URL | Request, options: RequestOptions = {}) {
@@ -164,11 +183,16 @@ export class Request extends Body {
       throw new TypeError(`Failed to parse URL from ${input}`, { cause })
     }
     this.url = this.#url.href
+    this.#dispatcher = options.dispatcher ?? (template && template.#dispatcher)
     this.method = (options.method ?? template?.method ?? 'GET').toUpperCase()
     this.redirect = options.redirect ?? template?.redirect ?? 'follow'
     this.#signal = options.signal ?? template?.signal
     if (options.body && /^(GET|HEAD)$/.test(this.method))
       throw new TypeError('Request with GET/HEAD method cannot have body.')
+  }
+
+  get [Symbol.toStringTag](): string {
+    return 'Request'
   }
 
   get signal(): AbortSignal {
@@ -192,6 +216,7 @@ export class Response extends Body {
   readonly statusText: string
   readonly ok: boolean
   url = ''
+  type = 'default'
   redirected = false
 
   constructor(body?: unknown, { status = 200, statusText = '', headers }: ResponseOptions = {}) {
@@ -201,11 +226,19 @@ export class Response extends Body {
     this.ok = status >= 200 && status < 300
   }
 
+  get [Symbol.toStringTag](): string {
+    return 'Response'
+  }
+
   static json(value: unknown, options?: ResponseOptions): Response {
     const response = new Response(Buffer.from(JSON.stringify(value)), options)
     if (!response.headers.has('content-type'))
       response.headers.set('content-type', 'application/json')
     return response
+  }
+
+  static error(): Response {
+    return Object.assign(new Response(null, { status: 0 }), { type: 'error' })
   }
 
   static redirect(url: string | URL, status = 302): Response {

@@ -1,10 +1,18 @@
 import { stream } from '../builtins/streams.ts'
+import { createCodecStream } from '../builtins/zlib.ts'
 import { currentProcess, perProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 import { createStacklessError } from '../system-error.ts'
 import { Agent } from './agent.ts'
 import { ClientRequest } from './client-request.ts'
+import {
+  createFetchError,
+  findDispatcher,
+  type ResponseHead,
+  type ResponseListener,
+  sendThroughDispatcher,
+} from './fetch-dispatcher.ts'
 import {
   type Content,
   getHeaderPairs,
@@ -28,7 +36,13 @@ const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
 /** The default timeout of Node.js's `fetch`. */
 const HEADERS_TIMEOUT_MS = 300_000
 
-const createFetchError = (cause: unknown) => new TypeError('fetch failed', { cause })
+/** The class of `zlib` that decodes each content encoding. */
+const DECODERS = new Map([
+  ['gzip', 'Gunzip'],
+  ['x-gzip', 'Gunzip'],
+  ['deflate', 'Inflate'],
+  ['br', 'BrotliDecompress'],
+])
 
 /** `fetch`, over the simulated `http`. */
 export function fetch(input: string | URL | Request, options?: RequestOptions): Promise<Response> {
@@ -43,15 +57,15 @@ function fetchWithRedirects(
   return new ProgramPromise((resolve, reject) => {
     const request = new Request(input, options)
     const content = takeContent(request)
-    sendRequest(request, content, reject, (incoming, body) => {
-      const status = incoming.statusCode!
-      const { location } = incoming.headers
+    const onResponse: ResponseListener['onResponse'] = (head, body) => {
+      const { status } = head
+      const location = findHeader(head, 'location')
       if (
         location === undefined ||
         !REDIRECT_STATUSES.has(status) ||
         request.redirect === 'manual'
       ) {
-        resolve(createResponse(request, incoming, body, redirects > 0))
+        resolve(createResponse(request, head, body, redirects > 0))
         return
       }
       if (body instanceof stream.Readable) body.resume()
@@ -69,35 +83,59 @@ function fetchWithRedirects(
             redirects + 1,
           ),
         )
-    })
+    }
+    getRequestInternals(request).signal?.throwIfAborted()
+    const listener = { onResponse, onError: reject }
+    const dispatcher = findDispatcher(request)
+    if (dispatcher === undefined) sendRequest(request, content, listener)
+    else sendThroughDispatcher(dispatcher, request, content, listener)
   })
+}
+
+function findHeader({ rawHeaders }: ResponseHead, name: string): string | undefined {
+  for (let index = 0; index < rawHeaders.length; index += 2)
+    if (rawHeaders[index]!.length === name.length && rawHeaders[index]!.toLowerCase() === name)
+      return rawHeaders[index + 1]
+  return undefined
+}
+
+/** Undoes a response's content encoding, if it is a known one. */
+function decodeBody(head: ResponseHead, body: Content): Content {
+  const className = DECODERS.get(findHeader(head, 'content-encoding')?.toLowerCase() ?? '')
+  if (className === undefined || (isBuffered(body) && body.length === 0)) return body
+  const source = stream.Readable.from(body!, { objectMode: false })
+  return stream.pipeline(source, createCodecStream(className), () => {})
 }
 
 function getRedirectOptions(request: Request, body: Content, status: number): RequestOptions {
   const { method, headers, signal } = request
+  const { dispatcher } = getRequestInternals(request)
   if (status > 303 || method === 'HEAD' || (status < 303 && method !== 'POST'))
-    return { headers, signal, method, body }
+    return { headers, signal, dispatcher, method, body }
   for (const name of ['content-type', 'content-length']) headers.delete(name)
-  return { headers, signal }
+  return { headers, signal, dispatcher }
 }
 
 function createResponse(
   { method, url }: Request,
-  incoming: IncomingMessage,
+  head: ResponseHead,
   body: Content,
   isRedirected: boolean,
 ): Response {
-  const { rawHeaders } = incoming
-  const status = incoming.statusCode!
+  const { status, statusText, rawHeaders } = head
   const headers: HeaderPair[] = []
   for (let index = 0; index < rawHeaders.length; index += 2)
     headers.push([rawHeaders[index]!, rawHeaders[index + 1]!])
-  const response = new Response(method === 'HEAD' || hasNoBody(status) ? null : body, {
-    status,
-    statusText: incoming.statusMessage!,
-    headers,
-  })
+  const response = new Response(
+    method === 'HEAD' || hasNoBody(status) ? null : decodeBody(head, body),
+    {
+      status,
+      statusText,
+      headers,
+    },
+  )
   response.url = url
+  response.type = 'basic'
   response.redirected = isRedirected
   return response
 }
@@ -105,13 +143,11 @@ function createResponse(
 function sendRequest(
   request: Request,
   content: Content,
-  onError: (reason: unknown) => void,
-  onResponse: (incoming: IncomingMessage, body: Content) => void,
+  { onResponse, onError }: ResponseListener,
 ): void {
   const { url, signal } = getRequestInternals(request)
   if (url.protocol !== 'http:')
     currentProcess().abortUnsupported(`fetch('${url}')`, 'send the request to a node over http://')
-  signal?.throwIfAborted()
   const outgoing = new ClientRequest({
     host: url.hostname,
     port: url.port,
@@ -141,7 +177,11 @@ function sendRequest(
   outgoing.on('response', (incoming: IncomingMessage) =>
     nextTick(() =>
       onResponse(
-        incoming,
+        {
+          status: incoming.statusCode!,
+          statusText: incoming.statusMessage!,
+          rawHeaders: incoming.rawHeaders,
+        },
         incoming.complete
           ? (incoming.read() ?? Buffer.alloc(0))
           : createBodyStream(incoming, signal),

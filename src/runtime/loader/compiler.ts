@@ -2,6 +2,7 @@
 // compiler first. All code is then lowered, so that it uses the globals and the event loop of its
 // emulated process.
 import { readdirSync, readFileSync } from 'node:fs'
+import inspector from 'node:inspector'
 import { join } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import { isSource, withCache } from '../../compiler/cache.ts'
@@ -51,22 +52,7 @@ export function compileProgramFile(path: string, forceModule = false): Compiled 
     const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forceModule}`, (read) =>
       translate(path, read, forceModule),
     )
-    const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
-    const findSource = (position: Position) => {
-      const unshifted = undoShift(value.shifts, position)
-      return map?.find(unshifted) ?? unshifted
-    }
-    // The extra block lets an ES module declare its own `require` or `__dirname`.
-    const code = value.isModule
-      ? `function*(${moduleParameters}){"use strict";{${value.code}\n}}`
-      : `function(${moduleParameters}){${value.code}\n}`
-    const comment = map === null || isInstalled(path) ? '' : `\n${map.toComment()}`
-    return {
-      ...value,
-      inputs,
-      findSource,
-      run: runInThisContext(`(${code})${comment}`, { filename: path }),
-    }
+    return link(path, value, inputs)
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     const line = error instanceof CompileError ? `:${error.line}` : ''
@@ -76,18 +62,61 @@ export function compileProgramFile(path: string, forceModule = false): Compiled 
   }
 }
 
+/**
+ * Compiles CommonJS text that stands for the file at `path`.
+ * @throws SyntaxError if the text is not valid.
+ */
+export function compileScript(path: string, text: string): Compiled {
+  const source = text.replace(/^#!/, '//')
+  const { program, error } = parse(source, 'commonjs')
+  if (error !== undefined) throw new SyntaxError(error.message)
+  return link(path, lower(source, program, { isStrict: false }), {})
+}
+
+/** Turns lowered code into a function. */
+function link(path: string, translated: Translated, inputs: InputHashes): Compiled {
+  const { mappings, shifts, isModule, code } = translated
+  const map = mappings === undefined ? null : new PositionMap(path, mappings)
+  const findSource = (position: Position) => {
+    const unshifted = undoShift(shifts, position)
+    return map?.find(unshifted) ?? unshifted
+  }
+  // The extra block lets an ES module declare its own `require` or `__dirname`.
+  const wrapped = isModule
+    ? `function*(${moduleParameters}){"use strict";{${code}\n}}`
+    : `function(${moduleParameters}){${code}\n}`
+  const comments = map === null || isInstalled(path) ? [] : [map.toComment()]
+  // Coverage tools would apply the offsets of the lowered code to the file, and report lines that
+  // never ran as covered. They skip a script whose URL is not a file's; a debugger needs the path.
+  if (inspector.url() === undefined) comments.push(`//# sourceURL=lightcone:${encodeURI(path)}`)
+  const run = runInThisContext([`(${wrapped})`, ...comments].join('\n'), { filename: path })
+  return { ...translated, inputs, findSource, run }
+}
+
+/**
+ * Lowers the text of an `eval`. Text that is not valid is returned as it is, for `eval` to reject.
+ * @param isDirect whether it can see the caller's variables, which must not be taken for globals
+ */
+export function lowerEvalText(text: string, isDirect: boolean): string {
+  return withoutDeterminismGuard(() => {
+    const { program, error } = parse(text, 'commonjs')
+    return error ? text : lower(text, program, { isStrict: false, hasOuterScope: isDirect }).code
+  })
+}
+
+const NativeAsyncFunction = (async () => {}).constructor as FunctionConstructor
 const functionCache = new Map<string, Compiled['run']>()
 const MAX_CACHED_FUNCTIONS = 10_000
 
 /**
- * Compiles `new Function(...texts)` for use by any process.
+ * Compiles `new Function(...texts)`, or its async form, for use by any process.
  * @throws SyntaxError if `new Function` would.
  */
-export function compileFunction(texts: readonly string[]): Compiled['run'] {
-  const key = JSON.stringify(texts)
+export function compileFunction(texts: readonly string[], isAsync = false): Compiled['run'] {
+  const key = JSON.stringify([isAsync, texts])
   if (!functionCache.has(key)) {
     if (functionCache.size === MAX_CACHED_FUNCTIONS) functionCache.clear()
-    const source = `return ${new Function(...texts)}`
+    const source = `return ${new (isAsync ? NativeAsyncFunction : Function)(...texts)}`
     const { code } = withoutDeterminismGuard(() =>
       lower(source, parse(source, 'commonjs').program, { isStrict: false }),
     )

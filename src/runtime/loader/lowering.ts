@@ -53,6 +53,8 @@ interface LoweringOptions {
   readonly tracksShifts?: boolean
   /** Whether the file is the user's own, whose `await`s `explain` must be able to locate. */
   readonly isOwn?: boolean
+  /** Whether free variables may be a caller's, so that only well-known globals are rewritten. */
+  readonly hasOuterScope?: boolean
 }
 
 /**
@@ -79,6 +81,7 @@ class Lowering {
   private readonly source: string
   private readonly tracksShifts: boolean
   private readonly isOwn: boolean
+  private readonly hasOuterScope: boolean
   private isStrict: boolean
   /** True inside a sloppy-mode function, whose `this` is the global object in a plain call. */
   private mayHaveGlobalThis = false
@@ -95,11 +98,12 @@ class Lowering {
   constructor(
     source: string,
     program: SyntaxNode,
-    { isStrict, tracksShifts = false, isOwn = false }: LoweringOptions,
+    { isStrict, tracksShifts = false, isOwn = false, hasOuterScope = false }: LoweringOptions,
   ) {
     this.source = source
     this.tracksShifts = tracksShifts
     this.isOwn = isOwn
+    this.hasOuterScope = hasOuterScope
     this.isStrict = isStrict || hasUseStrict(program)
     this.freeIdentifiers = findFreeVariables(program)
   }
@@ -171,6 +175,10 @@ class Lowering {
           node.arguments.length > 0
         )
           return this.lowerFunctionConstructor(node)
+        if (node.callee.name === 'eval' && node.arguments.length > 0) {
+          const { start } = node.arguments[0]!
+          return `eval(${this.lineBreaksBetween(node.start, start)}$lc.evalText(${this.lowerSpan(node, start, node.end, node.arguments)})`
+        }
         if (node.type === 'NewExpression') this.constructorStart = node.callee.start
         else this.recordModuleLoad(node, parent)
     }
@@ -215,7 +223,10 @@ class Lowering {
   private lowerIdentifier(node: SyntaxNode, parent: SyntaxNode): string {
     const { name } = node
     if (name === 'arguments' && this.hidesArguments && isVariable(node, parent)) return '$arguments'
-    if (!this.freeIdentifiers.has(node) || UNREWRITTEN_NAMES.has(name)) return name
+    if (!this.freeIdentifiers.has(node)) return name
+    if (name === 'eval' && parent.callee !== node) return '$global.eval'
+    if (UNREWRITTEN_NAMES.has(name) || (this.hasOuterScope && !ALWAYS_DEFINED_GLOBALS.test(name)))
+      return name
     return `${parent.operator === 'typeof' || ALWAYS_DEFINED_GLOBALS.test(name) ? '$global' : '$declared'}.${name}`
   }
 

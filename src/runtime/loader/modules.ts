@@ -3,6 +3,8 @@
 // synchronously while its imports are already evaluated, and suspends it only for a real top-level
 // await. Modules in a cycle never wait for each other.
 
+import { readFileSync } from 'node:fs'
+import { posix } from 'node:path'
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import type { ImportKind } from '../../compiler/resolve.ts'
 import { type Coroutine, track } from '../loop/coroutines.ts'
@@ -13,16 +15,14 @@ import {
   resolveWith,
   whenSettled,
 } from '../loop/promise.ts'
-import { createCodedError } from '../system-error.ts'
-import type { SourceFile } from './project-image.ts'
+import { createStrictGlobal } from '../realm/strict-global.ts'
+import { createAddonError, createCodedError } from '../system-error.ts'
+import type { Compiled } from './compiler.ts'
+import { type CommonJsModule, createModuleClass, type ModuleClass } from './module-class.ts'
+import type { ExternalPackage, ProjectImage, SourceFile } from './project-image.ts'
 
-interface ModuleInstance {
-  readonly id: string
-  readonly filename: string
+interface ModuleInstance extends CommonJsModule {
   readonly parent: ModuleInstance | null
-  exports: unknown
-  loaded: boolean
-  require?: unknown
   /** An ES module's namespace object, created when an importer needs all its exports. */
   namespace?: Exports
   /** Set once an ES module has suspended at an `await`. Settles when it finishes. */
@@ -38,29 +38,49 @@ interface ImportResult {
   readonly namespace: unknown
 }
 
+/** What a set of modules runs in. */
+export interface ModuleEnvironment {
+  readonly image: ProjectImage
+  readonly global: object
+  /** The helpers that lowered code calls. */
+  readonly runtime: object
+  /** Returns a built-in module, or `undefined` for any other specifier. */
+  getBuiltin(specifier: string): unknown
+  /** The files that replace modules, by specifier without `node:`. */
+  readonly replacements?: ReadonlyMap<string, SourceFile>
+  /** Called before a file of a package outside the project runs. */
+  onExternalPackage?(externalPackage: ExternalPackage): void
+}
+
 /** The modules that one process has loaded. */
 export class ProgramModules {
-  private readonly cache: Record<string, ModuleInstance> = Object.create(null)
+  /** The process's `Module` class. */
+  readonly moduleClass: ModuleClass
+  private readonly environment: ModuleEnvironment
+  /** The files that have been resolved, by the path that the program sees. */
+  private readonly sources = new Map<string, SourceFile>()
+  private readonly cache: Record<string, ModuleInstance>
   private readonly global: object
   /** A proxy of `global` that throws a ReferenceError for missing properties. */
   private readonly strictGlobal: object
-  private readonly getBuiltin: (specifier: string) => unknown
-  private readonly runtime: object
+  private readonly defaultCompile: unknown
   private main: ModuleInstance | null = null
   private lastImport: ImportResult | null = null
 
-  /** @param getBuiltin returns a built-in module, or `undefined` for any other specifier */
-  constructor(global: object, getBuiltin: (specifier: string) => unknown, runtime: object) {
-    this.runtime = runtime
+  constructor(environment: ModuleEnvironment) {
+    const { global } = environment
+    this.environment = environment
     this.global = global
-    this.getBuiltin = getBuiltin
-    this.strictGlobal = new Proxy(global, {
-      get(_, name) {
-        if (name in global) return Reflect.get(global, name)
-        throw new ReferenceError(`${String(name)} is not defined`)
-      },
-      set: (_, name, value) => Reflect.set(global, name, value),
+    this.moduleClass = createModuleClass({
+      load: (specifier, parent) => this.require(specifier, parent),
+      resolveFilename: (specifier, parent, _isMain, options) =>
+        this.resolveFilename(specifier, parent, options?.paths),
+      runFile: (module, filename) => this.runFile(module, filename),
+      compile: (module, text, filename) => this.runText(module, text, filename),
     })
+    this.cache = this.moduleClass._cache
+    this.defaultCompile = this.moduleClass.prototype._compile
+    this.strictGlobal = createStrictGlobal(global)
   }
 
   /** True while the entry module is suspended at a top-level await. */
@@ -69,20 +89,69 @@ export class ProgramModules {
   }
 
   load(source: SourceFile, parent: ModuleInstance | null = null): ModuleInstance {
-    const { virtualPath, folder } = source
+    const { virtualPath, externalPackage } = source
     const cached = this.cache[virtualPath]
     if (cached !== undefined) return cached
-    const { run, isModule } = source.compiled
-    const instance: ModuleInstance = {
-      id: parent ? virtualPath : '.',
-      filename: virtualPath,
-      parent,
-      exports: {},
-      loaded: false,
-    }
+    if (externalPackage !== null) this.environment.onExternalPackage?.(externalPackage)
+    this.sources.set(virtualPath, source)
+    const instance: ModuleInstance = new this.moduleClass(parent ? virtualPath : '.', parent)
+    instance.filename = virtualPath
     this.main ??= instance
     this.cache[virtualPath] = instance
-    instance.require = this.createRequire(source, instance)
+    try {
+      const { _extensions: handlers } = this.moduleClass
+      const handler = handlers[posix.extname(virtualPath)] ?? handlers['.js']!
+      handler(instance, virtualPath)
+      if (instance.evaluation === undefined) instance.loaded = true
+    } catch (error) {
+      delete this.cache[virtualPath]
+      throw error
+    }
+    return instance
+  }
+
+  /** Returns the `require` function of a file, which need not exist. */
+  createRequire(filename: string): unknown {
+    const source = this.getSource(filename)
+    this.sources.set(source.virtualPath, source)
+    return this.bindRequire(new this.moduleClass(source.virtualPath, null))
+  }
+
+  private bindRequire(module: CommonJsModule): unknown {
+    const { moduleClass } = this
+    const require = (specifier: string) => module.require(specifier)
+    require.resolve = (specifier: string, options?: object) =>
+      moduleClass._resolveFilename(specifier, module, false, options)
+    require.cache = this.cache
+    require.extensions = moduleClass._extensions
+    require.main = this.main
+    return require
+  }
+
+  private getSource(filename: string): SourceFile {
+    const { image } = this.environment
+    return this.sources.get(filename) ?? image.source(image.realPath(filename))
+  }
+
+  /** Runs a file, or hands its text to the hook that wants to transform it. */
+  private runFile(module: CommonJsModule, filename: string): void {
+    const source = this.getSource(filename)
+    const { compiled } = source
+    const isHooked = Reflect.get(module, '_compile') !== this.defaultCompile
+    if (!isHooked || compiled.isModule || filename.endsWith('.json'))
+      this.run(module, source, compiled)
+    else Object(module)._compile(readFileSync(source.path, 'utf8'), filename)
+  }
+
+  private runText(module: CommonJsModule, text: string, filename: string): void {
+    const source = this.getSource(filename)
+    module.filename ||= filename
+    this.run(module, source, source.compileText(text))
+  }
+
+  private run(instance: ModuleInstance, source: SourceFile, compiled: Compiled): void {
+    const { virtualPath, folder } = source
+    const { run, isModule, hasTopLevelAwait } = compiled
     const load = (specifier: unknown) => this.import(source, String(specifier), instance)
     // As in Node, `import()` evaluates the module asynchronously, after the calling code has
     // finished.
@@ -96,83 +165,85 @@ export class ProgramModules {
       url: `file://${virtualPath}`,
       filename: virtualPath,
       dirname: folder,
-      main: parent === null,
+      main: instance.parent === null,
       resolve,
     })
-    try {
-      const { exports, require } = instance
-      const body = run.call(
-        isModule ? undefined : exports,
-        exports,
-        require,
-        instance,
-        virtualPath,
-        folder,
-        exports,
-        Object,
-        load,
-        loadLater,
-        meta,
-        this.runtime,
-        this.global,
-        this.strictGlobal,
-      )
-      if (isModule)
-        this.evaluate(
-          instance,
-          source.compiled.hasTopLevelAwait ? track(body as Coroutine, '') : (body as Coroutine),
-          'next',
-          undefined,
-        )
-      else instance.loaded = true
-    } catch (error) {
-      delete this.cache[virtualPath]
-      throw error
-    }
-    return instance
+    const { exports } = instance
+    const body = run.call(
+      isModule ? undefined : exports,
+      exports,
+      this.bindRequire(instance),
+      instance,
+      virtualPath,
+      folder,
+      exports,
+      Object,
+      load,
+      loadLater,
+      meta,
+      this.environment.runtime,
+      this.global,
+      this.strictGlobal,
+    ) as Coroutine
+    if (isModule)
+      this.evaluate(instance, hasTopLevelAwait ? track(body, '') : body, 'next', undefined)
   }
 
-  createRequire(source: SourceFile, parent = this.main): unknown {
-    const require = (specifier: string): unknown => {
-      const builtin = this.getBuiltin(specifier)
-      if (builtin !== undefined) return builtin
-      const { exports, evaluation } = this.load(this.find(source, specifier, 'require'), parent)
-      if (evaluation === undefined) return exports
-      throw createCodedError(
-        'ERR_REQUIRE_ASYNC_MODULE',
-        `Expected import() for '${specifier}', which awaits, got require().`,
-      )
-    }
-    require.resolve = (specifier: string) =>
-      this.getBuiltin(specifier) === undefined
-        ? this.find(source, specifier, 'require').virtualPath
-        : specifier
-    require.cache = this.cache
-    require.main = this.main
-    return require
+  private require(specifier: string, parent: CommonJsModule | null): unknown {
+    const filename = this.moduleClass._resolveFilename(specifier, parent)
+    const builtin = filename.startsWith('/') ? undefined : this.environment.getBuiltin(filename)
+    if (builtin !== undefined) return builtin
+    if (filename.endsWith('.node')) throw createAddonError(filename)
+    const { exports, evaluation } = this.load(this.getSource(filename), parent ?? this.main)
+    if (evaluation === undefined) return exports
+    throw createCodedError(
+      'ERR_REQUIRE_ASYNC_MODULE',
+      `Expected import() for '${specifier}', which awaits, got require().`,
+    )
+  }
+
+  /** @param folders where to resolve from, instead of the parent's folder */
+  private resolveFilename(
+    specifier: string,
+    parent: CommonJsModule | null,
+    folders?: readonly string[],
+  ): string {
+    const importer = this.getSource((parent ?? this.main!).filename)
+    if (this.getBuiltin(importer, specifier) !== undefined) return specifier
+    const bases = folders?.map((folder) => this.getSource(posix.resolve('/', folder, 'index.js')))
+    const from = bases?.find((base) => base.resolve(specifier, 'require')) ?? bases?.[0] ?? importer
+    const source = this.find(from, specifier, 'require')
+    this.sources.set(source.virtualPath, source)
+    return source.virtualPath
+  }
+
+  /** A replacement gets the original when it imports the module that it replaces. */
+  private findReplacement(from: SourceFile, specifier: string): SourceFile | undefined {
+    const replacement = this.environment.replacements?.get(specifier.replace(/^node:/, ''))
+    return replacement === from ? undefined : replacement
+  }
+
+  private getBuiltin(from: SourceFile, specifier: string): unknown {
+    return this.findReplacement(from, specifier)
+      ? undefined
+      : this.environment.getBuiltin(specifier)
   }
 
   private find(from: SourceFile, specifier: string, kind: ImportKind): SourceFile {
-    const source = from.resolve(specifier, kind)
-    if (source === null)
-      throw createCodedError(
-        `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`,
-        `Cannot find module '${specifier}' from ${from.virtualPath}`,
-      )
-    // Throw a catchable error, because many packages fall back to a JavaScript implementation.
-    if (source.path.endsWith('.node'))
-      throw createCodedError(
-        'ERR_DLOPEN_DISABLED',
-        `Expected JavaScript, got the native addon ${source.virtualPath}, which can't be simulated; use a package without one.`,
-      )
-    return source
+    const source = this.findReplacement(from, specifier) ?? from.resolve(specifier, kind)
+    if (source !== null) return source
+    throw createCodedError(
+      `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`,
+      `Cannot find module '${specifier}' from ${from.virtualPath}`,
+    )
   }
 
   private import(from: SourceFile, specifier: string, parent: ModuleInstance): EmulatedPromise {
     const promise = createPendingPromise()
     try {
-      const builtin = this.getBuiltin(specifier)
+      const builtin = this.getBuiltin(from, specifier)
       const source = builtin === undefined ? this.find(from, specifier, 'import') : undefined
+      if (source?.path.endsWith('.node')) throw createAddonError(source.virtualPath)
       const instance = source && this.load(source, parent)
       const exports = instance === undefined ? builtin : instance.exports
       const { importedNames, honoursEsModule = false } = from.compiled

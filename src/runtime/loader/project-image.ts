@@ -4,11 +4,33 @@ import { dirname, join, posix, relative } from 'node:path'
 import { areUnchanged, findFolderWith, isInstalled } from '../../compiler/files.ts'
 import { type ImportKind, resolveModule } from '../../compiler/resolve.ts'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
-import { type Compiled, compileProgramFile } from './compiler.ts'
+import { type Compiled, compileProgramFile, compileScript } from './compiler.ts'
 import { watchFile } from './watch-mode.ts'
 
 /** The virtual path at which programs see their project. */
 export const imageFolder = '/app'
+
+/** A package outside the project's folder: a workspace package, or one installed above it. */
+export interface ExternalPackage {
+  readonly virtualFolder: string
+  readonly realFolder: string
+}
+
+function toVirtualPath(root: string, path: string): string {
+  const relativePath = relative(root, path).replaceAll('\\', '/')
+  return posix.join(imageFolder, relativePath.replace(/^\.\.\/.*?(?=node_modules\/)/, ''))
+}
+
+function findExternalPackage(root: string, path: string): ExternalPackage | null {
+  const isOutside = (folder: string, inner: string) =>
+    /^\.\.([\\/]|$)/.test(relative(folder, inner))
+  if (!isOutside(root, path)) return null
+  // A folder that also contains the project has no place of its own among the virtual paths.
+  const realFolder = [findFolderWith('package.json', path), dirname(path)].find(
+    (folder) => folder !== null && isOutside(folder, root),
+  )
+  return realFolder ? { virtualFolder: toVirtualPath(root, realFolder), realFolder } : null
+}
 
 /** A file of a program, compiled once for all runs. */
 export class SourceFile {
@@ -16,23 +38,23 @@ export class SourceFile {
   /** The path as the program sees it. `folder` is its directory. */
   readonly virtualPath: string
   readonly folder: string
-  private readonly image: ProjectImage
+  /** The file's package, if it is not below `/app` on the real disk. */
+  readonly externalPackage: ExternalPackage | null
+  readonly image: ProjectImage
   private readonly resolvedImports = {
     require: new Map<string, SourceFile | null>(),
     import: new Map<string, SourceFile | null>(),
   }
   private cachedCompiled: Compiled | null = null
+  private transformed: { readonly text: string; readonly compiled: Compiled } | null = null
   /** The file's size and ctime when it was compiled. */
   private compiledFileStamp = ''
 
   constructor(image: ProjectImage, path: string) {
-    const relativePath = relative(image.root, path).replaceAll('\\', '/')
     this.image = image
     this.path = path
-    this.virtualPath = posix.join(
-      imageFolder,
-      relativePath.replace(/^\.\.\/.*?(?=node_modules\/)/, ''),
-    )
+    this.virtualPath = toVirtualPath(image.root, path)
+    this.externalPackage = withoutDeterminismGuard(() => findExternalPackage(image.root, path))
     this.folder = posix.dirname(this.virtualPath)
   }
 
@@ -48,6 +70,16 @@ export class SourceFile {
   /** Recompiles the file as an ES module, regardless of its configuration. */
   compileAsModule(): void {
     this.cachedCompiled = withoutDeterminismGuard(() => compileProgramFile(this.path, true))
+  }
+
+  /** Compiles what a `require` hook has made of the file. The latest result is cached. */
+  compileText(text: string): Compiled {
+    if (this.transformed?.text !== text)
+      this.transformed = {
+        text,
+        compiled: withoutDeterminismGuard(() => compileScript(this.path, text)),
+      }
+    return this.transformed.compiled
   }
 
   /** Whether the file, its configuration or the targets of its imports have changed. */

@@ -17,7 +17,8 @@ type IteratorMethod = 'next' | 'throw' | 'return'
 type Step = IteratorResult<unknown, unknown>
 type IteratorMethods = Partial<Record<IteratorMethod, (value?: unknown) => unknown>>
 
-const asyncFunctionPrototype = Object.getPrototypeOf(async () => {})
+/** Inherits from the native one, so that programs can be given their own `AsyncFunction`. */
+export const asyncFunctionPrototype: object = Object.create(Object.getPrototypeOf(async () => {}))
 const asyncGeneratorFunctionPrototype = Object.getPrototypeOf(async function* () {})
 
 /** Returns the coroutine itself, except while a failure is explained. */

@@ -1,8 +1,9 @@
-import { compileFunction } from '../loader/compiler.ts'
+import { compileFunction, lowerEvalText } from '../loader/compiler.ts'
 import { type Coroutine, coroutines, Iteration, spawn } from '../loop/coroutines.ts'
 import { inLocale } from './locale.ts'
 import { power } from './math.ts'
 import { changing, reflecting } from './patches.ts'
+import { createStrictGlobal } from './strict-global.ts'
 
 /**
  * The helpers that a program's lowered (rewritten) code calls through `$lc`. `changing` and
@@ -23,12 +24,28 @@ export const runtime = {
       set: (_, key, exponent) =>
         Reflect.set(target, key, power(Reflect.get(target, key), exponent)),
     }),
+  /** Prepares the argument of a direct `eval`. */
+  evalText: (text: unknown) => (typeof text === 'string' ? lowerEvalText(text, true) : text),
   /** `new Function(…)`, with the globals of a process. */
   function(global: object, strictGlobal: object, ...texts: unknown[]): unknown {
     // Packages use this idiom to find the global object.
     if (/^return this;?$/.test(texts.join())) return () => global
     return compileFunction(texts.map(String))(runtime, global, strictGlobal)
   },
+}
+
+const evaluateInScope = new Function('$lc', '$global', '$declared', '$text', 'return eval($text)')
+
+/** An indirect `eval`, with the globals of a process. Its declarations do not become globals. */
+export function evaluateGlobally(global: object, text: unknown): unknown {
+  if (typeof text !== 'string') return text
+  return evaluateInScope.call(
+    global,
+    runtime,
+    global,
+    createStrictGlobal(global),
+    lowerEvalText(text, false),
+  )
 }
 
 /** `Array.fromAsync` using emulated promises. Available on every Node.js version. */

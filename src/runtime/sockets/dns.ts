@@ -47,9 +47,30 @@ const rejectUnsupportedRecord = unsupported(
   'use node IDs as host names',
 )
 
-export const dnsPromises = Object.fromEntries(
+/** Returns a `Resolver` class. The simulated DNS has no servers, so all resolvers are alike. */
+function createResolverClass(methods: object): unknown {
+  class Resolver {
+    #servers: readonly string[] = []
+
+    getServers(): string[] {
+      return [...this.#servers]
+    }
+
+    setServers(servers: readonly string[]): void {
+      this.#servers = [...servers]
+    }
+  }
+  const others = ['resolveSrv', 'resolveTxt', 'resolveMx', 'resolveCname', 'resolveNs']
+  for (const name of others) Reflect.set(Resolver.prototype, name, rejectUnsupportedRecord)
+  Object.assign(Resolver.prototype, methods)
+  return Resolver
+}
+
+const promiseQueries = Object.fromEntries(
   Object.entries(queries).map(([name, query]) => [name, promisify(query)]),
 )
+
+export const dnsPromises = { ...promiseQueries, Resolver: createResolverClass(promiseQueries) }
 
 function lookup(hostname: string, ...rest: unknown[]): void {
   const callback = rest.pop() as Callback
@@ -61,6 +82,8 @@ function lookup(hostname: string, ...rest: unknown[]): void {
 /** `node:dns`, which resolves node IDs. */
 export const dns = {
   ...queries,
-  lookup: Object.assign(lookup, { [nodePromisify.custom]: dnsPromises.lookup }),
+  lookup: Object.assign(lookup, { [nodePromisify.custom]: promiseQueries.lookup }),
+  Resolver: createResolverClass(queries),
   setDefaultResultOrder() {},
+  getDefaultResultOrder: () => 'verbatim',
 }

@@ -1,5 +1,11 @@
 import type { LookupFunction } from 'node:net'
-import type { DuplexOptions } from 'node:stream'
+import type { Duplex, DuplexOptions } from 'node:stream'
+
+/** The option `onread`: a reusable buffer, and a callback that returns false to pause reading. */
+interface OnRead {
+  readonly buffer: Uint8Array | (() => Uint8Array)
+  callback(length: number, buffer: Uint8Array): unknown
+}
 
 export interface SocketOptions extends DuplexOptions {
   readonly port?: number | string | undefined
@@ -8,7 +14,7 @@ export interface SocketOptions extends DuplexOptions {
   readonly localAddress?: string | undefined
   readonly localPort?: number | undefined
   readonly lookup?: LookupFunction | undefined
-  readonly onread?: object
+  readonly onread?: OnRead
   readonly timeout?: number | undefined
   readonly keepAlive?: boolean | undefined
   readonly keepAliveInitialDelay?: number | undefined
@@ -24,4 +30,23 @@ export function parseSocketArgs(
   if (typeof first === 'string' && Number.isNaN(Number(first))) return [{ path: first }, callback]
   const port = typeof first === 'function' ? undefined : (first as number)
   return [{ port, host: typeof second === 'string' ? second : undefined }, callback]
+}
+
+/** Passes a socket's data to an `onread` callback. As in Node.js, `data` listeners get nothing. */
+export function readIntoBuffer(socket: Duplex, { buffer, callback }: OnRead): void {
+  const { emit } = socket
+  socket.emit = (name: string | symbol, ...args: unknown[]) => {
+    if (name !== 'data') return emit.call(socket, name, ...args)
+    let rest = args[0] as Buffer
+    while (rest.length > 0 && !socket.destroyed) {
+      const target = typeof buffer === 'function' ? buffer() : buffer
+      const length = rest.copy(target)
+      rest = rest.subarray(length)
+      if (callback.call(socket, length, target) === false) socket.pause()
+      if (socket.isPaused()) break
+    }
+    if (rest.length > 0) socket.unshift(rest)
+    return true
+  }
+  socket.resume()
 }

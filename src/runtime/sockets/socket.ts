@@ -16,7 +16,7 @@ import {
 import type { Endpoint } from './endpoint.ts'
 import { fromLatin1, toLatin1 } from './packets.ts'
 import { getPorts, type SocketAddress } from './ports.ts'
-import { parseSocketArgs, type SocketOptions } from './socket-options.ts'
+import { parseSocketArgs, readIntoBuffer, type SocketOptions } from './socket-options.ts'
 
 type Done = (error?: Error | null) => void
 
@@ -53,8 +53,7 @@ export class Socket extends stream.Duplex {
     const { allowHalfOpen = false, highWaterMark, signal } = options
     super({ allowHalfOpen, highWaterMark, emitClose: false, decodeStrings: false })
     if (signal) stream.addAbortSignal(signal, this)
-    if (options.onread)
-      currentProcess().abortUnsupported('the option onread of a socket', "listen for 'data'")
+    if (options.onread) readIntoBuffer(this, options.onread)
     if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay)
   }
 

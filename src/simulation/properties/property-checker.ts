@@ -249,6 +249,8 @@ export class PropertyChecker {
 
   /** Records a violation of `no-crash`. */
   onHandlerError(instance: NodeInstance, error: unknown, now: Micros, event: number): void {
+    // A limit of the simulator says nothing about the program, so it is no result to save.
+    if (error instanceof UsageError && error.code === 'unsupported-feature') throw error
     const isReported = this.violations.some(({ property }) => property === noCrash.name)
     if (!this.crashExpected) this.stopAtViolation()
     if (isReported) return

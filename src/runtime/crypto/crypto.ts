@@ -1,0 +1,134 @@
+import node from 'node:crypto'
+import { promisify as nodePromisify } from 'node:util'
+import {
+  type AnyFunction,
+  type Callback,
+  promisify,
+  withOptionalCallback,
+} from '../builtins/callbacks.ts'
+import { stream } from '../builtins/streams.ts'
+import { currentProcess } from '../emulated-process.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import { CryptoKey, getKeyObject } from './crypto-key.ts'
+import { randomBytes, randomFillSync, randomInt, randomUUID } from './random.ts'
+import { generatePrivateKey, type KeyParameters, type SigningKey, sign } from './seeded-keys.ts'
+import { subtle } from './subtle.ts'
+
+interface KeyPairOptions extends KeyParameters {
+  readonly publicKeyEncoding?: node.KeyExportOptions<'pem'>
+  readonly privateKeyEncoding?: node.KeyExportOptions<'pem'>
+}
+
+function generateKeyPairSync(type: string, options: KeyPairOptions = {}): object {
+  const { publicKeyEncoding, privateKeyEncoding } = options
+  if (privateKeyEncoding?.cipher)
+    currentProcess().abortUnsupported(
+      "an encrypted private key, whose salt comes from OpenSSL's entropy",
+      'leave out the cipher',
+    )
+  const privateKey = generatePrivateKey(type, options)
+  const publicKey = node.createPublicKey(privateKey)
+  return {
+    publicKey: publicKeyEncoding ? publicKey.export(publicKeyEncoding) : publicKey,
+    privateKey: privateKeyEncoding ? privateKey.export(privateKeyEncoding) : privateKey,
+  }
+}
+
+/** Unlike other callbacks, this one receives two results. */
+function generateKeyPair(...args: unknown[]): void {
+  const callback = args.pop() as Callback
+  withOptionalCallback(generateKeyPairSync)(...args, (error: unknown, pair: object = {}) =>
+    callback(error, ...Object.values(pair)),
+  )
+}
+
+function generateKeySync(_type: string, { length }: { readonly length: number }): node.KeyObject {
+  return node.createSecretKey(randomBytes(Math.floor(length / 8)))
+}
+
+/** Collects the data, because a signature from the seed needs all of it at once. */
+function createSign(hash: string): object {
+  const chunks: Buffer[] = []
+  const signer = new stream.Writable({
+    write(chunk, _encoding, done) {
+      chunks.push(Buffer.from(chunk))
+      done()
+    },
+  })
+  return Object.assign(signer, {
+    update(data: string | ArrayBufferView, encoding?: BufferEncoding) {
+      chunks.push(Buffer.from(toBuffer(data, encoding)))
+      return signer
+    },
+    sign(key: SigningKey, encoding?: BufferEncoding) {
+      const signature = sign(hash, Buffer.concat(chunks), key)
+      return encoding ? signature.toString(encoding) : signature
+    },
+  })
+}
+
+/** Makes a native function accept an emulated `CryptoKey` as its argument at `index`. */
+function withCryptoKeys(original: AnyFunction, index: number): AnyFunction {
+  return (...args: unknown[]) => {
+    const key = args[index]
+    return Reflect.apply(
+      original,
+      null,
+      key instanceof CryptoKey ? args.with(index, getKeyObject(key)) : args,
+    )
+  }
+}
+
+/**
+ * Hashes and ciphers are native streams. Give them the emulated async iterator, since theirs uses
+ * native promises.
+ */
+function withAsyncIterator(createStream: AnyFunction): AnyFunction {
+  const { [Symbol.asyncIterator]: iterate } = stream.Readable.prototype
+  return (...args) =>
+    Object.assign(createStream(...args) as object, { [Symbol.asyncIterator]: iterate })
+}
+
+export const webcrypto = {
+  getRandomValues: (target: ArrayBufferView) => randomFillSync(target),
+  randomUUID,
+  subtle,
+  CryptoKey,
+}
+
+/** Matches the deterministic exports of `node:crypto`, which are passed through. */
+export const PURE_CRYPTO_EXPORTS =
+  /^(create(Verify|\w+Key)|hash|(pbkdf2|scrypt|hkdf)Sync|timingSafeEqual|get[CHF]\w+|Hash|Hmac|checkPrimeSync|X509Certificate|privateDecrypt|publicDecrypt|diffieHellman)$/
+
+/**
+ * Replacements for the `node:crypto` functions that need randomness, which comes from the seed, or
+ * the thread pool.
+ */
+export const crypto = {
+  ...webcrypto,
+  webcrypto,
+  createHash: withAsyncIterator(node.createHash),
+  createHmac: withAsyncIterator(withCryptoKeys(node.createHmac, 1)),
+  createCipheriv: withAsyncIterator(withCryptoKeys(node.createCipheriv, 1)),
+  createDecipheriv: withAsyncIterator(withCryptoKeys(node.createDecipheriv, 1)),
+  randomFillSync,
+  randomFill: withOptionalCallback(randomFillSync),
+  randomBytes: withOptionalCallback(randomBytes),
+  pseudoRandomBytes: withOptionalCallback(randomBytes),
+  randomInt: withOptionalCallback(randomInt),
+  pbkdf2: withOptionalCallback(node.pbkdf2Sync),
+  scrypt: withOptionalCallback(node.scryptSync),
+  hkdf: withOptionalCallback(node.hkdfSync),
+  verify: withOptionalCallback(node.verify),
+  sign: withOptionalCallback(sign),
+  createSign,
+  generateKeySync,
+  generateKey: withOptionalCallback(generateKeySync),
+  generateKeyPairSync,
+  generateKeyPair: Object.assign(generateKeyPair, {
+    [nodePromisify.custom]: promisify(withOptionalCallback(generateKeyPairSync)),
+  }),
+  KeyObject: new Proxy(node.KeyObject, {
+    get: (target, name) => (name === 'from' ? getKeyObject : Reflect.get(target, name)),
+  }),
+}

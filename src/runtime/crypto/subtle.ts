@@ -1,0 +1,184 @@
+// `crypto.subtle`, over the synchronous functions of `node:crypto`. The native one runs on the real
+// thread pool and returns native promises.
+
+import node from 'node:crypto'
+import { promisify, withOptionalCallback } from '../builtins/callbacks.ts'
+import { currentProcess } from '../emulated-process.ts'
+import {
+  type Algorithm,
+  type BufferSource,
+  type CryptoKey,
+  exportKey,
+  generateKey,
+  getKeyObject,
+  getSecretLength,
+  importKey,
+  normalizeAlgorithm,
+  viewBytes,
+} from './crypto-key.ts'
+import { sign as signWithSeed } from './seeded-keys.ts'
+
+/** The initial value of AES key wrap (RFC 3394). */
+const KEY_WRAP_IV = Buffer.alloc(8, 0xa6)
+
+const getHashName = ({ name }: { readonly name: string }) => name.replace('-', '').toLowerCase()
+
+/** Checks that a key is meant for an operation, and returns the operation's parameters. */
+function authorize(given: unknown, key: CryptoKey, usage: string): Algorithm {
+  const algorithm = normalizeAlgorithm(given)
+  if (key.algorithm.name !== algorithm.name || !key.usages.includes(usage))
+    throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError')
+  return { ...key.algorithm, ...algorithm }
+}
+
+function getSignatureArgs({ name, hash, saltLength }: Algorithm, key: CryptoKey) {
+  const input = {
+    key: getKeyObject(key),
+    dsaEncoding: 'ieee-p1363' as const,
+    ...(name === 'RSA-PSS' && { padding: node.constants.RSA_PKCS1_PSS_PADDING, saltLength }),
+  }
+  return { hashName: hash === undefined ? null : getHashName(hash), input }
+}
+
+function createSignature(algorithm: Algorithm, key: CryptoKey, data: BufferSource): Buffer {
+  const { hashName, input } = getSignatureArgs(algorithm, key)
+  return algorithm.name === 'HMAC'
+    ? node.createHmac(hashName!, input.key).update(viewBytes(data)).digest()
+    : signWithSeed(hashName, viewBytes(data), input)
+}
+
+function transform(
+  isEncrypting: boolean,
+  algorithm: Algorithm,
+  key: CryptoKey,
+  data: Buffer,
+): Buffer {
+  if (isEncrypting && algorithm.name === 'RSA-OAEP')
+    currentProcess().abortUnsupported(
+      "RSA-OAEP encryption, which draws from OpenSSL's entropy",
+      'use AES or ECDH',
+    )
+  try {
+    if (algorithm.name !== 'RSA-OAEP')
+      return runAes(isEncrypting, algorithm, getKeyObject(key), data)
+    const { hash, label = new ArrayBuffer(0) } = algorithm
+    const options = { oaepHash: getHashName(hash!), oaepLabel: viewBytes(label) }
+    return node.privateDecrypt({ key: getKeyObject(key), ...options }, data)
+  } catch {
+    throw new DOMException(
+      'The operation failed for an operation-specific reason',
+      'OperationError',
+    )
+  }
+}
+
+function runAes(
+  isEncrypting: boolean,
+  algorithm: Algorithm,
+  key: node.KeyObject,
+  data: Buffer,
+): Buffer {
+  const { iv, counter, additionalData, tagLength = 128 } = algorithm
+  const mode = algorithm.name.slice('AES-'.length).toLowerCase()
+  const bits = 8 * key.symmetricKeySize!
+  const name = (mode === 'kw' ? `id-aes${bits}-wrap` : `aes-${bits}-${mode}`) as node.CipherGCMTypes
+  const initial = mode === 'kw' ? KEY_WRAP_IV : viewBytes(iv ?? counter)
+  const authTagLength = mode === 'gcm' ? tagLength / 8 : 0
+  const options = mode === 'gcm' ? { authTagLength } : {}
+  if (isEncrypting) {
+    const cipher = node.createCipheriv(name, key, initial, options)
+    if (additionalData) cipher.setAAD(viewBytes(additionalData))
+    const parts = [cipher.update(data), cipher.final()]
+    return Buffer.concat(mode === 'gcm' ? [...parts, cipher.getAuthTag()] : parts)
+  }
+  const decipher = node.createDecipheriv(name, key, initial, options)
+  const end = data.length - authTagLength
+  if (mode === 'gcm') decipher.setAuthTag(data.subarray(end))
+  if (additionalData) decipher.setAAD(viewBytes(additionalData))
+  return Buffer.concat([decipher.update(data.subarray(0, end)), decipher.final()])
+}
+
+/** @param bits `null` for all that a key agreement yields */
+function derive(algorithm: Algorithm, cryptoKey: CryptoKey, bits: number | null): Buffer {
+  const { name, hash, salt, info, iterations } = algorithm
+  const key = getKeyObject(cryptoKey)
+  if (algorithm.public !== undefined) {
+    const secret = node.diffieHellman({
+      privateKey: key,
+      publicKey: getKeyObject(algorithm.public),
+    })
+    if (bits !== null && bits > 8 * secret.length)
+      throw new DOMException('derived bit length is too small', 'OperationError')
+    return secret.subarray(0, bits === null ? undefined : Math.ceil(bits / 8))
+  }
+  if (bits === null || bits % 8 !== 0)
+    throw new DOMException('length must be a multiple of 8', 'OperationError')
+  return name === 'PBKDF2'
+    ? node.pbkdf2Sync(key.export(), viewBytes(salt), iterations!, bits / 8, getHashName(hash!))
+    : Buffer.from(
+        node.hkdfSync(getHashName(hash!), key, viewBytes(salt), viewBytes(info), bits / 8),
+      )
+}
+
+/** The methods, in synchronous form. A `Buffer` result stands for an `ArrayBuffer`. */
+const operations = {
+  generateKey,
+  importKey,
+  exportKey,
+  digest: (given: unknown, data: BufferSource) =>
+    node
+      .createHash(getHashName(normalizeAlgorithm(given)))
+      .update(viewBytes(data))
+      .digest(),
+  sign: (given: unknown, key: CryptoKey, data: BufferSource) =>
+    createSignature(authorize(given, key, 'sign'), key, data),
+  verify(given: unknown, key: CryptoKey, signature: BufferSource, data: BufferSource): boolean {
+    const algorithm = authorize(given, key, 'verify')
+    if (algorithm.name === 'HMAC')
+      return createSignature(algorithm, key, data).equals(viewBytes(signature))
+    const { hashName, input } = getSignatureArgs(algorithm, key)
+    return node.verify(hashName, viewBytes(data), input, viewBytes(signature))
+  },
+  encrypt: (given: unknown, key: CryptoKey, data: BufferSource) =>
+    transform(true, authorize(given, key, 'encrypt'), key, viewBytes(data)),
+  decrypt: (given: unknown, key: CryptoKey, data: BufferSource) =>
+    transform(false, authorize(given, key, 'decrypt'), key, viewBytes(data)),
+  deriveBits: (given: unknown, key: CryptoKey, bits: number | null = null) =>
+    derive(authorize(given, key, 'deriveBits'), key, bits),
+  deriveKey(given: unknown, key: CryptoKey, target: unknown, ...rights: [boolean, string[]]) {
+    const algorithm = normalizeAlgorithm(target)
+    const bits = /^(AES|HMAC)/.test(algorithm.name) ? getSecretLength(algorithm) : null
+    return importKey(
+      'raw',
+      derive(authorize(given, key, 'deriveKey'), key, bits),
+      target,
+      ...rights,
+    )
+  },
+  wrapKey(format: string, key: CryptoKey, wrapper: CryptoKey, given: unknown): Buffer {
+    const exported = exportKey(format, key)
+    const bytes = Buffer.isBuffer(exported) ? exported : Buffer.from(JSON.stringify(exported))
+    return transform(true, authorize(given, wrapper, 'wrapKey'), wrapper, bytes)
+  },
+  unwrapKey(
+    format: string,
+    data: BufferSource,
+    wrapper: CryptoKey,
+    given: unknown,
+    ...target: [algorithm: unknown, extractable: boolean, usages: string[]]
+  ): CryptoKey {
+    const bytes = transform(false, authorize(given, wrapper, 'unwrapKey'), wrapper, viewBytes(data))
+    return importKey(format, format === 'jwk' ? JSON.parse(String(bytes)) : bytes, ...target)
+  },
+}
+
+/** `crypto.subtle`. */
+export const subtle = Object.fromEntries(
+  Object.entries(operations).map(([name, operation]) => {
+    const run = (...args: unknown[]) => {
+      const result: unknown = Reflect.apply(operation, null, args)
+      return Buffer.isBuffer(result) ? new Uint8Array(result).buffer : result
+    }
+    return [name, promisify(withOptionalCallback(run))]
+  }),
+)

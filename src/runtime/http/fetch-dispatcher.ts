@@ -1,0 +1,123 @@
+// Sends the requests of `fetch` through a dispatcher of the `undici` package. Programs use one to
+// set timeouts, retries, proxies and connection limits, or to mock a server.
+
+import { stream } from '../builtins/streams.ts'
+import { currentProcess } from '../emulated-process.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import {
+  type Content,
+  getHeaderPairs,
+  getRequestInternals,
+  isBuffered,
+  type Request,
+} from './fetch-messages.ts'
+
+interface Dispatcher {
+  dispatch(options: object, handler: object): unknown
+}
+
+/** The status line and headers of a response. */
+export interface ResponseHead {
+  readonly status: number
+  readonly statusText: string
+  /** Names and values in turn. */
+  readonly rawHeaders: readonly string[]
+}
+
+/** Receives the outcome of a request. */
+export interface ResponseListener {
+  onResponse(head: ResponseHead, body: Content): void
+  onError(reason: unknown): void
+}
+
+/** Where `setGlobalDispatcher` stores its argument on `globalThis`. */
+const GLOBAL_DISPATCHER_KEY = Symbol.for('undici.globalDispatcher.1')
+
+export const createFetchError = (cause: unknown) => new TypeError('fetch failed', { cause })
+
+/** Returns the dispatcher that the program has chosen for a request, if any. */
+export function findDispatcher(request: Request): Dispatcher | undefined {
+  const { dispatcher } = getRequestInternals(request)
+  if (dispatcher !== undefined) return dispatcher as Dispatcher
+  const installed = Reflect.get(currentProcess().global!, GLOBAL_DISPATCHER_KEY)
+  return installed === undefined || isDefaultAgent(installed) ? undefined : installed
+}
+
+/** Importing `undici` installs an `Agent` without options, which acts as the built-in one does. */
+function isDefaultAgent(dispatcher: Dispatcher): boolean {
+  const prototype = Object.getPrototypeOf(dispatcher)
+  if (prototype.constructor.name !== 'Agent' || dispatcher.dispatch !== prototype.dispatch)
+    return false
+  const keys = Object.getOwnPropertySymbols(dispatcher)
+  const readField = (name: string) =>
+    Reflect.get(dispatcher, keys.find(({ description }) => description === name) ?? name)
+  const isUnset = (value: unknown) => value === undefined || value === Number.POSITIVE_INFINITY
+  const options = readField('options')
+  return (
+    options !== undefined &&
+    Object.values(options).every(isUnset) &&
+    readField('factory')?.name === 'defaultFactory'
+  )
+}
+
+export function sendThroughDispatcher(
+  dispatcher: Dispatcher,
+  request: Request,
+  content: Content,
+  { onResponse, onError }: ResponseListener,
+): void {
+  const { url, signal } = getRequestInternals(request)
+  const headers: Record<string, string> = { accept: '*/*', 'user-agent': 'node' }
+  for (const [name, value] of getHeaderPairs(request)) headers[name.toLowerCase()] = value
+  let body: InstanceType<typeof stream.Readable> | undefined
+  let abortRequest: ((reason: unknown) => void) | undefined
+  const abort = () => {
+    onError(signal!.reason)
+    abortRequest?.(signal!.reason)
+  }
+  signal?.addEventListener('abort', abort)
+  const handler = {
+    onConnect(abortWith: (reason: unknown) => void) {
+      abortRequest = abortWith
+      if (signal?.aborted) abortWith(signal.reason)
+    },
+    onHeaders(
+      status: number,
+      rawHeaders: (Buffer | string)[],
+      resume: () => void,
+      statusText = '',
+    ) {
+      if (status < 200) return true
+      body = new stream.Readable({ read: resume, highWaterMark: 65_536 })
+      body.on('error', () => {}).on('close', () => abortRequest?.(undefined))
+      const texts = rawHeaders.map((field) => toBuffer(field).toString('latin1'))
+      onResponse({ status, statusText, rawHeaders: texts }, body)
+      return true
+    },
+    onData: (bytes: Buffer) => body!.push(bytes),
+    onComplete() {
+      abortRequest = undefined
+      signal?.removeEventListener('abort', abort)
+      body!.push(null)
+    },
+    onError(cause: unknown) {
+      abortRequest = undefined
+      signal?.removeEventListener('abort', abort)
+      if (body === undefined) onError(createFetchError(cause))
+      else body.destroy(signal?.aborted ? signal.reason : new TypeError('terminated', { cause }))
+    },
+  }
+  const options = {
+    origin: url.origin,
+    path: url.pathname + url.search,
+    method: request.method,
+    headers,
+    body: content === null || isBuffered(content) ? content : stream.Readable.from(content),
+    maxRedirections: 0,
+  }
+  try {
+    dispatcher.dispatch(options, handler)
+  } catch (error) {
+    handler.onError(error)
+  }
+}

@@ -1,0 +1,1 @@
+module.exports = ['before', typeof require('node:os').EOL]
