@@ -8,10 +8,13 @@ export interface EventDescriber {
    * messages count as events at their recipient.
    */
   describe(event: {
+    readonly index: number
     readonly kind: string
     readonly peer: string | null
     readonly detail: unknown
   }): EventDescription
+  /** Describes the delivery of one of this node's messages to a node that has no describer. */
+  describeDeliveryAt?(recipient: string, message: unknown): EventDescription | undefined
   /** Lists what the node is waiting for, such as `await fetch(…) at client.js:12`. */
   listPending(): readonly string[]
 }
@@ -26,4 +29,15 @@ export interface EventDescription {
   readonly source?: string
   /** Whether the event is plumbing, such as a TCP handshake, that the timeline leaves out. */
   readonly isRoutine?: boolean
+  /** Whether something went wrong in the event, such as a connection that broke. */
+  readonly isAnomaly?: boolean
+  /** A few words for a diagram, such as `rename`. */
+  readonly label?: string
+  /** The indexes of earlier events that led to this one, such as the write of a file it read. */
+  readonly dependsOn?: readonly number[]
+  /**
+   * Whether the event began a wait that has not ended, or is the first anomaly at its node since
+   * then. Call it when the run is over.
+   */
+  readonly isUnresolved?: () => boolean
 }

@@ -47,15 +47,17 @@ export function formatTcpData(bytes: string, lengthMax = 80): string {
 
 /** Quotes bytes, with escapes for those that cannot be printed. JSON needs no quotes. */
 export function quoteBytes(bytes: string, lengthMax: number): string {
-  const text = bytes
+  const isJson = /^[{[].*[}\]]$/s.test(bytes)
+  const compact = isJson ? bytes.replace(/\n\s*/g, '') : bytes
+  const text = compact
     .slice(0, lengthMax)
     .replace(
       /[^ -~]/g,
       (byte) => escapes[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
     )
-  const isComplete = bytes.length <= lengthMax && text.length <= lengthMax
+  const isComplete = compact.length <= lengthMax && text.length <= lengthMax
   const shown = isComplete ? text : `${text.slice(0, lengthMax)}…`
-  const quoted = /^[{[].*[}\]]$/s.test(bytes) ? shown : `'${shown}'`
+  const quoted = isJson ? shown : `'${shown}'`
   return isComplete ? quoted : `${quoted} (${bytes.length} bytes)`
 }
 

@@ -75,9 +75,7 @@ describe('the description of a Node.js program', () => {
     expect(crashes).toContain(
       "crash | lost the unsynced data of writeFileSync('a.tmp', 'new') at 0 µs (main.js:1) | 'a' is now empty",
     )
-    expect(crashes.join()).toMatch(
-      /no fsync covered the directory entry: renameSync\('a.tmp', 'a'\)/,
-    )
+    expect(crashes.join()).toMatch(/undid renameSync\('a.tmp', 'a'\)/)
   })
 
   it('names the connection that broke and the await that never resumed', () => {
@@ -106,7 +104,9 @@ describe('the description of a Node.js program', () => {
         `async function work(name) { await fs.promises.mkdir('lock').catch(() => {}) } work(); work()`,
       ),
     })
-    expect(lines.join('\n')).toMatch(/mkdir\('lock'\) fails with EEXIST \| main.js:1 in work#[12]/)
+    expect(lines.join('\n')).toMatch(
+      /n1 \[work#[12]\]: mkdir\('lock'\) fails with EEXIST \| main.js:1/,
+    )
   })
 
   it('adds the frames of the awaits through which an error passed', () => {

@@ -228,6 +228,14 @@ class Annotator {
     }
   }
 
+  private describe(event: TraceEvent): EventDescription | undefined {
+    const { kind, node, peer, detail } = event
+    const sender = kind === 'deliver' ? this.describers.get(peer!) : undefined
+    return (
+      this.describers.get(node!)?.describe(event) ?? sender?.describeDeliveryAt?.(node!, detail)
+    )
+  }
+
   private findCurrentEvent(node: string): TraceEvent {
     const journal = this.simulation.journal!
     for (let index = journal.length - 1; ; index--) {
@@ -246,7 +254,7 @@ class Annotator {
       const { index, kind, node } = event
       if (node === null) continue
       if (handlerKinds.has(kind) || kind === 'lost')
-        this.descriptions.set(index, this.describers.get(node)?.describe(event))
+        this.descriptions.set(index, this.describe(event))
       if (!handlerKinds.has(kind)) continue
       lastHandled.set(node, index)
       this.sources.set(

@@ -17,7 +17,7 @@ export function renderDiagram(
   const width = Math.max(6, ...involved.map(({ length }) => length + 2))
   const times = formatTimeColumn(causalTrace.map(({ event }) => event.at))
   const margin = ' '.repeat(times[0]!.length + 2)
-  const rows = causalTrace.map(({ event }, row) => {
+  const rows = causalTrace.map(({ event, description }, row) => {
     const lanes = createBlankRow(involved.length, width)
     const lane = involved.indexOf(event.node ?? '')
     const peerLane = involved.indexOf(event.peer ?? '')
@@ -27,7 +27,10 @@ export function renderDiagram(
     if (lane >= 0 && peerLane >= 0 && peerLane !== lane)
       drawArrow(lanes, peerLane * width, lane * width, isLost)
     const lanelessPrefix = event.kind === 'violation' ? ' ✗ ' : '  '
-    const label = lane < 0 ? `${lanelessPrefix}${formatLabel(event)}` : `   ${formatLabel(event)}`
+    const label =
+      lane < 0
+        ? `${lanelessPrefix}${formatLabel(event)}`
+        : `   ${description?.label ?? formatLabel(event)}`
     return `${times[row]}  ${lanes.join('')}${label}`.trimEnd()
   })
   return [

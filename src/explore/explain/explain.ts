@@ -178,7 +178,8 @@ export function explain(
     evidence: [
       ...(historyEvidence.sentence === null ? violation.message.split('\n').slice(1) : []),
       ...renderIntervals(run.history, historyEvidence),
-      ...formatStack(violation.stack, readLine),
+      // Only the annotated run knows the `await`s through which a Node.js program's error passed.
+      ...formatStack(annotated.run.violations[0]?.stack ?? violation.stack, readLine),
     ],
     finalStates: formatFinalStates(annotated.nodes, shownSteps, findings),
     notes: [

@@ -3,11 +3,9 @@
 // this event.
 
 import { currentProcess, isInProcess, perProcess } from '../emulated-process.ts'
+import { epoch } from '../epoch.ts'
 
 const NodeDate = Date
-
-/** The Unix time at which every run starts, in ms: 2025-01-01T00:00:00Z. */
-export const epoch = 1_735_689_600_000
 
 /** Returns the node's wall-clock time, in Unix ms. */
 export function now(): number {

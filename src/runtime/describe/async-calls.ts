@@ -9,11 +9,11 @@ import { type AsyncTracker, jobs } from '../loop/jobs.ts'
 import { type CallSite, captureCallSites, formatCallSite, readCodeAt } from './call-sites.ts'
 
 /** One call of an async function. */
-interface AsyncCall {
+export interface AsyncCall {
   readonly name: string
   readonly caller: AsyncCall | undefined
   /** Its latest `await` and the time of it; `null` before the first, and in a package's code. */
-  waiting: { readonly site: CallSite; readonly since: Micros } | null
+  waiting: { readonly site: CallSite; readonly since: Micros; readonly event: object } | null
   /** Counts the calls of its function from 1; 0 until it awaits. */
   number: number
   /** Whether another call of its function was in progress at the same time. */
@@ -41,11 +41,12 @@ export class AsyncCalls implements AsyncTracker {
   /** The `await`s at which each error was rethrown, as stack frames. */
   private readonly asyncFrames = new WeakMap<object, string>()
   private readonly image: ProjectImage
-  private readonly getTime: () => Micros
+  private readonly getNow: () => { readonly since: Micros; readonly event: object }
 
-  constructor(image: ProjectImage, getTime: () => Micros) {
+  /** @param getNow returns the current time and a reference to the current event */
+  constructor(image: ProjectImage, getNow: AsyncCalls['getNow']) {
     this.image = image
-    this.getTime = getTime
+    this.getNow = getNow
   }
 
   track(coroutine: Coroutine, name: string): Coroutine {
@@ -79,7 +80,7 @@ export class AsyncCalls implements AsyncTracker {
         if (other.name === call.name) other.isConcurrent = call.isConcurrent = true
       this.unfinished.add(call)
     }
-    call.waiting = { site, since: this.getTime() }
+    call.waiting = { site, ...this.getNow() }
   }
 
   /** Returns the origin of the running code. The callbacks that it schedules inherit it. */
@@ -97,18 +98,25 @@ export class AsyncCalls implements AsyncTracker {
 
   /** Lists the `await`s in the user's code that have not resumed, the longest waiting first. */
   listPendingAwaits(): string[] {
-    return [...this.unfinished]
-      .sort((a, b) => a.waiting!.since - b.waiting!.since)
-      .map((call) => {
-        const { site, since } = call.waiting!
-        const where = [formatCallSite(site), formatCall(call)].filter(Boolean).join(' in ')
-        return `\`${readCodeAt(site)}\` at ${where}, since ${formatTime(since)}`
-      })
+    return this.listWaiting().map((call) => {
+      const { site, since } = call.waiting!
+      const where = [formatCallSite(site), formatCall(call)].filter(Boolean).join(' in ')
+      return `\`${readCodeAt(site)}\` at ${where}, since ${formatTime(since)}`
+    })
+  }
+
+  /** Lists the events in which the pending `await`s began, the earliest first. */
+  listEventsOfPendingAwaits(): object[] {
+    return this.listWaiting().map(({ waiting }) => waiting!.event)
   }
 
   /** Returns the stack frames of the `await`s through which an error has passed. */
   getAsyncFrames(error: object): string {
     return this.asyncFrames.get(error) ?? ''
+  }
+
+  private listWaiting(): AsyncCall[] {
+    return [...this.unfinished].sort((a, b) => a.waiting!.since - b.waiting!.since)
   }
 
   private addAsyncFrame(error: unknown, { name, waiting }: AsyncCall): void {
@@ -129,9 +137,10 @@ export class AsyncCalls implements AsyncTracker {
 }
 
 /** Formats an origin: `lock.js:7 in worker#2, via proper-lockfile/lockfile.js:29`. */
-export function formatOrigin({ call, site, packageSite }: Origin): string {
-  const ownCall = findOwnCall(call)
-  const inCall = ownCall?.isConcurrent ? ` in ${formatCall(ownCall)}` : ''
+export function formatOrigin(origin: Origin): string {
+  const { site, packageSite } = origin
+  const name = nameConcurrentCall(origin)
+  const inCall = name === undefined ? '' : ` in ${name}`
   const locations = [
     site && formatCallSite(site) + inCall,
     packageSite && formatCallSite(packageSite),
@@ -139,12 +148,18 @@ export function formatOrigin({ call, site, packageSite }: Origin): string {
   return locations.filter(Boolean).join(', via ')
 }
 
+/** Names the user's call behind an action, such as `worker#2`, if others ran at the same time. */
+export function nameConcurrentCall({ call }: Origin): string | undefined {
+  const ownCall = findOwnCall(call)
+  return ownCall?.isConcurrent ? formatCall(ownCall) : undefined
+}
+
 function formatCall({ name, number, isConcurrent }: AsyncCall): string {
   return isConcurrent ? `${name || 'call'}#${number}` : name
 }
 
 /** Returns the innermost call of a function in the user's code. */
-function findOwnCall(innermost: AsyncCall | undefined): AsyncCall | undefined {
+export function findOwnCall(innermost: AsyncCall | undefined): AsyncCall | undefined {
   let call = innermost
   while (call?.waiting === null) call = call.caller
   return call

@@ -1,5 +1,10 @@
 import { type AsyncCalls, formatOrigin, type Origin } from './async-calls.ts'
 
+/** Refers to an event. `index`, its position in the journal, is set once the event has ended. */
+export interface EventRef {
+  index: number
+}
+
 /** Something that a program did or met, and the code that is responsible. */
 export interface Action {
   readonly text: string
@@ -21,6 +26,12 @@ export class EventNotes {
   effects: Action[] = []
   /** Whether a reader needs the event even if it has no effects. */
   isNotable = false
+  /** Whether something went wrong, such as a broken connection or a lost write. */
+  isAnomaly = false
+  /** The earlier events that led to this one. */
+  dependencies: EventRef[] = []
+  /** Stands for this event. */
+  current: EventRef = { index: -1 }
 
   captureOrigin(): Origin | undefined {
     return this.calls?.captureOrigin()
@@ -33,6 +44,10 @@ export class EventNotes {
     this.isNotable ||= isNotable
   }
 
+  dependOn(event: EventRef | undefined): void {
+    if (event !== undefined && event !== this.current) this.dependencies.push(event)
+  }
+
   addEffect(action: Action): void {
     this.effects.push(action)
   }
@@ -41,5 +56,8 @@ export class EventNotes {
     this.causes = []
     this.effects = []
     this.isNotable = false
+    this.isAnomaly = false
+    this.dependencies = []
+    this.current = { index: -1 }
   }
 }

@@ -1,12 +1,13 @@
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { IoSteps } from '../files/content-operations.ts'
 import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
-import { type Action, type EventNotes, formatAction } from './event-notes.ts'
+import { type Action, type EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import {
   findFate,
   formatDurableContents,
   formatFileCall,
   formatFileResult,
+  listTouchedPaths,
   quotePath,
 } from './file-text.ts'
 
@@ -25,7 +26,9 @@ export class FileActivity {
   private readonly paths = new Map<unknown, unknown>()
   private readonly inProgress = new Set<Action>()
   /** The call that made each change, and the time. */
-  private readonly authors = new WeakMap<object, { action: Action; at: Micros }>()
+  private readonly authors = new WeakMap<object, { action: Action; at: Micros; event: EventRef }>()
+  /** The event that last changed each path, as `quotePath` formats it. */
+  private readonly lastWriters = new Map<string, EventRef>()
   /** The call that is executing a step, and the number of changes that it has made. */
   private running: { readonly action: Action; changeCount: number } | null = null
 
@@ -49,7 +52,12 @@ export class FileActivity {
       origin: notes.captureOrigin(),
     }
     const call = { action, changeCount: 0 }
+    const touched = listTouchedPaths(name, args, paths)
     const report = (outcome: string) => {
+      for (const path of touched) {
+        notes.dependOn(this.lastWriters.get(path))
+        if (call.changeCount > 0) this.lastWriters.set(path, notes.current)
+      }
       const ended = { ...action, text: action.text + outcome }
       if (isSync) notes.addEffect(ended)
       else notes.addCause(ended)
@@ -70,7 +78,10 @@ export class FileActivity {
           this.blockingSyncs.push({ action, endsAt: this.getTime() })
         if (name === 'open') paths.set(step.value, args[0])
         if (call.changeCount > 0 || !(isPlumbing.test(name) || isAboutProject(text)))
-          report(formatFileResult(name, args, step.value))
+          report(
+            formatFileResult(name, args, step.value, this.getTime()) ||
+              (isSync ? '' : ' completes'),
+          )
         return step
       } catch (error) {
         report(` fails with ${Object(error).code ?? error}`)
@@ -83,6 +94,7 @@ export class FileActivity {
   }
 
   noteExistenceCheck(path: unknown, exists: boolean): void {
+    this.notes.dependOn(this.lastWriters.get(quotePath(path)))
     const text = `existsSync(${quotePath(path)}) → ${exists}`
     if (!isAboutProject(text)) this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
   }
@@ -90,14 +102,15 @@ export class FileActivity {
   noteChange(change: ContentChange | NameChange, at: Micros): void {
     if (this.running === null) return
     this.running.changeCount++
-    this.authors.set(change, { action: this.running.action, at })
+    this.authors.set(change, { action: this.running.action, at, event: this.notes.current })
   }
 
   /** Notes which of the unsynced changes to directories a crash has lost. */
   noteNamesAfterCrash(pending: readonly NameChange[], survivors: readonly NameChange[]): void {
     const lost = pending.filter((change) => !survivors.includes(change))
+    for (const { entries } of lost) for (const { path } of entries) this.noteLossAt(path)
     const lines = lost.map(
-      (change) => `lost, as no fsync covered the directory entry: ${this.formatChange(change)}`,
+      (change) => `undid ${this.formatChange(change)}, as its directory was not synced`,
     )
     this.addAbridged(lines)
   }
@@ -111,6 +124,8 @@ export class FileActivity {
     const fates = pending.map((change) => findFate(change, survivors))
     const firstLoss = fates.findIndex((fate) => fate !== 'kept')
     if (firstLoss < 0) return
+    this.notes.dependOn(this.authors.get(pending[firstLoss]!)?.event)
+    this.noteLossAt(file.path)
     const verbs = { kept: 'but kept the later', torn: 'kept only a part of the', lost: 'lost the' }
     const lines = pending.slice(firstLoss).map((change, index) => {
       const kind = 'size' in change ? 'truncation' : 'data'
@@ -134,6 +149,14 @@ export class FileActivity {
 
   listInProgress(): string[] {
     return [...this.inProgress].map(formatAction)
+  }
+
+  /** A crash that loses a change to a path is its latest writer. */
+  private noteLossAt(path: string): void {
+    const { notes, lastWriters } = this
+    notes.isAnomaly = true
+    notes.dependOn(lastWriters.get(quotePath(path)))
+    lastWriters.set(quotePath(path), notes.current)
   }
 
   private formatChange(change: object): string {

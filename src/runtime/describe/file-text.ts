@@ -1,6 +1,8 @@
 // Formats `fs` calls, and the changes that a crash lost.
 
+import { formatTime, type Micros } from '../../kernel/time.ts'
 import { quoteBytes } from '../../trace/packet-text.ts'
+import { epoch } from '../epoch.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
 import { toLatin1 } from '../sockets/packets.ts'
 
@@ -13,7 +15,17 @@ const quoteData = (data: string | ArrayBufferView) => quoteBytes(toLatin1(data),
 
 /** Shortens a path below the initial working directory. */
 export function quotePath(path: unknown): string {
-  return `'${String(path).replace(/^(file:\/\/)?\/data\/(?=.)/, '')}'`
+  return `'${String(path).replace(/^((file:\/\/)?\/data|\.)\/(?=.)/, '')}'`
+}
+
+/** Returns the quoted paths among the arguments of {@link formatFileCall}. */
+export function listTouchedPaths(
+  name: string,
+  [file, second]: readonly unknown[],
+  paths: ReadonlyMap<unknown, unknown>,
+): string[] {
+  const first = paths.get(Object(file).fd ?? file) ?? file
+  return (takesTwoPaths.test(name) ? [first, second] : [first]).map(quotePath)
 }
 
 /**
@@ -25,10 +37,9 @@ export function formatFileCall(
   args: readonly unknown[],
   paths: ReadonlyMap<unknown, unknown>,
 ): string {
-  const [file, second] = args
-  const shown = [quotePath(paths.get(Object(file).fd ?? file) ?? file)]
-  if (takesTwoPaths.test(name)) shown.push(quotePath(second))
-  else if (name === 'open' && typeof second === 'string') shown.push(`'${second}'`)
+  const [, second] = args
+  const shown = listTouchedPaths(name, args, paths)
+  if (name === 'open' && typeof second === 'string') shown.push(`'${second}'`)
   else if (name.endsWith('truncate')) shown.push(`${second ?? 0}`)
   else if (takesData.test(name) && (typeof second === 'string' || ArrayBuffer.isView(second)))
     shown.push(quoteData(second))
@@ -37,8 +48,16 @@ export function formatFileCall(
   return `${name}(${shown.join(', ')})`
 }
 
-/** Formats what a call that reads has returned; `''` for other calls. */
-export function formatFileResult(name: string, args: readonly unknown[], result: unknown): string {
+/**
+ * Formats what a call that reads has returned; `''` for other calls.
+ * @param now the simulation time in µs
+ */
+export function formatFileResult(
+  name: string,
+  args: readonly unknown[],
+  result: unknown,
+  now: Micros,
+): string {
   if (name === 'readFile') return ` → ${quoteData(result as Buffer)}`
   if (name === 'readdir') return ` → [${(result as unknown[]).slice(0, 8).map(getName).join(', ')}]`
   if (name === 'read' && args[1] instanceof Uint8Array) {
@@ -46,9 +65,11 @@ export function formatFileResult(name: string, args: readonly unknown[], result:
     return ` → ${quoteData(args[1].subarray(offset, offset + Number(result)))}`
   }
   if (!/^[fl]?stat$/.test(name)) return ''
-  const stats = result as { size: number; isFile(): boolean } | undefined
+  const stats = result as { size: number; mtimeMs: number; isFile(): boolean } | undefined
   if (stats === undefined) return ' → nothing'
-  return stats.isFile() ? ` → ${stats.size} bytes` : ' → a directory'
+  const age = now - Math.round(1_000 * (Number(stats.mtimeMs) - epoch))
+  const modified = `modified ${formatTime(Math.abs(age))} ${age < 0 ? 'from now' : 'ago'}`
+  return ` → ${stats.isFile() ? `${stats.size} bytes` : 'a directory'}, ${modified}`
 }
 
 function getName(entry: unknown): string {

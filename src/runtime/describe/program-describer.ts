@@ -8,8 +8,15 @@ import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { formatTcpData } from '../../trace/packet-text.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Packet } from '../sockets/packets.ts'
-import { AsyncCalls, formatOrigin, type Origin } from './async-calls.ts'
-import { EventNotes, formatAction } from './event-notes.ts'
+import {
+  type AsyncCall,
+  AsyncCalls,
+  findOwnCall,
+  nameConcurrentCall,
+  type Origin,
+} from './async-calls.ts'
+import { formatCallSite } from './call-sites.ts'
+import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import { FileActivity } from './file-activity.ts'
 import { SocketActivity } from './socket-activity.ts'
 
@@ -30,6 +37,9 @@ export class ProgramDescriber implements EventDescriber {
   private readonly instance: NodeInstance
   /** The code that changed the exposed state in this event. */
   private exposer: Origin | undefined
+  /** The latest event in which each async call did something that is shown. */
+  private readonly lastSteps = new WeakMap<AsyncCall, EventRef>()
+  private readonly anomalies: EventRef[] = []
 
   constructor(instance: NodeInstance) {
     this.instance = instance
@@ -39,7 +49,10 @@ export class ProgramDescriber implements EventDescriber {
   /** Starts to track the async calls of a new process. */
   noteProcessStart(image: ProjectImage): AsyncCalls {
     this.forgetProcess()
-    this.notes.calls = new AsyncCalls(image, () => this.instance.environment.now)
+    this.notes.calls = new AsyncCalls(image, () => ({
+      since: this.instance.environment.now,
+      event: this.notes.current,
+    }))
     return this.notes.calls
   }
 
@@ -68,28 +81,48 @@ export class ProgramDescriber implements EventDescriber {
     this.exposer ??= this.notes.captureOrigin()
   }
 
-  describe({ kind, peer, detail }: Parameters<EventDescriber['describe']>[0]): EventDescription {
+  describe({
+    index,
+    kind,
+    peer,
+    detail,
+  }: Parameters<EventDescriber['describe']>[0]): EventDescription {
     if (kind === 'lost') return this.describeLoss(Object(detail).message, peer)
     const { notes, exposer } = this
-    const { id } = this.instance
-    if (kind === 'crash') {
-      for (const call of this.forgetProcess()) notes.effects.unshift({ text: `interrupts ${call}` })
-    }
-    const { causes, effects, isNotable } = notes
+    if (kind === 'crash')
+      for (const call of this.forgetProcess()) notes.addEffect({ text: `interrupts ${call}` })
+    const { causes, effects, isNotable, isAnomaly, current } = notes
+    const isLifecycle = kind === 'boot' || kind === 'crash'
+    const cause = isLifecycle ? undefined : causes.shift()
+    const origin = cause?.origin ?? exposer
+    const isRoutine = !isLifecycle && !isNotable && effects.length === 0 && isPlumbing(kind, detail)
+    if (!isRoutine)
+      this.linkToEarlierSteps([origin, exposer, ...effects.map(({ origin }) => origin)])
+    current.index = index
+    if (isAnomaly) this.anomalies.push(current)
+    const dependsOn = notes.dependencies.map((event) => event.index)
     notes.clear()
     this.exposer = undefined
-    const isLifecycle = kind === 'boot' || kind === 'crash'
-    const [cause, ...others] = isLifecycle ? [undefined, ...causes] : causes
-    const origin = cause?.origin ?? exposer
-    const source = origin && formatOrigin(origin)
     const fallback = detail === 'restart' ? 'is restarted by its supervisor' : 'continues'
     const text = cause?.text ?? (kind === 'timeout' ? fallback : undefined)
+    const site = origin?.site ?? origin?.packageSite
     return {
-      ...(text && { text: `${id}${/^\w+\(/.test(text) ? ':' : ''} ${text}` }),
-      ...(source && { source }),
-      effects: [...others, ...effects].map((action) => formatAction(action!)),
-      isRoutine: !isLifecycle && !isNotable && effects.length === 0 && isPlumbing(kind, detail),
+      ...(text && { text: this.formatTrigger(text, cause?.origin), label: toLabel(text) }),
+      ...(site && { source: formatCallSite(site) }),
+      effects: [...causes, ...effects].map(formatAction),
+      isRoutine,
+      isAnomaly,
+      dependsOn,
+      isUnresolved: () => this.listUnresolvedEvents().includes(current),
     }
+  }
+
+  describeDeliveryAt(recipient: string, message: unknown): EventDescription | undefined {
+    const packet = message as Packet
+    if (packet.type === 'ACCEPT' || packet.type === 'WINDOW') return { isRoutine: true }
+    if (packet.type !== 'DATA') return undefined
+    const text = `gets ${formatTcpData(packet.bytes)} from ${this.instance.id}`
+    return { text: `${recipient} ${text}`, label: toLabel(text) }
   }
 
   listPending(): string[] {
@@ -99,6 +132,31 @@ export class ProgramDescriber implements EventDescriber {
       ...this.sockets.listUnanswered(),
       ...this.files.listInProgress(),
     ]
+  }
+
+  /** Makes the event depend on the previous step of each async call that acted in it. */
+  private linkToEarlierSteps(origins: readonly (Origin | undefined)[]): void {
+    const { notes, lastSteps } = this
+    for (const origin of origins) {
+      const call = findOwnCall(origin?.call)
+      if (call === undefined) continue
+      notes.dependOn(lastSteps.get(call))
+      lastSteps.set(call, notes.current)
+    }
+  }
+
+  /** Lists the events that began the oldest pending `await`, and the first anomaly since. */
+  private listUnresolvedEvents(): (EventRef | undefined)[] {
+    const start = this.notes.calls?.listEventsOfPendingAwaits()[0] as EventRef | undefined
+    if (start === undefined || !this.instance.up) return []
+    return [start, this.anomalies.find(({ index }) => index >= start.index)]
+  }
+
+  /** Formats a cause with its subject: `n1 [worker#2]: mkdir('a') completes via mkdirp/index.js:9`. */
+  private formatTrigger(text: string, origin: Origin | undefined): string {
+    const call = origin && nameConcurrentCall(origin)
+    const subject = `${this.instance.id}${call ? ` [${call}]` : ''}${/^\w+\(/.test(text) ? ':' : ''}`
+    return `${subject} ${text}${origin?.packageSite ? ` via ${formatCallSite(origin.packageSite)}` : ''}`
   }
 
   /** Returns the `fs` calls that the end of the process interrupts. */
@@ -121,4 +179,16 @@ export class ProgramDescriber implements EventDescriber {
 function isPlumbing(kind: string, detail: unknown): boolean {
   if (kind === 'timeout') return detail !== 'restart' && detail !== 'signal'
   return /^(SYN|ACCEPT|DATA|WINDOW|KEEPALIVE|FIN|RST|UDP|disconnected)$/.test(Object(detail).type)
+}
+
+/** Shortens a cause to its call or its first words, such as `rename` or `PUT /next`. */
+function toLabel(text: string): string {
+  return (
+    /^\w+(?=\()/.exec(text)?.[0] ??
+    text
+      .replace(/^gets /, '')
+      .split(' ', 2)
+      .join(' ')
+      .slice(0, 30)
+  )
 }

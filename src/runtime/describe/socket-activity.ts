@@ -2,7 +2,7 @@ import type { Connection, NodeId } from '../../node/context.ts'
 import { findRequestLine, findStatusLine, formatTcpData } from '../../trace/packet-text.ts'
 import type { Packet } from '../sockets/packets.ts'
 import type { Origin } from './async-calls.ts'
-import type { EventNotes } from './event-notes.ts'
+import type { EventNotes, EventRef } from './event-notes.ts'
 
 /** One TCP connection, as one of its ends sees it. */
 interface Conversation {
@@ -11,6 +11,8 @@ interface Conversation {
   readonly isOutgoing: boolean
   isEstablished: boolean
   isHttp: boolean
+  /** The event that last sent data on it. */
+  lastSend?: EventRef
   /** The HTTP requests that have no response yet, oldest first. */
   readonly requests: string[]
 }
@@ -44,6 +46,7 @@ export class SocketActivity {
       const text = `sends ${peer} ${formatData(packet.bytes, conversation)}`
       notes.addEffect({ text, origin: this.writers.get(connection) })
       this.writers.delete(connection)
+      if (conversation) conversation.lastSend = notes.current
     }
   }
 
@@ -52,6 +55,7 @@ export class SocketActivity {
     const conversation = this.conversations.get(connection)
     this.conversations.delete(connection)
     if (conversation === undefined || isIdleHttp(conversation)) return
+    this.notes.isAnomaly ||= conversation.requests.length > 0
     const text = `closes ${conversation.name}${formatUnanswered(conversation)}`
     this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
   }
@@ -74,7 +78,10 @@ export class SocketActivity {
       this.conversations.delete(connection)
       const ending = formatEnding(packet, conversation, peer)
       const text = `loses ${conversation.name}: ${ending}${formatUnanswered(conversation)}`
-      notes.addCause({ text }, !isIdleHttp(conversation) || ending.endsWith(')'))
+      const isBroken = ending.endsWith(')') || conversation.requests.length > 0
+      notes.isAnomaly ||= isBroken
+      notes.dependOn(conversation.lastSend)
+      notes.addCause({ text }, isBroken || !isIdleHttp(conversation))
     }
   }
 

@@ -183,7 +183,7 @@ export class Request extends Body {
       throw new TypeError(`Failed to parse URL from ${input}`, { cause })
     }
     this.url = this.#url.href
-    this.#dispatcher = options.dispatcher ?? (template && template.#dispatcher)
+    this.#dispatcher = options.dispatcher ?? (template && getRequestInternals(template).dispatcher)
     this.method = (options.method ?? template?.method ?? 'GET').toUpperCase()
     this.redirect = options.redirect ?? template?.redirect ?? 'follow'
     this.#signal = options.signal ?? template?.signal

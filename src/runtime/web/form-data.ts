@@ -105,7 +105,7 @@ export function parseFormData(body: Buffer, contentType: string): FormData {
     const head = Buffer.from(part.slice(0, headEnd), 'latin1').toString()
     const bytes = Buffer.from(part.slice(headEnd + 4), 'latin1')
     const [name, filename] = [/; *name="([^"]*)"/i, /; *filename="([^"]*)"/i].map((pattern) =>
-      pattern.exec(head)?.[1]!.replace(/%(22|0D|0A)/g, decodeURIComponent),
+      pattern.exec(head)?.[1]?.replace(/%(22|0D|0A)/g, decodeURIComponent),
     )
     if (name === undefined || headEnd < 0) throw new TypeError('Failed to parse body as FormData.')
     const type = /^content-type: *(.*)/im.exec(head)?.[1] ?? 'text/plain'

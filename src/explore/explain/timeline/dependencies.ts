@@ -15,6 +15,8 @@ const weights = {
   /** The first delivery of a message that arrives again and has an effect again. */
   firstDelivery: 0.95,
   sender: 0.9,
+  /** A step that the node's describer names, such as the write of a file that is read. */
+  described: 0.93,
   /** The previous step of a node whose reads are unknown. */
   programOrder: 0.85,
   writerOfRead: 0.8,
@@ -74,6 +76,8 @@ export function findDependencies({ steps, byEvent }: StepGraph): {
     else add(source, weights.timerSetter)
     if (firstDelivery !== undefined && (changes.length > 0 || firstDelivery.origin === origin))
       add(firstDelivery, weights.firstDelivery)
+    for (const index of step.description?.dependsOn ?? [])
+      add(byEvent.get(index), weights.described)
     const readWriters = new Set([...(reads?.keys() ?? [])].map((path) => writers.find(node, path)))
     // The more a handler reads, the less each field says about its outcome.
     const dilution = Math.max(0.7, 1.04 - 0.04 * readWriters.size)

@@ -23,6 +23,7 @@ const bonuses = {
   afterFault: 0.35,
   novelty: 0.5,
   fault: 1,
+  anomaly: 0.4,
 }
 /** The closeness that a step outside the causal slice needs to be shown at all. */
 const closenessOutsideSliceMin = 0.7
@@ -117,6 +118,7 @@ export function computeRelevance(
       near * (isIdleTimer && !isLiveness ? 0.5 : 1) * (isBeforeFault ? beforeFaultFactor : 1) +
         bonuses.inSlice * Number(isInSlice(step)) * (0.5 + 0.5 * Math.sqrt(near)) +
         bonuses.note * Number(step.children.some(({ kind }) => kind === 'note')) +
+        bonuses.anomaly * Number(description?.isAnomaly === true) +
         bonuses.centralNode * Number(centralNodes.has(event.node)) +
         bonuses.rareShape / Math.sqrt(shapes.get(step.shape)!.length) +
         bonuses.watchedField *

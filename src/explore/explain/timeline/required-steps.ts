@@ -32,6 +32,7 @@ export interface Findings {
 
 /** A property may read every node's whole log. Only the latest of those writes are required. */
 const propertyWritersMax = 4
+const describedCausesMax = 14
 const stuckStepsMax = 3
 /** A step that occurs this often without progress is a retry. */
 const retriesMin = 3
@@ -82,7 +83,11 @@ export function findRequiredSteps(
   for (const step of latestFirst.filter(isInSlice).slice(0, propertyWritersMax))
     add(step, 'property')
 
+  for (const step of listDescribedCauses(graph, required)) add(step, 'property')
+
   if (!isLiveness) return required
+  for (const step of steps.filter(({ description }) => description?.isUnresolved?.()))
+    add(step, 'stuck')
   for (const index of findPendingOperations(history).slice(0, stuckStepsMax))
     add(operationSteps.get(index)?.[0], 'stuck')
   for (const [step] of findRetries(steps, propertyReads).slice(0, stuckStepsMax)) add(step, 'stuck')
@@ -93,6 +98,30 @@ export function findRequiredSteps(
     add(steps.find(isLater), 'stuck')
   }
   return required
+}
+
+/**
+ * Properties cannot see the files and async calls of a Node.js program, so follows what its
+ * describer says that the violation and the offending operations depend on, the latest first.
+ */
+function listDescribedCauses(
+  { byEvent }: StepGraph,
+  required: ReadonlyMap<Step, StepReason[]>,
+): Step[] {
+  const getCauses = ({ description }: Step) => description?.dependsOn ?? []
+  const isDecisive = (step: Step) =>
+    required.get(step)!.some((reason) => reason === 'violation' || reason === 'operation')
+  const frontier = new Set([...required.keys()].filter(isDecisive).flatMap(getCauses))
+  const found: Step[] = []
+  while (frontier.size > 0 && found.length < describedCausesMax) {
+    const latest = Math.max(...frontier)
+    frontier.delete(latest)
+    const step = byEvent.get(latest)
+    if (step === undefined) continue
+    found.push(step)
+    for (const index of getCauses(step)) frontier.add(index)
+  }
+  return found
 }
 
 /**
