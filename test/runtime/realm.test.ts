@@ -44,9 +44,9 @@ describe("a process's change to a shared object", () => {
   })
 
   it('is rejected if it cannot be reverted', () => {
-    expect(getOutput(`Object.freeze(Array.prototype)`)).toEqual([
-      expect.stringContaining('freeze() of an object that all'),
-    ])
+    expect(() => getOutput(`Object.freeze(Array.prototype)`)).toThrow(
+      'freeze() of an object that all',
+    )
     expect(Object.isFrozen(Array.prototype)).toBe(false)
   })
 })

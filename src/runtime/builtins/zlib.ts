@@ -35,7 +35,7 @@ const OUTPUT_CHUNK_SIZE = 65_536
 /** The flush mode of each empty chunk that stands for a call of `flush()`. */
 const flushModes = new WeakMap<object, number>()
 
-const isCompressor = (name: string) => /^(gzip|deflate)|Compress/i.test(name)
+const isCompressor = (name: string) => /^(gzip|deflate)|Compress$/.test(name)
 
 /** A stream of `zlib`. A compressor holds its input until it is flushed or ended. */
 class CodecStream extends stream.Transform {

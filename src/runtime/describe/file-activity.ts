@@ -1,6 +1,6 @@
 import { formatTime, type Micros } from '../../kernel/time.ts'
-import type { IoSteps } from '../files/content-operations.ts'
 import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
+import type { IoSteps } from '../files/io-steps.ts'
 import { type Action, type EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import {
   findFate,

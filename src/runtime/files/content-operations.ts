@@ -2,14 +2,9 @@ import { constants } from 'node:fs'
 import { getOutput } from '../builtins/standard-streams.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createAbortError, createInvalidArgTypeError } from '../system-error.ts'
+import type { IoSteps } from './io-steps.ts'
 import { metadataWrites } from './metadata-operations.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
-
-/**
- * An `fs` operation in progress. It yields each kind of I/O that it waits for; other events may run
- * in between.
- */
-export type IoSteps<Result = unknown> = Generator<'read' | 'write' | 'fsync', Result, void>
 
 type Data = string | ArrayBufferView
 type File = Path | number | { readonly fd: number }

@@ -5,7 +5,8 @@ import { type Callback, promisify, withOptionalCallback } from '../builtins/call
 import { currentProcess } from '../emulated-process.ts'
 import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
 import { createCodedError } from '../system-error.ts'
-import { contentOperations, type IoSteps } from './content-operations.ts'
+import { contentOperations } from './content-operations.ts'
+import type { IoSteps } from './io-steps.ts'
 import { metadataReads, metadataWrites } from './metadata-operations.ts'
 import { getOpenFiles, type Path, pathToString } from './open-files.ts'
 

@@ -2,8 +2,9 @@ import type { Micros } from '../../kernel/time.ts'
 import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { ProgramPromise } from '../loop/promise.ts'
-import { contentOperations, type IoSteps } from './content-operations.ts'
+import { contentOperations } from './content-operations.ts'
 import { directoryOperations } from './directory-operations.ts'
+import type { IoSteps } from './io-steps.ts'
 import { metadataReads, metadataWrites } from './metadata-operations.ts'
 
 type FsOperation = (...args: unknown[]) => IoSteps
