@@ -34,7 +34,9 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'systems/kafka/cluster': 'everySendReturns everyTransactionEnds groupsConverge partitionsRecover',
   'systems/kafka/controller': 'fetchOffsetsAreTrue metadataLogMatching',
   'systems/search/cluster': 'answeredWithin',
+  'systems/zookeeper/properties': 'oneLiveSessionPerLock',
   'systems/zookeeper/zab/invariants': 'acknowledgedIsLogged epochPromisesAreKept',
   'systems/zookeeper/zab/properties': `committedLogDurability globalPrimaryOrder integrity leadership
     localPrimaryOrder monotonicRead primaryIntegrity processConsistency`,
+  'workloads/lock-properties': 'fencingTokensIncrease oneHolderAtATime',
 }
