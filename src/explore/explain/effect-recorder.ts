@@ -165,5 +165,6 @@ export function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item)
 }
 
 function formatTimerLabel(timer: string, key: string): string {
-  return key === '' ? timer : `${timer} ${key}`
+  // The key of a nested protocol's timer starts with the id of its instance, which may be empty.
+  return `${timer} ${key.trimStart()}`.trimEnd()
 }

@@ -10,6 +10,7 @@ import { type FieldRead, findOutliers } from './timeline/watched-fields.ts'
 const nodesMax = 5
 const fieldsReadMax = 4
 const stateLength = 200
+const fieldLength = 80
 
 /**
  * Formats the final state and pending timers of the nodes that matter most. Of a large state, it
@@ -72,7 +73,7 @@ function formatState(
   outliers: readonly FieldRead[],
   isLiveness: boolean,
 ): string | null {
-  const whole = abbreviate(state, 2 * stateLength)
+  const whole = `{${listFields(state, '', stateLength).join(', ')}}`
   if (whole.length <= stateLength && !whole.includes('…')) return whole
   if (reads === undefined && !isLiveness) return null
   const allRead = formatReads(reads ?? new Map())
@@ -92,13 +93,13 @@ function formatState(
 }
 
 /** Lists a state's fields as `name: value`, with those of nested protocols as `raft.term: 2`. */
-function listFields(state: object, prefix: string): string[] {
+function listFields(state: object, prefix: string, length = fieldLength): string[] {
   return Object.entries(state).flatMap(([name, value]) => {
     if (name !== 'parts' || Array.isArray(value))
-      return `${prefix}${name}: ${abbreviate(value, 80)}`
+      return `${prefix}${name}: ${abbreviate(value, length)}`
     return Object.entries(value ?? {}).flatMap(([kind, instances]) =>
       Object.entries(instances ?? {}).flatMap(([id, instance]) =>
-        listFields(instance?.state ?? {}, `${prefix}${`${kind} ${id}`.trimEnd()}.`),
+        listFields(instance?.state ?? {}, `${prefix}${`${kind} ${id}`.trimEnd()}.`, length),
       ),
     )
   })

@@ -36,9 +36,9 @@ export interface ShrinkProgress {
   readonly isAnalysing: boolean
 }
 
-/** The shares of the budget after which shrinking ends, and the analysis. Formatting follows. */
-const shrinkingShare = 0.6
-const analysisShare = 0.9
+/** The shares of the budget after which shrinking ends, and the analysis. One last run follows. */
+const shrinkingShare = 0.5
+const analysisShare = 0.75
 
 /**
  * Shrinks and explains a failure. Returns `null` if no property (for a saved failure, its property)

@@ -188,6 +188,13 @@ describe('the short timeline', () => {
     expect(text).toContain('s  {items: {2: {version: 1}}, puts: 1}')
   })
 
+  it('shows the start of a node that throws in it', () => {
+    const world = createWorld([], {
+      nodes: { c: sender({ script: null as unknown as Script }) },
+    })
+    expect(explainUnshrunk(world).brief.steps[0]!.text).toBe('c starts: throws')
+  })
+
   it('draws the smallest failing sub-history with its times', () => {
     const client = defineProgram('client', {
       initial: () => ({}),

@@ -52,6 +52,7 @@ export function buildSteps(
 ): StepGraph {
   const caused = new Map<number | null, TraceEvent[]>()
   for (const { event } of events) append(caused, event.cause, event)
+  const failingEvent = events.find(({ event }) => event.kind === 'violation')?.event.cause
   const steps: Step[] = []
   const byEvent = new Map<number, Step>()
   const outcomes = new Map<Send, Step[]>()
@@ -63,8 +64,9 @@ export function buildSteps(
     const children = (caused.get(index) ?? []).filter(
       (child) => !standaloneKinds.has(child.kind) && child.kind !== 'duplicate',
     )
-    const isScripted = recorded.scriptEntries.length > 0 || kind === 'crash'
-    if (!recorded.hasKnownChanges && !isScripted && children.length === 0) continue
+    const isLandmark =
+      recorded.scriptEntries.length > 0 || kind === 'crash' || index === failingEvent
+    if (!recorded.hasKnownChanges && !isLandmark && children.length === 0) continue
     const parent = cause === null ? undefined : events[cause]!
     const merged = parent && findMergedEvent(parent.event, caused)?.index === index ? parent : null
     const message = getMessage(event)
