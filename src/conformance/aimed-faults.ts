@@ -24,9 +24,9 @@ interface AimSettings {
 }
 
 /** Each run draws one of these values n, and hits one in n of the unusual events. */
-const unusualOdds = [2, 4, 8, 16]
-/** How many times less likely a routine event is to be hit. */
-const routineFactor = 20
+const unusualOdds = [2, 4, 6, 10]
+/** One in this many routine events is hit. More would leave no time to elect and to commit. */
+const routineOdds = 400
 
 /** Injects the given kinds of fault at nodes that have just sent a message or output something. */
 export function createAimedFaults(settings: AimSettings): FaultTrigger[] {
@@ -38,7 +38,7 @@ export function createAimedFaults(settings: AimSettings): FaultTrigger[] {
     memory.odds ??= random.pick(unusualOdds)
     const isUnusual = !(now - Number(memory[key]) < timeout)
     memory[key] = now
-    if (random.int(1, Number(memory.odds) * (isUnusual ? 1 : routineFactor)) > 1) return null
+    if (random.int(1, isUnusual ? Number(memory.odds) : routineOdds) > 1) return null
     return drawFaults(random.pick(memory.kinds as AimedFaultKind[]), event, random, settings)
   }
   return [

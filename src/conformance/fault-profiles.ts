@@ -103,7 +103,7 @@ export function createFaults(profile: FaultProfile, settings: FaultSettings): Fa
   const has = (kind: keyof Tolerance) => kinds.includes(kind) && tolerates[kind] !== false
   const scale = (factor: number) => Math.ceil(factor * timeout)
   // With all kinds at once each must be rarer, or the protocol would never get to do anything.
-  const every = scale(profile === 'all' ? 10 : 4)
+  const every = scale(profile === 'all' ? 20 : 6)
   const lastFor = [scale(0.1), scale(5)] as const
   const rate = percent(profile === 'all' ? 4 : 20)
   const crashTargets = tolerates.majorityCrashes === false ? minority : targets

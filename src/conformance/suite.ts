@@ -4,7 +4,7 @@
  * are multiples of the protocol's declared timeout, so a suite fits protocols of any speed.
  */
 import type { Property } from '../checkers/property.ts'
-import { type Micros, ms } from '../kernel/time.ts'
+import { formatTime, type Micros, ms } from '../kernel/time.ts'
 import { uniform } from '../network/latency.ts'
 import type { NodeId } from '../node/context.ts'
 import * as is from '../options/checks.ts'
@@ -32,7 +32,8 @@ export interface SuiteOptions {
    */
   readonly timeout?: Micros
   /**
-   * How long the protocol may take to make progress once faults have stopped, in µs.
+   * How long the protocol may take to make progress once faults have stopped, in µs. It must
+   * be at least 15 × `timeout`.
    * @defaultValue 20 × `timeout`
    */
   readonly deadline?: Micros
@@ -79,9 +80,16 @@ export interface Problem {
   build(variant: Variant): { readonly nodes: Nodes; readonly holds: readonly Property[] }
 }
 
+/** The shortest deadline, in timeouts. It must exceed the clients' own pauses and retries. */
+const deadlineTimeoutsMin = 15
+
 export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
   const { title = problem.title, timeout = ms(300), tolerates = {} } = options
   const { servers: sizes = problem.servers, deadline = 20 * timeout } = options
+  is.ensure(
+    deadline >= deadlineTimeoutsMin * timeout,
+    `Expected the deadline of a suite to be at least ${deadlineTimeoutsMin} times its timeout, because its clients pause and retry, got ${formatTime(deadline)} and ${formatTime(timeout)}.`,
+  )
   const profiles = listProfiles(tolerates, problem.survivesMinority)
   const stableAt = problem.faultTimeouts * timeout
   const fastest = Math.round(timeout / 300)

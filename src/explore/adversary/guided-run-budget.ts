@@ -55,8 +55,10 @@ export function countAffordableGuidedRuns(
  * Few seeds ask for a quick check, so the allowance rises steeply up to the default number: at half
  * of it, it is a sixteenth. From there it grows with the square root.
  */
-function computeAllowance(scenario: Scenario, seeds: number): number {
+function computeAllowance(scenario: Scenario, seedCount: number): number {
   if (!hasAimableFaults(scenario)) return 0
+  // A scenario's own default number of seeds earns what the usual default does.
+  const seeds = (seedCount * defaultSeeds) / (scenario.seeds ?? defaultSeeds)
   const ratio = Math.min(seeds, proportionalSeedsMin) / defaultSeeds
   const scale = ratio < 1 ? ratio * ratio * ratio * ratio : Math.sqrt(ratio)
   const divisor = listPrograms(scenario).length > 0 ? programAllowanceDivisor : 1
