@@ -16,7 +16,8 @@ let browser: Browser
 let command: BuiltCommand
 beforeAll(async () => {
   command = new BuiltCommand()
-  cpSync('scenarios', join(command.folder, 'scenarios'), { recursive: true })
+  for (const folder of ['scenarios', 'examples'])
+    cpSync(folder, join(command.folder, folder), { recursive: true })
   browser = await openChromium()
 })
 afterAll(async () => {
@@ -144,8 +145,9 @@ test('the original run opens at the violation, and its light cones exclude concu
 })
 
 test('a shrunk failure shows its causal trace, with each line linking to its event', async () => {
-  const args = ['explain', 'raft/bugs/forgets-its-vote', '--seed', '1', '--budget', '20s']
+  const args = ['explain', 'raft/bugs/forgets-its-vote', '--seed', '1', '--budget', '60s']
   const { page, problems } = await openReport(browser, command, args)
+  expect(await page.locator('.steps .fault .badge').count()).toBeGreaterThan(0)
   await page.getByRole('tab', { name: 'Why' }).click()
   const lines = page.locator('.explanation .story').getByRole('button')
   expect(await lines.count()).toBeGreaterThan(3)
@@ -171,7 +173,6 @@ test.each([
   }
   const shrunkEvents = await countEvents()
   expect(await page.locator('.steps [aria-current]').count()).toBe(1)
-  expect(await page.locator('.steps .fault .badge').count()).toBeGreaterThan(0)
   await showOriginalRun(page)
   expect(await countEvents()).toBeGreaterThan(shrunkEvents)
 
@@ -242,6 +243,8 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
   await showOriginalRun(page)
+  // The previous delivery is 0.4 ms earlier, which is one pixel in the opening view.
+  for (let zooms = 0; zooms < 3; zooms++) await page.keyboard.press('+')
   const menu = page.getByRole('dialog', { name: 'What else could have happened' })
   const mark = (await page.locator('.overlay circle.chosen').boundingBox())!
   await page.mouse.click(mark.x + mark.width / 2, mark.y + mark.height / 2)

@@ -2,10 +2,15 @@ import { resolve } from 'node:path'
 import { expect } from 'vitest'
 import { type Explanation, explain } from '../../../src/explore/explain/explain.ts'
 import { explanationText } from '../../../src/explore/explain/explanation-text.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
+import { toViewerExplanation } from '../../../src/runner/reports/viewer-explanation.ts'
 import type { Scenario } from '../../../src/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../../src/simulation/scenario/swarm.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
+import type { TraceEvent } from '../../../src/trace/journal.ts'
+import { findFailureInterval, findFailureStep } from '../../../src/viewer/model/failure-focus.ts'
+import { Timeline } from '../../../src/viewer/model/timeline.ts'
 
 const seedsMax = 100
 /** The fixed cost of a run, in events. */
@@ -40,7 +45,7 @@ export async function expectCompleteTimeline(path: string, eventBudget: number):
   expect(scenario.violates.map(({ type }) => type)).toContain('distribution')
 }
 
-/** Checks the text and the steps, which the viewer lists, against a fresh run of the plan. */
+/** Checks the text and the viewer's steps against a fresh run of the plan. */
 export function expectComplete(scenario: Scenario, explanation: Explanation): void {
   const { plan, violation, necessary, brief } = explanation
   const restricted = restrictToProperty(selectVariant(scenario, plan), violation.property)
@@ -72,4 +77,28 @@ export function expectComplete(scenario: Scenario, explanation: Explanation): vo
   const shown = new Set(brief.steps.flatMap((step) => step.events))
   expect(wanted.filter(({ index }) => !shown.has(index))).toEqual([])
   expect(brief.steps.length).toBeGreaterThan(1)
+  expectCompleteViewer(restricted, explanation, faults, wanted)
+}
+
+/** Checks the viewer's steps against the recording that its report embeds. */
+function expectCompleteViewer(
+  scenario: Scenario,
+  explanation: Explanation,
+  faults: readonly string[],
+  wanted: readonly TraceEvent[],
+): void {
+  const recording = recordRun(scenario, explanation.plan)
+  const timeline = new Timeline(recording)
+  const { steps } = toViewerExplanation(explanation, recording, [])
+  expect(steps.flatMap(({ entries }) => entries)).toEqual(expect.arrayContaining([...faults]))
+  const shown = new Set(steps.flatMap(({ events }) => events))
+  for (const { index, kind, node } of wanted) {
+    expect(shown).toContain(index)
+    expect(timeline.event(index)).toMatchObject({ kind, node })
+  }
+  // Selecting a step moves to its time, and the opening view includes the selected step.
+  expect(steps.map(({ entry }) => timeline.times[entry])).toEqual(steps.map(({ at }) => at))
+  const [first, last] = findFailureInterval(steps, timeline)
+  const { entry } = findFailureStep(steps, timeline)
+  expect(first <= entry && entry <= last).toBe(true)
 }
