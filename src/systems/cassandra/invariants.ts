@@ -31,14 +31,22 @@ export const ringsAgree: Property = alwaysWithMemory(
 )
 
 /**
- * An acceptor's promise for a key never decreases, even in a crash, and it accepts nothing below
+ * An acceptor keeps what it has accepted until a later proposal replaces it.
+ *
+ * Its promise for a key never decreases, even in a crash, and it accepts nothing below
  * it. Ring changes move these registers between nodes, so each epoch is checked separately.
  */
 export const acceptorsKeepPromises: Property = alwaysWithMemory(
   'acceptors keep their promises',
   cassandra,
   (): Record<string, { epoch: number; paxos: Record<string, PaxosRegisters> }> => ({}),
-  (seen, { ring, paxos }, { id }) => {
+  (seen, { ring, paxos, acceptedBallots = {} }, { id }) => {
+    for (const [key, ballots] of Object.entries(acceptedBallots)) {
+      const { accepted, committed } = paxos[key] ?? {}
+      const last = ballots.at(-1)!
+      if ([accepted, committed].every((held) => compareBallots(held?.ballot ?? null, last) < 0))
+        return `${id} forgot that it accepted ${formatValue(last)} for ${key}`
+    }
     const epoch = ring?.epoch ?? 0
     const earlier = seen[id]
     seen[id] = { epoch, paxos: { ...paxos } }
