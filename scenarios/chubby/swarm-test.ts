@@ -1,6 +1,7 @@
 import {
   chaos,
   clockSkews,
+  clogs,
   cluster,
   everyWorkerHasItsTurns,
   fencingTokensIncrease,
@@ -43,8 +44,9 @@ export default scenario(
     lockDelayMs: 0,
     diskMs: 0,
     lossPercent: 0,
+    nemesis: 'chaos',
   },
-  ({ bug, size, isBusy, load, thinkMs, writes, lockDelayMs, diskMs, lossPercent }) => {
+  ({ bug, size, isBusy, load, thinkMs, writes, lockDelayMs, diskMs, lossPercent, nemesis }) => {
     const { nodes, servers, client, safety, liveness } = chubbyCluster({
       servers: size,
       lease: ms(400),
@@ -88,12 +90,14 @@ export default scenario(
         size: [1, 3, 3, 3, 5],
         isBusy: [true, false],
         load: ['files', 'files', 'locks', 'locks', 'candidates', 'candidates', 'all'],
-        thinkMs: [20, 150],
+        thinkMs: [5, 20, 150],
         // Twenty writes outlast a lease, which must then be renewed.
         writes: [4, 20],
         lockDelayMs: [0, 0, 300],
         diskMs: [0, 0, 0, 2],
-        lossPercent: [0, 2],
+        lossPercent: [0, 2, 5],
+        // Without other faults, clients make more calls for late messages to interfere with.
+        nemesis: ['chaos', 'chaos', 'clogs', 'late messages only'],
       },
       nodes: { ...nodes, ...clients, store: guardedStore() },
       network: {
@@ -103,19 +107,27 @@ export default scenario(
       },
       storage: { persist: ms(diskMs) },
       faults: [
-        chaos({
-          nodes: everyone,
-          atMost: everyone.length,
-          every: ms(300),
-          lastFor: [ms(5), ms(1_200)],
-          include: ['clockJump'],
-        }),
-        partitions({
-          nodes: everyone,
-          every: seconds(1),
-          lastFor: [ms(300), ms(1_200)],
-          shapes: ['isolate'],
-        }),
+        ...(nemesis === 'chaos'
+          ? [
+              chaos({
+                nodes: everyone,
+                atMost: everyone.length,
+                every: ms(300),
+                lastFor: [ms(5), ms(1_200)],
+                include: ['clockJump'],
+              }),
+              partitions({
+                nodes: everyone,
+                every: seconds(1),
+                lastFor: [ms(300), ms(1_200)],
+                shapes: ['isolate'],
+              }),
+            ]
+          : []),
+        // Held messages make grants and invalidations arrive after a lease has ended.
+        ...(nemesis === 'clogs'
+          ? [clogs({ nodes: everyone, every: ms(200), lastFor: [ms(400), ms(1_200)] })]
+          : []),
         clockSkews({
           every: ms(300),
           lastFor: [ms(200), seconds(1)],

@@ -4,7 +4,12 @@ import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { multiPaxosInvariants } from '../../protocols/paxos/multi/invariants.ts'
 import { chubby } from './chubby.ts'
 import { type ChubbyClientOptions, type ChubbyOptions, cellShape } from './options.ts'
-import { cachedCopiesAreCurrent, chubbySafety, masterServes } from './properties.ts'
+import {
+  cachedCopiesAreCurrent,
+  chubbySafety,
+  failoverIsAcknowledgedFirst,
+  masterServes,
+} from './properties.ts'
 
 /** Options of `chubbyCluster`: those of each replica, and their number. */
 export interface ChubbyClusterOptions extends ChubbyOptions {
@@ -29,7 +34,12 @@ export function chubbyCluster(
     nodes,
     servers,
     client: { servers, ...(driftBound !== undefined && { driftBound }), ...(bug && { bug }) },
-    safety: [...chubbySafety, cachedCopiesAreCurrent, ...multiPaxosInvariants(count)],
+    safety: [
+      ...chubbySafety,
+      cachedCopiesAreCurrent,
+      failoverIsAcknowledgedFirst,
+      ...multiPaxosInvariants(count),
+    ],
     liveness: [masterServes],
   }
 }

@@ -1,4 +1,6 @@
+import { always } from '../../checkers/always.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
+import { each } from '../../checkers/each.ts'
 import { eventually } from '../../checkers/eventually.ts'
 import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
@@ -109,6 +111,19 @@ function findStaleCopy({ session, copies }: ChubbyClient, replica: ChubbyReplica
   }
   return null
 }
+
+/** A new master serves no reads until every session has acknowledged it or expired (§2.9). */
+export const failoverIsAcknowledgedFirst: Property = always(
+  'failover is acknowledged first',
+  chubby,
+  each(
+    ({ master }: ChubbyReplica, { id }) =>
+      master === null ||
+      master.reads === 0 ||
+      master.unawareCount === 0 ||
+      `${id} serves, though ${Object.keys(master.unaware).join(', ')} may still use copies from the previous master`,
+  ),
+)
 
 /** Liveness: after healing, there is a master whose sessions have all acknowledged it. */
 export const masterServes: Property = eventually(
