@@ -8,7 +8,7 @@ import {
   lockWorkerKind,
 } from './lock-worker.ts'
 
-type Worker = ConfiguredNodeView<LockWorker, LockWorkerOptions<unknown>>
+type WorkerView = ConfiguredNodeView<LockWorker, LockWorkerOptions<unknown>>
 
 /** A write is punctual if the time since the previous one is within this share of `every`. */
 const punctualityTolerance = 1 / 50
@@ -41,7 +41,7 @@ export const oneHolderAtATime: Property = {
     let checkCount = 0
     return {
       changed(node, now) {
-        const { id, state, options } = node as Worker
+        const { id, state, options } = node as WorkerView
         const { turn } = state
         if (turn === null) return null
         const observed = turns.get(id)
@@ -95,7 +95,7 @@ export const fencingTokensIncrease: Property = {
     let checkCount = 0
     return {
       changed(node) {
-        const { id, state, options } = node as Worker
+        const { id, state, options } = node as WorkerView
         const { turn } = state
         const { turn: previousTurn, floor } = workers.get(id) ?? {}
         if (turn?.name === previousTurn) return null
