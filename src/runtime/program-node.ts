@@ -195,10 +195,10 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
     throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
   const code = exitReason.by === 'exit' ? exitReason.code : 1
-  const text =
-    exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`
-  host.ctx.note(text)
-  proc.describer?.noteProcessEnd(exitReason.by === 'error' ? `${text}: ${exitReason.error}` : text)
+  host.ctx.note(
+    exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`,
+  )
+  proc.describer?.noteProcessEnd(code !== 0)
   if (isSupervised) {
     getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')

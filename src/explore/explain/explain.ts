@@ -172,7 +172,7 @@ export function explain(
     violation,
     summary: [
       describeExpectation(checked),
-      describeOutcome(violation, graph, findings, historyEvidence),
+      describeOutcome(violation, graph, findings, historyEvidence, annotated.nodes),
       describeNecessaryFaults(script, necessity, graph.steps),
     ],
     evidence: [

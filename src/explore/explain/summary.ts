@@ -32,6 +32,7 @@ export function describeOutcome(
   { steps, byEvent }: StepGraph,
   { isLiveness, history, propertyReads }: Findings,
   { sentence }: HistoryEvidence,
+  nodes: readonly FinalNode[],
 ): string {
   if (sentence !== null) return sentence
   const [firstLine = ''] = violation.message.split('\n')
@@ -48,7 +49,10 @@ export function describeOutcome(
         : ` (${formatTrigger(trigger, 60)})`
     return `It failed at ${time}${moment}${message === null ? '' : `: ${message}`}.`
   }
-  const [retry] = findRetries(steps, propertyReads)
+  // A stuck `await` says more than the heartbeats that go on around it.
+  const stuckNode = steps.find(({ description }) => description?.isUnresolved?.())?.event.node
+  const [wait] = nodes.find(({ id }) => id === stuckNode)?.pending ?? []
+  const [retry] = wait === undefined ? findRetries(steps, propertyReads) : []
   const lastActive = steps.findLast(
     ({ event }) => event.node !== null && event.kind !== 'violation',
   )
@@ -56,6 +60,7 @@ export function describeOutcome(
   const clauses = [
     message,
     describePendingOperations(history),
+    wait && `${stuckNode} still waits for ${wait}`,
     retry &&
       `${retry[0]!.event.peer} keeps sending ${formatMessage(retry[0]!.event.detail, 60, abbreviate)} to ${retry[0]!.event.node}`,
     !retry && idleSince < violation.at * 0.9 && `nothing happens after ${formatTime(idleSince)}`,

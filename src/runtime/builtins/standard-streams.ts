@@ -23,8 +23,7 @@ class Output {
     lines[0] = this.partialLines[descriptor] + lines[0]
     if (descriptor === 2) this.lastErrorLine = lines[0]
     this.partialLines[descriptor] = lines.pop()!
-    const { host, launch, hasExited, describer } = this.owner
-    if (lines.length > 0 && !launch.onLine) describer?.notePrinted(lines[0]!)
+    const { host, launch, hasExited } = this.owner
     for (const line of lines)
       if (descriptor === 1 && launch.onLine && !hasExited) launch.onLine(line)
       else host.environment.print?.(host, `${descriptor === 1 ? 'stdout' : 'stderr'}: ${line}`)

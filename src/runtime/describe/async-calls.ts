@@ -105,9 +105,13 @@ export class AsyncCalls implements AsyncTracker {
     })
   }
 
-  /** Lists the events in which the pending `await`s began, the earliest first. */
-  listEventsOfPendingAwaits(): object[] {
-    return this.listWaiting().map(({ waiting }) => waiting!.event)
+  /**
+   * Returns the event in which the oldest pending `await` began, if it has lasted for a tenth of
+   * the run. A younger one more likely belongs to a loop that polls or retries.
+   */
+  findStuckAwait(): object | undefined {
+    const waiting = this.listWaiting()[0]?.waiting
+    return waiting && waiting.since <= 0.9 * this.getNow().since ? waiting.event : undefined
   }
 
   /** Returns the stack frames of the `await`s through which an error has passed. */

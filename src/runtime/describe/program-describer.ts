@@ -56,8 +56,10 @@ export class ProgramDescriber implements EventDescriber {
     return this.notes.calls
   }
 
-  noteProcessEnd(text: string): void {
-    this.notes.addEffect({ text })
+  /** The exit itself is a note in the trace, as is the program's output. */
+  noteProcessEnd(isFailure: boolean): void {
+    this.notes.isNotable = true
+    this.notes.isAnomaly ||= isFailure
     this.forgetProcess()
   }
 
@@ -68,11 +70,6 @@ export class ProgramDescriber implements EventDescriber {
       const early = earliness > 0 ? ` ${formatTime(earliness)} early` : ''
       this.notes.addCause({ text: `${name}(${delay / 1_000} ms) fires${early}`, origin }, false)
     }
-  }
-
-  notePrinted(line: string): void {
-    const shown = line.length > 100 ? `${line.slice(0, 100)}…` : line
-    this.notes.addEffect({ text: `prints '${shown}'` })
   }
 
   /** Notes a call of `lightcone/probe` that properties can see. */
@@ -145,9 +142,9 @@ export class ProgramDescriber implements EventDescriber {
     }
   }
 
-  /** Lists the events that began the oldest pending `await`, and the first anomaly since. */
+  /** Lists the events that began a stuck `await`, and the first anomaly since. */
   private listUnresolvedEvents(): (EventRef | undefined)[] {
-    const start = this.notes.calls?.listEventsOfPendingAwaits()[0] as EventRef | undefined
+    const start = this.notes.calls?.findStuckAwait() as EventRef | undefined
     if (start === undefined || !this.instance.up) return []
     return [start, this.anomalies.find(({ index }) => index >= start.index)]
   }
@@ -156,7 +153,7 @@ export class ProgramDescriber implements EventDescriber {
   private formatTrigger(text: string, origin: Origin | undefined): string {
     const call = origin && nameConcurrentCall(origin)
     const subject = `${this.instance.id}${call ? ` [${call}]` : ''}${/^\w+\(/.test(text) ? ':' : ''}`
-    return `${subject} ${text}${origin?.packageSite ? ` via ${formatCallSite(origin.packageSite)}` : ''}`
+    return `${subject} ${text}${origin?.site && origin.packageSite ? ` via ${formatCallSite(origin.packageSite)}` : ''}`
   }
 
   /** Returns the `fs` calls that the end of the process interrupts. */
