@@ -3,10 +3,13 @@ import { program } from '../../src/entries/host.ts'
 import {
   at,
   crash,
+  eventually,
+  explain,
   type FaultSource,
   isolate,
   ms,
   type NodeSpec,
+  planOf,
   Simulation,
   scenario,
   seconds,
@@ -134,4 +137,32 @@ it.each([
   ['\x81\x05hi\n', "'\\x81\\x05hi\\n'"],
 ])('TCP data %j is shown as %s', (bytes, text) => {
   expect(formatTcpData(bytes)).toBe(text)
+})
+
+describe('explain', () => {
+  it('shows the write that a crash lost, and the read that failed after the restart', () => {
+    const n1 = inlineProgram(
+      `JSON.parse(fs.readFileSync('a', 'utf8')); setTimeout(() => fs.writeFileSync('a', '[1]'), 5)`,
+      { files: { a: '[]' } },
+    )
+    const faults = [at(ms(10), crash('n1', { lasts: ms(1) }))]
+    const world = scenario({ title: 'Lost', nodes: { n1 }, faults, until: ms(12) })
+    const seed = [...Array(20).keys()].find((seed) => simulate(world, { seed }).violations[0])!
+    const { story } = explain(world, planOf(world, seed), 'no-crash').brief
+    expect(story.join('\n')).toMatch(
+      /lost the unsynced data of writeFileSync\('a', \[1\]\).*\n.*starts again.*readFileSync\('a'\) → ''/,
+    )
+  })
+
+  it('names the await that a liveness failure waits for', () => {
+    const n1 = inlineProgram(
+      `setInterval(() => {}, 100); (async () => { await new Promise(() => {}) })()`,
+      { state: { done: false } },
+    )
+    const holds = [eventually('done', n1, ([state]) => state!.done, { within: ms(500) })]
+    const world = scenario({ title: 'Stuck', nodes: { n1 }, holds, healAt: 1, until: seconds(1) })
+    expect(explain(world, planOf(world, 1), 'done').summary.join()).toContain(
+      'n1 still waits for `await new Promise(() => {})` at main.js:1',
+    )
+  })
 })
