@@ -20,11 +20,11 @@ export const publicModules: Readonly<Record<string, string>> = {
   ),
 }
 
-/** The entry points that work in a browser: all except those that run Node.js programs. */
+const nodeOnlyModules = ['lightcone/host', 'lightcone/inline', 'lightcone/maelstrom']
+
+/** The entry points that work in a browser: all except those that need Node.js. */
 export const browserModules: Readonly<Record<string, string>> = Object.fromEntries(
-  Object.entries(publicModules).filter(
-    ([id]) => id !== 'lightcone/host' && id !== 'lightcone/maelstrom',
-  ),
+  Object.entries(publicModules).filter(([id]) => !nodeOnlyModules.includes(id)),
 )
 
 // Other modules derive their paths from here, because only this file has the same depth in src/ as
