@@ -14,7 +14,6 @@ import type { NodeSpec } from '../../node/definition.ts'
 import type { AnyRecord, Output, Send } from '../../node/effects.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { getMessageSize } from '../../node/sizes.ts'
-import type { Interceptor } from '../interceptor.ts'
 import type { EventList } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 
@@ -22,6 +21,11 @@ import type { RunRecorder } from '../recording/run-recorder.ts'
 export interface EffectReader {
   onOutput(output: Output): void
   onSend(send: Send): void
+}
+
+/** The part of an `Interceptor` that the feed uses, declared here to avoid an import cycle. */
+interface Suppressor {
+  isSuppressing?(): boolean
 }
 
 /** An effect that has not been released yet. */
@@ -45,9 +49,9 @@ export class EffectFeed {
   private readonly latestOutputs = new Map<string, Output>()
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
-  private readonly interceptor: Pick<Interceptor, 'isSuppressing'> | null
+  private readonly interceptor: Suppressor | null
 
-  constructor(eventList: EventList, recorder: RunRecorder, interceptor: Interceptor | null) {
+  constructor(eventList: EventList, recorder: RunRecorder, interceptor: Suppressor | null) {
     this.eventList = eventList
     this.recorder = recorder
     this.interceptor = interceptor
