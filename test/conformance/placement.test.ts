@@ -25,7 +25,8 @@ const adapt =
   }
 
 const moves: PlacementSuiteOptions = { except: ['minimal movement'] }
-const storedKeys = Array.from({ length: 200 }, (_, index) => `user:${index}`)
+/** Bounded loads balances only the keys that it is given, so it needs those of the suite. */
+const storedKeys = Array.from({ length: 2_000 }, (_, index) => `user:${index}`)
 
 it.each<[string, PlacementFactory, PlacementSuiteOptions]>([
   ['a hash ring', hashRing, {}],
