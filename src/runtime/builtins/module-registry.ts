@@ -38,7 +38,7 @@ import { diagnosticsChannel } from './diagnostics-channel.ts'
 import { EventEmitter } from './events.ts'
 import { createGlobal } from './globals.ts'
 import { getPerformance, perfHooks } from './performance.ts'
-import { getProcess, heapStatistics, os, path } from './process.ts'
+import { getProcess, heapStatistics, os, path, processPrototype } from './process.ts'
 import { Interface } from './readline.ts'
 import { getConsole } from './standard-streams.ts'
 import { consumers, getWebStreams, stream } from './streams.ts'
@@ -312,6 +312,8 @@ const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
       strict: loadBuiltin('assert/strict'),
     }),
   'assert/strict': () => createAssert(assert.strict),
+  cluster: (name) =>
+    Object.assign(new EventEmitter(), instantiate(name, { workers: {}, settings: {} })),
   console: () => getConsole(),
   dns: withPromises,
   events: () => EventEmitter,
@@ -330,6 +332,7 @@ const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
 }
 
 installStreamAdapters()
+Object.assign(processPrototype, { getBuiltinModule: loadBuiltin })
 
 // These objects are shared by all processes, so a program's changes to them must be tracked.
 share([assert, EventEmitter, stream, probe, util.inspect.defaultOptions])

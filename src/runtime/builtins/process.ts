@@ -31,7 +31,7 @@ const memory = {
 }
 
 /** The members of `process` that are the same for all processes. */
-const processPrototype = {
+export const processPrototype = {
   __proto__: EventEmitter.prototype,
   [Symbol.toStringTag]: 'process',
   title: 'node',

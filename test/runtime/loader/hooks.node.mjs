@@ -42,6 +42,14 @@ await each({
     const add = new AsyncFunction('a', 'return (await a) + globalThis.own')
     return [await add(Promise.resolve(2)), add instanceof AsyncFunction, AsyncFunction.name]
   },
+  'built-in modules by name'() {
+    const cluster = process.getBuiltinModule('node:cluster')
+    return [
+      cluster.on('message', () => {}).isPrimary,
+      cluster.workers,
+      process.getBuiltinModule('x'),
+    ]
+  },
   async watch(see) {
     fs.mkdirSync('watched')
     const watcher = fs.watch('watched')
