@@ -92,10 +92,19 @@ export class GuidedRun implements DeliveryPolicy {
       recordSent: isRecorded,
     })
     const { nodes } = simulation
+    const { phases, lossyPartition, timeScale, crashesOneNode } = strategy
     const isServer = nodes.map((id) => !scenario.nodes[id]!.definition.client)
     const fixedTarget = end === 0 ? -1 : nodes.indexOf(random.pick(allowedFaults.context.nodes))
-    const context = { simulation, allowedFaults, random, nodes, isServer, fixedTarget, end }
-    const { phases, lossyPartition, timeScale } = strategy
+    const context = {
+      simulation,
+      allowedFaults,
+      random,
+      nodes,
+      isServer,
+      fixedTarget,
+      crashesOneNode,
+      end,
+    }
     this.context = context
     this.counts = new LinkMessageCounter(nodes.length)
     this.arrivals = new ChangedArrivals(isRecorded)
@@ -147,7 +156,7 @@ export class GuidedRun implements DeliveryPolicy {
     if (from === to || now >= this.context.end) return null
     const messageClass = this.observeSend(from, to, message, now)
     const sent = { from, to, message, call, nth, messageClass, sentAt: now }
-    const isCut = this.lossyPartition?.loses(from, to, now) ?? false
+    const isCut = this.isCut(from, to, now)
     const isLost = this.staleMessages?.onSend(sent, isCut, this.roles.epochs[from]!) ?? isCut
     const decision = isLost ? lost : (this.rules?.decide(sent) ?? null)
     if (decision !== null) this.arrivals.decide(sent, decision.arrivals)
@@ -158,6 +167,15 @@ export class GuidedRun implements DeliveryPolicy {
     const { now } = this.context.simulation
     this.usesConnections = true
     if (now < this.context.end) this.observeSend(from, to, message, now)
+  }
+
+  /** Whether a fault that was injected earlier, or just now, loses a message that is being sent. */
+  private isCut(from: number, to: number, now: Micros): boolean {
+    if (this.lossyPartition?.loses(from, to, now)) return true
+    return (
+      this.nemeses.some((nemesis) => nemesis.interrupts(from, now)) &&
+      this.context.allowedFaults.deliveries.getLimits(from, to).canLose
+    )
   }
 
   /** Reports a message to the nemeses, and returns its class. */

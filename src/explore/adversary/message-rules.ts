@@ -4,7 +4,7 @@ import { drawDuration, drawOneIn, type OutgoingMessage, type RunContext } from '
 
 /**
  * `delay` gives each message its own delay. `hold` makes all messages arrive together when the
- * phase ends, so that they race. `duplicate` delivers a message on time and again later.
+ * rule expires, so that they race. `duplicate` delivers a message on time and again later.
  */
 export type MessageAction = 'lose' | 'delay' | 'hold' | 'duplicate'
 
@@ -18,7 +18,7 @@ export interface MessageRuleStrategy {
   /** The actions that rules are drawn from. */
   readonly actions: readonly MessageAction[]
   /** The longest time in µs until all rules are drawn again. */
-  readonly phaseMax: Micros
+  readonly periodMax: Micros
   /** The longest extra delay in µs, unless the link allows less. */
   readonly delayMax: Micros
   /** Whether messages from and to clients are affected. */
@@ -27,16 +27,20 @@ export interface MessageRuleStrategy {
 
 export const lost: DeliveryDecision = { arrivals: [] }
 
+/** Replies to duplicates get duplicated too. This limit ends that exponential growth. */
+const duplicatesMax = 150
+
 /**
  * Loses, delays or duplicates groups of messages, such as those of one type on one link, for a
- * phase of the run. Random loss almost never removes every retry of one message while all others
+ * while. Random loss almost never removes every retry of one message while all others
  * arrive; a rule does.
  */
 export class MessageRules {
   private readonly context: RunContext
   private readonly strategy: MessageRuleStrategy
   private readonly actionsByGroup = new Map<number, MessageAction | null>()
-  private phaseEnd: Micros = 0
+  private periodEnd: Micros = 0
+  private duplicatesLeft = duplicatesMax
 
   constructor(context: RunContext, strategy: MessageRuleStrategy) {
     this.context = context
@@ -54,10 +58,11 @@ export class MessageRules {
     if (action === 'lose') return limits.canLose ? lost : null
     if (!(action === 'duplicate' ? limits.canDuplicate : limits.canDelay)) return null
     const latency = limits.behaviour.latency(random.word())
-    const extraDelay = action === 'hold' ? this.phaseEnd - sentAt : this.drawDelay()
+    const extraDelay = action === 'hold' ? this.periodEnd - sentAt : this.drawDelay()
     const late = Math.min(latency + extraDelay, limits.delayMax, end - sentAt)
     if (late <= latency) return null
-    return { arrivals: action === 'duplicate' ? [latency, late] : [late] }
+    if (action !== 'duplicate') return { arrivals: [late] }
+    return this.duplicatesLeft-- > 0 ? { arrivals: [latency, late] } : null
   }
 
   private drawDelay(): Micros {
@@ -69,10 +74,10 @@ export class MessageRules {
   }
 
   private selectAction(sent: OutgoingMessage): MessageAction | null {
-    const { scope, phaseMax } = this.strategy
-    if (sent.sentAt >= this.phaseEnd) {
+    const { scope, periodMax } = this.strategy
+    if (sent.sentAt >= this.periodEnd) {
       this.actionsByGroup.clear()
-      this.phaseEnd = sent.sentAt + this.context.random.int(Math.ceil(phaseMax / 2), phaseMax)
+      this.periodEnd = sent.sentAt + this.context.random.int(Math.ceil(periodMax / 2), periodMax)
     }
     if (scope === 'message') return this.drawAction()
     const group = this.getGroup(scope, sent)

@@ -8,9 +8,9 @@ import { type Signal, type StepSelection, StepSelector } from './step-selector.t
 
 /**
  * The server that a fault is aimed at: the `actor` whose step was selected, the `busiest`
- * sender since the last fault (probably a leader), one `fixed` for the whole run, or `any`.
+ * sender since the last fault (probably a leader), or `any`.
  */
-export type TargetChoice = 'actor' | 'busiest' | 'fixed' | 'any'
+export type TargetChoice = 'actor' | 'busiest' | 'any'
 
 export interface NemesisStrategy {
   readonly steps: StepSelection
@@ -29,6 +29,11 @@ export interface NemesisStrategy {
    * recovery; 0 for none.
    */
   readonly followsUpOneIn: number
+  /**
+   * Whether a fault that follows a send at once also loses that message and the rest of the step's
+   * messages, as if it had come in the middle of a broadcast.
+   */
+  readonly interruptsSends: boolean
   /** Whether each fault ends the previous one, whose target then returns with stale state. */
   readonly isRolling: boolean
 }
@@ -49,6 +54,7 @@ export class Nemesis {
   /** No fault is injected before this time, in µs. */
   private readyAt: Micros = 0
   private lastFaultAt: Micros
+  private interrupted = { node: -1, at: -1 }
   /** Until when steps count as right after a fault, in µs, and how many more faults may follow. */
   private followUp = { until: 0, left: 0 }
 
@@ -60,6 +66,11 @@ export class Nemesis {
     this.servers = context.isServer.flatMap((isServer, index) => (isServer ? index : []))
     this.sendCounts = new Int32Array(context.nodes.length)
     this.lastFaultAt = context.simulation.now
+  }
+
+  /** Whether a fault has cut off the messages that the node sends at this instant. */
+  interrupts(node: number, now: Micros): boolean {
+    return this.interrupted.at === now && this.interrupted.node === node
   }
 
   countSend(node: number): void {
@@ -94,7 +105,7 @@ export class Nemesis {
   private injectFault(actor: number, now: Micros, lossyPartition: LossyPartition | null): boolean {
     const { context, scheduler, previous } = this
     const { random, nodes, allowedFaults } = context
-    const { kinds, durations, cooldown, isRolling } = this.strategy
+    const { kinds, durations, cooldown, isRolling, interruptsSends } = this.strategy
     const kind = random.pick(kinds)
     const target = this.selectTarget(kind, actor)
     this.lastFaultAt = now
@@ -117,6 +128,7 @@ export class Nemesis {
       this.previous = { target, fault }
       this.followUp.until = at + fault.lasts + 2 * allowedFaults.deliveries.typicalLatency
     }
+    if (interruptsSends && target === actor) this.interrupted = { node: actor, at: now }
     this.readyAt = at + random.int(0, cooldown)
     return true
   }
@@ -130,13 +142,14 @@ export class Nemesis {
   }
 
   private selectTarget(kind: AimedFaultKind, actor: number): number {
-    const { random, nodes, allowedFaults, fixedTarget } = this.context
+    const { random, nodes, allowedFaults, fixedTarget, crashesOneNode } = this.context
     if (kind === 'wipe') {
       // Only one node ever loses its disk, so that replicated data survives.
       const candidates = allowedFaults.listTargets(kind)
       return nodes.indexOf(candidates[fixedTarget % candidates.length]!)
     }
-    const preferred = this.findPreferredTarget(actor)
+    const preferred =
+      kind === 'crash' && crashesOneNode ? fixedTarget : this.findPreferredTarget(actor)
     return preferred !== null && allowedFaults.listTemplates(kind, nodes[preferred]!).length > 0
       ? preferred
       : nodes.indexOf(random.pick(allowedFaults.listTargets(kind)))
@@ -151,8 +164,6 @@ export class Nemesis {
         return actor
       case 'busiest':
         return servers.reduce((a, b) => (sendCounts[b]! > sendCounts[a]! ? b : a), actor)
-      case 'fixed':
-        return this.context.fixedTarget
       case 'any':
         return null
       default:

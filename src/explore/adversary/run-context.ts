@@ -16,6 +16,8 @@ export interface RunContext {
   readonly isServer: readonly boolean[]
   /** The index of one server, for tactics that keep aiming at the same one. */
   readonly fixedTarget: number
+  /** Whether all crashes hit that server. */
+  readonly crashesOneNode: boolean
   /** The time in µs by which faults have ended and late messages have arrived. */
   readonly end: Micros
 }

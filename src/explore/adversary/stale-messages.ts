@@ -163,7 +163,7 @@ export class StaleMessages {
     const isSelected = ({ from, to }: OutgoingMessage) =>
       to === node || (includesOutgoing && from === node)
     for (const archived of this.archive.sample(random, isSelected, { count, isOneClass, now }))
-      this.deliver(archived, drawDuration(random, burstSpread / 32, burstSpread))
+      this.deliver(archived, drawDuration(random, burstSpread / 15, burstSpread))
   }
 
   /** May answer a message with earlier replies to its class. Returns whether it did. */

@@ -24,6 +24,8 @@ export interface Strategy {
   readonly keepsBackgroundFaults: boolean
   /** Whether rare crashes hit so few nodes that liveness can be checked; see `FaultScheduler`. */
   readonly allowsRecovery: boolean
+  /** Whether all crashes hit one server, so that a system without disks survives many. */
+  readonly crashesOneNode: boolean
   /** `null` to use `partition` faults. */
   readonly lossyPartition: LossyPartitionStrategy | null
   readonly phases: readonly Phase[]
@@ -38,7 +40,6 @@ interface Tactics {
 }
 
 interface Phase extends Tactics {
-  readonly theme: Theme
   /** When it ends, in µs. */
   readonly until: Micros
 }
@@ -48,9 +49,25 @@ interface Phase extends Tactics {
  * - `failovers`: handing over between leaders or owners
  * - `stale messages`: messages from an earlier term, request or incarnation
  * - `message rules`: retries, duplicates and unexpected orders
+ * - `asynchrony`: races in a network that delays or loses half of the messages
  * - `rare steps`: the few steps of a long run in which a crash does harm, such as a checkpoint
  */
-type Theme = 'restarts' | 'failovers' | 'stale messages' | 'message rules' | 'rare steps'
+type Theme =
+  | 'restarts'
+  | 'failovers'
+  | 'stale messages'
+  | 'message rules'
+  | 'asynchrony'
+  | 'rare steps'
+
+/** The percentage of phases of each theme that have lasting faults. */
+const outagePercent: Readonly<Record<Exclude<Theme, 'asynchrony'>, number>> = {
+  restarts: 20,
+  failovers: 100,
+  'stale messages': 85,
+  'message rules': 50,
+  'rare steps': 20,
+}
 
 const never = Number.POSITIVE_INFINITY
 
@@ -61,6 +78,7 @@ export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: 
       timeScale: 1,
       keepsBackgroundFaults: true,
       allowsRecovery: true,
+      crashesOneNode: false,
       lossyPartition: null,
       phases: [],
     }
@@ -68,23 +86,24 @@ export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: 
   const tactics = new TacticDrawer(random, allowedFaults, timeScale)
   // Late messages would not get past `partition` faults.
   const isLossy = !allowedFaults.deliveries.limitsPartitions && random.chance(3, 4)
-  const themes: Theme[] = ['restarts', 'failovers', 'message rules', 'rare steps']
+  const themes: Theme[] = ['restarts', 'failovers', 'message rules', 'asynchrony', 'rare steps']
   if (isLossy) themes.push('stale messages', 'stale messages')
   const phaseEnds = Array.from({ length: random.pick([0, 2, 5]) }, () => random.int(0, end))
   return {
     timeScale,
     keepsBackgroundFaults: !isLossy && random.chance(1, 3),
     allowsRecovery: random.chance(1, 3),
+    crashesOneNode: random.chance(1, 4),
     lossyPartition: isLossy
       ? {
           sparesLinkOneIn: random.pick([0, 0, 3]),
           staggerMax: Math.floor(timeScale * random.pick([0, 0, 0, 0.5, 1.5])),
         }
       : null,
-    phases: [...phaseEnds.sort((a, b) => a - b), end].map((until) => {
-      const theme = random.pick(themes)
-      return { theme, until, ...tactics.draw(theme, isLossy) }
-    }),
+    phases: [...phaseEnds.sort((a, b) => a - b), end].map((until) => ({
+      until,
+      ...tactics.draw(random.pick(themes), isLossy),
+    })),
   }
 }
 
@@ -104,17 +123,12 @@ class TacticDrawer {
 
   draw(theme: Theme, allowsStaleMessages: boolean): Tactics {
     const { random } = this
+    if (theme === 'asynchrony') return this.drawAsynchrony()
     const isEnabled = (mainTheme: Theme, percent: number) =>
       theme === mainTheme || random.chance(percent, 100)
-    const isSparse = theme === 'rare steps'
     const nemeses = [
-      ...(isSparse || isEnabled('restarts', 40) ? [this.drawRestarts(theme)] : []),
-      ...(isEnabled(
-        'failovers',
-        theme === 'stale messages' ? 85 : isSparse || theme === 'restarts' ? 20 : 50,
-      )
-        ? [this.drawOutages(theme)]
-        : []),
+      ...(theme === 'rare steps' || isEnabled('restarts', 40) ? [this.drawRestarts(theme)] : []),
+      ...(random.chance(outagePercent[theme], 100) ? [this.drawOutages(theme)] : []),
     ]
     return {
       nemeses: nemeses.filter(({ kinds }) => kinds.length > 0),
@@ -130,6 +144,22 @@ class TacticDrawer {
     }
   }
 
+  private drawAsynchrony(): Tactics {
+    const { random, timeScale } = this
+    return {
+      nemeses: [],
+      messageRules: {
+        ...this.drawMessageRules('asynchrony'),
+        scope: random.pick<RuleScope>(['class and link', 'class and link', 'message']),
+        ruleOneIn: 2,
+        actions: random.pick<MessageAction[]>([['delay'], ['lose', 'delay']]),
+        delayMax: timeScale,
+      },
+      staleMessages: null,
+      timers: { distinctDelays: 1, unalignedOneIn: 8 },
+    }
+  }
+
   /** Restarts that are over before anyone notices, so that a node forgets in mid-conversation. */
   private drawRestarts(theme: Theme): NemesisStrategy {
     const { random, latency } = this
@@ -137,12 +167,13 @@ class TacticDrawer {
     return {
       steps: isMain ? this.drawFrequentSteps(2, 7) : this.drawRareSteps(),
       kinds: this.drawKinds(['crash'], ['crash'], ['crash', 'wipe'], ['crash', 'crash', 'pause']),
-      targets: random.pick<TargetChoice[]>([['actor'], ['actor'], ['actor'], ['fixed']]),
+      targets: ['actor'],
       durations: [Math.ceil(latency / 50), Math.ceil(latency * random.pick([0.2, 0.2, 0.2, 4]))],
       delayMax: latency * random.pick([0, 0, 0, 0, 3]),
       cooldown: 0,
       idleMax: never,
       followsUpOneIn: random.pick([0, 2, 4]),
+      interruptsSends: random.chance(1, 3),
       isRolling: false,
     }
   }
@@ -175,9 +206,10 @@ class TacticDrawer {
       ]),
       durations: [timeScale * (isMain ? 8 : random.pick([1, 4])), 8 * timeScale],
       delayMax: random.pick([0, 0, 3 * latency, isMain ? 0 : Math.floor(timeScale / 2)]),
-      cooldown: timeScale * random.pick([0, 0, 0, 1]),
+      cooldown: timeScale * random.pick([0, 0, 0, 1, 8]),
       idleMax: timeScale * random.pick([1, 2, 4, 4]),
       followsUpOneIn: 0,
+      interruptsSends: random.chance(1, 2),
       isRolling: true,
     }
   }
@@ -202,7 +234,7 @@ class TacticDrawer {
       ['send'],
       ['send', 'disk', 'restart'],
       ['state', 'disk'],
-      ['role', 'disk'],
+      ['role', 'disk', 'restart'],
       ['event', 'restart'],
     ])
     const isUniform = signals.includes('event')
@@ -234,9 +266,10 @@ class TacticDrawer {
         ['duplicate'],
         ['lose', 'delay'],
         ['lose', 'duplicate'],
+        ['lose', 'delay', 'duplicate'],
         ['lose', 'delay', 'hold', 'duplicate'],
       ]),
-      phaseMax: timeScale * random.pick([1, 3, 8]),
+      periodMax: timeScale * random.pick([1, 3, 8]),
       delayMax:
         theme === 'restarts' ? 8 * latency : random.pick([8 * latency, timeScale, 4 * timeScale]),
       includesClients: this.allowedFaults.context.nodes.length === 1 || random.chance(1, 3),
