@@ -38,15 +38,15 @@ function runLightcone(file: string, bug: string): Outcome {
     ],
     { encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY },
   )
-  const report = stdout
+  const records = stdout
     .split('\n')
     .filter((line) => line.startsWith('{'))
     .map((line) => JSON.parse(line))
-    .find((line) => 'failures' in line)
+  const report = records.find(({ type }) => type === 'scenario')
   if (report === undefined) throw new Error(`${file} did not run:\n${stdout}${stderr}`)
   return {
     bug,
-    failedAt: report.failures[0]?.seed ?? null,
+    failedAt: records.find(({ type }) => type === 'failure')?.seed.toString() ?? null,
     // `games` is the JSON key for guided runs.
     guidedRuns: report.games,
     cpuSeconds: Number(/^CPU time: (\d+)$/m.exec(stderr)?.[1]) / 1e6,
