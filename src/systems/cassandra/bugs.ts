@@ -2,7 +2,7 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
- * Planted bugs, each of which breaks one rule. Select one with the `bug` option of nodes and
+ * Deliberate bugs, each of which breaks one rule. Select one with the `bug` option of nodes and
  * clients. `rules` overrides entries of rules.ts, and `violates` names the property that then
  * fails.
  */
@@ -18,6 +18,7 @@ export const cassandraBugs = {
     id: 'CA2',
     brokenRule: 'A coordinator ignores an in-progress accepted proposal and proposes its own.',
     violates: 'linearizability',
+    // `finishes`: whether a coordinator first completes an accepted but uncommitted proposal.
     rules: { finishes: () => false },
   },
   'purges-what-one-never-got': {
@@ -32,6 +33,7 @@ export const cassandraBugs = {
     brokenRule: 'A hint is written with its delivery time instead of the original timestamp.',
     violates: 'a newer write stays',
     rules: {
+      // The row that is delivered for a stored hint.
       hintFor: ({ deletion, cells }, now) => ({
         deletion: deletion && { ...deletion, timestamp: now },
         cells: Object.fromEntries(

@@ -1,3 +1,6 @@
+// The Cassandra node: routes each message and timer to its handler. The ring is the versioned
+// membership; its `moving` field is the join or leave in progress.
+
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
@@ -73,6 +76,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     hints: {},
     hintCount: 0,
     paxos: {},
+    // Digests of rows whose tombstones a repair has found on all replicas.
     repaired: {},
     repair: null,
     hasLeft: false,
@@ -95,6 +99,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     'repaired',
     'hasLeft',
   ],
+  // Collections that grow long, whose writes the simulator tracks incrementally.
   logs: ['rows', 'hints', 'paxos'],
   boot(state, ctx) {
     state.generation++
@@ -140,6 +145,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     validated: compareTrees,
     sync: handleSync,
     synced: handleSynced,
+    // A repair has found that all replicas have certain tombstones.
     agreed: markRepaired,
     gossipDigestSyn: handleDigestSyn,
     gossipDigestAck: handleDigestAck,
@@ -184,6 +190,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
       }
     },
   },
+  // These timers run on the monotonic clock.
   steady: ['gossip', 'speculate', 'back-off', 'timeout', 'move'],
 })
 
@@ -205,7 +212,8 @@ function whenReady<S extends Statement>(
 ) {
   return (state: CassandraNode, statement: S, ctx: Ctx) => {
     if (ctx.from !== ctx.self) validateStatement(statement, ctx.from)
-    // The network may duplicate a datagram. Only those of `ctx.call` have an id to recognize it by.
+    // The network may duplicate a datagram. Only requests sent with `ctx.call` have an id
+    // (`caller.call`) by which to recognize a duplicate.
     if (statement.type !== 'select' && ctx.connection === '' && ctx.caller.call !== 0) {
       const id = `${ctx.from} ${ctx.caller.call}`
       state.executedCalls ??= {}
@@ -238,7 +246,8 @@ function installRing(state: CassandraNode, ring: Ring, ctx: Ctx): void {
   state.moving.knownTo = []
   state.moving.streamed = []
   trackRingMembers(state, ring, ctx)
-  // A node may skip the ring that ends one change, and see the start of the next.
+  // Drop keys on any ring but a change's second, in which reads use the new replicas: a node may
+  // skip the ring that ends one change, and see the start of the next.
   if (ring.moving?.reads !== 'new') dropUnownedKeys(state, ctx)
   // A repair compares the replicas of one ring. The operator's next attempt starts it again.
   state.repair = null

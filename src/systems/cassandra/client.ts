@@ -63,7 +63,7 @@ export interface CassandraClientOptions extends PaceOptions {
    * @defaultValue 3 s
    */
   readonly timeout?: Micros
-  /** A planted bug, by its name in `cassandraBugs`. */
+  /** A deliberate bug to enable, by its name in `cassandraBugs`. */
   readonly bug?: CassandraBug
 }
 
@@ -76,6 +76,7 @@ export interface CassandraClient extends ClientProgress {
   /** Timestamp of the client's latest write, for last-write-wins ordering. */
   lastTimestamp: Micros
   current: {
+    /** The operation's id in the history. */
     readonly operation: number
     readonly input: CassandraInput
     /** Results of the statements completed so far. */
@@ -84,7 +85,10 @@ export interface CassandraClient extends ClientProgress {
     statement: Statement | null
     attempts: number
   } | null
-  /** The statements of a parent node. The first is in flight, and has been sent `attempts` times. */
+  /**
+   * The statements of the parent node, if this client is embedded in one. The first is in flight,
+   * and has been sent `attempts` times.
+   */
   requests?: { readonly statement: Statement; readonly caller: Caller; attempts: number }[]
 }
 
@@ -94,6 +98,7 @@ type Message = Statement | StatementResponse | Disconnected
 type Ctx = Context<Message, Settings, 'next' | 'timeout'>
 
 interface PlannedOperation {
+  /** Think time before the operation, in µs. */
   readonly after: Micros
   readonly input: CassandraInput
 }
@@ -107,7 +112,9 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
     client: true,
     initial(options) {
       return {
+        // The current coordinator.
         favourite: options.servers[0]!,
+        // Numbers of finished operations, and of all operations.
         over: 0,
         planned: options.operations ?? 10,
         connection: null,
@@ -156,6 +163,7 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
       },
       timeout: (state, ctx) => retryOrAbandon(state, ctx),
     },
+    // These timers run on the monotonic clock.
     steady: ['next', 'timeout'],
   },
 )
@@ -178,8 +186,8 @@ const checkOptions = is.options<CassandraClientOptions>({
  * A sequential Cassandra client. Like real drivers, it assigns write timestamps itself. An
  * operation that gets no response may or may not have taken effect.
  *
- * As a node it runs its workload. As a part it runs the statements of its parent, one at a time,
- * and gives each one response.
+ * As a node it runs its workload. Embedded in another node as a part, it runs the statements of
+ * that parent, one at a time, and gives each one response.
  * @throws UsageError if an option is invalid.
  */
 export const cassandraClient = withParsedOptions(definition, (options: CassandraClientOptions) => {
@@ -191,7 +199,10 @@ export const cassandraClient = withParsedOptions(definition, (options: Cassandra
   return { ...options, servers: (servers ?? nodes)! }
 })
 
-/** Liveness: once the cluster has healed, every client operation returns or is abandoned. */
+/**
+ * Liveness: once the cluster has healed, every client operation returns or is abandoned. `within`
+ * is the time allowed for that, in µs.
+ */
 export const everyCassandraOperationReturns = (
   options: { readonly within?: Micros } = {},
 ): Property => createOperationsReturnProperty(cassandraClient, options)

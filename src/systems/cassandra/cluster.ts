@@ -27,7 +27,8 @@ const checkOptions = is.options<ClusterOptions>({ ...serverShape, servers: is.in
 
 /**
  * Creates the founding members of a Cassandra cluster. What clients may observe depends on their
- * consistency levels, so `safety` covers only the servers.
+ * consistency levels, so the `safety` properties cover only the servers. `client` holds the options
+ * for `cassandraClient`.
  * @throws UsageError if an option is invalid.
  */
 export function cassandraCluster<const Count extends number = 3>(

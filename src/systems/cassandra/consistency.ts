@@ -33,8 +33,8 @@ const majority = (replicas: number) => Math.floor(replicas / 2) + 1
 
 /**
  * Returns the responses that a consistency level requires, given each site's replication factor and
- * the coordinator's `site`. Each pending replica adds one, so that a write is visible under both
- * the old and the new ring.
+ * the coordinator's `site`. Each pending replica (one that gets writes but no reads during a join
+ * or leave) adds one, so that a write is visible under both the old and the new ring.
  */
 export function requiredAcks(
   consistency: Consistency,

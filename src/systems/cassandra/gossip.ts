@@ -1,3 +1,6 @@
+// Gossip and failure detection. A heartbeat is a node's restart count and a counter. Messages also
+// carry the ring's epoch, so that a node with an older ring asks for the newer one.
+
 import type { NodeId } from '../../node/context.ts'
 import {
   addInterval,
@@ -68,6 +71,7 @@ export function trackRingMembers(
 /** One gossip round: marks suspected peers down and sends heartbeat digests to a random peer. */
 export function runGossipRound(state: CassandraNode, ctx: Ctx): void {
   const { gossip } = state
+  // A round that is this late means that this node was paused.
   if (ctx.steadyNow - gossip.due > ctx.options.gossipEvery) gossip.awakeSince = ctx.steadyNow
   scheduleGossip(gossip, ctx.options.gossipEvery, ctx)
   const [generation, version] = gossip.heartbeats[ctx.self]!
@@ -123,10 +127,10 @@ export function handleDigestSyn(
 
 export function handleDigestAck(
   state: CassandraNode,
-  { news, wanted, epoch }: Messages['gossipDigestAck'],
+  { news: updates, wanted, epoch }: Messages['gossipDigestAck'],
   ctx: Ctx,
 ): void {
-  mergeHeartbeats(state, news, ctx)
+  mergeHeartbeats(state, updates, ctx)
   const { heartbeats } = state.gossip
   // This node may have restarted since it sent the SYN and lost some of the wanted heartbeats.
   const available = wanted.filter((node) => heartbeats[node] !== undefined)
@@ -137,10 +141,10 @@ export function handleDigestAck(
 
 export function handleDigestAck2(
   state: CassandraNode,
-  { news }: Messages['gossipDigestAck2'],
+  { news: updates }: Messages['gossipDigestAck2'],
   ctx: Ctx,
 ): void {
-  mergeHeartbeats(state, news, ctx)
+  mergeHeartbeats(state, updates, ctx)
 }
 
 function requestRingIfNewer({ ring }: CassandraNode, epoch: number, ctx: Ctx): void {
@@ -161,6 +165,7 @@ function mergeHeartbeats(
     // A down node is marked up only after it responds to a direct echo.
     else if (gossip.down[node] !== undefined) ctx.send(node, { type: 'echo' })
     else {
+      // Intervals are stored as deviations from the nominal gossip interval.
       addInterval(
         peerState.intervals,
         ctx.steadyNow - peerState.last - ctx.options.gossipEvery,

@@ -1,3 +1,6 @@
+// Hinted handoff: a coordinator stores the writes that a replica has missed, and delivers them
+// later.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Messages } from './messages.ts'
@@ -13,17 +16,18 @@ export function storeHint(
   { key, row }: WriteRequest,
   ctx: Ctx,
 ): boolean {
-  const since = state.gossip.down[node]
+  const downSince = state.gossip.down[node]
   if (!ctx.options.hintedHandoff) return false
-  if (since !== undefined && ctx.steadyNow - since > ctx.options.hintWindow) return false
+  if (downSince !== undefined && ctx.steadyNow - downSince > ctx.options.hintWindow) return false
   state.hints[`${node}/${++state.hintCount}`] = { node, key, row, storedAt: ctx.now }
   ctx.note('a write is kept as a hint')
   return true
 }
 
 /**
- * When a hint's grace period began. A value must expire before a tombstone that followed it is
- * purged, although its hint may have been stored a whole timeout after the write.
+ * The time from which a hint's lifetime (`gcGrace`) is counted. The hint must expire before any
+ * later tombstone is purged. It may have been stored a whole timeout after the write, so a value's
+ * own timestamp is used, clamped to that range.
  */
 function getWriteTime({ row, storedAt }: Hint, ctx: Ctx): Micros {
   const written =
@@ -38,6 +42,7 @@ export function deliverHints(state: CassandraNode, ctx: Ctx): void {
     const { node, key, row } = hint
     // A later tombstone may have been purged by now, so this hint could resurrect deleted data.
     if (ctx.now - getWriteTime(hint, ctx) >= gcGrace) delete state.hints[name]
+    // `hintFor` returns the row unchanged, unless a deliberate bug overrides it.
     else if (isUp(state, node))
       ctx.send(node, { type: 'hint', hint: name, key, row: rules.hintFor(row, ctx.now) })
   }

@@ -11,7 +11,9 @@ import type { PaxosRegisters } from './messages.ts'
 import type { Ring } from './ring.ts'
 import type { CassandraNode } from './state.ts'
 
-/** All nodes that know an epoch have the same ring for it, and no node returns to an earlier one. */
+/**
+ * All nodes that know an epoch have the same ring for it, and no node returns to an earlier one.
+ */
 export const ringsAgree: Property = alwaysWithMemory(
   'rings agree',
   cassandra,
@@ -40,7 +42,7 @@ export const acceptorsKeepPromises: Property = alwaysWithMemory(
   'acceptors keep their promises',
   cassandra,
   (): Record<string, { epoch: number; paxos: Record<string, PaxosRegisters> }> => ({}),
-  (seen, { ring, paxos, acceptedBallots = {} }, { id }) => {
+  (previousByNode, { ring, paxos, acceptedBallots = {} }, { id }) => {
     for (const [key, ballots] of Object.entries(acceptedBallots)) {
       const { accepted, committed } = paxos[key] ?? {}
       const last = ballots.at(-1)!
@@ -48,8 +50,8 @@ export const acceptorsKeepPromises: Property = alwaysWithMemory(
         return `${id} forgot that it accepted ${formatValue(last)} for ${key}`
     }
     const epoch = ring?.epoch ?? 0
-    const earlier = seen[id]
-    seen[id] = { epoch, paxos: { ...paxos } }
+    const earlier = previousByNode[id]
+    previousByNode[id] = { epoch, paxos: { ...paxos } }
     if (earlier === undefined || earlier.epoch < epoch) return true
     for (const [key, before] of Object.entries(earlier.paxos)) {
       const after = Object.hasOwn(paxos, key) ? paxos[key]! : null
@@ -58,7 +60,7 @@ export const acceptorsKeepPromises: Property = alwaysWithMemory(
         return `${id} forgot its promise of ${formatValue(before.promised)} for ${key}`
       const ballot = after.accepted?.ballot ?? null
       const isNew = ballot !== null && compareBallots(ballot, before.accepted?.ballot ?? null) !== 0
-      // While the ring changes, older proposals also arrive by streaming.
+      // While a node joins or leaves (`ring.moving`), older proposals also arrive by streaming.
       if (isNew && ring?.moving === null && compareBallots(ballot, before.promised) < 0)
         return `${id} accepted ${formatValue(ballot)} for ${key} after promising ${formatValue(before.promised)}`
     }
@@ -66,14 +68,17 @@ export const acceptorsKeepPromises: Property = alwaysWithMemory(
   },
 )
 
-/** Builds a property that every running member of the ring must satisfy at the end of the run. */
+/**
+ * Builds a property that every running member of the ring must satisfy at the end of the run.
+ * `check` returns `true` or a violation message.
+ */
 function createMemberProperty(
   name: string,
   check: (state: CassandraNode, id: string, running: ReadonlySet<string>, ring: Ring) => Answer,
 ): Property {
   return createEndOfRunProperty(name, (nodes) => {
     const servers = filterByKind(nodes, cassandra).filter(
-      ({ up, isThere, state }) => up && isThere !== false && !state.hasLeft,
+      ({ up, isThere: isMember, state }) => up && isMember !== false && !state.hasLeft,
     )
     const running = new Set(servers.map(({ id }) => id))
     const [latest] = servers
@@ -91,17 +96,19 @@ function createMemberProperty(
 /** At the end of the run no join or leave is pending, and all nodes have the latest ring. */
 export const ringChangesEnd: Property = createMemberProperty(
   'ring changes end',
-  ({ ring, moving }, id, _running, latest) => {
+  ({ ring, moving: ownProgress }, id, _running, latest) => {
+    // `latest.moving` is the join or leave in progress.
     if (latest.moving !== null) return `${latest.moving.node} has yet to ${latest.moving.type}`
     if (ring?.epoch !== latest.epoch) return `${id} lacks the ring of epoch ${latest.epoch}`
     if (!ring.members.includes(id)) return `${id} has not begun to join`
-    return moving.commands.length === 0 || `${id} has not begun to leave`
+    // `commands` are the decommission commands that this node has yet to complete.
+    return ownProgress.commands.length === 0 || `${id} has not begun to leave`
   },
 )
 
 /** At the end of the run no running node is considered down, and it has received its hints. */
 export const hintsAreDelivered: Property = createMemberProperty(
-  'nodes are seen up and get their hints',
+  'nodes are previousByNode up and get their hints',
   ({ gossip, hints }, id, running) => {
     const suspect = Object.keys(gossip.down).find((node) => running.has(node))
     if (suspect !== undefined) return `${id} considers ${suspect} down`

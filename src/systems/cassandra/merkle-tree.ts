@@ -3,7 +3,7 @@ import { digestText } from './rows.ts'
 
 /** A tree has 32,768 leaves, Cassandra's maximum. Each covers a token range. */
 const FIRST_LEAF = 32_768
-/** Digests are below 2^52. */
+/** The width of each leaf's token range. Tokens are 52-bit hashes of keys. */
 const LEAF_WIDTH = 4_503_599_627_370_496 / FIRST_LEAF
 
 /**
@@ -43,8 +43,8 @@ export function buildMerkleTree(digests: Readonly<Record<string, number>>): Merk
 }
 
 /** The leaves in which two trees differ, found from the root down. */
-export function findDifferingLeaves(a: MerkleTree, b: MerkleTree, from = 1): readonly number[] {
-  if (a[from] === b[from]) return []
-  if (from >= FIRST_LEAF) return [from]
-  return [...findDifferingLeaves(a, b, 2 * from), ...findDifferingLeaves(a, b, 2 * from + 1)]
+export function findDifferingLeaves(a: MerkleTree, b: MerkleTree, subtree = 1): readonly number[] {
+  if (a[subtree] === b[subtree]) return []
+  if (subtree >= FIRST_LEAF) return [subtree]
+  return [...findDifferingLeaves(a, b, 2 * subtree), ...findDifferingLeaves(a, b, 2 * subtree + 1)]
 }

@@ -112,8 +112,8 @@ export interface ProposalRequest {
 export type Heartbeat = readonly [generation: number, version: number]
 
 /**
- * All Cassandra messages. `epoch` identifies the ring from which the coordinator chose the
- * replicas.
+ * All Cassandra messages. `request` is the coordinator's id for a statement. `epoch` identifies the
+ * ring from which the coordinator chose the replicas.
  */
 export type CassandraMessage =
   | Disconnected
@@ -127,6 +127,7 @@ export type CassandraMessage =
   | ({ readonly type: 'readRepair' } & Mutation)
   | { readonly type: 'mutated'; readonly request: string }
   | { readonly type: 'hint'; readonly hint: string; readonly key: string; readonly row: Row }
+  /** Acknowledges the hint with this id. */
   | { readonly type: 'hinted'; readonly hint: string }
   // Reads: one replica sends the row, the others a digest of theirs.
   | {
@@ -167,6 +168,7 @@ export type CassandraMessage =
       readonly promised: Ballot
     }
   // Repair, by Merkle trees.
+  /** Asks for the Merkle tree of the sender's primary range. `repair` is the repair's id. */
   | { readonly type: 'validation'; readonly repair: string; readonly epoch: number }
   | { readonly type: 'validated'; readonly repair: string; readonly tree: MerkleTree }
   | {
@@ -192,15 +194,18 @@ export type CassandraMessage =
       readonly type: 'gossipDigestAck'
       /** Heartbeats that are newer than the receiver's digests. */
       readonly news: Readonly<Record<NodeId, Heartbeat>>
+      /** Nodes whose heartbeats the sender wants in return. */
       readonly wanted: readonly NodeId[]
       readonly epoch: number
     }
   | { readonly type: 'gossipDigestAck2'; readonly news: Readonly<Record<NodeId, Heartbeat>> }
+  /** A direct probe, which a node must answer before it is marked up again. */
   | { readonly type: 'echo' }
   | { readonly type: 'echoed' }
   | { readonly type: 'ring'; readonly ring: Ring }
   | { readonly type: 'ringWanted' }
   // Nodes that join or leave.
+  /** Acknowledges a `ring` with the epoch that the sender now has. */
   | { readonly type: 'ringKnown'; readonly epoch: number }
   | { readonly type: 'streamWanted'; readonly ring: Ring }
   | {
@@ -209,6 +214,7 @@ export type CassandraMessage =
       readonly rows: Readonly<Record<string, Row>>
       readonly paxos: Readonly<Record<string, PaxosRegisters>>
     }
+  /** Acknowledges a `stream`. */
   | { readonly type: 'streamTaken'; readonly epoch: number }
 
 export type Messages = MessagesByType<CassandraMessage>

@@ -24,6 +24,7 @@ export interface Nodetool {
 }
 
 const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>('nodetool', {
+  // Clients are not targeted by generated faults.
   client: true,
   initial: () => ({ done: [] }),
   boot(_state, ctx) {
@@ -43,6 +44,7 @@ const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>(
       ctx.after(seconds(1), 'run', index)
     },
   },
+  // The timer runs on the monotonic clock.
   steady: ['run'],
 })
 

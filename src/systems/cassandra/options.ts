@@ -63,7 +63,7 @@ export interface CassandraOptions {
    * @defaultValue false
    */
   readonly bootstrap?: boolean
-  /** A planted bug, by its name in `cassandraBugs`. */
+  /** A deliberate bug to enable, by its name in `cassandraBugs`. */
   readonly bug?: CassandraBug
 }
 

@@ -1,3 +1,6 @@
+// A replica's side of lightweight transactions: one Paxos acceptor per key. A proposal whose `row`
+// is `null` is a no-op.
+
 import { getField, setField } from '../../data/kind.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
 import type { Messages, PaxosRegisters, ProposalRequest } from './messages.ts'
@@ -12,8 +15,8 @@ const emptyRegisters: PaxosRegisters = Object.freeze({
 })
 
 /**
- * Only the first ballot of a round is promised: rounds become write timestamps, which must be
- * unique.
+ * A ballot is a round number and a proposer. Of the ballots with one round, only the first to
+ * arrive is promised, because rounds become write timestamps, which must be unique.
  */
 function mayPromise({ promised }: PaxosRegisters, ballot: Ballot): boolean {
   return (

@@ -12,9 +12,10 @@ import type { CassandraNode } from './state.ts'
 interface Access {
   readonly process: string
   readonly value: string
+  /** Position of the invocation in the history, and its time in µs. */
   readonly invoked: number
   readonly invokedAt: Micros
-  /** `Infinity` for a write that timed out. */
+  /** Position of the return in the history; `Infinity` for a write that timed out. */
   readonly returned: number
 }
 
@@ -22,6 +23,7 @@ interface Access {
 interface VisibleWrite {
   readonly write: Access
   readonly since: number
+  /** Why the write must be visible, for the violation message. */
   readonly reason: string
 }
 
@@ -73,7 +75,7 @@ function groupByKey(history: History): Iterable<KeyHistory> {
   return keys.values()
 }
 
-/** The writes that a read of their value identifies: no other wrote it, nor is it the initial one. */
+/** The writes whose value is unique and not the initial one, so that a read identifies them. */
 function filterUniqueWrites(writes: readonly Access[]): Access[] {
   const counts = new Map([['null', 1]])
   for (const { value } of writes) counts.set(value, (counts.get(value) ?? 0) + 1)
@@ -227,7 +229,10 @@ interface WriteTimes {
   readonly issued: Record<Micros, true>
   /** The first timestamp seen for each key, column and value. */
   readonly first: Record<string, Micros>
-  /** Each replica's cells: their timestamp, and the time at which a client wrote them. */
+  /**
+   * Each replica's cells: their timestamp, the time at which a client wrote them, and a fingerprint
+   * of their key, column and value (`write`).
+   */
   readonly held: Record<string, { timestamp: Micros; writtenAt: Micros; write: string }>
 }
 

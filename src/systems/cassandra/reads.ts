@@ -34,6 +34,7 @@ export function coordinateRead(
     needs: [],
     sentTo: [],
     responses: {},
+    // After a digest mismatch: the merged row, and the replicas that have it (`by`).
     repaired: null,
   }
   const requestId = registerRequest(state, readRequest)
@@ -50,9 +51,9 @@ export function sendRead(
 ): void {
   const { key, consistency } = readRequest
   const locate = createNodeLocator(ctx)
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
   const up = findLiveReplicas(state, key, ctx)
-  readRequest.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site)
+  readRequest.needs = requiredAcks(consistency, placement.factors, locate(ctx.self).site)
   readRequest.responses = {}
   if (readRequest.repaired !== null)
     readRequest.abandonedRepairs = (readRequest.abandonedRepairs ?? 0) + 1
@@ -70,6 +71,7 @@ export function sendRead(
   ctx.after(ctx.options.speculativeRetry, 'speculate', requestId)
 }
 
+/** The replicas that serve reads of the key (`natural`) and are not marked down. */
 function findLiveReplicas(state: CassandraNode, key: string, ctx: Ctx): NodeId[] {
   return getLayout(state.ring!, ctx)
     .replicasOf(key)

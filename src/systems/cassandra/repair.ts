@@ -21,25 +21,27 @@ function beginRound(
   ctx: Ctx,
 ): void {
   const { ring } = state
-  // No repair runs while a node is joining or leaving.
+  // No repair runs while a node is joining or leaving (`moving`).
   if (ring === null || ring.moving !== null) return
   const name = `${state.generation}.${++state.requestCount}`
   const digests = digestPrimaryRange(state, ctx.self, ctx)
   const others = ring.members.filter((member) => member !== ctx.self)
+  // `waitsFor` lists the peers not compared yet, and `differing` the mismatched leaves by peer.
+  // `hasLearned` is set if this round brings this node new data.
   state.repair = { ...params, name, hasLearned: false, digests, waitsFor: others, differing: {} }
   ctx.broadcast({ type: 'validation', repair: name, epoch: ring.epoch }, others)
   if (others.length === 0) completePeer(state, state.repair, ctx)
 }
 
-/** Digests of the local rows whose primary replica is `primary`. */
+/** Digests of the local rows whose primary replica (the first `natural` one) is `primary`. */
 function digestPrimaryRange(
   state: CassandraNode,
   primary: NodeId,
   ctx: Ctx,
 ): Record<string, number> {
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
   const keys = Object.keys(state.rows).filter(
-    (key) => !isSystemKey(key) && layout.replicasOf(key).natural[0] === primary,
+    (key) => !isSystemKey(key) && placement.replicasOf(key).natural[0] === primary,
   )
   return Object.fromEntries(keys.map((key) => [key, digestRow(state.rows[key]!)]))
 }
@@ -60,9 +62,9 @@ export function handleValidation(
 export function compareTrees(state: CassandraNode, message: Messages['validated'], ctx: Ctx): void {
   const repair = findRepair(state, message.repair)
   if (repair === null || repair.differing[ctx.from] !== undefined) return
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
   const shared = Object.entries(repair.digests).filter(([key]) =>
-    layout.replicasOf(key).natural.includes(ctx.from),
+    placement.replicasOf(key).natural.includes(ctx.from),
   )
   const leaves = findDifferingLeaves(buildMerkleTree(Object.fromEntries(shared)), message.tree)
   repair.differing[ctx.from] = leaves
@@ -84,9 +86,9 @@ function collectRowsInLeaves(
   other: NodeId,
   ctx: Ctx,
 ): Readonly<Record<string, Row>> {
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
   const rows = Object.entries(state.rows).filter(([key]) => {
-    const { natural } = layout.replicasOf(key)
+    const { natural } = placement.replicasOf(key)
     return (
       !isSystemKey(key) &&
       natural[0] === primary &&
@@ -134,10 +136,10 @@ function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
     beginRound(state, { ...repair, round: 2 }, ctx)
     return
   }
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
   const agreed = Object.entries(repair.digests).filter(([key]) => {
     const row = getField(state.rows, key)
-    const others = layout.replicasOf(key).natural.slice(1)
+    const others = placement.replicasOf(key).natural.slice(1)
     return (
       row !== undefined &&
       latestDeletionTime(row) !== null &&
@@ -150,6 +152,7 @@ function completePeer(state: CassandraNode, repair: Repair, ctx: Ctx): void {
   state.repair = null
 }
 
+/** Records that all replicas have these rows' tombstones, which may now be purged. */
 export function markRepaired(
   state: CassandraNode,
   { digests }: Messages['agreed'],

@@ -1,3 +1,5 @@
+// A replica's local storage: applies writes, serves reads and purges tombstones.
+
 import { getField, setField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Messages, Mutation } from './messages.ts'
@@ -36,7 +38,7 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
     return
   }
   const { onlyPurgeRepairedTombstones, rules } = ctx.options
-  // Retried when a repair confirms that all replicas have the tombstone.
+  // `repaired` has the digests of rows that a repair found on all replicas. It retries the purge.
   if (
     onlyPurgeRepairedTombstones &&
     !rules.mayPurge(getField(state.repaired, key) === digestRow(row!))
@@ -91,7 +93,10 @@ export function handleRead(state: CassandraNode, message: Messages['read'], ctx:
   ctx.reply({ type: 'readResponse', request, digest: digestRow(row), row: isDigest ? null : row })
 }
 
-/** Whether this node receives the key's writes under its current ring. */
+/**
+ * Whether this node receives the key's writes under its current ring, as a regular (`natural`)
+ * replica or a `pending` one during a join or leave.
+ */
 export function isReplica({ ring }: CassandraNode, key: string, ctx: Ctx): boolean {
   const { natural, pending } = getLayout(ring!, ctx).replicasOf(key)
   return natural.includes(ctx.self) || pending.includes(ctx.self)

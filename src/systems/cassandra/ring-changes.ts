@@ -1,3 +1,5 @@
+// Joins and leaves of nodes; see `advanceRingChange`.
+
 import { ms } from '../../kernel/time.ts'
 import type { Messages, StatementResponse } from './messages.ts'
 import { membersAfterMove, type Ring, ringKey } from './ring.ts'
@@ -7,8 +9,11 @@ import { applyStream, streamKeysTo } from './streaming.ts'
 const RETRY_INTERVAL = ms(200)
 
 export const createRingChangeProgress = (): RingChangeProgress => ({
+  // Decommission commands that await a reply.
   commands: [],
+  // The ring that this node is proposing.
   proposed: null,
+  // The members that have acknowledged the current ring, and those that have finished streaming.
   knownTo: [],
   streamed: [],
 })
@@ -86,10 +91,10 @@ function computeNextRing(ring: Ring): Ring {
  * the step must wait for any.
  */
 function requestOutstandingAcks(state: CassandraNode, ring: Ring, ctx: Ctx): boolean {
-  // The members that have acknowledged the ring, and those that have finished streaming.
   const { knownTo, streamed } = state.moving
   const others = ring.members.filter((member) => member !== ctx.self)
   const unaware = others.filter((member) => !knownTo.includes(member))
+  // The next step must wait until no member is unaware of this ring.
   if (!ctx.options.rules.mayGoOn(unaware.length)) {
     ctx.broadcast({ type: 'ring', ring }, unaware)
     return true

@@ -74,6 +74,7 @@ export class Topology {
   readonly #replicaCache = new Map<string, readonly NodeId[]>()
   /** Replication factor by site. */
   readonly factors: ReadonlyMap<string, number>
+  /** Number of racks by site. */
   readonly #racks: ReadonlyMap<string, number>
 
   constructor(
@@ -157,6 +158,7 @@ function getTopology(
 
 /** Replica placement for a ring, including any join or leave in progress. */
 export class ReplicaLayout {
+  /** The placement before and after the join or leave; the same if there is none. */
   readonly old: Topology
   readonly next: Topology
   private readonly ring: Ring

@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import type { Consistency } from './consistency.ts'
 import type { Row } from './rows.ts'
 
-/** The rules of Cassandra that planted bugs break. */
+/** Cassandra's correct behaviour at each point where a deliberate bug (`bugs.ts`) overrides it. */
 export const rules = {
   /** The nodes that count as having acknowledged a write. Hints count only at level ANY. */
   whoHas: (
@@ -16,7 +16,7 @@ export const rules = {
   /** A replica serves only coordinators with the same ring epoch. */
   isSameRing: (own: number, epoch: number): boolean => own === epoch,
   /** A join or leave proceeds only when all members know its previous step. */
-  mayGoOn: (unaware: number): boolean => unaware === 0,
+  mayGoOn: (unawareMemberCount: number): boolean => unawareMemberCount === 0,
   /** With `onlyPurgeRepairedTombstones` a tombstone stays until all replicas have it. */
   mayPurge: (isRepaired: boolean): boolean => isRepaired,
   /** A read returns only after read repair has put the result on enough replicas. */

@@ -17,7 +17,10 @@ import type { CassandraSettings } from './options.ts'
 import { type LocateNode, ReplicaLayout, type Ring } from './ring.ts'
 import type { Row } from './rows.ts'
 
-/** State of a Cassandra node. Optional fields are created on first use, as states enter hashes. */
+/**
+ * State of a Cassandra node. Optional fields are created on first use, so that they do not change
+ * the state hashes of runs that never need them.
+ */
 export interface CassandraNode {
   /** Number of times the node has started. */
   generation: number
@@ -31,7 +34,9 @@ export interface CassandraNode {
   paxos: Record<string, PaxosRegisters>
   /** The ballots of the latest writes that this acceptor accepted, oldest first, by key. */
   acceptedBallots?: Record<string, readonly Ballot[]>
-  /** The ids of the `ctx.call` datagrams whose writes this node has coordinated. */
+  /**
+   * Ids of the connectionless write requests that this node has coordinated, to drop duplicates.
+   */
   executedCalls?: Record<string, true>
   /** Digests of rows with tombstones that all replicas have. */
   repaired: Record<string, number>
@@ -78,7 +83,9 @@ export interface Repair {
    */
   readonly round: 1 | 2
   hasLearned: boolean
+  /** The id of this round, which its messages carry. */
   readonly name: string
+  /** The id of the operator's command. */
   readonly command: number
   readonly caller: Caller
   /** Local row digests at the start of the round, by key. */
@@ -116,6 +123,7 @@ export interface WriteRequest {
   needs: readonly AckRequirement[]
   sentTo: NodeId[]
   acknowledgedBy: NodeId[]
+  /** The replicas for which a hint has been stored. */
   hintedFor: NodeId[]
 }
 

@@ -1,3 +1,5 @@
+// Moves data to its new replicas when a node joins or leaves.
+
 import { getField, setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import { compareBallots } from '../../protocols/paxos/ballot.ts'
@@ -28,12 +30,12 @@ export function streamKeysTo(state: CassandraNode, to: NodeId, ctx: Ctx): void {
  * factor), the primary streams it.
  */
 function keysToStream(state: CassandraNode, to: NodeId, ctx: Ctx): readonly string[] {
-  const { old, next } = getLayout(state.ring!, ctx)
+  const { old: oldPlacement, next: newPlacement } = getLayout(state.ring!, ctx)
   const keys = new Set([...Object.keys(state.rows), ...Object.keys(state.paxos)])
   return [...keys].filter((key) => {
     if (isSystemKey(key)) return false
-    const before = old.replicas(key)
-    const after = next.replicas(key)
+    const before = oldPlacement.replicas(key)
+    const after = newPlacement.replicas(key)
     if (!after.includes(to) || before.includes(to)) return false
     const losing = before.filter((node) => !after.includes(node))
     return (losing[0] ?? before[0]) === ctx.self
@@ -60,13 +62,13 @@ function mergeRegisters(a: PaxosRegisters, b: PaxosRegisters): PaxosRegisters {
 }
 
 /**
- * Drops the keys that this node no longer replicates, so that they are not stale if it regains
- * them.
+ * Drops the keys that this node no longer replicates (is no `natural` replica of), so that they are
+ * not stale if it regains them.
  */
 export function dropUnownedKeys(state: CassandraNode, ctx: Ctx): void {
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
   for (const records of [state.rows, state.paxos, state.acceptedBallots ?? {}, state.repaired])
     for (const key of Object.keys(records))
-      if (!isSystemKey(key) && !layout.replicasOf(key).natural.includes(ctx.self))
+      if (!isSystemKey(key) && !placement.replicasOf(key).natural.includes(ctx.self))
         delete records[key]
 }

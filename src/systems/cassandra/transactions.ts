@@ -20,6 +20,7 @@ import {
   respond,
 } from './state.ts'
 
+/** The range of the random delay before a rejected transaction is retried. */
 const BACK_OFF = [ms(1), ms(50)] as const
 
 /**
@@ -37,12 +38,14 @@ export function coordinateTransaction(
     caller: ctx.caller,
     ballot: { round: 0, proposer: '' },
     phase: 'prepare',
+    // The responses required for a quorum; set by `prepare`.
     needs: [],
     sentTo: [],
     promises: {},
     answeredBy: [],
     refusedBy: [],
     proposal: null,
+    // The response to send once the proposal completes; stays `null` for another coordinator's.
     result: null,
   }
   const requestId = registerRequest(state, transaction)
@@ -73,16 +76,17 @@ function prepare(
   const { site } = locate(ctx.self)
   // The keepers are the fixed replicas of the system key that stores the ring.
   const { keepers } = state.ring!
-  const layout = getLayout(state.ring!, ctx)
+  const placement = getLayout(state.ring!, ctx)
+  // Pending replicas get writes but no reads during a join or leave. They vote too.
   const { natural, pending } = isSystemKey(key)
     ? { natural: keepers, pending: [] }
-    : layout.replicasOf(key)
+    : placement.replicasOf(key)
   const isLocal = getSerialConsistency(transaction) === 'LOCAL_SERIAL'
   const participants = [...natural, ...pending].filter(
     (node) => !isLocal || locate(node).site === site,
   )
   const level = isLocal ? 'LOCAL_QUORUM' : 'QUORUM'
-  const factors = isSystemKey(key) ? new Map([['', keepers.length]]) : layout.factors
+  const factors = isSystemKey(key) ? new Map([['', keepers.length]]) : placement.factors
   transaction.needs = requiredAcks(level, factors, site, pending, locate)
   transaction.sentTo = participants.filter((node) => isUp(state, node))
   if (!isMet(transaction.needs, transaction.sentTo, locate)) {

@@ -32,9 +32,11 @@ export function coordinateWrite(
     row,
     consistency,
     caller: ctx.caller,
+    // The acknowledgements that the consistency level requires; set by `sendWrite`.
     needs: [],
     sentTo: [],
     acknowledgedBy: [],
+    // The replicas for which a hint has been stored.
     hintedFor: [],
   }
   const requestId = registerRequest(state, writeRequest)
@@ -56,15 +58,16 @@ export function sendWrite(
 ): void {
   const { key, row, consistency } = writeRequest
   const locate = createNodeLocator(ctx)
-  const layout = getLayout(state.ring!, ctx)
-  const { natural, pending } = layout.replicasOf(key)
+  const placement = getLayout(state.ring!, ctx)
+  // During a join or leave, pending replicas get writes in addition to the regular ones.
+  const { natural, pending } = placement.replicasOf(key)
   const replicas = [...natural, ...pending]
   const up = replicas.filter((node) => isUp(state, node))
   const down = replicas.filter((node) => !isUp(state, node))
   const isFirstAttempt = writeRequest.needs.length === 0
   writeRequest.needs = requiredAcks(
     consistency,
-    layout.factors,
+    placement.factors,
     locate(ctx.self).site,
     pending,
     locate,

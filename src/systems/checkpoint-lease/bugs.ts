@@ -2,8 +2,8 @@ import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
- * Planted bugs, each of which breaks one rule. Select one with the `bug` option. `rules` overrides
- * entries of rules.ts, and `violates` names the property that then fails.
+ * Deliberate bugs, each of which breaks one rule. Select one with the `bug` option. `rules`
+ * overrides entries of rules.ts, and `violates` names the property that then fails.
  */
 export const checkpointLeaseBugs = {
   'hands-its-own-lease-on': {
@@ -11,7 +11,7 @@ export const checkpointLeaseBugs = {
     brokenRule:
       'A leader that holds the lease reassigns it at once, since leaders take no checkpoints.',
     violates: 'one checkpoint at a time',
-    rules: { mayReplace: (isOver, isOwn) => isOver || isOwn },
+    rules: { mayReplace: (hasEnded, isLeadersOwn) => hasEnded || isLeadersOwn },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>
 

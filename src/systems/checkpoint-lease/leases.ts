@@ -4,8 +4,10 @@ import type { StateMachine } from '../../problems/state-machine.ts'
 
 /** Permission for one replica to take a checkpoint between two wall-clock times. */
 export interface Lease {
+  /** Leases are numbered consecutively from 1. */
   readonly number: number
   readonly holder: NodeId
+  /** Start and end of the lease in µs. */
   readonly since: Micros
   readonly until: Micros
 }

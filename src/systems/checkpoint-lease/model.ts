@@ -1,3 +1,6 @@
+// A model in which a leader lets one follower at a time take a checkpoint, by putting leases in the
+// replicated log.
+
 import { always } from '../../checkers/always.ts'
 import { each } from '../../checkers/each.ts'
 import type { Property } from '../../checkers/property.ts'
@@ -21,7 +24,7 @@ export interface CheckpointModelOptions {
    * @defaultValue 2
    */
   readonly leases?: number
-  /** A planted bug, by its name in `checkpointLeaseBugs`. */
+  /** A deliberate bug to enable, by its name in `checkpointLeaseBugs`. */
   readonly bug?: CheckpointLeaseBug
 }
 
@@ -177,8 +180,8 @@ function addGrantSteps(
 
 /**
  * An abstract model of the whole group as one node, without messages or clocks, small enough for
- * `verify`. Its steps follow the CheckpointCoordination specification in tlaplus/Examples, except
- * that links never fail.
+ * the model checker (`verify`). Its steps follow the CheckpointCoordination specification in
+ * tlaplus/Examples, except that links never fail.
  */
 export const checkpointModel: NodeFactory<CheckpointModel, CheckpointModelOptions> =
   withParsedOptions(

@@ -2,7 +2,10 @@ import { always } from '../../checkers/always.ts'
 import type { Property } from '../../checkers/property.ts'
 import { checkpointingReplica } from './replica.ts'
 
-/** No two replicas take a checkpoint at the same time. */
+/**
+ * No two replicas take a checkpoint at the same time. `isTaking` marks a checkpoint in progress,
+ * and `executed` is the number of its lease.
+ */
 export const oneCheckpointAtATime: Property = always(
   'one checkpoint at a time',
   checkpointingReplica,

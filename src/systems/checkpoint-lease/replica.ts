@@ -27,7 +27,7 @@ export interface CheckpointingReplicaOptions
    * @defaultValue 1 s
    */
   readonly lease?: Micros
-  /** A planted bug, by its name in `checkpointLeaseBugs`. */
+  /** A deliberate bug to enable, by its name in `checkpointLeaseBugs`. */
   readonly bug?: CheckpointLeaseBug
 }
 
@@ -99,6 +99,7 @@ function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {
     since: now,
     until: now + options.lease,
   }
+  // Propose the lease without a Raft client session; its number already prevents duplicates.
   log.ask(state, ctx, { type: 'command', session: '', sequence: 0, command })
 }
 

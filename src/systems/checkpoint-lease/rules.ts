@@ -1,4 +1,4 @@
-/** The rule of checkpoint leases that the planted bug breaks. */
+/** The correct behaviour at the point where a deliberate bug (`bugs.ts`) overrides it. */
 export const rules = {
   /**
    * A lease may be replaced only when it is over (`isOver`): it has expired, or its holder has

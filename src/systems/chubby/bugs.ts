@@ -2,8 +2,8 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**
- * Planted bugs, each of which breaks one rule. Select one with the `bug` option of replicas and
- * clients.
+ * Deliberate bugs. Each overrides one of the protocol's `rules`, and `violates` names the property
+ * that then fails. Select one with the `bug` option of replicas and clients.
  */
 export const chubbyBugs = {
   'answers-after-its-lease': {

@@ -1,3 +1,6 @@
+// How the master keeps clients' caches consistent: it invalidates every cached copy of a file
+// before it changes the file. A change's `f` names its operation.
+
 import type { Change } from './database.ts'
 import type { Path, SessionId } from './messages.ts'
 import { notifySession } from './sessions.ts'
@@ -5,6 +8,7 @@ import type { FileUsage, MasterContext, Purpose } from './state.ts'
 
 /** Returns the master's record of who uses a file, creating it if needed. */
 export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
+  // `announced` is the version of the last `modified` event. `underWay` counts uncommitted changes.
   master.files[path] ??= { cachedBy: [], openedBy: [], announced: '', changes: [], underWay: 0 }
   return master.files[path]
 }

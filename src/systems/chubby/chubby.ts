@@ -1,3 +1,6 @@
+// A Chubby replica: a master on top of an embedded Multi-Paxos log. Section numbers (§) refer to
+// the Chubby paper (Burrows, 2006).
+
 import { ms, seconds } from '../../kernel/time.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -104,6 +107,7 @@ function submitToLog(
 ): void {
   if (logSession === null) return
   const proposal = proposals[number]!
+  // The time of the last submission, for retries.
   proposal.proposed = ctx.steadyNow
   const { session } = logSession
   const command = {
@@ -122,8 +126,8 @@ function submitToLog(
 function retryProposals({ master, ctx }: MasterContext, state: ChubbyReplica): void {
   if (master.log === null)
     log.ask(state, ctx, { type: 'register' }, { epoch: master.epoch, number: 0 })
-  for (const [number, { proposed }] of Object.entries(master.proposals))
-    if (proposed <= ctx.steadyNow - proposalRetryInterval)
+  for (const [number, { proposed: submittedAt }] of Object.entries(master.proposals))
+    if (submittedAt <= ctx.steadyNow - proposalRetryInterval)
       submitToLog(state, master, Number(number), ctx)
   ctx.after(proposalRetryInterval, 'proposeAgain')
 }
@@ -141,6 +145,7 @@ const replica = defineNode<ChubbyReplica, ChubbyMessage, CellSettings, Timeout>(
       if (getMasterContext(state, ctx) !== null) replyWithMaster(state, ctx)
     },
     openSession(state, { sent }, ctx) {
+      // `sent` is the send time on the client's clock, `since` the arrival time on this node's.
       const { from: client, caller, steadyNow: since } = ctx
       getMasterContext(state, ctx)?.propose(
         { f: 'openSession', client },
@@ -165,6 +170,7 @@ const replica = defineNode<ChubbyReplica, ChubbyMessage, CellSettings, Timeout>(
     keepAlive: asMaster('keepAlive', replyToKeepAliveWhenDue),
     lease: asMaster('lease', expireSession),
     lockDelay: asMaster('lockDelay', endLockDelay),
+    // Deletes the ephemeral files that no client has reopened since the failover.
     sweep: asMaster('sweep', sweepEphemeralFiles),
     proposeAgain: asMaster('proposeAgain', (cell, _key, state) => retryProposals(cell, state)),
   },

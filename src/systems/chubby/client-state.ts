@@ -1,3 +1,5 @@
+// The state of the Chubby client library. Section numbers (§) refer to the Chubby paper.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { FileRequest, Outcome, Path, RequestOf, Sequencer, SessionId } from './messages.ts'
@@ -22,8 +24,8 @@ export interface ChubbyClient {
   status: 'opening' | 'safe' | 'jeopardy'
   session: SessionId | null
   /**
-   * While it opens a session, and may have had another before: when it began, on its monotonic
-   * clock.
+   * When the client began to open its next session, on its monotonic clock. Set only while it opens
+   * one and may have had another before.
    */
   openingSince?: Micros
   master: NodeId | null

@@ -1,3 +1,6 @@
+// The Chubby client library. Section numbers (§) refer to the Chubby paper (Burrows, 2006). A
+// call's `mayKeep` says that its result may be cached: no invalidation has arrived since it began.
+
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -23,7 +26,9 @@ const initialSessionState = {
   status: 'opening',
   session: null,
   leaseEnd: 0,
+  // Number of the last notice (invalidation or event) received from the master.
   heard: 0,
+  // Sequence number of the last call.
   lastNumber: 0,
 } as const
 
@@ -43,7 +48,9 @@ const client = defineNode<
     epoch: 0,
     calls: {},
     handles: {},
+    // The cache of file contents and of missing files.
     copies: {},
+    // Whether the master has responded since the last retry timer.
     isAnswered: false,
   }),
   boot: startOpeningSession,
@@ -74,7 +81,7 @@ const client = defineNode<
   steady: ['retry', 'lease', 'grace'],
 })
 
-/** The Chubby client library, to be nested in a node with `part`. */
+/** The Chubby client library, to be embedded in an application's node with `part(…)`. */
 export const chubbyClient: NodeFactory<ChubbyClient, ChubbyClientOptions> = withParsedOptions(
   client,
   resolveClientSettings,
@@ -246,6 +253,7 @@ function handleSessionOpened(
   message: Messages['sessionOpened'],
   ctx: Ctx,
 ): void {
+  // `granted` is the session's lease; its `sent` echoes the time of the request.
   const { session, epoch, granted } = message
   // Ignore a duplicate session; it expires on its own.
   if (state.session !== null || epoch !== state.epoch) return

@@ -1,3 +1,5 @@
+// The replicated database of a Chubby cell. Section numbers (§) refer to the Chubby paper.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'

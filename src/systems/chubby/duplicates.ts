@@ -3,10 +3,10 @@ import { isLockRequest } from './requests.ts'
 import type { SessionLease } from './state.ts'
 
 // The database applies each logged call once, but a late duplicate also affects the master's
-// records of handles and caches. Every call carries `waiting`, the lowest number that the client
-// still awaits, and calls below it are dropped. A blocked `acquire` holds `waiting` back, so the
-// master also remembers the latest call on each path above it: a client sends its calls on one file
-// one at a time, so an earlier call on that file is a duplicate too.
+// records of handles and caches. Every call carries `waiting`, the lowest call number that the
+// client still awaits, and calls below it are dropped. A blocked `acquire` holds `waiting` back, so
+// the master also remembers the latest call on each path above it: a client sends its calls on one
+// file one at a time, so an earlier call on that file is a duplicate too.
 
 type Call = Messages['call']
 
@@ -23,8 +23,8 @@ export function isAnswered(
 }
 
 /**
- * The earlier result of this call, if it is an `open` that found the file. Running it again would
- * create the file if that has been deleted since.
+ * The earlier result of this call (`opened`, the file's instance number), if it is an `open` that
+ * found the file. Running it again would create the file if that has been deleted since.
  */
 export function findEarlierOpen(lease: SessionLease, { number, request }: Call): Outcome | null {
   const latest = findLatestCall(lease, request.path)

@@ -46,7 +46,8 @@ const session = part('session', chubbyClient, {
       sendOperation(state, input, ctx)
       return
     }
-    // A write whose session was lost may or may not have taken effect, so its operation stays open.
+    // Record the result in the operation history; `input.f` is the operation's name. A write whose
+    // session was lost may or may not have taken effect, so its operation stays open.
     if (response.type === 'done')
       ctx.complete(
         operation,
@@ -63,6 +64,7 @@ const getServers = (options: ChubbyFileClientOptions) =>
 const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'next'>(
   'chubby-file-client',
   {
+    // The generic register workload, which calls `sendOperation` for each operation.
     ...registerClient(getServers, sendOperation),
     parts: [session],
   },
@@ -79,7 +81,10 @@ export const chubbyFileClient = withParsedOptions(
   },
 )
 
-/** Liveness: once the cell has healed, every client operation returns. */
+/**
+ * Liveness: once the cell has healed, every client operation returns. `within` is the time allowed
+ * for that, in µs.
+ */
 export const everyFileOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
   createOperationsReturnProperty(chubbyFileClient, options)
 

@@ -1,3 +1,6 @@
+// How the master handles clients' calls on files and locks. Section numbers (§) refer to the Chubby
+// paper.
+
 import { getFileUsage, invalidateAndPropose, mayCache } from './caches.ts'
 import {
   isPermitted,
@@ -23,11 +26,13 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
     ctx.reply({ type: 'sessionEnded', session })
     return
   }
+  // `waiting` is the lowest call number that the client still awaits; lower ones are duplicates.
   lease.waiting = Math.max(lease.waiting, waiting)
   if (isAnswered(lease, message)) return
   // Drop the call while any session has yet to acknowledge the failover; the client retries (§2.9,
   // step 4).
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
+  // Remember the path, so that its handle and cache entry are cleaned up when the session ends.
   lease.used[request.path] = true
   const localOutcome = findEarlierOpen(lease, message) ?? tryServeLocally(cell, message)
   recordCall(lease, message, localOutcome)
@@ -134,10 +139,11 @@ export function handleCommitted(cell: MasterContext, outcome: Outcome, purpose: 
   if (purpose.type === 'openSession') {
     const session = (outcome as { value: SessionId }).value
     const { ctx, master } = cell
-    const { caller, sent, since } = purpose
+    const { caller, sent, since: arrivedAt } = purpose
     const { lease } = ctx.options
     registerSession(cell, session, lease)
-    const granted = { sent, held: ctx.steadyNow - since, lease }
+    // `sent` echoes the client's send time; `held` is how long the request waited here.
+    const granted = { sent, held: ctx.steadyNow - arrivedAt, lease }
     ctx.replyTo(caller, { type: 'sessionOpened', session, epoch: master.epoch, granted })
   }
   // `underWay` counts the file's proposed but uncommitted changes.
@@ -156,6 +162,7 @@ function respondToCall(cell: MasterContext, outcome: Outcome, call: Call): void 
   if (type === 'acquire') {
     const index = findWaiterIndex(cell, call)
     if ('refused' in outcome && outcome.refused === lockedReason) {
+      // Join the queue of blocked `acquire` calls, or keep the position in it.
       master.waiting[index < 0 ? master.waiting.length : index] = { ...call, isProposed: false }
       return
     }
@@ -171,6 +178,7 @@ function respondToCall(cell: MasterContext, outcome: Outcome, call: Call): void 
   if ('value' in outcome) {
     // Events are sent only after the change is readable (§2.5).
     const version = `${call.change.instance}.${outcome.value}`
+    // `announced` is the version of the last event, so that a retried write sends no second one.
     if (type === 'setContents' && version !== usage.announced) {
       usage.announced = version
       for (const other of usage.openedBy)

@@ -1,3 +1,5 @@
+// The master's record of open files, and the deletion of ephemeral ones (§2.3 of the Chubby paper).
+
 import { getFileUsage, invalidateAndPropose, listPendingChanges } from './caches.ts'
 import type { Path, SessionId } from './messages.ts'
 import type { MasterContext } from './state.ts'
@@ -19,7 +21,8 @@ export function closeFile(cell: MasterContext, path: Path, session: SessionId): 
 
 /**
  * Deletes an ephemeral file that no session has open or is opening. Files from before the last
- * failover (`inherited`) are spared until clients have had time to reopen them.
+ * failover (instance numbers up to `inherited`) are spared until clients have had time to reopen
+ * them.
  */
 export function discardIfUnopened(cell: MasterContext, path: Path): void {
   const file = cell.database.files[path]
@@ -32,11 +35,14 @@ export function discardIfUnopened(cell: MasterContext, path: Path): void {
     )
   )
     return
+  // `f` names the database operation.
   const change = { f: 'discard', path, instance: file.instance } as const
   invalidateAndPropose(cell, path, change, { type: 'discard', path }, null)
 }
 
-/** Whether the master has decided to delete an ephemeral file, and the deletion is not committed. */
+/**
+ * Whether the master has decided to delete an ephemeral file, and the deletion is not committed.
+ */
 export function isBeingDiscarded(cell: MasterContext, path: Path): boolean {
   return listPendingChanges(cell, path).some(({ f }) => f === 'discard')
 }

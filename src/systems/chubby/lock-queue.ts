@@ -1,3 +1,6 @@
+// The master's queue of blocked `acquire` calls (`master.waiting`), and lock-delays: the time for
+// which a lock stays unavailable after its holder's session has expired.
+
 import { equal } from '../../data/equal.ts'
 import { type Change, findLock } from './database.ts'
 import type { Path, RequestOf } from './messages.ts'
@@ -29,6 +32,7 @@ export function grantWaitingLocks({ master, database, propose }: MasterContext):
     const isUnavailable =
       file?.instance === change.instance &&
       (file.mode === null ? file.isDelayed : !(file.mode === 'shared' && mode === 'shared'))
+    // `answers` caches the results of the session's calls.
     const hasResult = database.sessions[change.session]?.answers[change.number] !== undefined
     if (isProposed || !(hasResult || (isFirst && !isUnavailable))) continue
     waiter.isProposed = true
@@ -51,6 +55,7 @@ export function beginLockDelays(
       lockGeneration,
       ...(delayRestarts !== undefined && { delayRestarts }),
     }
+    // `delayed` holds the change to propose when each running timer fires.
     if (equal(master.delayed[path], end)) continue
     master.delayed[path] = end
     ctx.after(lock.lockDelay, 'lockDelay', path)
@@ -61,5 +66,6 @@ export function beginLockDelays(
 export function endLockDelay({ master, propose }: MasterContext, path: Path): void {
   const end = master.delayed[path]
   delete master.delayed[path]
+  // `upkeep` marks a change for which no client waits.
   if (end !== undefined) propose(end, { type: 'upkeep' })
 }

@@ -1,3 +1,5 @@
+// A lock client on top of Chubby: each lock is a file that the client opens and acquires.
+
 import { getField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Caller, Context } from '../../node/context.ts'
@@ -17,7 +19,8 @@ import { lockDelayMax } from './requests.ts'
 
 export interface ChubbyLockOptions extends ChubbyClientOptions {
   /**
-   * How long a lock stays unavailable after its holder's session expires, in µs (§2.4).
+   * How long a lock stays unavailable after its holder's session expires, in µs (Chubby paper,
+   * §2.4).
    * @defaultValue 60 s
    */
   readonly lockDelay?: Micros
@@ -58,8 +61,8 @@ const session = part('session', chubbyClient, {
     const path = getLockPath(name)
     if (response.type === 'refused') {
       // Either the directory is missing, or the session was lost and the new one tries again.
-      const isOrphan = response.why === describeMissingDirectory(request.path)
-      open(state, ctx, isOrphan ? getParentPath(request.path) : path, attempt)
+      const isDirectoryMissing = response.why === describeMissingDirectory(request.path)
+      open(state, ctx, isDirectoryMissing ? getParentPath(request.path) : path, attempt)
     } else if (request.path !== path) open(state, ctx, path, attempt)
     else if (request.type === 'open') {
       const { lockDelay = lockDelayMax } = ctx.options

@@ -1,3 +1,6 @@
+// A master's takeover, and the renewal and expiry of its sessions. Section numbers (§) refer to the
+// Chubby paper.
+
 import type { Micros } from '../../kernel/time.ts'
 import { removeCacheEntry } from './caches.ts'
 import { closeFile, discardIfUnopened } from './handles.ts'
@@ -18,16 +21,21 @@ export function createMaster(epoch: number): Master {
     log: null,
     proposals: {},
     lastProposal: 0,
+    // The sessions that have not yet acknowledged the failover.
     unaware: {},
     unawareCount: 0,
     sessions: {},
     sessionCount: 0,
+    // The number of lease grants and the sessions of the latest ones. Only properties read these.
     grants: 0,
     granted: [],
     reads: 0,
     files: {},
+    // The last file instance number from before the failover.
     inherited: 0,
+    // Blocked `acquire` calls.
     waiting: [],
+    // For each running lock-delay timer, the change that ends the delay.
     delayed: {},
   }
 }
@@ -39,13 +47,13 @@ export function createMaster(epoch: number): Master {
 export function takeOver(cell: MasterContext): void {
   const { master, database, ctx } = cell
   const { rules, lease, longLease, busyFrom, sweepAfter } = ctx.options
-  // No master has been busy unless the cell has opened that many sessions.
+  // A master with `busyFrom` sessions grants long leases, which is possible only if the cell has
+  // ever opened that many.
   const longestLease = database.lastSession >= busyFrom ? longLease : lease
   ctx.note('a cell has a new master')
   // Files up to this instance number may have handles that this master does not know about.
   master.inherited = database.lastInstance
   for (const session of Object.keys(database.sessions)) {
-    // `unaware` holds the sessions that have not yet acknowledged the failover.
     master.unaware[session] = true
     master.unawareCount++
     registerSession(cell, session, rules.inheritedLease(lease, longestLease))
@@ -97,6 +105,7 @@ export function expireSession(cell: MasterContext, session: SessionId): void {
   master.sessionCount--
   master.waiting = master.waiting.filter(({ change }) => change.session !== session)
   acknowledgeFailover(cell, session)
+  // `used` holds the paths that the session has accessed through this master.
   const locks = Object.keys({ ...cell.database.sessions[session]?.locks, ...lease.used })
   cell.propose({ f: 'endSession', session }, { type: 'endSession', locks })
   for (const path of Object.keys(lease.used)) {

@@ -1,3 +1,5 @@
+// Chubby's client API and messages. Section numbers (§) refer to the Chubby paper (Burrows, 2006).
+
 import type { Micros } from '../../kernel/time.ts'
 import type { MessagesByType, NodeId } from '../../node/context.ts'
 
@@ -110,6 +112,7 @@ export interface LeaseGrant {
  */
 export type ClientMessage =
   | { readonly type: 'masterLocation' }
+  /** `sent` is the send time on the client's clock, echoed in the reply. */
   | { readonly type: 'openSession'; readonly sent: Micros }
   | {
       readonly type: 'keepAlive'
@@ -153,6 +156,7 @@ export type MasterMessage =
       readonly notices: readonly Notice[]
     }
   | { readonly type: 'sessionEnded'; readonly session: SessionId }
+  /** The result of the `call` with this number. */
   | {
       readonly type: 'returned'
       readonly session: SessionId

@@ -1,3 +1,5 @@
+// The options of Chubby's replicas and clients. Section numbers (§) refer to the Chubby paper.
+
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
@@ -13,7 +15,7 @@ interface CommonOptions {
    * @defaultValue 10,000 (1%)
    */
   readonly driftBound?: number
-  /** A planted bug, by its name in `chubbyBugs`. */
+  /** A deliberate bug to enable, by its name in `chubbyBugs`. */
   readonly bug?: ChubbyBug
 }
 

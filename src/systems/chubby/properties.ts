@@ -1,3 +1,7 @@
+// The properties of a Chubby cell. Section numbers (§) refer to the Chubby paper. A check returns
+// `true`, a violation message, or `null` if there was nothing to check. A master's `unaware`
+// sessions have not yet acknowledged the failover.
+
 import { always } from '../../checkers/always.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { each } from '../../checkers/each.ts'
@@ -38,6 +42,7 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
   'a lease is never shortened',
   chubby,
   () => ({
+    // By session: the granting epoch, the lease's expiry time, and its longest duration so far.
     promised: {} as Record<SessionId, { epoch: number; until: Micros; longest: Micros }>,
     /** Number of grants already checked, by epoch. */
     seen: {} as Record<number, number>,

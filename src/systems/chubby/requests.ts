@@ -1,10 +1,12 @@
+// Classifies and validates client requests. Section numbers (§) refer to the Chubby paper.
+
 import { seconds } from '../../kernel/time.ts'
 import type { FileRequest, RequestOf } from './messages.ts'
 
 /** Maximum file size in characters (§4.5). */
 const contentsMax = 256 * 1_024
 
-/** Upper bound of a lock-delay (§2.4). */
+/** The longest that a lock may stay unavailable after its holder's session expires (§2.4). */
 export const lockDelayMax = seconds(60)
 
 export function isLockRequest({ type }: FileRequest): boolean {

@@ -15,7 +15,10 @@ export interface LeaseTiming {
   readonly driftBound: number
 }
 
-/** The rules of a cell and its clients that planted bugs break. */
+/**
+ * The correct behaviour of a cell and its clients at each point where a deliberate bug (`bugs.ts`)
+ * overrides it. Section numbers (§) refer to the Chubby paper.
+ */
 export const rules = {
   /** A master serves only while its lease rules out another master (§2.2). */
   mayAnswer: (isUnderLease: boolean): boolean => isUnderLease,

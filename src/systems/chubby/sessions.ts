@@ -1,3 +1,6 @@
+// Session leases and KeepAlives on the master (§2.8 of the Chubby paper). A notice is an
+// invalidation or event that is delivered with a KeepAlive reply.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { Messages, Notice, SessionId } from './messages.ts'
 import type { Master, MasterContext, SessionLease } from './state.ts'
@@ -16,11 +19,15 @@ export function registerSession(
   lease: Micros,
 ): SessionLease {
   const record = {
+    // The lease's expiry time; set below.
     until: 0,
+    // The paths that the session has accessed.
     used: {},
+    // The longest lease duration granted so far.
     longest: lease,
     notices: [],
     lastNotice: 0,
+    // The lowest call number that the client still awaits.
     waiting: 0,
     keepAlive: null,
   }
@@ -44,16 +51,17 @@ function setLeaseEnd(master: Master, session: SessionId, until: Micros): void {
 
 /**
  * Holds a KeepAlive until there is a notice to deliver or the lease is about to expire (§2.8).
- * Returns the notices that it acknowledges: those numbered up to `heard`.
+ * Returns the notices that it acknowledges: those numbered up to `lastReceived`.
  */
 export function holdKeepAlive(
   { ctx }: MasterContext,
   lease: SessionLease,
-  { sent, heard }: Messages['keepAlive'],
+  { sent, heard: lastReceived }: Messages['keepAlive'],
 ): readonly Notice[] {
+  // `sent` is the send time on the client's clock, `since` the arrival time on the master's.
   lease.keepAlive = { caller: ctx.caller, sent, since: ctx.steadyNow }
-  const acknowledged = lease.notices.filter(({ number }) => number <= heard)
-  lease.notices = lease.notices.filter(({ number }) => number > heard)
+  const acknowledged = lease.notices.filter(({ number }) => number <= lastReceived)
+  lease.notices = lease.notices.filter(({ number }) => number > lastReceived)
   return acknowledged
 }
 
@@ -79,6 +87,7 @@ export function replyToKeepAliveWhenDue({ master, ctx }: MasterContext, session:
     return
   }
   const { caller, sent, since } = lease.keepAlive
+  // A master with many sessions grants long leases, to reduce KeepAlive traffic.
   const duration = master.sessionCount >= busyFrom ? longLease : normalLease
   lease.keepAlive = null
   // Never shorten a lease that was already granted.
@@ -89,6 +98,7 @@ export function replyToKeepAliveWhenDue({ master, ctx }: MasterContext, session:
     type: 'kept',
     session,
     epoch: master.epoch,
+    // `held` is how long the KeepAlive waited here.
     granted: { sent, held: ctx.steadyNow - since, lease: lease.until - ctx.steadyNow },
     notices: lease.notices,
   })

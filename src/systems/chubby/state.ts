@@ -1,3 +1,5 @@
+// The state of a Chubby replica. Section numbers (§) refer to the Chubby paper.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import type { Change, Database } from './database.ts'
@@ -35,7 +37,7 @@ export interface Master {
   readonly files: Record<Path, FileUsage>
   /**
    * Files up to this instance number may have handles that clients have not re-registered since the
-   * failover; 0 after the sweep.
+   * failover; 0 once unopened ephemeral files have been deleted.
    */
   inherited: number
   /** Queue of `acquire` calls that are blocked on a lock. */
@@ -108,6 +110,7 @@ export interface Call {
 
 /** What to do once a change is committed. */
 export type Purpose =
+  /** `sent` is the request's send time on the client's clock, `since` its arrival time here. */
   | {
       readonly type: 'openSession'
       readonly caller: Caller
@@ -118,6 +121,7 @@ export type Purpose =
   | { readonly type: 'discard'; readonly path: Path }
   /** `locks` are the locks that the session may hold by then. */
   | { readonly type: 'endSession'; readonly locks: readonly Path[] }
+  /** No client waits for the change. */
   | { readonly type: 'upkeep' }
 
 export type Timeout = 'keepAlive' | 'lease' | 'lockDelay' | 'sweep' | 'proposeAgain'

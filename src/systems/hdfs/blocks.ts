@@ -1,3 +1,6 @@
+// The data of HDFS files. A file holds records (any plain data) with simulated sizes, so lengths
+// and offsets count records, not bytes.
+
 import { formatValue } from '../../data/format.ts'
 import { measureJson } from '../../data/serialize.ts'
 import type { Bytes } from '../../kernel/bytes.ts'

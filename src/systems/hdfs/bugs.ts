@@ -2,7 +2,8 @@ import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**
- * Planted bugs, each of which breaks one rule. Select one with the `bug` option of `hdfsCluster`.
+ * Deliberate bugs, selected with the `bug` option of `hdfsCluster`. Each overrides one of the
+ * protocol's `rules`, and `violates` names the property that then fails.
  */
 export const hdfsBugs = {
   'trusts-reports-of-an-old-pipeline': {

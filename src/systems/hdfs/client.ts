@@ -1,3 +1,6 @@
+// The HDFS client library: routes the application's requests to NameNode calls, input streams and
+// output streams, and times out slow DataNodes. `since` is when the current wait began.
+
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { isTransferring } from '../../node/connection.ts'
@@ -41,7 +44,9 @@ type RequestOf<Type> = Extract<HdfsRequest, { readonly type: Type }>
 const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('hdfs-client', {
   initial() {
     return {
+      // The lease holder name; set at boot.
       name: '',
+      // Index of the NameNode presumed to be the Active.
       nameNode: 0,
       epoch: 0,
       callId: 1,
@@ -53,6 +58,7 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
       paths: {},
       inputs: {},
       suspects: {},
+      // Whether the `watch` timer, which runs `checkTimeouts`, is set.
       isWatching: false,
     }
   },
@@ -113,8 +119,8 @@ const checkOptions = is.options<HdfsClientOptions>(
 )
 
 /**
- * The HDFS client library, to be nested in a node with `part`. Each `HdfsRequest` gets one
- * `HdfsAnswer`. Pass `hdfsCluster(…).client` as its options.
+ * The HDFS client library, to be embedded in an application's node with `part(…)`. Each
+ * `HdfsRequest` gets one `HdfsAnswer`. Pass `hdfsCluster(…).client` as its options.
  */
 export const hdfsClient: NodeFactory<HdfsClient, HdfsClientOptions> = withParsedOptions(
   definition,
@@ -152,6 +158,10 @@ function forwardToNameNode(state: HdfsClient, request: NamespaceRequest, ctx: Ct
   callNameNode(state, validateRequest(request), { caller: ctx.caller }, ctx)
 }
 
+/**
+ * Opens a file. The caller is queued as a flush of no records, so it gets its reply once the file
+ * is open.
+ */
 function openFile(state: HdfsClient, request: RequestOf<'create' | 'append'>, ctx: Ctx): void {
   openOutputStream(state, validateRequest(request), ctx)?.flushes.push({
     caller: ctx.caller,
@@ -219,6 +229,7 @@ function checkTimeouts(state: HdfsClient, ctx: Ctx): void {
     if (hasTimedOut(input, connection, options.timeout, ctx))
       handleReadFailure(state, connection, ctx)
   for (const output of outputs) {
+    // A stream that is blocked on a NameNode call is not waiting for its pipeline.
     if (output.isCalling || output.pipeline === null) continue
     const { isSetUp, unacknowledged, connection, nodes } = output.pipeline
     const isWaiting = !isSetUp || unacknowledged.length > 0

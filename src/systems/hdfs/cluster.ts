@@ -29,7 +29,7 @@ import { hdfsLiveness } from './properties/liveness.ts'
 import { hdfsSafety, singleWriter } from './properties/safety.ts'
 import type { HdfsClientOptions } from './requests.ts'
 
-/** The parts of a scenario that make a cluster, and the options of its clients. */
+/** A cluster's nodes, machines and properties, for a scenario, and the options of its clients. */
 export interface HdfsCluster<Id extends NodeId = NodeId, Standby extends boolean = false>
   extends Omit<SystemCluster<HdfsClientOptions>, 'nodes'> {
   readonly nodes: Record<Id, NodeSpec<DataNode>> &
@@ -50,6 +50,7 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
   const settings = resolveHdfsOptions(options)
   const { nameNodes, journalNodes, dataNodes, packetSize, heartbeat, timeout, softLimit } = settings
   const image = createNamespace()
+  // The `layout` option seeds the placement of the initial files, independently of the run's seed.
   const random = new Random(`hdfs/${options.layout ?? 1}`)
   const blocksByNode = new Map(dataNodes.map((node) => [node, [] as ExistingBlock[]]))
   for (const [path, file] of Object.entries(options.files ?? {}))
@@ -62,13 +63,15 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
       for (const node of chooseTargets(placement, settings, random))
         blocksByNode.get(node)!.push(existing)
     }
-  // The initial blocks of each DataNode.
-  const layout = Object.fromEntries(
+  const initialBlocksByNode = Object.fromEntries(
     [...blocksByNode].map(([node, blocks]) => [node, blocks.map(({ block }) => block)]),
   )
   return {
     nodes: Object.fromEntries([
-      ...nameNodes.map((node) => [node, createNameNode({ ...settings, image, layout })]),
+      ...nameNodes.map((node) => [
+        node,
+        createNameNode({ ...settings, image, layout: initialBlocksByNode }),
+      ]),
       ...journalNodes.map((node) => [node, createJournalNode(settings)]),
       ...[...blocksByNode].map(([node, existing]) => [
         node,
@@ -102,6 +105,7 @@ function importFile(
     )
   const file = getNextFileId(image)
   applyChange(image, { type: 'create', path, holder: '', replication, blockSize })
+  // Buffer the records, then cut them into blocks of one packet each.
   const backlog = createBacklog()
   enqueue(backlog, records, bytes)
   const blocks: ExistingBlock[] = []

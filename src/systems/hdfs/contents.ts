@@ -3,14 +3,15 @@ import type { DataNode } from './data-node/state.ts'
 import { findFile, listFilesBelow } from './name-node/directories.ts'
 import type { NameNode } from './name-node/state.ts'
 
-/** For properties: the paths of all files at or below a path, sorted. */
+/** A helper for property checks: the paths of all files at or below a path, sorted. */
 export function filesAt({ namespace }: NameNode, path: string): string[] {
   return listFilesBelow(namespace.root, path).map(([found]) => found)
 }
 
 /**
- * For properties: reads a file's records from the DataNodes' disks, up to the length that the
- * NameNode knows. Returns `null` if the file does not exist or a block has no intact replica.
+ * A helper for property checks: reads a file's records from the DataNodes' disks, up to the length
+ * that the NameNode knows. Returns `null` if the file does not exist or a block has no intact
+ * replica.
  */
 export function contentsOf(
   { namespace }: NameNode,

@@ -9,7 +9,10 @@ export interface JournalNode {
   promisedEpoch: number
   /** The epoch of the NameNode that wrote last. */
   writerEpoch: number
-  /** In log order, with gaps where this node missed a segment. */
+  /**
+   * Pieces of the edit log, each identified by its `first` transaction id. In log order, with gaps
+   * where this node missed a segment.
+   */
   segments: Segment[]
   /** Monotonic time of the last request from the current writer. */
   heardAt: Micros
@@ -22,6 +25,7 @@ export const createJournalNode = defineNode<JournalNode, HdfsMessage, Settings>(
   {
     initial: () => ({ promisedEpoch: 0, writerEpoch: 0, segments: [], heardAt: 0 }),
     persistent: ['promisedEpoch', 'writerEpoch', 'segments'],
+    // Collections that grow long, whose writes the simulator tracks incrementally.
     logs: ['segments'],
     boot(state, ctx) {
       state.heardAt = ctx.steadyNow
@@ -73,6 +77,7 @@ function sendReply(
 ): void {
   ctx.reply({
     type: 'journalReply',
+    // Echoes the id of the request.
     round,
     promisedEpoch: state.promisedEpoch,
     isRefused: segments === null,
@@ -86,8 +91,8 @@ function sendReply(
 const findSegmentIndex = ({ segments }: JournalNode, first: number): number =>
   segments.findLastIndex((segment) => segment.first < first) + 1
 
-const getSegmentsFrom = (state: JournalNode, first: number): Segment[] =>
-  state.segments.slice(findSegmentIndex(state, first))
+const getSegmentsFrom = (state: JournalNode, firstTxid: number): Segment[] =>
+  state.segments.slice(findSegmentIndex(state, firstTxid))
 
 /**
  * Stores edits in the segment that starts at transaction id `first`. A writer sends all edits that

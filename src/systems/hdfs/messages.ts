@@ -161,14 +161,17 @@ export type HdfsMessage =
       readonly copy: readonly Packet[]
     }
   | { readonly type: 'packet'; readonly packet: Packet; readonly isLast: boolean }
+  /** From a DataNode to itself: the disk has written a packet from the `upstream` connection. */
   | { readonly type: 'packetWritten'; readonly upstream: string }
+  /** Acknowledges the oldest outstanding packet, or names the node that has failed. */
   | { readonly type: 'pipelineAck'; readonly failed: NodeId | null }
   // Reading and copying.
   | { readonly type: 'readBlock'; readonly block: Block; readonly isUnderConstruction: boolean }
   | { readonly type: 'blockData'; readonly packets: readonly Packet[] | null }
-  /** The DataNode's disk is still reading the block. It stands for a trickle of data. */
+  /** The DataNode's disk is still reading the block. Keeps the reader from timing out. */
   | { readonly type: 'readProgress' }
   | { readonly type: 'checksumError'; readonly id: BlockId }
+  /** From a DataNode to itself: the disk has read a block that is to be copied to `target`. */
   | {
       readonly type: 'copyRead'
       readonly block: Block
@@ -176,6 +179,7 @@ export type HdfsMessage =
       readonly target: NodeId
     }
   | { readonly type: 'transferBlock'; readonly block: Block; readonly packets: readonly Packet[] }
+  /** From a DataNode to itself: the disk has written a copy. */
   | { readonly type: 'copyWritten'; readonly block: Block; readonly packets: readonly Packet[] }
   // The recovery of a block.
   | { readonly type: 'initReplicaRecovery'; readonly block: Block; readonly recoveryId: number }
@@ -197,7 +201,7 @@ export type Messages = MessagesByType<HdfsMessage>
 
 const headerBytes = 64
 
-/** Message sizes, in which records count with their simulated size. */
+/** The size in bytes of each message that carries records, for simulating bandwidth. */
 export const sizes: Sizes<HdfsMessage> = {
   writeBlock: ({ copy }) => headerBytes + totalBytes(copy),
   packet: ({ packet }) => headerBytes + packet.bytes,

@@ -127,7 +127,7 @@ export interface HdfsOptions<Id extends NodeId = NodeId, Standby extends boolean
    * @defaultValue 1,000,000
    */
   readonly checkpointEdits?: number
-  /** A planted bug, by its name in `hdfsBugs`. */
+  /** A deliberate bug to enable, by its name in `hdfsBugs`. */
   readonly bug?: HdfsBug
 }
 
@@ -144,6 +144,7 @@ export interface Settings extends HdfsTimes {
   readonly blockSize: Bytes
   readonly packetSize: Bytes
   readonly checkpointEdits: number
+  /** The protocol's switches, one of which `bug` may override. */
   readonly rules: Rules
 }
 
@@ -298,8 +299,8 @@ export const deadNodeTimeout = ({ recheck, heartbeat }: HdfsTimes): Micros =>
   2 * recheck + 10 * heartbeat
 
 /**
- * Upstream nodes wait longer, so that the direct neighbour of a failed node is the first to report
- * it.
+ * How long a pipeline node waits for an acknowledgement, in µs. Upstream nodes wait longer, so that
+ * the direct neighbour of a failed node is the first to report it.
  */
 export const ackTimeout = (
   { timeout, heartbeat }: Pick<HdfsTimes, 'timeout' | 'heartbeat'>,

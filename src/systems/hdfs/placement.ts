@@ -1,3 +1,5 @@
+// Replica placement. A copyset is a configured group of DataNodes that may hold a block together.
+
 import type { Random } from '../../kernel/random.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Settings } from './options.ts'

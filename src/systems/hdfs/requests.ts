@@ -3,14 +3,15 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Block } from './blocks.ts'
 
-/**
- * Options of `hdfsClient`; pass `hdfsCluster(…).client`. The fields are described in `HdfsOptions`.
- */
+/** Options of `hdfsClient`; pass `hdfsCluster(…).client`. Times are in µs. */
 export interface HdfsClientOptions {
   readonly nameNodes: readonly NodeId[]
   readonly packetSize: Bytes
+  /** The cluster's heartbeat interval, which also scales the client's retry delays. */
   readonly heartbeat: Micros
+  /** How long the client waits for a silent DataNode. */
   readonly timeout: Micros
+  /** Time without renewal after which another client may take over a lease. */
   readonly softLimit: Micros
 }
 

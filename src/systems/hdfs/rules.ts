@@ -1,9 +1,10 @@
-/** The rules of HDFS that planted bugs break. */
+/** The correct behaviour of HDFS at each point where a deliberate bug (`bugs.ts`) overrides it. */
 export const rules = {
   /** Replica reports from before a pipeline recovery do not count for the committed block. */
   trustsOldReportsAtCommit: (): boolean => false,
   /**
-   * A recovered pipeline uses a new generation stamp, which marks the dropped replicas as stale.
+   * The stamp for a pipeline recovery. A recovered pipeline uses a new generation stamp, which
+   * marks the dropped replicas as stale.
    */
   stampOfRecovery: (_current: number, next: number): number => next,
   /**
@@ -15,7 +16,10 @@ export const rules = {
   admitsEpoch: (epoch: number, promised: number): boolean => epoch >= promised,
   /** A new Active replays the whole journal first. */
   catchesUp: (): boolean => true,
-  /** Only data that all unfinished replicas have can have been acknowledged. */
+  /**
+   * A recovered block gets the shortest length: only data that all unfinished replicas have can
+   * have been acknowledged.
+   */
   recoveredLength: (lengths: readonly number[]): number => Math.min(...lengths),
   /** The number of racks that a block must span. */
   racksNeeded: (replication: number, racks: number): number => Math.min(2, replication, racks),

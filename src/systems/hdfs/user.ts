@@ -52,6 +52,7 @@ const dfs = part('dfs', hdfsClient, {
     ctx: Ctx,
     [operation, startTime]: [number, Micros],
   ) {
+    // Record the response in the operation history that the checkers read.
     ctx.complete(operation, answer)
     if (answer.type === 'records') ctx.measure('read', ctx.steadyNow - startTime, 'µs')
     state.asked = null
@@ -109,11 +110,15 @@ function runNextStep(state: HdfsUser, ctx: Ctx): void {
   else if (typeof step === 'number') ctx.after(step, 'next')
   else {
     state.asked = step
+    // The last argument is passed back to `answered`.
     dfs.ask(state, ctx, step, [ctx.invoke(step), ctx.steadyNow])
   }
 }
 
-/** Generates one operation as a group of steps, so that shrinking never leaves a file open. */
+/**
+ * Generates one operation as a group of steps, so that a file is never left open when a failing run
+ * is minimized by removing operations.
+ */
 function generateOperation(
   name: string,
   { heartbeat, packetSize }: HdfsClientOptions,

@@ -1,3 +1,5 @@
+// The assignors, which divide the partitions of topics among the members of a consumer group.
+
 import { listPartitions, type PartitionCounts } from './partitions.ts'
 import type { Assignment, Subscription } from './requests.ts'
 import type { Rules } from './rules.ts'
@@ -44,12 +46,12 @@ export function computeStickyAssignment(members: Members, counts: PartitionCount
       .sort((a, b) => b.owned.length - a.owned.length)
       .map(({ id, owned }, index, { length }) => {
         const quota = Math.ceil((partitions.length - index) / length)
-        return { id, quota, kept: owned.slice(0, quota) }
+        return { id, quota, retained: owned.slice(0, quota) }
       })
-    for (const { kept } of shares) for (const partition of kept) pool.delete(partition)
+    for (const { retained } of shares) for (const partition of retained) pool.delete(partition)
     const free = [...pool]
-    for (const { id, quota, kept } of shares)
-      assignment[id]!.push(...kept, ...free.splice(0, quota - kept.length))
+    for (const { id, quota, retained } of shares)
+      assignment[id]!.push(...retained, ...free.splice(0, quota - retained.length))
   }
   return assignment
 }
@@ -67,6 +69,7 @@ export function computeCooperativeAssignment(
   for (const { owned, generation } of Object.values(members))
     for (const partition of owned)
       latestGenerations.set(partition, Math.max(generation, latestGenerations.get(partition) ?? 0))
+  // If two members claim to own a partition, only the later generation's claim counts.
   const validClaims = Object.entries(members).map(
     ([id, { topics, owned, generation }]) =>
       [

@@ -3,9 +3,10 @@ import { admission } from './log/producers.ts'
 import { type ReplicationVariant, type Rules, replicationVariants, rules } from './rules.ts'
 
 /**
- * Planted bugs, each of which breaks one rule. Pass K17 and K18 to the `bug` option of consumers,
- * and the others to that of the cluster. ISR is the set of in-sync replicas; ELR is the set of
- * eligible leader replicas (KIP-966).
+ * Deliberate bugs that show what the properties catch. Each overrides some of the protocol's
+ * `rules`, and `violates` names the property that then fails. Pass K17 and K18 to the `bug` option
+ * of consumers, and the others to that of the cluster. ISR is the set of in-sync replicas; ELR is
+ * the set of eligible leader replicas (KIP-966).
  */
 export const kafkaBugs = {
   'truncates-to-its-watermark': {
@@ -76,6 +77,7 @@ export const kafkaBugs = {
     id: 'K13b',
     brokenRule: 'A broker remembers one batch of a producer that has five in flight.',
     violates: 'intact logs',
+    // The last argument is the number of batches remembered for deduplication.
     rules: { admission: (producers, stamp) => admission(producers, stamp, 1) },
   },
   'hands-out-the-old-epoch': {

@@ -12,8 +12,9 @@ import {
 
 /**
  * Creates a Kafka cluster: the nodes of `kafka(options)` and their properties. Clients find the
- * brokers by name, so `client` is empty. An unclean election may lose committed records, so if a
- * topic allows one, `safety` covers only the controllers and the consumer groups.
+ * brokers by name, so `client` (the options to pass to them) is empty. An unclean election may lose
+ * committed records, so if a topic allows one, `safety` covers only the controllers and the
+ * consumer groups.
  * @throws UsageError if an option is invalid.
  */
 export function kafkaCluster<

@@ -67,6 +67,7 @@ type ControlMessage =
       readonly partition: string
       readonly state: PartitionState
     }
+  /** An operator's command. `command` is its index in the operator's list. */
   | {
       readonly type: 'administer'
       readonly command: number
@@ -76,6 +77,7 @@ type ControlMessage =
       /** Epoch of the `confirmCommand` that this message responds to. */
       readonly confirmedIn?: number
     }
+  // A new controller asks the operator whether a command is still wanted.
   | { readonly type: 'confirmCommand'; readonly command: number; readonly epoch: number }
   | { readonly type: 'administered'; readonly command: number }
 
@@ -104,6 +106,7 @@ type BrokerMessage =
       readonly end: Position
       readonly highWatermark: number
     }
+  /** The follower is behind the leader's first retained offset, and must restart from there. */
   | {
       readonly type: 'logStart'
       readonly id: FetchId
@@ -117,6 +120,7 @@ type BrokerMessage =
       readonly type: 'writeTxnMarker'
       readonly partition: string
       readonly producer: ProducerIdentity
+      /** Whether the marker is a commit rather than an abort. */
       readonly commits: boolean
     }
   | {
@@ -134,6 +138,7 @@ type BrokerMessage =
 export type KafkaApplicationMessage =
   | { readonly type: 'send'; readonly key?: string; readonly value: unknown }
   | { readonly type: 'sent'; readonly partition: string; readonly offset: number | null }
+  /** `isInDoubt`: the record may have been written despite the error. */
   | { readonly type: 'notSent'; readonly error: KafkaError; readonly isInDoubt: boolean }
   | {
       readonly type: 'records'

@@ -28,6 +28,7 @@ export interface PartitionState {
 export interface Registration {
   /** A random id that the broker picks each time it starts. */
   readonly incarnation: number
+  /** The offset of this registration in the metadata log. */
   readonly brokerEpoch: number
   readonly isFenced: boolean
 }

@@ -121,7 +121,7 @@ export interface KafkaOptions<
    * @defaultValue `'kip-966'`, the current one
    */
   readonly replication?: ReplicationVariant
-  /** A planted bug, by its name in `kafkaBugs`. */
+  /** A deliberate bug to enable, by its name in `kafkaBugs`. */
   readonly bug?: KafkaBug
 }
 
@@ -146,11 +146,12 @@ export interface Settings extends Readonly<typeof defaultTimes> {
   readonly partitionCounts: PartitionCounts
   /** Settings of the coordinators' internal topics. */
   readonly internalTopic: Topic
-  /** Also the broker's request timeout. */
+  /** Interval of a broker's heartbeats in µs, which is also its request timeout. */
   readonly heartbeatInterval: Micros
   readonly groupHeartbeatInterval: Micros
   /** Delay before a refused fetch is retried. */
   readonly backoff: Micros
+  /** The protocol's switches, as set by `replication` and `bug`. */
   readonly rules: Rules
 }
 

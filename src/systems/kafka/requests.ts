@@ -73,7 +73,7 @@ export type Request =
       readonly readsCommitted: boolean
       /** Maximum number of log entries to read. */
       readonly most: number
-      /** Distinguishes consumers that are parts of the same node. */
+      /** Distinguishes consumers embedded in the same node. */
       readonly clientId?: number
     }
   | { readonly type: 'listOffsets'; readonly readsCommitted: boolean }
@@ -83,6 +83,7 @@ export type Request =
       readonly producer: ProducerIdentity
       readonly partitions: readonly string[]
     }
+  /** `commits`: whether to commit rather than abort. */
   | { readonly type: 'endTxn'; readonly producer: ProducerIdentity; readonly commits: boolean }
   | {
       readonly type: 'txnOffsetCommit'
@@ -152,6 +153,7 @@ export type Response =
       readonly next: Position
       readonly changed: PartitionState | null
     }
+  /** The consumer has read records that the leader lacks, and must go back to `offset`. */
   | { readonly type: 'truncated'; readonly offset: number }
   | { readonly type: 'offsetRange'; readonly earliest: number; readonly latest: number }
   | {
@@ -181,5 +183,6 @@ export interface Header {
    * partition and slot.
    */
   readonly slot: string
+  /** Id of this attempt of the call. */
   readonly correlation: number
 }

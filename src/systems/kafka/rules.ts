@@ -9,8 +9,8 @@ import { admission, lastStableOffset } from './log/producers.ts'
 type Truncation = 'toWatermark' | 'askOnce' | 'askUntilCommon' | 'onFetch'
 
 /**
- * The rules behind Kafka's guarantees. Earlier versions lacked some of them, and each planted bug
- * breaks one.
+ * The rules behind Kafka's guarantees. Earlier versions lacked some of them, and each deliberate
+ * bug in `bugs.ts` breaks one. ISR is a partition's set of in-sync replicas.
  */
 export const rules = {
   truncation: 'onFetch' as Truncation,
@@ -25,7 +25,10 @@ export const rules = {
   fencesFollowers: true,
   /** Only fetches of its own epoch move the watermark of a leader. */
   fencesWatermark: true,
-  /** The end offset of a divergent log does not show how much of the leader's log it has. */
+  /**
+   * Whether a fetch from a divergent log counts as progress. It must not: its offset does not show
+   * how much of the leader's log it has.
+   */
   countsDivergingFetch: false,
   /**
    * A follower must reach the start of the leader's epoch to join the ISR: a new leader's watermark
@@ -61,7 +64,9 @@ export const rules = {
   movesInTwoRounds: true,
   /** KIP-848: a member owns a partition until it sends a heartbeat without it. */
   awaitsRevocation: true,
-  /** Readers that have seen a value get time to see its tombstone. */
+  /**
+   * When a tombstone may be dropped. Readers that have seen a value get time to see its deletion.
+   */
   deleteHorizon: (now: Micros, deleteRetention: Micros): Micros => now + deleteRetention,
 }
 

@@ -4,7 +4,7 @@ import { type Rules, rules } from './rules.ts'
 const violates = 'mutual exclusion at the store'
 
 /**
- * Planted bugs, each of which breaks one rule. Select one with the `bug` option of servers and
+ * Deliberate bugs, each of which breaks one rule. Select one with the `bug` option of servers and
  * clients. `rules` overrides entries of rules.ts, and `violates` names the property that then
  * fails.
  */

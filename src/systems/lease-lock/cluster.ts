@@ -16,7 +16,7 @@ const checkOptions = is.options<LeaseLockClusterOptions>({ ...serverShape, serve
 
 /**
  * Creates a lease lock service with the servers `n1`, `n2`, …, and the properties of its Raft
- * group. `client` has the servers' `ttl`.
+ * group. `client` holds the options for `leaseLock`, including the servers' `ttl`.
  * @throws UsageError if an option is invalid.
  */
 export function leaseLockCluster(

@@ -30,7 +30,7 @@ export interface LeaseLockOptions {
    * @defaultValue 10,000 (1%)
    */
   readonly driftBound?: number
-  /** A planted bug, by its name in `leaseLockBugs`. */
+  /** A deliberate bug to enable, by its name in `leaseLockBugs`. */
   readonly bug?: LeaseLockBug
 }
 
@@ -57,6 +57,7 @@ export interface LeaseLock {
 
 interface LockAttempt {
   caller: Caller
+  /** A name unique to this attempt, under which it waits in the lock's queue. */
   readonly owner: string
   /** Conservative end of the lease, on the client's monotonic clock. */
   leaseEnd: Micros
@@ -65,6 +66,7 @@ interface LockAttempt {
   isAnswered: boolean
 }
 
+/** The timers: `renew` renews a lease, and `over` fires when it expires. */
 type Ctx = Context<LockRequest | LockAnswer | LeaseMessage, Settings, 'renew' | 'over'>
 
 const client = defineNode<
@@ -76,7 +78,7 @@ const client = defineNode<
   initial: ({ servers }) => ({ attempts: 0, server: servers[0]!, wanted: {} }),
   persistent: ['attempts'],
   boot(state, ctx) {
-    // After a wipe, messages about the earlier attempts may still arrive.
+    // If the disk was wiped, skip the numbers of earlier attempts, whose messages may still arrive.
     state.attempts ||= getFirstRequestNumber(ctx)
   },
   on: {
@@ -127,6 +129,7 @@ const client = defineNode<
       ctx.replyTo(caller, { type: 'lost', name })
     },
   },
+  // These timers run on the monotonic clock.
   steady: ['renew', 'over'],
 })
 
@@ -179,7 +182,9 @@ function renew(state: LeaseLock, ctx: Ctx, name: string): void {
   ctx.after(ctx.options.renewEvery, 'renew', name)
 }
 
-/** The client counts a lease from its request, which is earlier than the servers' start. */
+/**
+ * Extends the lease from the time of the request (`sent`), so it ends earlier than on the servers.
+ */
 function handleRenewed(
   state: LeaseLock,
   { owner, sent, token }: Messages['renewed'],
@@ -190,7 +195,8 @@ function handleRenewed(
   const [name, attempt] = found
   const { lease, rules } = ctx.options
   attempt.isAnswered = true
-  // A renewal as a waiter (after requeueing) must not extend a grant that arrives late.
+  // No token means that the client is still waiting. Such a renewal must not extend the lease: the
+  // client may have been requeued, and the reply with its earlier grant may arrive late.
   if (token === null) return
   attempt.leaseEnd = Math.max(attempt.leaseEnd, sent + lease)
   if (!rules.mayHold(attempt.leaseEnd, ctx.steadyNow)) return

@@ -9,7 +9,10 @@ export type LeaseMessage =
    */
   | { readonly type: 'renew'; readonly name: string; readonly owner: string; readonly sent: Micros }
   | { readonly type: 'release'; readonly name: string; readonly owner: string }
-  /** The lease was renewed. `token` is `null` while the owner is still waiting. */
+  /**
+   * The lease was renewed. `token` is the fencing token, or `null` while the owner is still
+   * waiting.
+   */
   | {
       readonly type: 'renewed'
       readonly owner: string

@@ -12,7 +12,7 @@ export interface Queue {
 /** A command of the replicated log; `f` names the operation. */
 export type QueueCommand =
   | { readonly f: 'enter' | 'leave' | 'find'; readonly name: string; readonly owner: string }
-  /** A no-op for a newly elected leader. */
+  /** Despite its name, a no-op. */
   | { readonly f: 'all' }
 
 /** An owner's status: `null` if it is not queued. `token` is set only if it holds the lock. */

@@ -1,10 +1,10 @@
 import type { Micros } from '../../kernel/time.ts'
 
-/** The rules of lease locks that planted bugs break. */
+/** The correct behaviour at each point where a deliberate bug (`bugs.ts`) overrides it. */
 export const rules = {
   /** A waiter may take a granted lock only while its own lease is valid. */
   mayHold: (leaseEnd: Micros, now: Micros): boolean => now < leaseEnd,
-  /** A grant is announced only after a majority has replicated it. */
+  /** Whether a grant is announced at once, instead of after a majority has replicated it. */
   answersAtOnce: (): boolean => false,
 }
 

@@ -33,7 +33,7 @@ export interface LeaseServerOptions extends Pick<RaftOptions, 'electionTimeout' 
    * @defaultValue `ttl` / 8
    */
   readonly lookEvery?: Micros
-  /** A planted bug, by its name in `leaseLockBugs`. */
+  /** A deliberate bug to enable, by its name in `leaseLockBugs`. */
   readonly bug?: LeaseLockBug
 }
 
@@ -61,7 +61,10 @@ interface LeaderState {
   ending: string[]
 }
 
-/** Context of a log request. `renewal` is set if the request serves a client's renewal. */
+/**
+ * Context of a log request. `renewal` is set if the request serves a client's renewal; its `sent`
+ * is the client's send time, to be echoed.
+ */
 interface RequestContext {
   readonly term: number
   readonly renewal?: { readonly caller: Caller; readonly owner: string; readonly sent: Micros }
@@ -71,7 +74,7 @@ type Ctx = Context<LeaseMessage, Settings, 'look'>
 
 /**
  * The Raft instance nested in the server. `changed` runs after each of its events, and `answered`
- * receives its responses to `log.ask`.
+ * receives its responses to `log.ask`. `log.at(state)` returns its state.
  */
 const log = part('log', raft, {
   options: ({ raft }: Settings) => raft,
@@ -84,14 +87,14 @@ const log = part('log', raft, {
     log.ask(state, ctx, { type: 'register' }, { term })
   },
   answered(state: LeaseServer, response: LogResponse, ctx: Ctx, { term, renewal }: RequestContext) {
-    const { reign } = state
-    if (reign?.term !== term) return
-    if (response.type === 'registered') reign.session = response.session
+    const { reign: leaderState } = state
+    if (leaderState?.term !== term) return
+    if (response.type === 'registered') leaderState.session = response.session
     if (response.type !== 'result' || renewal === undefined) return
     const { caller, owner, sent } = renewal
     const entry = response.output as QueueEntry
-    if (entry === null || reign.ending.includes(owner)) return
-    reign.leases[owner] = ctx.steadyNow + ctx.options.ttl
+    if (entry === null || leaderState.ending.includes(owner)) return
+    leaderState.leases[owner] = ctx.steadyNow + ctx.options.ttl
     ctx.replyTo(caller, { type: 'renewed', owner, sent, token: entry.token })
   },
 })
@@ -106,7 +109,7 @@ const server = defineNode<LeaseServer, LeaseMessage, Settings, 'look'>('lease-se
       if (state.reign !== null) propose(state, state.reign, { f: 'leave', name, owner }, ctx)
     },
   },
-  // `look` is the periodic check for expired leases.
+  // `look` is the periodic check for expired leases. It runs on the monotonic (`steady`) clock.
   timeout: { look: expireLeases },
   steady: ['look'],
 })
@@ -141,15 +144,15 @@ function getAppliedQueues(state: LeaseServer): Queues {
 }
 
 function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx: Ctx): void {
-  const { reign } = state
-  if (reign === null) {
+  const { reign: leaderState } = state
+  if (leaderState === null) {
     const { role } = log.at(state)
     ctx.reply({ type: 'notLeading', leader: role.type === 'follower' ? role.leader : null })
     return
   }
   const { rules } = ctx.options
-  if (reign.ending.includes(owner)) return
-  const { term } = reign
+  if (leaderState.ending.includes(owner)) return
+  const { term } = leaderState
   const renewal = { caller: ctx.caller, owner, sent }
   const queues = getAppliedQueues(state)
   // Read through the log to confirm leadership, because another leader may have reassigned the
@@ -159,9 +162,10 @@ function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'
     return
   }
   const { owners, token } = getField(queues, name) ?? { owners: [], token: 0 }
+  // Only a deliberate bug grants the lock before that is replicated.
   if (rules.answersAtOnce() && owners.length === 0)
     ctx.reply({ type: 'renewed', owner, sent, token: token + 1 })
-  propose(state, reign, { f: 'enter', name, owner }, ctx, renewal)
+  propose(state, leaderState, { f: 'enter', name, owner }, ctx, renewal)
 }
 
 function propose(
@@ -189,16 +193,16 @@ function propose(
  */
 function expireLeases(state: LeaseServer, ctx: Ctx): void {
   ctx.after(ctx.options.lookEvery, 'look')
-  const { reign } = state
-  if (reign === null) return
-  const { leases } = reign
-  reign.ending = []
+  const { reign: leaderState } = state
+  if (leaderState === null) return
+  const { leases } = leaderState
+  leaderState.ending = []
   for (const [name, { owners }] of Object.entries(getAppliedQueues(state)))
     for (const owner of owners) {
       const until = (leases[owner] ??= ctx.steadyNow + ctx.options.ttl)
       if (until > ctx.steadyNow) continue
       ctx.note('a lease ends')
-      reign.ending.push(owner)
-      propose(state, reign, { f: 'leave', name, owner }, ctx)
+      leaderState.ending.push(owner)
+      propose(state, leaderState, { f: 'leave', name, owner }, ctx)
     }
 }

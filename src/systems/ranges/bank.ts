@@ -1,3 +1,6 @@
+// A bank whose accounts are keys in a range-sharded store. `f` names an operation. The client is a
+// generator: `yield*` suspends it until a response or a timer arrives.
+
 import { impossible, type Model } from '../../checkers/linearizability/model.ts'
 import type { Property } from '../../checkers/property.ts'
 import { equal } from '../../data/equal.ts'
@@ -48,11 +51,11 @@ const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range
     const operations = ctx.operations as readonly { after: Micros; input: BankInput }[]
     startRouter(state, ctx)
     state.planned = operations.length
-    for (const { after, input } of operations) {
-      yield* ctx.sleep(after)
+    for (const { after: thinkTime, input } of operations) {
+      yield* ctx.sleep(thinkTime)
       const operation = ctx.invoke(input)
       ctx.complete(operation, yield* transact(state, ctx, input))
-      // Counts finished operations.
+      // `over` counts the finished operations, out of `planned`.
       state.over++
     }
   },
@@ -141,6 +144,9 @@ export function bankModel(accounts: Readonly<Balances>): Model<Balances, BankInp
   }
 }
 
-/** Liveness: once the stores have healed, every transfer and balance read returns. */
+/**
+ * Liveness: once the stores have healed, every transfer and balance read returns. `within` is the
+ * time allowed for that, in µs.
+ */
 export const everyTransferReturns = (options: { readonly within?: Micros } = {}): Property =>
   createOperationsReturnProperty(rangeBank, options)

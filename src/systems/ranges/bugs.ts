@@ -3,9 +3,9 @@ import { contains } from './routes.ts'
 import { mayServe, type Rules, rules } from './rules.ts'
 
 /**
- * Planted bugs, each of which breaks one rule. Select one with the `bug` option of stores, drivers
- * and clients. `rules` overrides entries of rules.ts, and `violates` names the property that then
- * fails.
+ * Deliberate bugs, each of which breaks one rule. Select one with the `bug` option of stores,
+ * drivers and clients. `rules` overrides entries of rules.ts, and `violates` names the property
+ * that then fails.
  */
 export const rangeBugs = {
   'reads-whatever-the-epoch': {

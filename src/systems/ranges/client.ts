@@ -1,3 +1,6 @@
+// The client of a range-sharded store. It is a generator: `yield*` suspends it until a response or
+// a timer arrives.
+
 import type { KeyValueInput } from '../../checkers/models/key-value.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
@@ -28,7 +31,7 @@ export interface RoutingOptions {
    * @defaultValue 300 ms
    */
   readonly timeout?: Micros
-  /** A planted bug, by its name in `rangeBugs`. */
+  /** A deliberate bug to enable, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 
@@ -150,10 +153,11 @@ const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('ran
     }[]
     startRouter(state, ctx)
     state.planned = operations.length
-    for (const { after, input } of operations) {
-      yield* ctx.sleep(after)
+    for (const { after: thinkTime, input } of operations) {
+      yield* ctx.sleep(thinkTime)
       const operation = ctx.invoke(input)
       ctx.complete(operation, yield* perform(state, ctx, input))
+      // Count the finished operation.
       state.over++
     }
   },
@@ -179,6 +183,9 @@ export const rangeClient = withParsedOptions(definition, (options: RangeClientOp
   checkOptions(options, 'rangeClient()'),
 )
 
-/** Liveness: once the stores have healed, every client operation returns. */
+/**
+ * Liveness: once the stores have healed, every client operation returns. `within` is the time
+ * allowed for that, in µs.
+ */
 export const everyRangeOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
   createOperationsReturnProperty(rangeClient, options)

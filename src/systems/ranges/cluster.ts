@@ -25,23 +25,23 @@ const checkOptions = is.options<RangeClusterOptions>({
 })
 
 /**
- * Creates the stores `s1`, `s2`, …, a placement driver called `driver` that numbers its moves, and
- * their properties.
+ * Creates the stores `s1`, `s2`, …, a placement driver called `driver`, and their properties. The
+ * driver numbers its orders to move ranges, so that a late one cannot undo a newer one.
  * @throws UsageError if an option is invalid.
  */
 export function rangeCluster(
   options: RangeClusterOptions = {},
 ): SystemCluster<RoutingOptions> & { readonly stores: readonly NodeId[] } {
   const { servers: count = 3, placement, ...store } = checkOptions(options, 'rangeCluster()')
-  const planted = store.bug === undefined ? {} : { bug: store.bug }
+  const bugOption = store.bug === undefined ? {} : { bug: store.bug }
   const storeNodes = cluster(count, rangeStore({ ...store, driver: 'driver' }), 's')
   const stores = Object.keys(storeNodes)
-  const driver = placementDriver({ numbered: true, ...placement, ...planted, stores })
+  const driver = placementDriver({ numbered: true, ...placement, ...bugOption, stores })
   return {
     nodes: { ...storeNodes, driver },
     servers: [...stores, 'driver'],
     stores,
-    client: { driver: 'driver', ...planted },
+    client: { driver: 'driver', ...bugOption },
     safety: [...raftSafety, raftStatesAgree, eachKeyHasOneRange, foundingMembersAgree],
     liveness: [everyKeyIsServed()],
   }

@@ -13,8 +13,8 @@ interface Entry {
 export type Data = Record<string, Entry>
 
 /**
- * Single-key reads and writes, and the two-phase commit steps on a key. A transaction's write is
- * invisible until it commits.
+ * Single-key reads and writes, and the two-phase commit steps on a key. `f` names the operation. A
+ * transaction's write is invisible until it commits.
  */
 export type DataInput =
   | (KeyValueInput & { readonly key: string })

@@ -15,6 +15,7 @@ export type Step = { readonly at: Micros } & (
   /** Merges the range of `key` into the adjacent range of `into`. */
   | { readonly type: 'merge'; readonly key: string; readonly into: string }
   | { readonly type: 'move'; readonly key: string; readonly members: readonly NodeId[] }
+  /** Transfers the range's leadership. */
   | { readonly type: 'lead'; readonly key: string; readonly to: NodeId }
 )
 
@@ -55,7 +56,7 @@ export interface PlacementDriverOptions {
    * @defaultValue false
    */
   readonly numbered?: boolean
-  /** A planted bug, by its name in `rangeBugs`. */
+  /** A deliberate bug to enable, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 
@@ -81,7 +82,10 @@ export interface PlacementDriver {
  */
 const outdatedReportsMax = 10
 
-/** `look` evaluates the load reports, `draw` issues a random order, and `step` a scripted one. */
+/**
+ * The timers: `look` evaluates the load reports, `draw` issues a random order, and `step` a
+ * scripted one.
+ */
 type Ctx = Context<
   RangesMessage | AdministratorResponse,
   PlacementDriverOptions,

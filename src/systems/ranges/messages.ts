@@ -38,8 +38,9 @@ export interface RangeReport {
 export type DriverOrder = { readonly range: string; readonly version: number } & (
   | { readonly type: 'split' }
   | { readonly type: 'merge'; readonly into: string; readonly intoVersion: number }
-  /** `sequence` is present if the driver numbers its moves. */
+  /** Changes the range's members. With `sequence`, a late order cannot undo a newer one. */
   | { readonly type: 'move'; readonly members: readonly NodeId[]; readonly sequence?: number }
+  /** Transfers the range's leadership. */
   | { readonly type: 'lead'; readonly to: NodeId }
 )
 
@@ -55,6 +56,7 @@ export type StoreMessage =
       readonly source: Range
     }
   | MergeResult
+  /** `range` has been merged away. `absorbed` lists the ranges that had been merged into it. */
   | { readonly type: 'rangeIsOver'; readonly range: string; readonly absorbed: readonly string[] }
 
 /** All messages between stores, the driver and clients. */

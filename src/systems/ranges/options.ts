@@ -30,7 +30,7 @@ export interface RangeStoreOptions
    * @defaultValue 100 ms
    */
   readonly reportEvery?: Micros
-  /** A planted bug, by its name in `rangeBugs`. */
+  /** A deliberate bug to enable, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 

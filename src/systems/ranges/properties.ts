@@ -29,8 +29,8 @@ export const eachKeyHasOneRange: Property = alwaysWithMemory(
     /** By store and range, the version seen last. */
     versions: {} as Record<NodeId, Record<string, number>>,
   }),
-  ({ ranges, versions }, store, { id: by }) => {
-    const seen = (versions[by] ??= {})
+  ({ ranges, versions }, store, { id: storeId }) => {
+    const seen = (versions[storeId] ??= {})
     for (const group of listGroups(store)) {
       const { id, start, end, version } = getRange(group)
       if (version === 0 || seen[id] === version) continue
@@ -39,12 +39,12 @@ export const eachKeyHasOneRange: Property = alwaysWithMemory(
       const sameRange = others.find((other) => other.id === id)
       if (sameRange !== undefined) {
         if (sameRange.start === start && sameRange.end === end) continue
-        return `at version ${version} ${by} has ${formatRange({ id, start, end })}, and ${sameRange.by} ${formatRange(sameRange)}`
+        return `at version ${version} ${storeId} has ${formatRange({ id, start, end })}, and ${sameRange.by} ${formatRange(sameRange)}`
       }
       const overlapping = others.find((other) => spansOverlap(other, { start, end }))
       if (overlapping !== undefined)
-        return `at version ${version} ${by} has ${formatRange({ id, start, end })}, and ${overlapping.by} ${formatRange(overlapping)}`
-      others.push({ id, start, end, by })
+        return `at version ${version} ${storeId} has ${formatRange({ id, start, end })}, and ${overlapping.by} ${formatRange(overlapping)}`
+      others.push({ id, start, end, by: storeId })
     }
     return true
   },
@@ -54,8 +54,9 @@ export const eachKeyHasOneRange: Property = alwaysWithMemory(
 export const foundingMembersAgree: Property = alwaysWithMemory(
   'founding members agree',
   rangeStore,
+  // By range: its first voters, and the store on which they were observed.
   () => ({}) as Record<string, { readonly voters: readonly NodeId[]; readonly by: NodeId }>,
-  (founders, store, { id: by }) => {
+  (founders, store, { id: storeId }) => {
     for (const group of listGroups(store)) {
       // A range's initial state is its snapshot at index 1.
       if (group.snapshot.lastIndex !== 1) continue
@@ -63,9 +64,9 @@ export const foundingMembersAgree: Property = alwaysWithMemory(
       const { id } = getRange(group)
       // A crashed store has not yet restored its ranges from their snapshots.
       if (id === '') continue
-      const first = (founders[id] ??= { voters, by })
+      const first = (founders[id] ??= { voters, by: storeId })
       if (!equal(first.voters, voters))
-        return `${by} begins ${id} with ${voters.join(', ')}, and ${first.by} with ${first.voters.join(', ')}`
+        return `${storeId} begins ${id} with ${voters.join(', ')}, and ${first.by} with ${first.voters.join(', ')}`
     }
     return true
   },
@@ -73,6 +74,7 @@ export const foundingMembersAgree: Property = alwaysWithMemory(
 
 /**
  * Liveness: once the stores have healed, every key is in exactly one range with a serving leader.
+ * `within` is the time allowed for that, in µs.
  */
 export function everyKeyIsServed(options: { readonly within?: Micros } = {}): Property {
   return eventually(
@@ -83,7 +85,7 @@ export function everyKeyIsServed(options: { readonly within?: Micros } = {}): Pr
         .flatMap(listGroups)
         .filter(({ role, commitIndex }) => role.type === 'leader' && commitIndex >= role.noOpIndex)
         .map(getRange)
-        .filter(({ isOver, merging }) => !isOver && merging === null)
+        .filter(({ isOver: isMergedAway, merging }) => !isMergedAway && merging === null)
         .sort((a, b) => (a.start < b.start ? -1 : 1))
       let coveredUpTo: string | null = ''
       for (const { start, end } of served) {

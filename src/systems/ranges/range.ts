@@ -128,6 +128,8 @@ export function createRangeMachine(
     name: 'range',
     initial: () => createRange('', '', '', 0),
     apply: (range, command) => applyCommand(range, command),
+    // Runs before a membership change applies: fixes the members of ranges that were just split
+    // off.
     leaveConfiguration({ born }, voters) {
       for (const child of born) child.members ??= [...voters]
     },

@@ -4,12 +4,15 @@ import { contains, type Epoch, type KeySpan } from './routes.ts'
 /** The fields of a range that decide whether it serves a key. */
 export interface ServingRange extends KeySpan {
   readonly version: number
+  /** The pending merge of this range into a neighbour, if any. */
   readonly merging: object | null
   /** Whether the range has been merged into another. */
   readonly isOver: boolean
 }
 
-/** The safety and liveness rules of ranges that planted bugs break. */
+/**
+ * The correct behaviour of ranges at each point where a deliberate bug (`bugs.ts`) overrides it.
+ */
 export const rules = {
   /** Epochs are ordered by version first and configuration second (TiKV, PR 8558). */
   isNewer(a: Epoch, b: Epoch): boolean {

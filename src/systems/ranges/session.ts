@@ -22,7 +22,7 @@ export interface RangeSessionAnswer {
   readonly value: unknown
 }
 
-/** State of `rangeSession`. */
+/** State of `rangeSession`. `favourite` is the store that it contacted last. */
 export interface RangeSession extends Pick<Router, 'routes' | 'favourite' | 'sequence'> {
   /** Unanswered requests. They run one at a time, since ranges remember one result per client. */
   queue: { readonly caller: Caller; readonly request: RangeSessionRequest }[]
@@ -53,6 +53,7 @@ const definition = defineNode<RangeSession, Message, RoutingOptions, 'retry'>('r
       else ctx.after(ms(20), 'retry')
     },
     done(state, { echo, output }, ctx) {
+      // `echo` repeats the sequence number of the request that this responds to.
       if (echo !== state.sequence || state.queue.length === 0) return
       const { caller, request } = state.queue.shift()!
       state.route = null
@@ -71,6 +72,7 @@ const definition = defineNode<RangeSession, Message, RoutingOptions, 'retry'>('r
       sendAttempt(state, ctx)
     },
   },
+  // The timer runs on the monotonic clock.
   steady: ['retry'],
 })
 
@@ -80,8 +82,8 @@ const checkOptions = is.options<RoutingOptions>(
 )
 
 /**
- * The client library of ranges, to be nested in a node with `part`, at most once per node. It
- * retries each request until it has taken effect, exactly once.
+ * The client library of ranges, to be embedded in an application's node with `part(…)`, at most
+ * once per node. It retries each request until it has taken effect, exactly once.
  * @throws UsageError if an option is invalid.
  */
 export const rangeSession = withParsedOptions(definition, (options: RoutingOptions) =>

@@ -35,6 +35,7 @@ export interface RangeStore {
   unseeded: readonly Seed[] | undefined
 }
 
+/** The initial state for an empty replica, to use if no leader sends it a snapshot in time. */
 interface Seed {
   readonly range: Range
   readonly members: readonly NodeId[]
@@ -42,11 +43,17 @@ interface Seed {
   readonly reportsLeft: number
 }
 
-/** `bury` removes the Raft group of a range that was merged away. */
+/**
+ * The timers: `report` sends the leaders' reports to the driver; `bury` removes the Raft group of a
+ * range that was merged away.
+ */
 type Ctx = Context<RangesMessage, StoreSettings, 'report' | 'bury'>
 type Messages = MessagesByType<RangesMessage>
 
-/** The client or store that gets a group's response, if any. */
+/**
+ * The client or store that gets a group's response, if any. `echo` is a request id that the
+ * response repeats.
+ */
 type ReplyTarget = { readonly caller: Caller; readonly echo?: number } | null
 
 /**
@@ -74,7 +81,8 @@ const groups = parts('ranges', raft, {
     const range = getRange(group)
     // `born` holds the ranges that were just split off.
     if (range.born.length > 0) createSplitGroups(state, group, ctx)
-    // Delay the removal, so that followers learn of the range's end before its leader goes away.
+    // `isOver`: the range has been merged away. Leave a tombstone and delay the removal, so that
+    // followers learn of the range's end before its leader goes away.
     if (range.isOver && state.over[id] === undefined) {
       state.over[id] = range.absorbed
       ctx.after(10 * ctx.options.reportEvery, 'bury', id)
@@ -264,6 +272,7 @@ const createStoreFilter = (ctx: Ctx) => (node: NodeId) =>
 
 function handleMergeRequest(state: RangeStore, message: Messages['takeOver'], ctx: Ctx): void {
   const { into, version, source } = message
+  // If the target has itself been merged away, its tombstone says whether it absorbed the source.
   const absorbed = state.over[into]
   if (absorbed !== undefined)
     ctx.reply({
@@ -321,7 +330,8 @@ function handleDriverOrder(state: RangeStore, message: DriverOrder, ctx: Ctx): v
       const { members, sequence } = message
       if (sequence === undefined)
         groups.ask(state, ctx, id, { type: 'changeMembership', members }, null)
-      // Passed on in the driver's name, because Raft keeps the latest completed number per sender.
+      // `pass` keeps the driver as the sender, because Raft tracks the last completed move per
+      // sender.
       else if (sequence > getPendingMoveNumber(group))
         groups.pass(state, ctx, id, { type: 'changeMembership', members, sequence })
       return

@@ -26,7 +26,8 @@ const lockIsGranted = eventually(
 
 /**
  * Creates the independent Redlock instances `r1`, `r2`, …. They share no state, so the properties
- * are about the clients. `client` requests the instances' `longestTtl`.
+ * are about the clients. `client` holds the options for `redlock`, whose `ttl` is set to the
+ * instances' `longestTtl`.
  * @throws UsageError if an option is invalid.
  */
 export function redlockCluster(options: RedlockClusterOptions = {}): SystemCluster<RedlockOptions> {
@@ -38,6 +39,7 @@ export function redlockCluster(options: RedlockClusterOptions = {}): SystemClust
     nodes,
     servers,
     client: { servers, ...(ttl !== undefined && { ttl }) },
+    // `optionalKinds`: the properties do not require the scenario to have Redlock clients.
     safety: [{ ...oneHolderAtATime, optionalKinds: oneHolderAtATime.kinds }],
     liveness: [{ ...lockIsGranted, optionalKinds: lockIsGranted.kinds }],
   }

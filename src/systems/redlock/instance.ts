@@ -14,7 +14,7 @@ export interface InstanceOptions {
    * @defaultValue 10 s
    */
   readonly longestTtl?: Micros
-  /** A planted bug, by its name in `redlockBugs`. */
+  /** A deliberate bug to enable, by its name in `redlockBugs`. */
   readonly bug?: RedlockBug
 }
 
@@ -25,6 +25,7 @@ interface Settings {
 
 /** State of a Redlock instance: expiring keys, which a restart loses. */
 export interface Instance {
+  /** Each key's value and expiry time in µs. */
   keys: Record<string, { readonly value: string; readonly until: Micros }>
   /** Whether the instance has started before, and so may have granted keys that it has lost. */
   hasRun: boolean
@@ -41,8 +42,9 @@ export type InstanceMessage =
       readonly value: string
       readonly ttl: Micros
     }
+  /** Deletes the key if it still has this value. */
   | { readonly type: 'deleteIf'; readonly key: string; readonly value: string }
-  /** `ttl` is present if the instance granted less than was requested. */
+  /** Confirms a `setIfAbsent`. `ttl` is present if the instance granted less than was requested. */
   | { readonly type: 'set'; readonly value: string; readonly token: number; readonly ttl?: Micros }
 
 type Ctx = Context<InstanceMessage, Settings>
@@ -52,6 +54,7 @@ const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instan
   persistent: ['hasRun', 'token'],
   boot(state, ctx) {
     const { longestTtl, rules } = ctx.options
+    // After a restart, grant nothing until all lost keys would have expired.
     if (state.hasRun) state.awayUntil = ctx.steadyNow + rules.staysAway(longestTtl)
     state.hasRun = true
   },

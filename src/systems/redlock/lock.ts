@@ -52,8 +52,8 @@ export interface Redlock {
 }
 
 /**
- * `giveUp` ends an attempt that has no majority, `again` retries it, and `over` is the expiry of a
- * held lock.
+ * The timers: `giveUp` ends an attempt that has no majority, `again` retries it, and `over` is the
+ * expiry of a held lock.
  */
 type Timeout = 'giveUp' | 'again' | 'over'
 type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, Settings, Timeout>
@@ -67,7 +67,7 @@ const definition = defineNode<
   initial: () => ({ attempts: 0, current: null }),
   persistent: ['attempts'],
   boot(state, ctx) {
-    // After a wipe, messages about the earlier attempts may still arrive.
+    // If the disk was wiped, skip the numbers of earlier attempts, whose messages may still arrive.
     state.attempts ||= getFirstRequestNumber(ctx)
   },
   on: {
@@ -123,6 +123,7 @@ const definition = defineNode<
       ctx.replyTo(caller, { type: 'lost', name })
     },
   },
+  // These timers run on the monotonic clock.
   steady: ['giveUp', 'again', 'over'],
 })
 

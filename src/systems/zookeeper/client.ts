@@ -80,6 +80,7 @@ export interface ZookeeperClient {
    * the expiry is committed, so the client must not resume the session under the next one.
    */
   isExpiring?: true
+  /** The session timeout in µs, as negotiated with the server. */
   timeout: Micros
   /** The latest zxid that the client has seen. */
   lastZxid: Zxid
@@ -99,6 +100,9 @@ export interface ZookeeperClient {
   asked: Micros
 }
 
+/**
+ * `silence` fires when the server has not responded for too long, `expiry` when the session ends.
+ */
 type Timeout = 'connect' | 'ping' | 'silence' | 'expiry'
 type Ctx = Context<ZookeeperMessage | ZookeeperRequest | ZookeeperAnswer, Settings, Timeout>
 
@@ -118,6 +122,7 @@ const client = defineNode<
     lastXid: 0,
     pending: [],
     watches: { data: {}, exists: {}, children: {} },
+    // When the last connect or ping was sent.
     asked: 0,
   }),
   boot(state, ctx) {

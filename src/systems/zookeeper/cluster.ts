@@ -42,6 +42,7 @@ export function zookeeperCluster(
       fifoClientOrder,
       treesAgree,
       ephemeralsHaveSessions,
+      // `optionalKinds`: these properties do not require the scenario to have their node kinds.
       { ...notificationBeforeChange, optionalKinds: notificationBeforeChange.kinds },
       { ...oneLiveSessionPerLock, optionalKinds: oneLiveSessionPerLock.kinds },
     ],

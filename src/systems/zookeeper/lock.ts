@@ -1,3 +1,5 @@
+// A client for ZooKeeper's lock recipe. `places` holds its entry in the queue of each lock.
+
 import { getField } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Caller, Context } from '../../node/context.ts'
@@ -56,7 +58,7 @@ interface RequestContext {
 
 /** Options of `zookeeperLock`. */
 export interface ZookeeperLockOptions extends ZookeeperClientOptions {
-  /** A planted bug, by its name in `zookeeperBugs`. */
+  /** A deliberate bug to enable, by its name in `zookeeperBugs`. */
   readonly bug?: ZookeeperBug
 }
 
@@ -74,6 +76,7 @@ type Ctx = Context<LockRequest | LockAnswer, LockSettings>
 const session = part('session', zookeeperClient, {
   options: ({ session: options }: LockSettings) => options,
   answered(state: ZookeeperLocks, response: ZookeeperAnswer, ctx: Ctx, context: RequestContext) {
+    // `session.at` returns the nested client's state.
     const isSessionOver = session.at(state).session === null
     if (context.isRelease) {
       if (response.type === 'refused') {
@@ -170,6 +173,7 @@ function startLockAttempt(state: ZookeeperLocks, name: string, caller: Caller, c
 /** Queues again after a session change, because the old znode is deleted with its session. */
 function queueAgain(state: ZookeeperLocks, name: string, ctx: Ctx): void {
   const entry = state.places[name]!
+  // Only a deliberate bug keeps the old queue position.
   if (!ctx.options.rules.keepsPlace()) startLockAttempt(state, name, entry.caller, ctx)
   else {
     entry.session = null

@@ -115,6 +115,9 @@ export type ZookeeperMessage =
       readonly xid: number
       readonly why: 'sessionExpired' | 'sessionMoved'
     }
+  /**
+   * Asks the leader whether a reconnecting client's session is alive, and moves it to the sender.
+   */
   | { readonly type: 'revalidate'; readonly client: Connection; readonly session: SessionId }
   | {
       readonly type: 'revalidated'
@@ -123,6 +126,7 @@ export type ZookeeperMessage =
       /** `null` if the session has expired. */
       readonly timeout: Micros | null
     }
+  /** Tells the leader which sessions have been active, so that it extends them. */
   | { readonly type: 'touch'; readonly sessions: readonly SessionId[] }
   | Disconnected
 

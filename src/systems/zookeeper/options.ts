@@ -5,7 +5,7 @@ import { resolveZabSettings, type ZabOptions, type ZabSettings, zabShape } from 
 
 /** Options of `zookeeper`. All servers of an ensemble should use the same ones. */
 export interface ZookeeperOptions extends Omit<ZabOptions, 'machine' | 'bug'> {
-  /** A planted bug, by its name in `zookeeperBugs`. */
+  /** A deliberate bug to enable, by its name in `zookeeperBugs`. */
   readonly bug?: ZookeeperBug
 }
 

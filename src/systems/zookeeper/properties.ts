@@ -64,12 +64,12 @@ export const notificationBeforeChange: Property = createMemoryProperty(
         const { watches, lastZxid } = state as ZookeeperClient
         let isWatching = false
         for (const kind of ['data', 'exists', 'children'] as const)
-          for (const [path, { since }] of Object.entries(watches[kind])) {
+          for (const [path, { since: watchSetAt }] of Object.entries(watches[kind])) {
             isWatching = true
             for (const stat of getStatsOnAllServers(path)) {
               if (stat === undefined) continue
               const changeZxid = lastChangeZxid[kind](stat)
-              if (isAfter(changeZxid, since) && !isAfter(changeZxid, lastZxid))
+              if (isAfter(changeZxid, watchSetAt) && !isAfter(changeZxid, lastZxid))
                 return `${node.id} has seen transaction ${lastZxid.join('.')}, and has not been told of ${changeZxid.join('.')}, which changed ${path}`
             }
           }
@@ -118,6 +118,7 @@ export const oneLiveSessionPerLock: Property = createMemoryProperty(
           }
         if (!clients.some((client) => client === node)) return null
         const holders = new Map<string, string>()
+        // `places` holds the client's queue entry for each lock.
         for (const { id, state } of clients)
           for (const [name, { isHeld, session }] of Object.entries(state.places)) {
             if (!isHeld || !latest.sessions.includes(session!)) continue

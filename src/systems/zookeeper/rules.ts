@@ -1,7 +1,10 @@
 import type { NodeId } from '../../node/context.ts'
 import { isAfter, type Zxid } from './zab/history.ts'
 
-/** The rules of ZooKeeper's servers, and of the lock recipe, that planted bugs break. */
+/**
+ * The correct behaviour of ZooKeeper's servers and lock recipe at each point where a deliberate bug
+ * (`bugs.ts`) overrides it.
+ */
 export const rules = {
   /** A server refuses a client that has seen a later zxid than the server has. */
   mayServe: (serverZxid: Zxid, clientZxid: Zxid): boolean => !isAfter(clientZxid, serverZxid),
@@ -17,7 +20,7 @@ export const rules = {
    * lost.
    */
   isOwn: (child: string, guid: string, _created: string | null): boolean => child.startsWith(guid),
-  /** A queue position ends with the session that created it. */
+  /** Whether a client keeps its position in a lock's queue when its session is replaced. */
   keepsPlace: (): boolean => false,
 }
 

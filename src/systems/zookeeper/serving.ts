@@ -1,3 +1,5 @@
+// How a ZooKeeper server serves its connected clients: reads locally, writes through the leader.
+
 import type { Connection } from '../../node/context.ts'
 import {
   getWatchKind,
@@ -28,6 +30,7 @@ export function registerClient(
     session,
     isConnected: false,
     seen: lastZxid,
+    // Whether the client has been active since the last report to the leader.
     isHeard: true,
     queue: [],
     watches: {

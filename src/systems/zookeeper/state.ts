@@ -34,7 +34,10 @@ export interface ZookeeperServer {
   watchers: Record<Path, Record<Connection, true>>
   /** The leader's session table. */
   sessions: Record<SessionId, Session>
-  /** Changes whose notifications are delayed until the next tick. Empty unless a bug is planted. */
+  /**
+   * Changes whose notifications are delayed until the next tick. Empty unless a deliberate bug is
+   * enabled.
+   */
   untold: Change[]
 }
 

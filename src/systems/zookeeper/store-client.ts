@@ -52,6 +52,7 @@ const session = part('session', zookeeperClient, {
     const { operation, input } = current
     const { zxid } = response
     if (response.type === 'done')
+      // Record the result in the operation history. `input.f` is the operation's name.
       ctx.complete(
         operation,
         input.f === 'read' ? { zxid, value: getData(response.value) } : { zxid },
@@ -78,6 +79,7 @@ const getServers = (options: ZookeeperStoreClientOptions) =>
 const definition = defineNode<RegisterClient, never, ZookeeperStoreClientOptions, 'next'>(
   'zookeeper-store-client',
   {
+    // The generic register workload, which calls `sendOperation` for each operation.
     ...registerClient(getServers, sendOperation),
     parts: [session],
   },
@@ -100,7 +102,10 @@ export const zookeeperStoreClient = withParsedOptions(
   },
 )
 
-/** Liveness: once the ensemble has healed, every client operation returns. */
+/**
+ * Liveness: once the ensemble has healed, every client operation returns. `within` is the time
+ * allowed for that, in µs.
+ */
 export const everyStoreOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
   createOperationsReturnProperty(zookeeperStoreClient, options)
 

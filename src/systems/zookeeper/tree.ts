@@ -33,6 +33,7 @@ export interface Tree {
   ephemerals: Record<SessionId, Record<Path, true>>
 }
 
+/** The metadata of the root: the zxids of its creation, last data change and last child change. */
 const initialStat: Stat = { czxid: noZxid, mzxid: noZxid, pzxid: noZxid, version: 0 }
 
 export function createTree(): Tree {

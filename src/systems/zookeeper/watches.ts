@@ -57,11 +57,14 @@ export function fireWatches(
 }
 
 /** The watched changes that a reconnecting client missed since its last seen zxid. */
-export function findMissedChanges({ znodes }: Tree, { watches, seen }: Client): Change[] {
+export function findMissedChanges(
+  { znodes }: Tree,
+  { watches, seen: lastSeenZxid }: Client,
+): Change[] {
   const data = watches.data.flatMap((path): Change[] => {
     const znode = znodes[path]
     if (znode === undefined) return [{ type: 'deleted', path }]
-    return isAfter(znode.stat.mzxid, seen) ? [{ type: 'dataChanged', path }] : []
+    return isAfter(znode.stat.mzxid, lastSeenZxid) ? [{ type: 'dataChanged', path }] : []
   })
   const exists = watches.exists.flatMap((path): Change[] =>
     znodes[path] ? [{ type: 'created', path }] : [],
@@ -69,7 +72,7 @@ export function findMissedChanges({ znodes }: Tree, { watches, seen }: Client): 
   const children = watches.children.flatMap((path): Change[] => {
     const znode = znodes[path]
     if (znode === undefined) return [{ type: 'deleted', path }]
-    return isAfter(znode.stat.pzxid, seen) ? [{ type: 'childrenChanged', path }] : []
+    return isAfter(znode.stat.pzxid, lastSeenZxid) ? [{ type: 'childrenChanged', path }] : []
   })
   return [...data, ...exists, ...children]
 }

@@ -1,3 +1,5 @@
+// The ZooKeeper server: client sessions and a tree of znodes on top of an embedded Zab server.
+
 import { clone } from '../../data/clone.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -27,8 +29,8 @@ import type { ZabServer } from './zab/state.ts'
 import { zab } from './zab/zab.ts'
 
 /**
- * The nested Zab server. `broadcast.ask` sends it a request, and `changed` runs when its state
- * changes.
+ * The nested Zab server. `broadcast.ask` sends it a request, `broadcast.at` returns its state, and
+ * `changed` runs when its state changes.
  */
 const broadcast = part('zab', zab, {
   // The server triggers snapshots itself, because they must include its tree.
@@ -69,6 +71,7 @@ const broadcast = part('zab', zab, {
 /** Applies a committed transaction and responds if its client is connected to this server. */
 function applySubmission(server: ZookeeperServer, submission: Submission, ctx: Ctx): void {
   const { outcome, changes } = applyTransaction(server.tree, server.lastZxid, submission)
+  // Notify watchers at once. Only a deliberate bug defers that to the next tick, in `untold`.
   if (ctx.options.rules.tellsFirst())
     for (const change of changes) notifyWatchers(server, change, ctx)
   else server.untold.push(...changes)
@@ -101,6 +104,7 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
       tree: createTree(),
       applied: 0,
       lastZxid: noZxid,
+      // Identifies the current leadership; `null` while there is no leader.
       reign: null,
       leader: null,
       clients: {},
@@ -119,6 +123,7 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
       ping(state, _message, ctx) {
         const client = state.clients[ctx.connection]
         if (client === undefined) return
+        // Mark the client as active since the last tick.
         client.isHeard = true
         ctx.reply({ type: 'pong' })
       },
@@ -157,8 +162,8 @@ function getZabLeader(state: ZookeeperServer): NodeId {
   return broadcast.at(state).role.vote.leader
 }
 
-function isLeader({ reign, leader }: ZookeeperServer): boolean {
-  return reign !== null && leader === null
+function isLeader({ reign: leadership, leader: leaderConnection }: ZookeeperServer): boolean {
+  return leadership !== null && leaderConnection === null
 }
 
 function handleConnect(state: ZookeeperServer, message: Messages['connect'], ctx: Ctx): void {
@@ -224,8 +229,8 @@ function submit(state: ZookeeperServer, submission: Submission, ctx: Ctx): void 
 }
 
 /**
- * On the leader: broadcasts a submission if its session is alive and owned by the submitting
- * server.
+ * On the leader: broadcasts a submission if its session is alive and owned by the submitting server
+ * (`rules.isAt`).
  */
 function handleSubmission(
   state: ZookeeperServer,

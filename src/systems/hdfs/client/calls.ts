@@ -1,19 +1,22 @@
+// The client's calls to the NameNode, with retries and failover.
+
 import type { Micros } from '../../../kernel/time.ts'
 import type { Call, Messages } from '../messages.ts'
 import type { Ctx, HdfsClient, PendingCall } from './state.ts'
 
 /**
  * Queues a call. Calls are sent one at a time, so the NameNode needs to cache only each client's
- * last result. `asker` receives the result; `delays` counts how often the call has been postponed.
+ * last result. `recipient` gets the result.
  */
 export function callNameNode(
   state: HdfsClient,
   call: Call,
-  asker: PendingCall['asker'],
+  recipient: PendingCall['asker'],
   ctx: Ctx,
-  delays = 0,
+  postponeCount = 0,
 ): void {
-  if (state.calls.push({ call, asker, delays }) === 1) sendCurrentCall(state, ctx)
+  if (state.calls.push({ call, asker: recipient, delays: postponeCount }) === 1)
+    sendCurrentCall(state, ctx)
 }
 
 function sendCurrentCall(state: HdfsClient, ctx: Ctx): void {
@@ -42,9 +45,9 @@ export function postpone(state: HdfsClient, pending: PendingCall, delay: Micros,
 }
 
 export function resumePostponedCall(state: HdfsClient, ctx: Ctx, key: string): void {
-  const { call, asker, delays } = state.postponed[key]!
+  const { call, asker: recipient, delays: postponeCount } = state.postponed[key]!
   delete state.postponed[key]
-  callNameNode(state, call, asker, ctx, delays + 1)
+  callNameNode(state, call, recipient, ctx, postponeCount + 1)
 }
 
 /**
@@ -58,6 +61,7 @@ export function takeCompletedCall(
 ): PendingCall | null {
   const { heartbeat, nameNodes } = ctx.options
   if (client !== state.name || id !== state.callId) return null
+  // The sender is not the Active, so try the other NameNode soon.
   if (result === null) {
     if (ctx.from === nameNodes[state.nameNode]) ctx.after(Math.ceil(heartbeat / 4), 'retry')
     return null

@@ -1,3 +1,5 @@
+// The client's read path: get the block locations, then fetch each block from its nearest replica.
+
 import { getPeer } from '../../../node/connection.ts'
 import type { Connection, NodeId } from '../../../node/context.ts'
 import { areIntact, toBlockVersion, totalBytes } from '../blocks.ts'
@@ -21,10 +23,12 @@ export function read(
     locate,
     file: null,
     blocks: [],
+    // The DataNode that served each block so far.
     from: [],
     packets: [],
     untried: [],
     failures: 0,
+    // When the current block was requested.
     since: 0,
   }
   callNameNode(state, locate, { input }, ctx)
@@ -51,7 +55,7 @@ export function handleLocations(
 
 function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   const { blocks, from, packets, caller } = input
-  // `from` lists the DataNode that served each block so far, so its length indexes the next block.
+  // `from` has one DataNode per block read, so its length indexes the next block.
   const block = blocks[from.length]
   if (block === undefined) {
     ctx.replyTo(caller, {
@@ -82,6 +86,7 @@ function tryNextReplica(state: HdfsClient, input: InputStream, ctx: Ctx): void {
     else
       postpone(
         state,
+        // `asker` gets the result; `delays` counts earlier postponements of this call.
         { call: input.locate, asker: { input }, delays: 0 },
         input.failures * ctx.options.heartbeat,
         ctx,

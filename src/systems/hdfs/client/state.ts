@@ -1,3 +1,5 @@
+// The state of the HDFS client library. Times are in µs on the monotonic clock.
+
 import type { Bytes } from '../../../kernel/bytes.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { Caller, Connection, Context, NodeId } from '../../../node/context.ts'
@@ -76,6 +78,7 @@ export interface InputStream {
 /** A NameNode call and the recipient of its result (`asker`). */
 export interface PendingCall {
   readonly call: Call
+  /** The application, the output stream of `path`, a read, or nobody. */
   readonly asker:
     | { readonly caller: Caller }
     | { readonly path: string }

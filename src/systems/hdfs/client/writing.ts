@@ -1,3 +1,7 @@
+// The client's write path: cut records into packets, send them down a pipeline of DataNodes, and
+// rebuild the pipeline when a node fails. A pipeline's `since` is when the client began to wait for
+// its next acknowledgement.
+
 import type { NodeId } from '../../../node/context.ts'
 import { type Block, createBacklog, cutPacket, toBlockVersion, withPacket } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
@@ -41,15 +45,19 @@ export function openOutputStream(
   state.outputs[path] = {
     path,
     inode: null,
+    // Whether the stream is blocked on a NameNode call.
     isCalling: false,
     backlog: createBacklog(),
+    // Counts of records: written by the application, sent, and acknowledged.
     written: 0,
     sent: 0,
     acknowledged: 0,
     flushes: [],
+    // The caller that waits for the file to close.
     closer: null,
     isReliedOn: call.type === 'append',
     pipeline: null,
+    // The last fully written block.
     previous: null,
     excluded: [],
   }
@@ -186,6 +194,7 @@ function setUpPipeline(
     newStamp,
     downstream: nodes.slice(1),
     newcomers,
+    // The packets for nodes without a replica; the upstream DataNode fills them in.
     copy: [],
   })
 }
@@ -216,6 +225,7 @@ export function handleCallResult(
     output.pipeline = createPipeline(result.block, [], false)
     setUpPipeline(state, output, result.block.generationStamp, result.pipeline, ctx)
   } else if (result.type === 'stamped') {
+    // The NameNode has issued a new generation stamp, and possibly a replacement node.
     if (result.added.length > 0) ctx.note('a DataNode joins a pipeline')
     setUpPipeline(state, output, result.generationStamp, result.added, ctx)
   } else if (call.type === 'updatePipeline') {

@@ -1,3 +1,7 @@
+// Block recovery: after a writer has lost its lease, one DataNode brings all replicas of the last
+// block to one length. A replica is FINALIZED, being written (RBW), or waiting to be recovered
+// after a restart (RWR).
+
 import type { NodeId } from '../../../node/context.ts'
 import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
 import type { DataNodeCommand, Messages, ReplicaReport } from '../messages.ts'
@@ -24,6 +28,7 @@ export function recoverBlock(
   { block, recoveryId, locations }: Extract<DataNodeCommand, { type: 'DNA_RECOVERBLOCK' }>,
   ctx: Ctx,
 ): void {
+  // `agreed` will be the block's final version; `awaited` are the nodes that have yet to respond.
   state.recoveries[block.id] = { recoveryId, agreed: null, awaited: locations, replicas: {} }
   ctx.broadcast({ type: 'initReplicaRecovery', block, recoveryId }, locations)
   ctx.after(ctx.options.timeout, 'recovery', block.id)
@@ -80,6 +85,7 @@ export function handleRecoveryInfo(
   ctx: Ctx,
 ): void {
   const recovery = state.recoveries[id]
+  // Ignore responses to another attempt or phase. `isUpdated` marks those of the second phase.
   if (recovery?.recoveryId !== recoveryId || isUpdated !== (recovery.agreed !== null)) return
   recovery.awaited = recovery.awaited.filter((node) => node !== ctx.from)
   if (replica !== null) recovery.replicas[ctx.from] = replica

@@ -1,3 +1,6 @@
+// The DataNode: stores replicas, serves reads, reports to the NameNodes and runs their commands.
+// `ctx.work` simulates disk time, then delivers the given message to this node.
+
 import type { NodeId, NodeKind } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import { type Block, packetsUpTo, totalBytes } from '../blocks.ts'
@@ -41,23 +44,30 @@ export const createDataNode = defineNode<DataNode, HdfsMessage, DataNodeSettings
           createReplica(block, 'FINALIZED', [packet]),
         ]),
       ),
+      // The highest epoch of an Active NameNode seen so far.
       epoch: 1,
       rack: rackOf[self]!,
       nameNodes: {},
+      // This node's state in each write pipeline, by block.
       receivers: {},
       connections: {},
+      // Blocks whose copies are still being written to disk.
       temporary: {},
       recoveries: {},
+      // A log of actions, which only properties read.
       audit: [],
     }),
     persistent: ['replicas', 'epoch'],
+    // Collections that grow long, whose writes the simulator tracks incrementally.
     logs: ['replicas'],
+    // Runs when a fault has erased the disk. The initial blocks must not come back.
     wiped(state) {
       state.replicas = {}
     },
     sizes,
     boot(state, ctx) {
       const { nameNodes, heartbeat, reportEvery, scanEvery } = ctx.options
+      // A replica being written (RBW) now waits to be recovered (RWR).
       for (const [id, replica] of Object.entries(state.replicas))
         if (replica.state === 'RBW') updateReplica(state, id, { state: 'RWR' })
       for (const node of nameNodes) register(state, node, ctx)
@@ -220,8 +230,8 @@ function endRead(state: DataNode, ctx: Ctx): void {
 /** Keeps readers from timing out while a slow disk is still serving them. */
 function reportSlowReads({ reads = {} }: DataNode, ctx: Ctx): void {
   const { timeout, heartbeat } = ctx.options
-  for (const [connection, since] of Object.entries(reads))
-    if (ctx.steadyNow - since > Math.max(timeout / 2, timeout - 2 * heartbeat))
+  for (const [connection, startedAt] of Object.entries(reads))
+    if (ctx.steadyNow - startedAt > Math.max(timeout / 2, timeout - 2 * heartbeat))
       ctx.send(connection, { type: 'readProgress' })
 }
 

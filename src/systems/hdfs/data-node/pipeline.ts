@@ -1,3 +1,6 @@
+// A DataNode's part in a write pipeline. A receiver's `behind` lists the nodes downstream of it,
+// and `since` is when it began to wait for the next node's acknowledgement.
+
 import type { NodeId } from '../../../node/context.ts'
 import { type BlockId, countRecords, endOffset, totalBytes } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
@@ -13,11 +16,11 @@ import {
 import type { Ctx, DataNode } from './state.ts'
 
 /**
- * Joins a pipeline, for a new block, an append or a pipeline recovery. `behind` lists the nodes
- * downstream of this one; `newcomers` have no replica yet and start from the packets in `copy`.
+ * Joins a pipeline, for a new block, an append or a pipeline recovery. `newcomers` have no replica
+ * yet and start from the packets in `copy`.
  */
 export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx: Ctx): void {
-  const { block, newStamp, downstream: behind, newcomers, copy } = message
+  const { block, newStamp, downstream: downstreamNodes, newcomers, copy } = message
   const { id } = block
   const localReplica = state.replicas[id]
   const isNew = newcomers.includes(ctx.self)
@@ -36,15 +39,17 @@ export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx
     createReplica({ ...block, generationStamp: newStamp }, 'RBW', packets),
     ctx,
   )
-  const [next, ...rest] = behind
+  const [next, ...rest] = downstreamNodes
   const upstream = ctx.connection
   const downstream = next === undefined ? null : ctx.connect(next)
+  // The setup is acknowledged like a first packet.
   const unacknowledged = [{ end: block.length, isLast: false }]
   state.receivers[id] = {
     upstream,
     downstream,
-    behind,
+    behind: downstreamNodes,
     unacknowledged,
+    // How many unacknowledged packets are on this disk, and on all downstream disks.
     written: 0,
     confirmed: 0,
     since: ctx.steadyNow,
@@ -118,6 +123,7 @@ function acknowledge(state: DataNode, id: BlockId, ctx: Ctx): void {
   receiver.written--
   receiver.confirmed--
   const { end, isLast } = receiver.unacknowledged.shift()!
+  // `visible` is the number of records that readers may see.
   const replica = updateReplica(state, id, { visible: end })
   if (isLast) {
     storeReplica(state, id, { ...replica, state: 'FINALIZED' }, ctx)

@@ -1,3 +1,5 @@
+// How a DataNode stores, verifies and reports its replicas.
+
 import {
   areIntact,
   type Block,
@@ -17,6 +19,7 @@ export const createReplica = (
   generationStamp,
   state,
   packets,
+  // Number of records that readers may see.
   visible: length,
   recoveryId: 0,
   isCorrupt: false,
@@ -39,8 +42,8 @@ export function sendToNameNodes({ nameNodes }: DataNode, message: HdfsMessage, c
 }
 
 /**
- * Replaces the replica instead of mutating it, because the simulator requires entries of a state
- * field listed in the node's `logs` to be immutable.
+ * Replaces the replica instead of mutating it, because the simulator tracks writes to `replicas`
+ * entry by entry and requires the entries to be immutable.
  */
 export function updateReplica(
   { replicas }: DataNode,
@@ -55,6 +58,7 @@ export function updateReplica(
 export function storeReplica(state: DataNode, id: BlockId, stored: Replica, ctx: Ctx): void {
   state.replicas[id] = stored
   const replica = createReplicaReport(state, id)
+  // `audit` is a log of actions, which only properties read.
   if (replica.state === 'FINALIZED') state.audit.push({ type: 'finalized', block: replica })
   sendToNameNodes(state, { type: 'blockReceivedAndDeleted', id, replica }, ctx)
 }

@@ -29,7 +29,7 @@ export interface BlockReceiver {
   written: number
   /** How many of those packets the next node has acknowledged. */
   confirmed: number
-  /** When this node started waiting for the next one. */
+  /** When this node started waiting for the next node's acknowledgement, on the monotonic clock. */
   since: Micros
 }
 
@@ -59,7 +59,7 @@ export interface DataNode {
   /** Copies being written to disk (state TEMPORARY), which cannot be read. */
   readonly temporary: Record<BlockId, true>
   readonly recoveries: Record<BlockId, BlockRecovery>
-  /** Log of actions, for properties. */
+  /** A log of actions, which only property checks read. */
   readonly audit: { readonly type: 'finalized' | 'deleted'; readonly block: Block }[]
 }
 

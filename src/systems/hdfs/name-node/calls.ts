@@ -1,3 +1,5 @@
+// The NameNode's handlers of client calls. The result `notYet` makes the client retry later.
+
 import { toBlockVersion, totalBytes } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
 import { done, type LocatedBlock, refused } from '../requests.ts'
@@ -46,7 +48,8 @@ export function handleClientCall(
   state.leases[client] = ctx.steadyNow
   const isRetry = id === cachedCall?.id
   const result = isRetry ? cachedCall.result : executeCall(state, call, ctx, client)
-  // Refusals are cached too, so that a late duplicate of the call cannot succeed.
+  // An `answer` edit puts the result in the retry cache. Refusals are cached too, so that a late
+  // duplicate of the call cannot succeed.
   if (!isRetry && !readOnlyCalls.has(call.type))
     logEdit(state, { type: 'answer', client, id, result })
   replyWhenSynced(state, { ...reply, result }, ctx)
@@ -57,6 +60,7 @@ function executeCall(state: NameNode, call: Call, ctx: Ctx, client: string): Cal
     ctx.note('a change waits for safe mode to end')
     return notYet
   }
+  // `holders` maps each open file to its lease holder.
   if ('file' in call && state.namespace.holders[call.file] !== client) return refused('leaseLost')
   return (handlers[call.type] as CallHandler<Call>)(state, call, ctx, client)
 }
@@ -149,6 +153,7 @@ const handlers: {
     const { namespace } = state
     logEdit(state, { type: 'nextGenerationStamp' })
     const current = getLastBlock(namespace, file)!.generationStamp
+    // Whether the client wants a replacement DataNode.
     const count = wantsAnother ? 1 : 0
     return {
       type: 'stamped',

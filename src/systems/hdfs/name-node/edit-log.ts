@@ -1,3 +1,5 @@
+// The NameNode's edit log: written locally, or in segments to a majority of JournalNodes.
+
 import { clone } from '../../../data/clone.ts'
 import type { JournalCall, NameNodeReply } from '../messages.ts'
 import { applyEdit, type NamespaceChange } from './namespace.ts'
@@ -51,15 +53,16 @@ export function syncEdits(state: NameNode, ctx: Ctx, isForced = false): void {
     callQuorum(state, nextJournalCall(segment, ctx), segment.first, ctx)
 }
 
-function nextJournalCall({ synced, due, since }: OpenSegment, ctx: Ctx): JournalCall {
+function nextJournalCall({ synced, due, since: openedAt }: OpenSegment, ctx: Ctx): JournalCall {
   if (synced === 0) return 'startLogSegment'
-  const isOld = due > 1 && ctx.steadyNow - since >= ctx.options.rollEvery
+  const isOld = due > 1 && ctx.steadyNow - openedAt >= ctx.options.rollEvery
   return isOld || synced >= segmentLengthMax ? 'finalizeLogSegment' : 'journal'
 }
 
 export function sendHeldReplies(state: NameNode, replies: readonly HeldReply[], ctx: Ctx): void {
   for (const { caller, reply } of replies) ctx.replyTo(caller, reply)
   if (replies.length > 0)
+    // `audit` is a log of actions, which only properties read.
     state.audit.push({ type: 'acknowledged', epoch: state.epoch, txid: replies.at(-1)!.txid })
 }
 
@@ -73,11 +76,14 @@ export function callQuorum(state: NameNode, type: JournalCall, first: number, ct
   const isFinal = type === 'finalizeLogSegment'
   state.call = {
     type,
+    // A unique call id: the number of restarts, and of calls since the last one.
     round: `${state.starts}.${++state.rounds}`,
     first,
     length: isFinal ? state.segment.synced : state.segment.due,
     since: ctx.steadyNow,
+    // The JournalNodes' responses so far.
     answers: {},
+    // The held replies to clients and DataNodes that this call will release.
     replies: isFinal ? [] : state.held.splice(0),
   }
   sendCall(state, ctx)
@@ -93,6 +99,7 @@ export function sendCall({ call, epoch, segment }: NameNode, ctx: Ctx): void {
         round,
         epoch,
         first,
+        // `written` counts the edits that each JournalNode has acknowledged.
         edits: segment.edits.slice(segment.written[node] ?? 0, length),
       })
   ctx.after(Math.ceil(ctx.options.heartbeat / 2), 'resend')

@@ -1,3 +1,7 @@
+// Startup and failover of NameNodes. The Standby tails the edit log on the JournalNodes; to take
+// over, it fences the old writer with a new epoch and recovers the last segment. A segment is
+// identified by its `first` transaction id.
+
 import { clone } from '../../../data/clone.ts'
 import type { JournalReply, Segment } from '../messages.ts'
 import { callQuorum, rollSegment, sendHeldReplies, startSegment, syncEdits } from './edit-log.ts'
@@ -21,6 +25,7 @@ export function startNameNode(state: NameNode, ctx: Ctx): void {
     return
   }
   for (const edit of state.edits) applyEdit(state.namespace, edit)
+  // The edit log has been read since this start.
   state.isLoaded = true
   state.epoch++
   becomeActive(state, ctx)
@@ -49,12 +54,14 @@ export function tailEdits(state: NameNode, ctx: Ctx): void {
 
 export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ctx): void {
   const { call, segment } = state
+  // `round` is the id of the pending call to the JournalNodes.
   if (call?.round !== reply.round) return
   if (reply.isRefused) {
     stepDown(state, ctx)
     return
   }
   call.answers[ctx.from] = reply
+  // `written` and `synced` count the segment's edits on each JournalNode, and on a majority.
   segment.written[ctx.from] = call.length
   const replies = Object.values(call.answers)
   if (2 * replies.length <= ctx.options.journalNodes.length) return
@@ -64,6 +71,7 @@ export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ct
   if (state.role === 'standby') followOrTakeOver(state, replies, ctx)
   else if (state.role === 'takingOver') advanceSegmentRecovery(state, call, replies, ctx)
   else {
+    // Release the replies to clients and DataNodes that waited for these edits to be durable.
     sendHeldReplies(state, call.replies, ctx)
     if (call.type === 'finalizeLogSegment') rollSegment(state, ctx)
     syncEdits(state, ctx)
@@ -140,6 +148,7 @@ function advanceSegmentRecovery(
     becomeActive(state, ctx)
   } else if (ctx.options.rules.catchesUp()) tailEdits(state, ctx)
   else {
+    // Only with a deliberate bug: skip the edits instead of replaying them.
     state.namespace.lastTxid = first + length - 1
     becomeActive(state, ctx)
   }

@@ -1,3 +1,6 @@
+// Write leases, and how the NameNode closes a file whose writer has lost its lease.
+// `namespace.holders` maps each open file to its lease holder.
+
 import type { Micros } from '../../../kernel/time.ts'
 import { type Block, toBlockVersion } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
@@ -19,7 +22,8 @@ export function commitBlock(state: NameNode, block: Block, ctx: Ctx): void {
   if (state.namespace.blocks[block.id]!.state !== 'underConstruction') return
   logEdit(state, { type: 'updateBlock', block, state: 'committed' })
   const replicas = state.replicas[block.id] ?? {}
-  // Each of `rules` is a switch that a planted bug overrides. This one is false in correct HDFS.
+  // Each of `rules` is a switch that a deliberate bug can override. This one is false in correct
+  // HDFS.
   if (ctx.options.rules.trustsOldReportsAtCommit())
     for (const [node, replica] of Object.entries(replicas))
       if (replica.generationStamp < block.generationStamp)
@@ -45,11 +49,13 @@ export function tryToClose(state: NameNode, file: FileId, mustSync = true): bool
   logEdit(state, { type: 'close', file }, mustSync)
   for (const block of blocks) {
     delete state.pipelines[block.id]
+    // `audit` is a log of actions, which only properties read.
     state.audit.push({ type: 'completed', block: locateBlock(state, block) })
   }
   return true
 }
 
+/** Whether the file's lease is under recovery or has not been renewed for `limit` µs. */
 export function hasExpired(
   { namespace, leases }: NameNode,
   file: FileId,

@@ -1,3 +1,5 @@
+// Where the NameNode believes blocks to be, according to the DataNodes' reports.
+
 import type { NodeId } from '../../../node/context.ts'
 import { type Block, toBlockVersion } from '../blocks.ts'
 import type { ReplicaReport } from '../messages.ts'
@@ -60,8 +62,8 @@ export function locateBlock(state: NameNode, block: BlockInfo): LocatedBlock {
 }
 
 /**
- * Whether a heartbeat arrived within the last ten intervals. A silent node gets no work long before
- * it is declared dead.
+ * Whether the last heartbeat (`heardAt`) arrived within ten heartbeat intervals. A silent node gets
+ * no work long before it is declared dead.
  */
 export function isResponsive({ dataNodes }: NameNode, node: NodeId, ctx: Ctx): boolean {
   const descriptor = dataNodes[node]

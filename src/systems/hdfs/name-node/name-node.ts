@@ -1,3 +1,5 @@
+// The NameNode: routes each message and timer to its handler, and runs the periodic checks.
+
 import type { NodeKind } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { HdfsMessage } from '../messages.ts'
@@ -27,14 +29,17 @@ export const createNameNode = defineNode<NameNode, HdfsMessage, NameNodeSettings
   'hdfs-name-node',
   {
     initial: ({ image }) => ({
+      // Number of times it has started.
       starts: 0,
       epoch: 0,
       image,
       edits: [],
       ...initialVolatileState(),
+      // A log of actions, which only properties read.
       audit: [],
     }),
     persistent: ['starts', 'epoch', 'image', 'edits'],
+    // Hints that let the simulator track writes to these large fields entry by entry.
     entries: ['image'],
     logs: ['edits'],
     boot(state, ctx) {
@@ -60,6 +65,7 @@ export const createNameNode = defineNode<NameNode, HdfsMessage, NameNodeSettings
     },
     timeout: {
       monitor: runPeriodicChecks,
+      // A call to the JournalNodes still lacks a majority; `since` is when it began.
       resend(state, ctx) {
         if (ctx.steadyNow - state.call!.since > ctx.options.timeout) stepDown(state, ctx)
         else sendCall(state, ctx)
@@ -75,6 +81,7 @@ export const nameNode: NodeKind<NameNode> = createNameNode
 
 /** A run starts with an established cluster, in which all DataNodes have already reported. */
 function registerInitialDataNodes(state: NameNode, ctx: Ctx): void {
+  // `layout` lists the initial blocks of each DataNode.
   for (const [node, blocks] of Object.entries(ctx.options.layout)) {
     const replicas = blocks.map(
       (block) => ({ ...block, state: 'FINALIZED', isCorrupt: false }) as const,

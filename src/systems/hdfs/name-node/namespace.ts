@@ -1,3 +1,5 @@
+// The NameNode's file system metadata, and the edits that change it.
+
 import type { Bytes } from '../../../kernel/bytes.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { Block, BlockId } from '../blocks.ts'
@@ -32,9 +34,11 @@ export type CallResult =
       readonly file: FileId
       readonly replication: number
       readonly blockSize: Bytes
+      /** The partly filled last block that an append continues, if there is one. */
       readonly last: LocatedBlock | null
     }
   | { readonly type: 'allocated'; readonly block: Block; readonly pipeline: readonly NodeId[] }
+  /** A new generation stamp for a pipeline recovery, and any replacement DataNodes. */
   | {
       readonly type: 'stamped'
       readonly generationStamp: number
@@ -81,7 +85,9 @@ export type NamespaceChange =
   | { readonly type: 'setReplication'; readonly file: FileId; readonly replication: number }
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
   | { readonly type: 'delete'; readonly path: string }
+  /** Starts decommissioning a DataNode. */
   | { readonly type: 'exclude'; readonly node: NodeId }
+  /** Puts the result of a client's call in the retry cache. */
   | {
       readonly type: 'answer'
       readonly client: string

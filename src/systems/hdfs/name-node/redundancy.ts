@@ -1,3 +1,7 @@
+// Keeps each block at its replication factor: schedules copies, and deletes excess replicas. A
+// `'doomed'` replica has a pending command to delete it. `audit` is a log that only properties
+// read.
+
 import type { NodeId } from '../../../node/context.ts'
 import { type BlockId, toBlockVersion } from '../blocks.ts'
 import { countRacks } from '../placement.ts'
@@ -167,8 +171,8 @@ function prunePendingCopies(state: NameNode, ctx: Ctx): Map<NodeId, number> {
   const copiesBySource = new Map<NodeId, number>()
   for (const [id, copies] of Object.entries(state.pending)) {
     const running = copies.filter(
-      ({ source, target, until }) =>
-        ctx.steadyNow < until &&
+      ({ source, target, until: deadline }) =>
+        ctx.steadyNow < deadline &&
         isResponsive(state, source, ctx) &&
         isResponsive(state, target, ctx) &&
         state.replicas[id]?.[source]?.isCorrupt === false,

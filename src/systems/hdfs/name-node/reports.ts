@@ -1,3 +1,6 @@
+// How the NameNode handles DataNodes' registrations, heartbeats and block reports. A replica is
+// `'kept'` unless its deletion has been ordered.
+
 import type { Connection, NodeId } from '../../../node/context.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Messages, ReplicaReport } from '../messages.ts'
@@ -23,12 +26,15 @@ export function register(
   for (const id of Object.keys(blocks)) blocks[id] = 'kept'
   state.dataNodes[node] = {
     connection,
+    // Time of the last heartbeat.
     heardAt: ctx.steadyNow,
+    // The Active's epoch that the DataNode followed when it sent its last full report.
     reportedIn: 0,
     blocks,
     commands: [],
     isDecommissioned: false,
   }
+  // Remember each machine's DataNode, so that a writer's first replica can be local.
   state.local[ctx.locate(node).machine] = node
   applyFullReport(state, node, report, ctx)
 }
@@ -72,7 +78,6 @@ function applyFullReport(
   ctx: Ctx,
 ): void {
   const descriptor = state.dataNodes[node]!
-  // Records which Active's epoch the DataNode followed when it sent this report.
   descriptor.reportedIn = epoch
   const reported = new Set(replicas.map(({ id }) => id))
   for (const id of Object.keys(descriptor.blocks))

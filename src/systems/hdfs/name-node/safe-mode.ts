@@ -1,3 +1,5 @@
+// Safe mode: after a start, the NameNode is read-only until enough blocks have been reported.
+
 import { checkRedundancy } from './redundancy.ts'
 import { type Ctx, isServingWrites, type NameNode } from './state.ts'
 
@@ -35,6 +37,7 @@ export function leaveSafeMode(state: NameNode, isForced: boolean, ctx: Ctx): voi
   if (state.safeMode === null) return
   ctx.note('safe mode ends')
   state.safeMode = null
+  // `audit` is a log of actions, which only properties read.
   state.audit.push({ type: 'leftSafeMode', ...countReportedBlocks(state), isForced })
   startActiveServices(state, ctx)
 }

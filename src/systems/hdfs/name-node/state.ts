@@ -21,7 +21,7 @@ export interface DataNodeDescriptor {
   heardAt: Micros
   /** The Active epoch that the DataNode followed when it sent its last full report. */
   reportedIn: number
-  /** The reported blocks. `doomed` means that a deletion has been ordered. */
+  /** The reported blocks. `doomed` means that a deletion has been ordered, `kept` that none has. */
   readonly blocks: Record<BlockId, 'kept' | 'doomed'>
   commands: DataNodeCommand[]
   isDecommissioned: boolean
@@ -43,6 +43,7 @@ export interface QuorumCall {
   readonly first: number
   /** The segment length that the call brings the JournalNodes up to. */
   readonly length: number
+  /** When the call began. */
   readonly since: Micros
   /** The JournalNodes' replies so far. */
   readonly answers: Record<NodeId, JournalReply>
@@ -55,6 +56,7 @@ export interface OpenSegment {
   /** Transaction id of the first edit. */
   readonly first: number
   readonly edits: Edit[]
+  /** When the segment was opened. */
   readonly since: Micros
   /** Number of leading edits that must be made durable. */
   due: number
@@ -64,7 +66,7 @@ export interface OpenSegment {
   readonly written: Record<NodeId, number>
 }
 
-/** An entry in a NameNode's log of actions, for properties. */
+/** An entry in a NameNode's log of actions, which only property checks read. */
 export type AuditEntry =
   | { readonly type: 'completed'; readonly block: LocatedBlock }
   | { readonly type: 'removed'; readonly id: BlockId }
@@ -119,7 +121,7 @@ export interface NameNode {
    */
   lowRedundancy: BlockId[][]
   priorities: Record<BlockId, number>
-  /** Scheduled copies that have not been reported yet. */
+  /** Scheduled copies that have not been reported yet, and when each times out. */
   pending: Record<
     BlockId,
     { readonly source: NodeId; readonly target: NodeId; readonly until: Micros }[]
@@ -128,8 +130,9 @@ export interface NameNode {
 }
 
 export interface NameNodeSettings extends Settings {
-  /** The namespace and each DataNode's blocks when the run starts. */
+  /** The namespace when the run starts. */
   readonly image: Namespace
+  /** Each DataNode's blocks when the run starts. */
   readonly layout: Readonly<Record<NodeId, readonly Block[]>>
 }
 

@@ -19,7 +19,10 @@ interface FinalState {
   }[]
 }
 
-/** Builds a property of the Active and the DataNodes' disks at the end of the run. */
+/**
+ * Builds a property of the Active and the DataNodes' disks at the end of the run. `predicate`
+ * returns `true` or a violation message.
+ */
 function createFinalStateProperty(
   name: string,
   predicate: (finalState: FinalState) => Answer,

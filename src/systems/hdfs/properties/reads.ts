@@ -1,3 +1,6 @@
+// What HDFS guarantees to readers, checked on the history of client operations. Records are
+// compared by `fingerprint`, a canonical string form.
+
 import type { History, Operation } from '../../../checkers/history.ts'
 import { createHistoryProperty } from '../../../checkers/history-property.ts'
 import type { Property } from '../../../checkers/property.ts'
@@ -103,7 +106,9 @@ export const readConsistency: Property = createPerFileProperty(
           durableRecordCount = Math.max(durableRecordCount, recordsSeenAtInvocation.get(operation)!)
       } else if (records === null) recordsSeenAtInvocation.set(operation, recordsSeenMax)
       else {
-        const position = fingerprintAll(records).findIndex((text, index) => text !== longest[index])
+        const position = fingerprintAll(records).findIndex(
+          (record, index) => record !== longest[index],
+        )
         if (position >= 0)
           return `${operation.process} reads ${fingerprint(records[position])} where another read has ${longest[position]}`
         if (records.length < durableRecordCount)
@@ -118,25 +123,27 @@ export const readConsistency: Property = createPerFileProperty(
 export const flushedRecordsAreDurable: Property = createPerFileProperty(
   'durability of hflushed bytes',
   ({ events, longest }) => {
-    // `longest` holds the record fingerprints of the file's longest read.
-    const positions = new Map(longest.map((text, position) => [text, position] as const).reverse())
+    // `longest` holds the record fingerprints of the longest read of the file.
+    const positions = new Map(
+      longest.map((record, position) => [record, position] as const).reverse(),
+    )
     const unflushed = new Map<string, (readonly unknown[])[]>()
-    let lastFlushed = { position: -1, text: '' }
+    let lastFlushed = { position: -1, record: '' }
     for (const { operation, isReturn } of events) {
       const { process: user, input } = operation
       if (!isReturn) {
         const records = getRecordsRead(operation)
         if (records !== null && records.length <= lastFlushed.position)
-          return `${user} does not find ${lastFlushed.text}, which was flushed`
+          return `${user} does not find ${lastFlushed.record}, which was flushed`
         continue
       }
       if (isDone(operation, 'create', 'append', 'put')) unflushed.set(user, [])
       if ('records' in input && isDone(operation, 'write', 'put'))
         unflushed.get(user)?.push(input.records)
       if (!isDone(operation, 'hflush', 'close', 'put')) continue
-      for (const text of fingerprintAll(unflushed.get(user)?.splice(0).flat() ?? [])) {
-        const position = positions.get(text) ?? longest.length
-        if (position > lastFlushed.position) lastFlushed = { position, text }
+      for (const record of fingerprintAll(unflushed.get(user)?.splice(0).flat() ?? [])) {
+        const position = positions.get(record) ?? longest.length
+        if (position > lastFlushed.position) lastFlushed = { position, record }
       }
     }
     return null
@@ -156,19 +163,19 @@ export const oneLeaseHolder: Property = createPerFileProperty(
       if (isReturn) continue
       if (isDone(operation, 'create', 'append', 'put')) lastWrittenByUser.delete(user)
       if (!('records' in input && isDone(operation, 'write', 'put'))) continue
-      for (const text of fingerprintAll(input.records)) {
-        if (predecessors.has(text)) return null
-        predecessors.set(text, lastWrittenByUser.get(user))
-        lastWrittenByUser.set(user, text)
+      for (const record of fingerprintAll(input.records)) {
+        if (predecessors.has(record)) return null
+        predecessors.set(record, lastWrittenByUser.get(user))
+        lastWrittenByUser.set(user, record)
       }
     }
     const found = new Set<string>()
-    for (const [position, text] of longest.entries()) {
-      const predecessor = predecessors.get(text)
-      if (predecessors.has(text) && found.has(text)) return `${text} is there twice`
+    for (const [position, record] of longest.entries()) {
+      const predecessor = predecessors.get(record)
+      if (predecessors.has(record) && found.has(record)) return `${record} is there twice`
       if (predecessor !== undefined && predecessor !== longest[position - 1])
-        return `${text} was written after ${predecessor}, and does not stand behind it`
-      found.add(text)
+        return `${record} was written after ${predecessor}, and does not stand behind it`
+      found.add(record)
     }
     return null
   },

@@ -1,3 +1,5 @@
+// Safety properties of HDFS. Nodes append what they do to an `audit` log, which these check.
+
 import { alwaysStep } from '../../../checkers/always-step.ts'
 import {
   type Answer,

@@ -1,3 +1,6 @@
+// The broker node: routes each message and timer to its handler. `ctx.note` records an event for
+// traces and coverage.
+
 import { defineNode } from '../../../node/define-node.ts'
 import { ignore } from '../../../node/ignore.ts'
 import {
@@ -91,11 +94,14 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       controller: controllers[0]!,
       image: createEmptyImage(),
       metadataOffset: 0,
+      // Counter for fetch request numbers and producer ids.
       serial: 0,
+      // How often partitions were accessed, and which one last. Only properties read these.
       visits: 0,
       visited: '',
     }),
     persistent: ['logs'],
+    // Collections that grow long, whose writes the simulator tracks incrementally.
     logs: ['logs.*.entries', 'logs.*.producers.aborted'],
     boot(state, ctx) {
       for (const log of Object.values(state.logs)) {

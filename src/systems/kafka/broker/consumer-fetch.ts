@@ -40,6 +40,7 @@ export function handleConsumerFetch(
     })
   else {
     const consumer = request.clientId === undefined ? ctx.from : `${ctx.from} ${request.clientId}`
+    // Hold the fetch, with its return address, until there are records or `fetchWait` has passed.
     local.replica.readers[consumer] = { to: ctx.caller, request }
     if (position.offset < getReadableEnd(local, request, ctx))
       completeConsumerFetch(local, consumer, ctx)
@@ -47,6 +48,7 @@ export function handleConsumerFetch(
   }
 }
 
+/** The offset up to which the consumer's isolation level lets it read. */
 function getReadableEnd(
   { log }: LocalPartition,
   { readsCommitted }: Messages['fetch' | 'listOffsets'],
@@ -71,12 +73,11 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
   const reader = replica.readers[consumer]
   if (!reader) return
   replica.readers[consumer] = null
-  // `most` is the maximum number of log entries to read.
-  const { header, position, readsCommitted, most } = reader.request
+  const { header, position, readsCommitted, most: entriesMax } = reader.request
   const entries =
     position.offset < log.start.offset
       ? []
-      : read(log, position.offset, getReadableEnd(local, reader.request, ctx), most)
+      : read(log, position.offset, getReadableEnd(local, reader.request, ctx), entriesMax)
   const last = entries.at(-1)
   const records = entries
     .filter(
@@ -87,6 +88,7 @@ export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, c
     type: 'fetched',
     records,
     next: last === undefined ? position : { epoch: last.epoch, offset: last.offset + 1 },
+    // The partition's new metadata, if the leader epoch changed while the fetch waited.
     changed: replica.metadata.leaderEpoch === header.leaderEpoch ? null : replica.metadata,
     header,
   })

@@ -1,3 +1,5 @@
+// A follower's side of replication: truncate to match the leader's log, then fetch from it.
+
 import { findCommonPrefixEnd, getEndPosition, getLastEpoch } from '../log/log.ts'
 import {
   appendAll,
@@ -22,6 +24,8 @@ type FollowerPartition = LocalPartition<Follower>
 export function becomeFollower(local: FollowerPartition, hasSameLeader: boolean, ctx: Ctx): void {
   const { truncation, truncatesUnderSameLeader } = ctx.options.rules
   if (local.replica.metadata.leader === null) return
+  // Older protocol versions truncate to the own high watermark, or first ask the leader where the
+  // logs diverge. With `onFetch`, the response to a fetch says so.
   if (truncation === 'toWatermark') truncateFrom(local, local.log.highWatermark, ctx)
   else if (truncation !== 'onFetch')
     local.role.isTruncating =
@@ -98,6 +102,7 @@ export const leaderResponseHandlers = {
   ),
   epochEnd: onLeaderResponse<Messages['epochEnd']>((local, { end }, ctx) => {
     const { log, role } = local
+    // `askUntilCommon` repeats the query until both logs end in the same epoch (KIP-279).
     const seeksCommonEpoch = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
     truncateFrom(
       local,

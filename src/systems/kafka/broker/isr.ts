@@ -1,3 +1,5 @@
+// How a partition's leader maintains the high watermark and the set of in-sync replicas (ISR).
+
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { setHighWatermark } from '../log/partition-log.ts'
@@ -61,6 +63,7 @@ export function expandIsr(local: LeaderPartition, follower: NodeId, ctx: Ctx): v
   const { isr } = local.replica.metadata
   if (role.pending !== null || isr.includes(follower)) return
   const { endOffset, id } = role.followers[follower]!
+  // A new leader's watermark lags, so all records before its epoch may be committed.
   const requiredOffset = Math.max(
     log.highWatermark,
     ctx.options.rules.joinsFromEpochStart ? role.epochStartOffset : 0,
@@ -77,6 +80,7 @@ export function shrinkIsr(local: LeaderPartition, ctx: Ctx): void {
     return (
       follower === ctx.self ||
       progress?.endOffset === log.endOffset ||
+      // A follower that has never caught up is timed from the start of this leadership.
       isRecent(progress?.caughtUpAt ?? role.since, ctx)
     )
   })

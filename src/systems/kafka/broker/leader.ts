@@ -1,3 +1,6 @@
+// A partition leader's handling of produce requests and follower fetches. A `stamp` is a batch's
+// producer id, epoch and sequence number.
+
 import type { Caller, NodeId } from '../../../node/context.ts'
 import {
   createEntries,
@@ -35,7 +38,10 @@ export function appendBatch(
   return entries
 }
 
-/** Sends a message once everything currently in the log is committed. */
+/**
+ * Sends a message once everything currently in the log is committed. Until then it waits in the
+ * `purgatory` queue.
+ */
 export function replyWhenCommitted(
   { log, role }: LeaderPartition,
   message: Message,
@@ -106,12 +112,13 @@ export function handleReplicaFetch(
   { id, end }: Messages['replicaFetch'],
   ctx: Ctx,
 ): void {
+  // `fencesWatermark`: only fetches of the leader's own epoch may move the watermark.
   const local = checkFollowerRequest(broker, id, ctx.options.rules.fencesWatermark, ctx)
   if (local === null) return
   const { log, role } = local
   const { rules, fetchWait } = ctx.options
   const previousFetchId = role.followers[ctx.from]?.id
-  // Ignore duplicate and reordered fetches.
+  // Ignore duplicate and reordered fetches. `serial` is the follower's request counter.
   if (
     previousFetchId !== undefined &&
     (id.brokerEpoch - previousFetchId.brokerEpoch || id.serial - previousFetchId.serial) <= 0

@@ -1,3 +1,7 @@
+// A broker's dealings with the controller: it registers, sends heartbeats, applies the metadata log
+// to its copy of the cluster state (`image`), and takes the role that this gives it in each
+// partition.
+
 import { resumeGroups } from '../coordinators/groups.ts'
 import { loadCoordinator } from '../coordinators/state.ts'
 import { resumeTransactions } from '../coordinators/transactions.ts'
@@ -108,7 +112,8 @@ function applyPartitionMetadata(broker: KafkaBroker, partition: string, ctx: Ctx
   const role: Leader | Follower =
     metadata.leader === ctx.self
       ? createLeaderRole(partition, log, metadata, ctx)
-      : { type: 'follower', isTruncating: false, serial: 0 }
+      : // `serial` is the request number of the outstanding fetch; there is none yet.
+        { type: 'follower', isTruncating: false, serial: 0 }
   const replica = { metadata, role, readers: previous?.replica.readers ?? {} }
   broker.replicas[partition] = replica
   if (role.type === 'leader') becomeLeader({ broker, partition, log, replica, role }, ctx)

@@ -26,9 +26,10 @@ export interface Leader {
   readonly type: 'leader'
   /** When this broker became the leader, on its monotonic clock. */
   readonly since: Micros
+  /** The log's end offset when this broker became the leader. */
   readonly epochStartOffset: number
   readonly followers: Record<NodeId, FollowerProgress>
-  /** The replicas that the high watermark waits for. */
+  /** The replicas that the high watermark waits for: those in sync, and any proposed addition. */
   maximalIsr: readonly NodeId[]
   /** The in-sync replica (ISR) change that awaits the controller's decision. */
   pending: Messages['alterPartition'] | null
@@ -49,7 +50,7 @@ export interface Follower {
 export interface Replica {
   metadata: PartitionState
   role: Leader | Follower
-  /** The fetches of consumers that wait for records. */
+  /** The fetches of consumers that wait for records, each with its return address. */
   readonly readers: Record<
     NodeId,
     { readonly to: Caller; readonly request: Messages['fetch'] } | null
@@ -66,6 +67,7 @@ export interface KafkaBroker {
   brokerEpoch: number | null
   /** The presumed active controller. */
   controller: NodeId
+  /** The cluster state, from the first `metadataOffset` entries of the metadata log. */
   image: MetadataImage
   metadataOffset: number
   /** Counter for fetch request numbers and producer ids. */

@@ -41,6 +41,7 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
   persistent: ['done'],
   boot: scheduleNextCommand,
   on: {
+    // The controller has accepted a command.
     administered(state, { command }, ctx) {
       // `command` is an index into the list of commands; `done` is the index of the current one.
       if (command !== state.done) return
@@ -58,6 +59,7 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
   },
   timeout: {
     command({ done }, ctx) {
+      // Send to all controllers (c1, c2, …), since any of them may be the active one.
       ctx.broadcast(createRequest(done, ctx.options), findClusterNodes(/^c\d+$/, ctx))
       ctx.after(ms(500), 'command')
     },

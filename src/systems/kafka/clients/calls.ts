@@ -1,3 +1,5 @@
+// The request layer of all Kafka clients: finds partition leaders, matches responses and retries.
+
 import { UsageError } from '../../../kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../../kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../../node/context.ts'
@@ -43,11 +45,12 @@ export interface Call {
   sentTo: NodeId | null
   /** Number of backoffs so far, which determines the next delay. */
   backoffs: number
-  /** An attempt may have taken effect. */
+  /** Whether an earlier attempt may have taken effect, although it failed or timed out. */
   isInDoubt: boolean
 }
 
 export interface Client {
+  /** The partition counts and timing settings that a broker reported; `null` until then. */
   cluster: Omit<Messages['topics'], 'type' | 'header'> | null
   brokers: readonly NodeId[]
   /**

@@ -29,7 +29,7 @@ interface ClientDefinition<State, Options, Settings>
   readonly settings: (options: Options) => Settings
   /** Runs once the client has the topic metadata. */
   readonly ready: (state: State, ctx: Ctx<Settings>) => void
-  /** Handles the final response to a call. */
+  /** Handles the final response to a request, after any retries. */
   readonly answered: ResponseHandler<State, Settings>
 }
 
@@ -51,7 +51,8 @@ export function defineClient<
       } else answered(state, pending, reply, ctx)
     },
   )
-  // A node may have several clients as parts. Each ignores the correlation ids of the others.
+  // A node may embed several clients as parts (nested protocols). Responses go to all of them, and
+  // each ignores the correlation ids of the others.
   shareAmongParts(
     response,
     (message) => (message as Partial<Messages['done']>).header?.slot !== undefined,
@@ -87,6 +88,7 @@ export function defineClient<
       ...parts.on,
     },
     timeout: {
+      // `'topics'` names the call, so that its response can be matched to it.
       start: (state, ctx) =>
         sendRequest(state, anyBroker, 'topics', { type: 'describeTopics' }, ctx),
       call: timeout,

@@ -50,7 +50,8 @@ export interface KafkaConsumerOptions extends KafkaClientOptions, KafkaReadingOp
   readonly stopAt?: Micros
   /**
    * An application node to which all `records` are forwarded, as datagrams that may be lost unless
-   * `manualAck` is set. A consumer that is a part gives them to its parent instead.
+   * `manualAck` is set. A consumer that is a part (embedded in another node) gives them to that
+   * parent node instead.
    */
   readonly forwardTo?: NodeId
   /**
@@ -59,7 +60,9 @@ export interface KafkaConsumerOptions extends KafkaClientOptions, KafkaReadingOp
    * @defaultValue false
    */
   readonly manualAck?: boolean
-  /** Records the metric `<measure> end to end`: the age of records on arrival. */
+  /**
+   * A metric name prefix. If set, records `<measure> end to end`: the age of records on arrival.
+   */
   readonly measure?: string
   /** A planted bug of the cooperative assignor, by its name in `kafkaBugs`. */
   readonly bug?: KafkaBug
@@ -113,8 +116,9 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
 const resendInterval = seconds(1)
 
 /**
- * A Kafka consumer, standalone or in a group. As a part, it passes `records` to its parent's
- * `answered` before it commits their offset, so each record is delivered at least once.
+ * A Kafka consumer, standalone or in a group. When embedded in another node as a part, it passes
+ * `records` to the parent's `answered` handler before it commits their offset, so each record is
+ * delivered at least once.
  */
 export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = defineClient<
   KafkaConsumer,
@@ -138,8 +142,8 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
       )
     if (fetchFrom !== undefined) is.oneOf(state.brokers)(fetchFrom, `fetchFrom of ${ctx.self}`)
     const partitions = listTopicPartitions(state, topics, ctx)
-    // Reset the assignment in the history, so that rereading after a crash is not reported as going
-    // backwards.
+    // Reset the assignment in the operation history (Jepsen's format; `f` is the operation), so
+    // that rereading after a crash is not reported as going backwards.
     ctx.complete(ctx.invoke({ f: 'assign', value: [] }))
     ctx.complete(ctx.invoke({ f: group === undefined ? 'assign' : 'subscribe', value: partitions }))
     if (group === undefined) assignPartitions(state, partitions, ctx)
@@ -159,6 +163,7 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
       if (pending === undefined || pending.records.at(-1)!.offset !== offset) return
       delete state.unacknowledged![partition]
       ctx.cancel('resend', partition)
+      // `reached` is the offset to commit after these records.
       if (state.membership !== null) state.uncommitted[partition] = pending.reached
       pollAfterProcessing(state, partition, ctx)
     },
@@ -182,16 +187,20 @@ function consume(
 ): void {
   if (records.length === 0) return
   const { topics, manualAck, measure } = ctx.options
-  // The history renames a node whose operations overlap, as those of a parent and its parts may.
-  // Under its new name, the member must again be known to share its partitions with others.
+  // The history gives a node a new process name when its operations overlap, as those of a parent
+  // and its parts may. Record the subscription again, so that the checker knows that this process
+  // is in a group and may skip records that other members read.
   if (state.clientId !== undefined && state.membership !== null)
     ctx.complete(ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, topics, ctx) }))
   ctx.complete(ctx.invoke({ f: 'poll', value: [['poll']] }), [toHistoryPoll(partition, records)])
   state.consumed += records.length
-  const reached = getOffsetToCommit(state, partition)
+  const offsetToCommit = getOffsetToCommit(state, partition)
   if (manualAck)
-    state.unacknowledged = { ...state.unacknowledged, [partition]: { records, reached } }
-  else if (state.membership !== null) state.uncommitted[partition] = reached
+    state.unacknowledged = {
+      ...state.unacknowledged,
+      [partition]: { records, reached: offsetToCommit },
+    }
+  else if (state.membership !== null) state.uncommitted[partition] = offsetToCommit
   for (const { key, value, timestamp } of records) {
     if (measure !== undefined) ctx.measure(`${measure} end to end`, ctx.now - timestamp, 'µs')
     if (key === null || state.table === null) continue

@@ -1,3 +1,5 @@
+// A consumer's side of the group protocols: joining, heartbeats, offset commits and revocation.
+
 import { UsageError } from '../../../kernel/errors.ts'
 import * as is from '../../../options/checks.ts'
 import { computeCooperativeAssignment, computeRangeAssignment } from '../assignors.ts'

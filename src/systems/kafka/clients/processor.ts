@@ -124,6 +124,7 @@ export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> 
     polled: [],
   }),
   ready(state, ctx) {
+    // Record the subscription in the operation history, for the log checkers.
     ctx.complete(
       ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, state.topics, ctx) }),
     )

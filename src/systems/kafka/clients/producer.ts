@@ -80,8 +80,8 @@ export interface KafkaProducerOptions extends KafkaClientOptions, PaceOptions {
    */
   readonly linger?: Micros
   /**
-   * Records the metrics `<measure> latency` and, while sending, `<measure> throughput` in records
-   * per second.
+   * A metric name prefix. If set, records `<measure> latency` and, while sending, `<measure>
+   * throughput` in records per second.
    */
   readonly measure?: string
 }
@@ -89,7 +89,8 @@ export interface KafkaProducerOptions extends KafkaClientOptions, PaceOptions {
 type Settings = Omit<KafkaProducerOptions, keyof SenderSettings> & SenderSettings
 
 /**
- * Identifies a queued record: its operation in the history, and the node that awaits the result.
+ * Identifies a queued record: its id in the checked operation history, and the node that awaits the
+ * result.
  */
 interface SendContext {
   readonly operation: number
@@ -98,9 +99,9 @@ interface SendContext {
 
 /** State of a Kafka producer. */
 export interface KafkaProducer extends Sender<SendContext> {
-  /** Number of planned records started so far. */
+  /** How many records of the `records` option have been queued for sending. */
   begun: number
-  /** All planned records have been started. */
+  /** Whether all of them have been queued. */
   isThrough: boolean
   /** Number of records that are neither acknowledged nor failed. */
   unsettled: number
@@ -140,6 +141,7 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
       )(options, where),
     ),
   }
+  // Called only to validate the pacing options.
   createThinkTimeSampler(settings)
   const { records, acks, maxInFlight } = settings
   if (typeof records === 'object')
@@ -159,8 +161,9 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
 }
 
 /**
- * A Kafka producer. It sends its planned records and any that other nodes pass to it in `send`
- * messages. As a part it has no planned records, and answers each `send` of its parent.
+ * A Kafka producer. It sends the records of its `records` option and any that other nodes pass to
+ * it in `send` messages. When embedded in another node as a part, it sends only what that parent
+ * passes to it, and replies to each `send`.
  */
 export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = defineClient<
   KafkaProducer,
@@ -182,6 +185,7 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
     early: [],
   }),
   persistent: ['begun'],
+  // Generates the workload before the run; handlers read it as `ctx.operations`.
   operations({ records = 20, keys, startAt = 0, ...pace }, random, { self }): PlannedRecord[] {
     if (typeof records === 'object') return [...records].sort((a, b) => a.at - b.at)
     const pause = createThinkTimeSampler(pace)

@@ -1,3 +1,6 @@
+// How a consumer fetches records and tracks its position in each partition. Its requests are sent
+// under the call name `'read'`, so a new one replaces the pending one for that partition.
+
 import type { SendOrPoll } from '../../../checkers/logs/operations.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { Position } from '../log/log.ts'
@@ -33,11 +36,11 @@ export interface Reader extends Client {
   readonly positions: Record<string, Position | null>
   /** The partition of the last fetch response, so that properties can check only that partition. */
   lastRead: string
-  /** Distinguishes consumers that are parts of the same node; absent in a node of its own. */
+  /** Distinguishes consumers embedded in the same node; absent if the consumer is its own node. */
   clientId?: number
   /**
    * By partition: the records that the application has yet to acknowledge, and the offset to commit
-   * when it does. The partition is not fetched until then.
+   * when it does (`reached`). The partition is not fetched until then.
    */
   unacknowledged?: Record<
     string,
@@ -130,7 +133,7 @@ export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
   if (!position || findCall(reader, partition, 'read') !== undefined) return
   if (reader.unacknowledged?.[partition] !== undefined) return
   const { clientId } = reader
-  const { isolation, maxPollRecords: most = 500, fetchFrom: replica = null } = ctx.options
+  const { isolation, maxPollRecords = 500, fetchFrom: replica = null } = ctx.options
   sendRequest(
     reader,
     partition,
@@ -139,7 +142,7 @@ export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
       type: 'fetch',
       position,
       readsCommitted: isolation === 'read_committed',
-      most,
+      most: maxPollRecords,
       ...(clientId !== undefined && { clientId }),
     },
     ctx,
@@ -160,8 +163,8 @@ export function handleReadResponse(
   if (response.type === 'fetched') {
     reader.positions[partition] = response.next
     reader.lastRead = partition
-    // Skip ahead to the new leader: that of an intermediate epoch may lack these records and report
-    // a truncation.
+    // `changed` is newer partition metadata. Skip ahead to its leader: the leader of an
+    // intermediate epoch may lack these records and report a truncation.
     if (response.changed !== null) reader.routes[partition]!.metadata = response.changed
     if (response.records.length === 0) poll(reader, partition, ctx)
     return response.records
@@ -183,7 +186,7 @@ export function handleReadResponse(
   return []
 }
 
-/** Converts records to a `poll` entry of the history. */
+/** Converts records to a `poll` entry of the operation history that the checkers read. */
 export function toHistoryPoll(partition: string, records: readonly ConsumedRecord[]): SendOrPoll {
   return ['poll', { [partition]: records.map(({ offset, value }) => [offset, value]) }]
 }

@@ -1,3 +1,5 @@
+// The sending half of every producer: per-partition queues, batching and sequence numbers.
+
 import { kafkaPartition } from '../../../protocols/consistent-hashing/placement/kafka-partitioner.ts'
 import type { KafkaRecord } from '../log/log.ts'
 import { maxCachedBatches, sequenceAfter } from '../log/producers.ts'
@@ -31,6 +33,7 @@ export interface Batch<Tag> {
   readonly slot: string
   /** The records of the batch. */
   readonly parcels: readonly QueuedRecord<Tag>[]
+  /** Sequence number of the batch's first record. */
   sequence: number
   /**
    * `first`: sent after all earlier batches completed. `behind`: sent while some were in flight.
@@ -42,6 +45,7 @@ export interface Batch<Tag> {
 }
 
 interface Queue<Tag> {
+  /** Records that are not in a batch yet. */
   readonly waiting: QueuedRecord<Tag>[]
   /** Batches from the oldest incomplete one on. */
   readonly window: Batch<Tag>[]

@@ -1,3 +1,6 @@
+// A producer's side of a transaction: register its partitions, write, then commit or abort.
+// `ctx.invoke`, `complete` and `fail` record it in the operation history that the checkers read.
+
 import type { SendOrPoll } from '../../../checkers/logs/operations.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { KafkaRecord } from '../log/log.ts'
@@ -15,6 +18,7 @@ import {
 
 export interface TransactionSettings extends SenderSettings {
   readonly transactionalId: string
+  /** How long a transaction stays open after its last write, in µs. */
   readonly openFor?: Micros
 }
 
@@ -25,6 +29,7 @@ interface TransactionPlan {
   readonly consumed: {
     readonly member: Membership
     readonly offsets: Offsets
+    /** The reads, as entries of the operation history. */
     readonly polls: readonly SendOrPoll[]
   } | null
   /** Whether to commit rather than abort. */
@@ -50,6 +55,7 @@ export const createTransactionalState = (): TransactionalSender => ({
   ...createClientState(),
   producer: null,
   queues: {},
+  // Counter for round-robin partitioning.
   turn: 0,
   transaction: null,
   isFenced: false,

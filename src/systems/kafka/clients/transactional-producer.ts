@@ -50,8 +50,10 @@ export interface KafkaTransactionalProducer extends TransactionalSender {
 }
 
 interface PlannedTransaction {
+  /** Delay before the transaction starts, in µs. */
   readonly pause: Micros
   readonly values: readonly string[]
+  /** Whether to commit rather than abort. */
   readonly commits: boolean
 }
 
@@ -80,11 +82,13 @@ export const kafkaTransactionalProducer: NodeFactory<
         ['topic', 'transactionalId'],
       )(options, 'kafkaTransactionalProducer()'),
     )
+    // Called only to validate the pacing options.
     createThinkTimeSampler(parsed)
     return { ...defaultSenderSettings, ...parsed }
   },
   initial: () => ({ ...createTransactionalState(), begun: 0, isThrough: false }),
   persistent: ['begun'],
+  // Generates the workload before the run; handlers read it as `ctx.operations`.
   operations(
     { transactions = 5, size = 2, abortEvery, ...pace },
     random,
@@ -98,6 +102,7 @@ export const kafkaTransactionalProducer: NodeFactory<
     }))
   },
   ready: initTransactions,
+  // Handles a broker's response. Once initialized, and after each transaction, schedules the next.
   answered(state, pending, response, ctx) {
     if (handleTransactionResponse(state, pending, response, ctx) === null) return
     const next = ctx.operations[state.begun] as PlannedTransaction | undefined

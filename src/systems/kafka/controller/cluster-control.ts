@@ -1,9 +1,8 @@
 // The active controller's decisions about brokers and partitions. Each one is appended to the
-// metadata log.
-//
-// ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas (KIP-966). A
-// broker is "displaced" if a new registration removed it from an ELR but no heartbeat has yet
-// confirmed that it really restarted.
+// metadata log. `image` is the cluster state that results from that log. ISR is a partition's set
+// of in-sync replicas, and ELR its eligible leader replicas (KIP-966). A broker is "displaced" if a
+// new registration removed it from an ELR but no heartbeat has yet confirmed that it really
+// restarted.
 
 import { equal } from '../../../data/equal.ts'
 import { UsageError } from '../../../kernel/errors.ts'
@@ -84,7 +83,7 @@ function changePartition(
 
 /**
  * Changes a broker's registration and, in the same entry, each partition for which `getChange`
- * returns a change.
+ * returns a change. Even an empty change (`{}`) recomputes the leader and the ISR.
  */
 function changeBroker(
   state: KafkaController,
@@ -280,6 +279,7 @@ export function handleAdminCommand(
   const before = active.image.partitions[partition]
   if (command > (active.commands[ctx.from] ?? -1)) {
     if (before === undefined || (leader !== null && !before.isr.includes(leader))) return
+    // `confirmedIn` is the controller epoch in which the operator confirmed the command.
     if (message.confirmedIn !== state.epoch && mayBeOutdated(state, active, message)) {
       ctx.reply({ type: 'confirmCommand', command, epoch: state.epoch })
       return

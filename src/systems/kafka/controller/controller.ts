@@ -1,3 +1,6 @@
+// The KRaft controller node: routes each message and timer to its handler. The controllers
+// replicate the metadata log as voters, and brokers read it as observers.
+
 import { defineNode } from '../../../node/define-node.ts'
 import { createEmptyLog } from '../log/log.ts'
 import type { Message } from '../messages.ts'
@@ -54,9 +57,11 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
       votedFor: null,
       log: createEmptyLog(),
       highWatermark: 0,
+      // Knows no leader in this epoch.
       role: { type: 'unattached' },
     }),
     persistent: ['epoch', 'votedFor', 'log'],
+    // Collections that grow long, whose writes the simulator tracks incrementally.
     logs: ['log.entries'],
     boot: (state, ctx) => (ctx.peers.length === 0 ? campaign(state, ctx) : resetElectionTimer(ctx)),
     on: {

@@ -1,3 +1,5 @@
+// Leader election among the KRaft controllers. An `unattached` voter knows no leader in its epoch.
+
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import {
@@ -101,6 +103,7 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
   const { brokers, sessionTimeout, electionTimeout } = ctx.options
   const image = createEmptyImage()
   for (const entry of state.log.entries) applyEntry(image, entry)
+  // `waiting` is the request number of a voter's held fetch.
   const voters = Object.fromEntries(
     ctx.peers.map((voter) => [voter, { endOffset: 0, fetchedAt: ctx.steadyNow, waiting: null }]),
   )
@@ -110,7 +113,9 @@ function becomeLeader(state: KafkaController, ctx: Ctx): void {
     voters,
     observers: {},
     image,
+    // Responses delayed until their offset is committed.
     purgatory: [],
+    // Index of the last command accepted from each operator.
     commands: {},
   }
   if (state.log.endOffset > 0) ctx.note('another controller takes over')

@@ -4,6 +4,7 @@ import type { PartitionState } from '../metadata.ts'
 /** The cluster facts and settings that a partition change depends on. */
 export interface ElectionContext {
   isUnfenced(broker: NodeId): boolean
+  /** Whether the controller tracks eligible leader replicas (KIP-966). */
   readonly hasEligibleLeaders: boolean
   readonly uncleanLeaderElection: boolean
   /**

@@ -1,3 +1,6 @@
+// Pull-based replication of the metadata log (KRaft). Voters are the other controllers; observers
+// are brokers, which see only committed entries. `serial` is a fetch's request number.
+
 import type { NodeId } from '../../../node/context.ts'
 import {
   createConfiguration,
@@ -146,5 +149,5 @@ export function handleFetchResponse(
   sendFetch(state, ctx)
 }
 
-/** A follower starts an election after this long without a fetch response. */
+/** A follower starts an election after this many µs without a fetch response. */
 export const getFetchTimeout = ({ options }: Ctx): number => 2 * options.electionTimeout

@@ -9,6 +9,7 @@ import type { DelayedMessage } from '../purgatory.ts'
 /** The leader of the quorum. */
 export interface ActiveController {
   readonly type: 'leader'
+  /** The log's end offset when this controller became the leader. */
   readonly epochStartOffset: number
   /**
    * Each voter's replication progress. `waiting` is the request number of its held fetch, or
@@ -18,8 +19,8 @@ export interface ActiveController {
   /** The offset of each broker's pending metadata fetch. */
   readonly observers: Record<NodeId, number | null>
   /**
-   * Includes uncommitted entries: each decision builds on the earlier ones, and none is revealed
-   * before it commits.
+   * The cluster state from the whole metadata log, including uncommitted entries: each decision
+   * builds on the earlier ones, and none is revealed before it commits.
    */
   readonly image: MetadataImage
   /** Responses delayed until their offset is committed. */

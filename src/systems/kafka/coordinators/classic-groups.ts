@@ -1,3 +1,6 @@
+// The coordinator's side of the classic rebalance protocol (JoinGroup, then SyncGroup). `parked`
+// requests are held unanswered until the current phase ends.
+
 import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'

@@ -47,7 +47,7 @@ export function consumerGroupHeartbeat(
 /**
  * A member first revokes, in its old epoch, the partitions that are not in its target. It then
  * moves to the group epoch and receives new partitions as others release them (Kafka's
- * `CurrentAssignmentBuilder`).
+ * `CurrentAssignmentBuilder`). `owned` lists the partitions that the member reports it still has.
  */
 export function reconcileMember(
   member: Member,

@@ -1,3 +1,6 @@
+// A group or transaction coordinator keeps its state in the log of an internal partition that it
+// leads. These helpers write to that log.
+
 import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { ProducerStamp } from '../log/log.ts'
@@ -19,8 +22,8 @@ export function appendAndApply(
 }
 
 /**
- * A refusal also waits for the commit, because it may depend on entries that the next coordinator
- * lacks.
+ * Replies with an error once the log is committed. Even a refusal must wait, because it may depend
+ * on entries that the next coordinator lacks.
  */
 export function refuse(local: LeaderPartition, header: Header, error: KafkaError, ctx: Ctx): void {
   replyWhenCommitted(local, { type: 'refused', error, header }, ctx)

@@ -1,3 +1,5 @@
+// What the group coordinator does under every rebalance protocol: member expiry and offset commits.
+
 import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
@@ -13,6 +15,7 @@ import {
 import { admitMember, renewSession } from './sessions.ts'
 import { type CoordinatorRecord, type Group, getCurrentMembers, getOrCreateGroup } from './state.ts'
 
+/** Restarts the members' session timers on a new coordinator. */
 export function resumeGroups(local: LeaderPartition, ctx: Ctx): void {
   for (const [groupId, { assignment }] of Object.entries(getCoordinator(local).groups))
     for (const memberId in assignment) renewSession(local, groupId, memberId, ctx)
@@ -81,6 +84,7 @@ export function commitOffsets(
   const { member, offsets, header } = request
   const group = admitMember(local, request, ctx)
   if (group === null) return
+  // The batch header that makes the offsets part of the producer's transaction.
   const stamp = request.type === 'txnOffsetCommit' ? createCoordinatorStamp(request.producer) : null
   if (!mayCommit(group, member, offsets)) refuse(local, header, 'illegalGeneration', ctx)
   else if (

@@ -3,6 +3,7 @@ import type { GroupProtocol, Header, Membership } from '../requests.ts'
 import { getCoordinator, refuse } from './coordinator-log.ts'
 import { type Group, getCurrentMembers, getOrCreateGroup } from './state.ts'
 
+/** Restarts the timer after which the group coordinator expels a silent member. */
 export function renewSession(
   local: LeaderPartition,
   group: string,

@@ -1,3 +1,5 @@
+// The state of a group or transaction coordinator, and how it is rebuilt from its partition's log.
+
 import type { Micros } from '../../../kernel/time.ts'
 import type { Caller } from '../../../node/context.ts'
 import type { Entry } from '../log/log.ts'
@@ -38,6 +40,7 @@ export interface ParkedRequest {
 
 /** A classic group's rebalance in progress. It is not logged, so a new coordinator starts over. */
 export interface Rebalance {
+  /** `delayed`: an empty group waits for more members before it completes its first join. */
   phase: 'delayed' | 'joining' | 'syncing'
   /** `null` for members that have not rejoined yet. */
   readonly subscriptions: Record<string, Subscription | null>
@@ -100,15 +103,16 @@ export function getOrCreateGroup({ groups }: Coordinator, name: string): Group {
 
 export function applyCoordinatorEntry(
   coordinator: Coordinator,
-  { kind, key, value, stamp }: Entry,
+  { kind, key, value, stamp: producer }: Entry,
 ): void {
   const { transactions, unmarked, pendingOffsets } = coordinator
+  // A placeholder that compaction left behind.
   if (kind === 'cleaned') return
   if (kind !== 'data') {
     if (kind === 'commit')
-      for (const { group, partition, offset } of pendingOffsets[stamp!.producerId] ?? [])
+      for (const { group, partition, offset } of pendingOffsets[producer!.producerId] ?? [])
         getOrCreateGroup(coordinator, group).offsets[partition] = offset
-    delete pendingOffsets[stamp!.producerId]
+    delete pendingOffsets[producer!.producerId]
     return
   }
   const [recordType, name, subkey] = key!.split(' ') as [string, string, string]
@@ -121,9 +125,9 @@ export function applyCoordinatorEntry(
   if (recordType === 'group') Object.assign(group, value)
   else if (recordType === 'member' && value === null) delete group.members[subkey]
   else if (recordType === 'member') group.members[subkey] = value as Member
-  else if (stamp === null) group.offsets[subkey] = value as CommittedOffset
+  else if (producer === null) group.offsets[subkey] = value as CommittedOffset
   else
-    (pendingOffsets[stamp.producerId] ??= []).push({
+    (pendingOffsets[producer.producerId] ??= []).push({
       group: name,
       partition: subkey,
       offset: value as CommittedOffset,

@@ -1,3 +1,7 @@
+// The transaction coordinator: two-phase commit that logs the outcome, then writes a marker to each
+// partition. `commits` is the outcome (commit rather than abort). `isSameProducer` says that the
+// previous epoch belonged to the same producer, which may still retry its `endTxn`.
+
 import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
   type Ctx,
@@ -144,6 +148,7 @@ function sendMarkers(local: LeaderPartition, producerId: string, ctx: Ctx): void
         local,
         { type: 'writeTxnMarker', partition, producer: { producerId, producerEpoch }, commits },
         ctx,
+        // An address with no request id: the marker is a new message, not a reply.
         { node, call: 0 },
       )
   }

@@ -53,8 +53,10 @@ const model = defineStepModel<IsrModel, ModelSettings>(
       replicas: Object.fromEntries(
         ids.map((id) => [id, { leader: null, isr: [], epoch: -1, highWatermark: 0, log: [] }]),
       ),
+      // The controller's choices of leader and in-sync replicas (ISR), by leader epoch.
       decisions: [],
       isr: ids,
+      // Number of records written so far.
       written: 0,
     }
   },
@@ -63,7 +65,8 @@ const model = defineStepModel<IsrModel, ModelSettings>(
 
 /**
  * An abstract model of one partition's replication as a single node without messages, small enough
- * for `verify`. Its steps follow the TLA+ modules in hachikuji/kafka-specification.
+ * for the model checker (`verify`). Its steps follow the TLA+ modules in
+ * hachikuji/kafka-specification.
  */
 export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
   (options: IsrModelOptions = {}) => {

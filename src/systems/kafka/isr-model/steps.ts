@@ -1,3 +1,7 @@
+// The transitions of an abstract model of one partition's replication. ISR is the set of in-sync
+// replicas. `rules` selects the protocol version; its `fences…` flags require matching leader
+// epochs.
+
 import { equal } from '../../../data/equal.ts'
 import type { Steps as StepsOf } from '../../../problems/step-model.ts'
 import type { Rules } from '../rules.ts'
@@ -30,6 +34,7 @@ export interface ModelSettings {
   readonly replicas: number
   readonly records: number
   readonly maxLeaderEpoch: number
+  /** Whether only the first of several interchangeable replicas takes a step. */
   readonly symmetry: boolean
   readonly rules: Rules
 }
@@ -38,7 +43,8 @@ type Steps = StepsOf<IsrModel>
 
 /**
  * Returns the enabled steps. Steps copy lists and records instead of sharing them between fields,
- * because `verify` would otherwise have to check every aliasing pattern among equal states.
+ * because the model checker would otherwise have to check every aliasing pattern among equal
+ * states.
  */
 export function enabledSteps(model: IsrModel, settings: ModelSettings): Steps {
   const steps: Steps = new Map()
@@ -122,6 +128,10 @@ function addEpochChangeSteps(model: IsrModel, id: string, rules: Rules, steps: S
   }
 }
 
+/**
+ * Where a new follower truncates: at its own watermark (`toWatermark`), where the leader says its
+ * last epoch ends (`askOnce`, KIP-101), or else at the end of the common prefix.
+ */
 function getTruncationOffset(
   { log, highWatermark }: Replica,
   leader: Replica,

@@ -1,3 +1,6 @@
+// Log retention and compaction. An entry is stable once it is committed and no open transaction
+// precedes it.
+
 import type { Micros } from '../../../kernel/time.ts'
 import { type Entry, indexForOffset } from './log.ts'
 import { flush, type PartitionLog } from './partition-log.ts'
@@ -32,8 +35,8 @@ export function deleteBefore(log: PartitionLog, time: Micros): boolean {
 
 /**
  * Compacts the log to the latest stable record of each key, once half of it is dirty
- * (`min.cleanable.dirty.ratio`) or a tombstone is due. Newly seen tombstones stay until `horizon`.
- * Returns whether compaction ran.
+ * (`min.cleanable.dirty.ratio`) or a tombstone is due. Newly seen tombstones stay until the time
+ * `horizon`. Returns whether compaction ran.
  */
 export function compact(log: PartitionLog, now: Micros, horizon: Micros): boolean {
   const stableOffset = lastStableOffset(log.producers, log.highWatermark)
@@ -71,11 +74,11 @@ export function compact(log: PartitionLog, now: Micros, horizon: Micros): boolea
 function createMustRetainCheck(entries: readonly Entry[], end: number): (index: number) => boolean {
   const batchCountByProducer = new Map<string, number>()
   return (index) => {
-    const { epoch, stamp, baseOffset } = entries[index]!
+    const { epoch, stamp: producer, baseOffset } = entries[index]!
     const next = index + 1 < end ? entries[index + 1] : undefined
-    if (stamp !== null && next?.baseOffset !== baseOffset) {
-      const laterBatchCount = batchCountByProducer.get(stamp.producerId) ?? 0
-      batchCountByProducer.set(stamp.producerId, laterBatchCount + 1)
+    if (producer !== null && next?.baseOffset !== baseOffset) {
+      const laterBatchCount = batchCountByProducer.get(producer.producerId) ?? 0
+      batchCountByProducer.set(producer.producerId, laterBatchCount + 1)
       if (laterBatchCount < maxCachedBatches) return true
     }
     return next?.epoch !== epoch

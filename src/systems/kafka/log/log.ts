@@ -17,6 +17,7 @@ export interface ProducerStamp {
   readonly producerEpoch: number
   /** Sequence number of the batch's first record. */
   readonly sequence: number
+  /** Number of records in the batch. */
   readonly count: number
   readonly isTransactional: boolean
 }

@@ -12,6 +12,7 @@ import {
 /** A log's first offset, and the producer state of the entries that retention has deleted. */
 export interface LogStart {
   readonly offset: number
+  /** Sequence numbers and open transactions, by producer. */
   readonly producers: Producers
 }
 

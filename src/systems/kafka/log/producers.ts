@@ -1,3 +1,6 @@
+// What a partition remembers about idempotent and transactional producers. A `stamp` is a batch's
+// producer id, epoch and sequence number.
+
 import type { Entry, ProducerStamp } from './log.ts'
 
 /**

@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type Answer as CheckResult,
   filterByKind,
   type NodeView,
   type Property,
@@ -24,6 +24,7 @@ const emptyList: readonly never[] = []
  */
 export class CommitTracker {
   readonly brokers: ReadonlyMap<string, NodeView<KafkaBroker>>
+  /** The cluster state that results from the committed `metadata` entries. */
   readonly image = createEmptyImage()
   readonly metadata: Entry[] = []
   readonly groups = new Map<string, GroupRecord>()
@@ -35,11 +36,11 @@ export class CommitTracker {
    * By node: its state and partition access count (`visits`) at the last observation, and the
    * partitions that had changed.
    */
-  private readonly seen: { state: unknown; count: number; partitions: readonly string[] }[]
+  private readonly lastObserved: { state: unknown; count: number; partitions: readonly string[] }[]
 
   constructor(nodes: WatchedNodes) {
     this.brokers = new Map(filterByKind(nodes, kafkaBroker).map((node) => [node.id, node]))
-    this.seen = nodes.map(() => ({ state: null, count: 0, partitions: emptyList }))
+    this.lastObserved = nodes.map(() => ({ state: null, count: 0, partitions: emptyList }))
   }
 
   committed(partition: string): readonly Entry[] {
@@ -51,25 +52,25 @@ export class CommitTracker {
    * array until something changes again.
    */
   observe({ kind, index, state }: WatchedNodes[number]): readonly string[] {
-    const seen = this.seen[index]!
+    const previous = this.lastObserved[index]!
     if (kind === kafkaController.kind) {
       const { log, highWatermark } = state as KafkaController
       if (highWatermark > this.metadata.length)
-        seen.partitions = log.entries
+        previous.partitions = log.entries
           .slice(this.metadata.length, highWatermark)
           .flatMap((entry) => this.commitMetadata(entry))
     } else if (kind === kafkaBroker.kind) {
       const broker = state as KafkaBroker
-      const visits = seen.state === state ? broker.visits - seen.count : -1
-      if (visits === 0) return seen.partitions
-      seen.state = state
-      seen.count = broker.visits
+      const visits = previous.state === state ? broker.visits - previous.count : -1
+      if (visits === 0) return previous.partitions
+      previous.state = state
+      previous.count = broker.visits
       // After exactly one access only that partition (`visited`) can have changed; otherwise any
       // may have.
-      seen.partitions = visits === 1 ? [broker.visited] : Object.keys(this.image.partitions)
-      for (const partition of seen.partitions) this.commitRecords(broker, partition)
+      previous.partitions = visits === 1 ? [broker.visited] : Object.keys(this.image.partitions)
+      for (const partition of previous.partitions) this.commitRecords(broker, partition)
     }
-    return seen.partitions
+    return previous.partitions
   }
 
   private commitMetadata(entry: Entry): string[] {
@@ -92,8 +93,8 @@ export class CommitTracker {
 }
 
 /**
- * The tracker of each run, by its first broker. Consumers that are parts have monitors of their own,
- * which see a different list of nodes and no changes of brokers.
+ * The tracker of each run, keyed by the run's first broker. The list of nodes cannot be the key: a
+ * consumer embedded in another node is checked by a separate monitor with a different list.
  */
 const trackers = new WeakMap<object, CommitTracker>()
 
@@ -103,10 +104,10 @@ const trackers = new WeakMap<object, CommitTracker>()
  */
 interface PropertyChecks {
   /** Called when a partition may have changed on this broker or controller. */
-  readonly partition?: (partition: string, node: NodeView) => Answer | null
+  readonly partition?: (partition: string, node: NodeView) => CheckResult | null
   /** Called when a node of one of the extra kinds has changed. */
-  readonly node?: (node: NodeView) => Answer | null
-  readonly end?: () => Answer | null
+  readonly node?: (node: NodeView) => CheckResult | null
+  readonly end?: () => CheckResult | null
 }
 
 /** Builds a safety property that compares nodes with the committed history. */
@@ -129,7 +130,7 @@ export function createCommitProperty(
       const lastChecked = nodes.map((): readonly string[] => emptyList)
       // How many checks had something to check, so that a vacuously true property can be reported.
       let exercised = 0
-      const toViolation = (result: Answer | null) => {
+      const toViolation = (result: CheckResult | null) => {
         if (result === null) return null
         exercised++
         return toViolationMessage(result)

@@ -16,10 +16,11 @@ import { createCommitProperty, formatEntry } from './commit-tracker.ts'
 
 const consumerKinds = [kafkaConsumer, kafkaProcessor]
 
-/** Lists the consumers of a run, whether they are nodes or parts of nodes. */
+/** Lists the consumers of a run, whether they are nodes or embedded in nodes as `parts`. */
 export function listConsumers(nodes: WatchedNodes): { id: string; state: KafkaConsumer }[] {
   const nested = nodes.flatMap(({ id, state }) =>
     Object.values((state as Partial<ParentState>).parts ?? {})
+      // A part with a single instance stores it under the key ''.
       .map((instances) => instances?.['']?.state as Partial<KafkaConsumer> | undefined)
       .filter((part): part is KafkaConsumer => part?.readsCommitted !== undefined)
       .map((part) => ({ id, state: part })),
@@ -106,6 +107,7 @@ export const readersEndWithLatestValues: Property = createCommitProperty(
       for (const { id, state } of listConsumers(nodes))
         for (const [partition, position] of Object.entries(state.positions)) {
           const committed = tracker.committed(partition)
+          // `table` is the consumer's own view of the latest value of each key.
           if (state.table === null || position?.offset !== committed.length) continue
           const table = new Map(Object.entries(state.table[partition] ?? {}))
           for (const [key, value] of getLatestValues(committed, state.readsCommitted)) {

@@ -1,8 +1,11 @@
+// Kafka properties that are checked on the clients' history of sends and polls. A record's `log` is
+// its partition.
+
 import {
   createHistoryProperty,
   type HistoryCheckResult,
 } from '../../../checkers/history-property.ts'
-import { toIdentity } from '../../../checkers/isolation/transaction.ts'
+import { toIdentity as toComparable } from '../../../checkers/isolation/transaction.ts'
 import {
   type ObservedRecord,
   parseLogOperations,
@@ -101,13 +104,12 @@ const checkPipeline = is.options<KafkaPipeline>(
  */
 export function exactlyOnce(pipeline: KafkaPipeline): Property {
   const { from, to, transform = (value) => value } = checkPipeline(pipeline, 'exactlyOnce()')
-  return createHistoryProperty('exactly once', (history, isCutShort) => {
-    // By expected output value: how often it must (`min`) and may (`most`) be read, and where it
+  return createHistoryProperty('exactly once', (history, wasRunCutShort) => {
+    // By expected output value: how often it must (`min`) and may (`max`) be read, and where it
     // was.
-    const results = new Map<unknown, { min: number; most: number; locations: Set<string> }>()
+    const results = new Map<unknown, { min: number; max: number; locations: Set<string> }>()
     const getTally = (value: unknown) =>
-      results.get(value) ??
-      results.set(value, { min: 0, most: 0, locations: new Set() }).get(value)!
+      results.get(value) ?? results.set(value, { min: 0, max: 0, locations: new Set() }).get(value)!
     for (const [index, { sends, polls }] of parseLogOperations(history).entries()) {
       for (const { log, value, offset } of polls.flat())
         if (getTopicName(log) === to) getTally(value).locations.add(`${offset} of ${log}`)
@@ -115,13 +117,13 @@ export function exactlyOnce(pipeline: KafkaPipeline): Property {
       if (sends.length === 0 || outcome === 'failed') continue
       for (const [f, log, value] of (input as { readonly value: readonly SendOrPoll[] }).value) {
         if (f !== 'send' || getTopicName(String(log)) !== from) continue
-        const result = getTally(toIdentity(transform(value)))
-        result.most++
+        const result = getTally(toComparable(transform(value)))
+        result.max++
         if (outcome === 'ok') result.min++
       }
     }
-    for (const [value, { min, most: max, locations }] of results)
-      if ((locations.size < min && !isCutShort) || locations.size > max)
+    for (const [value, { min, max, locations }] of results)
+      if ((locations.size < min && !wasRunCutShort) || locations.size > max)
         return createInvalidResult(
           `${max} of the records of ${from} came to ${value}, which was read ${locations.size === 0 ? `nowhere in ${to}` : `at ${[...locations].join(' and ')}`}.`,
         )

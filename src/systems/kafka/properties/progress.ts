@@ -10,16 +10,14 @@ import { lastStableOffset } from '../log/producers.ts'
 import { listPartitions } from '../partitions.ts'
 import { listConsumers } from './consumers.ts'
 
-/**
- * Every producer has started all its records (`isThrough`), and each is acknowledged or refused.
- */
+/** Every producer has queued all its records, and each is acknowledged or refused. */
 export const everySendReturns: Property = eventually(
   'every send returns',
   kafkaProducer,
   each(
-    ({ isThrough, unsettled }, { id }) =>
-      (isThrough && unsettled === 0) ||
-      `${id} ${unsettled > 0 ? `waits for ${unsettled} records` : 'has more to send'}`,
+    ({ isThrough: hasQueuedAll, unsettled: pendingCount }, { id }) =>
+      (hasQueuedAll && pendingCount === 0) ||
+      `${id} ${pendingCount > 0 ? `waits for ${pendingCount} records` : 'has more to send'}`,
   ),
 )
 
@@ -28,7 +26,8 @@ export const everyTransactionEnds: Property = eventually(
   'every transaction ends',
   kafkaTransactionalProducer,
   each(
-    ({ isThrough, begun }, { id }) => isThrough || `${id} has not got beyond transaction ${begun}`,
+    ({ isThrough: isFinished, begun: startedCount }, { id }) =>
+      isFinished || `${id} has not got beyond transaction ${startedCount}`,
   ),
 )
 

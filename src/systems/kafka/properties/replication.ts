@@ -1,3 +1,7 @@
+// Safety properties of Kafka's replication. ISR is a partition's set of in-sync replicas, and ELR
+// its eligible leader replicas (KIP-966). A check returns `true`, a violation message, or `null` if
+// there was nothing to check.
+
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Answer, Property } from '../../../checkers/property.ts'
 import type { KafkaController } from '../controller/state.ts'
@@ -182,8 +186,8 @@ export const kafkaSafety: readonly Property[] = [
 ]
 
 /**
- * A leader counts only records that the follower has, unless the follower has restarted or moved on
- * to a later leader epoch since.
+ * A follower really has the records that its leader believes it has fetched, unless the follower
+ * has restarted or moved on to a later leader epoch since.
  */
 export const fetchOffsetsAreTrue: Property = createCommitProperty(
   'fetch offsets are true',

@@ -2,7 +2,10 @@ import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.t
 import { isAfter, lastLoggedZxid, zxidAt } from './history.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted bugs, each of which breaks one rule. Select one with `zab({ bug })`. */
+/**
+ * Deliberate bugs, selected with `zab({ bug })`. Each overrides some of the protocol's `rules`, and
+ * `violates` names the property that then fails.
+ */
 export const zabBugs = {
   'tells-what-it-applied': {
     id: 'Z1',
@@ -17,22 +20,24 @@ export const zabBugs = {
   'acknowledges-before-it-logs': {
     id: 'Z2',
     brokenRule:
-      'A follower acknowledges its new leader before the transactions that it was sent are in its history.',
+      'A follower acknowledges its new leader before the transactions that it was messageType are in its history.',
     violates: 'leader log completeness',
     rules: { logsAtOnce: () => false },
   },
   'acknowledges-before-its-disk-does': {
     id: 'Z3',
     brokenRule:
-      'A follower acknowledges its new leader before the transactions that it was sent are on disk.',
+      'A follower acknowledges its new leader before the transactions that it was messageType are on disk.',
     violates: 'leader log completeness',
-    rules: { waitsForDisk: (sent) => sent === 'diff' },
+    // `waitsForDisk`: whether transactions from this type of message are written with a delay.
+    rules: { waitsForDisk: (messageType) => messageType === 'diff' },
   },
   'proposes-to-who-acknowledged': {
     id: 'Z5',
     brokenRule:
-      'Proposals go only to followers that have acknowledged NEWLEADER, not to all that were sent it.',
+      'Proposals go only to followers that have acknowledged NEWLEADER, not to all that were messageType it.',
     violates: 'total order',
+    // `hearsProposals`: whether the leader sends proposals to a follower.
     rules: { hearsProposals: ({ acknowledged }) => acknowledged !== null },
   },
   'never-truncates-within-its-range': {
@@ -52,7 +57,8 @@ export const zabBugs = {
     brokenRule:
       'A proposal that is queued for the disk is still written after the follower has switched leaders.',
     violates: 'prefix consistency',
-    rules: { waitsForDisk: (sent) => sent === 'proposal', stopsWriting: () => false },
+    // `stopsWriting`: whether a follower that leaves its leader discards its pending writes.
+    rules: { waitsForDisk: (messageType) => messageType === 'proposal', stopsWriting: () => false },
   },
   'compares-zxids-before-epochs': {
     id: 'Z9',

@@ -3,8 +3,8 @@ import type { ZabMessage } from './messages.ts'
 import type { ZabSettings } from './options.ts'
 
 /**
- * `tellAgain` resends a vote; `decide` ends an election; `limit` enforces `initLimit` or
- * `syncLimit`; `write` completes delayed disk writes.
+ * The timers of a Zab server. `tellAgain` resends a vote; `decide` ends an election; `limit`
+ * enforces `initLimit` or `syncLimit`; `write` completes delayed disk writes.
  */
 export type Timeout = 'tellAgain' | 'decide' | 'limit' | 'ping' | 'write' | 'snapshot'
 

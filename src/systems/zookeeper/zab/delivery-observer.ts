@@ -18,7 +18,8 @@ interface Delivery {
  * Builds a property that checks each transaction that a server delivers. `memory` creates the state
  * that the property keeps between checks. A restarted server delivers everything again. A snapshot
  * counts as delivering the transactions first delivered at its positions; `prefixConsistency`
- * checks that its last zxid matches.
+ * checks that its last zxid matches. The callbacks return `true` or a violation message; `onChange`
+ * runs after every change of a server.
  */
 export function createDeliveryProperty<Memory extends object>(
   name: string,

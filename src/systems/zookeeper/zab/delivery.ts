@@ -20,6 +20,9 @@ export function deliver(server: ZabServer, upTo: Zxid, ctx: Ctx): void {
   if (isSnapshotDue(server, ctx.options.snapCount)) ctx.after(0, 'snapshot')
 }
 
+/**
+ * Applies a transaction to the state machine. A `broadcast` is left to the node that embeds Zab.
+ */
 function apply({ replica, lastCommitted }: ZabServer, { value }: Transaction, ctx: Ctx): Applied {
   const { machine } = ctx.options
   if (value.type === 'broadcast') return { type: 'result', output: null }

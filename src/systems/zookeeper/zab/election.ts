@@ -1,3 +1,5 @@
+// ZooKeeper's fast leader election: how a server handles the votes of others.
+
 import { type Ctx, isQuorum } from './context.ts'
 import { follow } from './following.ts'
 import { lead } from './leading.ts'
@@ -69,22 +71,23 @@ function handleEstablishedPeer(
   ctx: Ctx,
 ): void {
   const { leader } = vote
-  const { settled, votes } = role
-  // `settled` maps each peer that has left the election to its leader.
-  settled[ctx.from] = leader
+  // The leader of each peer that has left the election.
+  const { settled: leaderByPeer, votes } = role
+  leaderByPeer[ctx.from] = leader
   if (electionEpoch === server.electionEpoch) {
     votes[ctx.from] = vote
     checkVoteQuorum(role, ctx)
   }
-  const followers = Object.values(settled).filter((other) => other === leader).length
+  const followers = Object.values(leaderByPeer).filter((other) => other === leader).length
   const isElected = isQuorum(followers, ctx) || isQuorum(countVotesFor(leader, votes), ctx)
-  if (!isElected || settled[leader] !== leader) return
+  if (!isElected || leaderByPeer[leader] !== leader) return
   server.electionEpoch = electionEpoch
   leaveElection(server, role, vote, ctx)
 }
 
 /** Starts leading or following. `early` lists the followers that connected during the election. */
 function leaveElection(server: ZabServer, { early }: Looking, vote: Vote, ctx: Ctx): void {
+  // Stop the timers that end the election and resend the vote.
   ctx.cancel('decide')
   ctx.cancel('tellAgain')
   if (vote.leader === ctx.self) lead(server, vote, early, ctx)

@@ -1,3 +1,7 @@
+// A Zab follower, in the three phases: discovery, synchronization and broadcast. `unlogged`
+// transactions are received but not yet in the history. Delayed disk writes (`waitsForDisk`,
+// `unwritten`) happen only if a deliberate bug is enabled.
+
 import { ms } from '../../../kernel/time.ts'
 import type { Connection } from '../../../node/context.ts'
 import type { Ctx } from './context.ts'
@@ -131,9 +135,11 @@ export function handleNewLeader(
   ctx: Ctx,
 ): void {
   server.currentEpoch = epoch
+  // ACK-LD acknowledges NEWLEADER.
   ctx.reply({ type: 'ackLd' })
 }
 
+/** Handles COMMIT-LD, with which the new leader commits its initial history. */
 export function handleCommitLd(
   server: ZabServer,
   role: Following,

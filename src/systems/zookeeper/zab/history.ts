@@ -24,6 +24,7 @@ export interface Prefix {
 
 /** The state after a committed prefix of the history. */
 export interface Snapshot extends Prefix {
+  /** The state machine and its client sessions. */
   readonly replica: Replica
   /** The application state of the node that embeds Zab. */
   readonly held: unknown

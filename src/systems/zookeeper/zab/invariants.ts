@@ -18,7 +18,7 @@ export const epochPromisesAreKept: Property = alwaysStep(
   },
 )
 
-/** A leader counts only transactions that are in the follower's history. */
+/** A follower has really logged all the transactions that its leader counts as acknowledged. */
 export const acknowledgedIsLogged: Property = always(
   'acknowledged is logged',
   zab,

@@ -1,3 +1,5 @@
+// Zab's properties about leaders' histories, named as in its TLA+ specification.
+
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
@@ -9,6 +11,7 @@ import { zab } from './zab.ts'
 /** A leader's zxids, starting at the first index that it had not purged when it began to lead. */
 interface LeaderHistory {
   readonly id: NodeId
+  /** The position of `zxids[0]` in the history. */
   readonly from: number
   readonly zxids: Zxid[]
 }

@@ -1,3 +1,7 @@
+// A Zab leader, in the three phases: discovery, synchronization and broadcast. For each learner
+// (connected follower), `sent` is the leader's history length when it sent NEWLEADER, and
+// `acknowledged` the length that the learner has logged.
+
 import type { LogRequest } from '../../../problems/replicated-log.ts'
 import { type Ctx, isQuorum } from './context.ts'
 import { deliver } from './delivery.ts'
@@ -30,8 +34,10 @@ export function lead(
     vote,
     phase: 'discovery',
     learners: [],
+    // The servers that have promised the new epoch to this leader.
     promises: [],
     initialLength: 0,
+    // Clients that await a response.
     waiting: [],
   }
   server.role = role
@@ -168,6 +174,7 @@ function synchronize(server: ZabServer, learner: Learner, ctx: Ctx): void {
   learner.sent = logLength(server)
 }
 
+/** Handles ACK-LD, a follower's acknowledgement of NEWLEADER. */
 export function handleAckLd(
   server: ZabServer,
   role: Leading,
@@ -223,10 +230,10 @@ export function handleRequest(
   history.push(transaction)
   // Reply to the caller once `place` transactions, ending with this one, are delivered.
   role.waiting.push({ place: logLength(server), caller: ctx.caller })
-  const { hearsProposals } = ctx.options.rules
+  const { hearsProposals: receivesProposals } = ctx.options.rules
   ctx.broadcast(
     { type: 'propose', transaction },
-    role.learners.filter(hearsProposals).map(({ connection }) => connection),
+    role.learners.filter(receivesProposals).map(({ connection }) => connection),
   )
   commitAcknowledged(server, role, ctx)
 }

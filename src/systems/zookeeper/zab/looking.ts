@@ -13,15 +13,20 @@ const resendIntervalMax = ms(1_600)
  */
 export function startElection(server: ZabServer, ctx: Ctx): void {
   for (const timer of ['limit', 'ping'] as const) ctx.cancel(timer)
+  // Discard the delayed disk writes for the previous leader.
   if (ctx.options.rules.stopsWriting()) server.unwritten = []
   server.electionEpoch++
   const role: Looking = {
     type: 'looking',
     vote: createOwnVote(server, ctx),
     votes: {},
+    // The leader of each peer that has already left the election.
     settled: {},
+    // Whether a majority shares the vote, and the `decide` timer waits for a better one.
     isDeciding: false,
+    // The interval after which the `tellAgain` timer resends the vote.
     patience: resendIntervalMin,
+    // Followers that connect before this server knows that it leads.
     early: [],
   }
   server.role = role

@@ -19,6 +19,7 @@ export interface Vote extends HistorySummary {
  */
 export type ZabMessage =
   | Notification
+  /** CEPOCH: a follower tells its prospective leader the last epoch that it has promised. */
   | { readonly type: 'cEpoch'; readonly acceptedEpoch: number }
   | { readonly type: 'newEpoch'; readonly epoch: number }
   /**
@@ -30,6 +31,7 @@ export type ZabMessage =
   | { readonly type: 'snap'; readonly snapshot: Snapshot }
   | { readonly type: 'diff'; readonly transactions: readonly Transaction[] }
   | { readonly type: 'newLeader'; readonly epoch: number }
+  /** ACK-LD acknowledges NEWLEADER; COMMIT-LD then commits the leader's initial history. */
   | { readonly type: 'ackLd' }
   | { readonly type: 'commitLd'; readonly zxid: Zxid }
   | { readonly type: 'propose'; readonly transaction: Transaction }

@@ -38,7 +38,7 @@ export interface ZabOptions {
    * @defaultValue 100,000
    */
   readonly snapCount?: number
-  /** A planted bug, by its name in `zabBugs`. */
+  /** A deliberate bug to enable, by its name in `zabBugs`. */
   readonly bug?: ZabBug
 }
 

@@ -1,3 +1,6 @@
+// The safety and liveness properties of Zab. A check returns `true` or a violation message. `by` is
+// the server on which something was first observed.
+
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import { eventually } from '../../../checkers/eventually.ts'
 import type { Property } from '../../../checkers/property.ts'
@@ -169,16 +172,16 @@ export const committedLogDurability: Property = createDeliveryProperty(
     committed[position] ??= transaction.zxid
     return true
   },
-  ({ committed, kept }, server, { id, index }) => {
+  ({ committed, kept: retainedLengths }, server, { id, index }) => {
     const hasCommittedAt = (position: number) =>
       position < server.purged.length ||
       (position < logLength(server) &&
         isSameZxid(zxidAt(server, position + 1), committed[position]!))
-    let length = kept[index] ?? 0
+    let length = retainedLengths[index] ?? 0
     if (length > 0 && !hasCommittedAt(length - 1))
       return `${id} has dropped ${formatZxid(committed[length - 1]!)}, which was delivered`
     while (length < committed.length && hasCommittedAt(length)) length++
-    kept[index] = length
+    retainedLengths[index] = length
     return true
   },
 )
@@ -201,7 +204,7 @@ export const zabSafety: readonly Property[] = [
 
 /**
  * Liveness: once the ensemble has healed, a leader is established and every server catches up with
- * it.
+ * it. `within` is the time allowed for that, in µs.
  */
 export function everyServerIsSynchronized(options: { readonly within?: Micros } = {}): Property {
   return eventually(

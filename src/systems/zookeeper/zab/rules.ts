@@ -2,7 +2,7 @@ import { isAfter, type Log, lastLoggedZxid, lengthUpTo, type Zxid, zxidAt } from
 import type { HistorySummary } from './messages.ts'
 import type { Learner, ZabServer } from './state.ts'
 
-/** The rules of Zab that planted bugs break. */
+/** Zab's correct behaviour at each point where a deliberate bug (`bugs.ts`) overrides it. */
 export const rules = {
   /** Histories are compared by current epoch first and by last zxid second. */
   isMoreRecent: (a: HistorySummary, b: HistorySummary): boolean =>
@@ -21,7 +21,7 @@ export const rules = {
    * Whether a received transaction is written with a delay. A correct follower logs it before doing
    * anything else.
    */
-  waitsForDisk: (_sent: 'diff' | 'proposal'): boolean => false,
+  waitsForDisk: (_messageType: 'diff' | 'proposal'): boolean => false,
   /** A follower that leaves its leader discards that leader's pending writes. */
   stopsWriting: (): boolean => true,
   /**

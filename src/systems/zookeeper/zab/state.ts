@@ -20,7 +20,10 @@ export interface ZabServer {
   lastCommitted: number
   /** The state machine and client sessions after those transactions. */
   replica: Replica
-  /** Delayed disk writes, each with the leader to acknowledge to. Empty unless a bug is planted. */
+  /**
+   * Delayed disk writes, each with the leader to acknowledge to. Empty unless a deliberate bug is
+   * enabled.
+   */
   unwritten: { readonly transaction: Transaction; readonly leader: Connection | null }[]
   /** Counts elections. */
   electionEpoch: number

@@ -1,3 +1,5 @@
+// The Zab server: routes each message and timer to its handler. `state.ts` documents the fields.
+
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import { newReplica } from '../../../problems/sessions.ts'
@@ -44,19 +46,24 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     snapshot: null,
     lastCommitted: 0,
     replica: newReplica(machine),
+    // Delayed disk writes; used only by deliberate bugs.
     unwritten: [],
     electionEpoch: 0,
     role: {
       type: 'looking',
       vote: { leader: self, currentEpoch: 0, lastZxid: noZxid },
       votes: {},
+      // The leader of each peer that has left the election.
       settled: {},
       isDeciding: false,
+      // The interval for resending the vote, in µs.
       patience: 0,
+      // Followers that connected during the election.
       early: [],
     },
   }),
   persistent: ['acceptedEpoch', 'currentEpoch', 'history', 'purged', 'snapshot'],
+  // Hints that let the simulator track writes to these large fields entry by entry.
   entries: ['snapshot'],
   logs: ['history'],
   // The fields that the viewer shows on this node's timeline.
@@ -85,7 +92,7 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
     command: handleRequest,
     query: handleRequest,
     broadcast: handleRequest,
-    takeSnapshot: (state, { held }) => takeSnapshot(state, held),
+    takeSnapshot: (state, { held: applicationState }) => takeSnapshot(state, applicationState),
   },
   timeout: {
     tellAgain: resendVote,
