@@ -48,7 +48,7 @@ export function atomicCommitProperties(
     /** Only for scenarios without failures. */
     commitIfAllVotedYes: commitIfAllVotedYes(processes),
     /**
-     * After faults stop at `healAt`, every process decides within the deadline (2 s by default).
+     * Once the scenario's faults stop, every process decides within the deadline (2 s by default).
      */
     allDecideAfterRepair: (deadline?: Deadline): Property =>
       allDecideAfterRepair(processes, parseDeadline(deadline, 'allDecideAfterRepair')),

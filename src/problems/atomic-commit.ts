@@ -1,3 +1,6 @@
+// Atomic commitment: the client messages, and the safety properties AC1 to AC4 that every commit
+// protocol is checked against.
+
 import {
   type Answer,
   createMemoryProperty,
@@ -109,8 +112,8 @@ export function createCursorStepReader(
 
 /**
  * Creates a safety property that checks each new step. Its memory is a history variable: plain data
- * about the run so far, which the nodes never see. `check` returns `null` if the step could not
- * have violated the property.
+ * about the run so far, which the nodes never see. `check` returns an `Answer` (`true`, or a
+ * violation message), or `null` if the step could not have violated the property.
  */
 function alwaysByStep<Memory extends object>(
   name: string,
@@ -124,10 +127,10 @@ function alwaysByStep<Memory extends object>(
     memory: () => ({ seen: {} as Record<NodeId, number>, of: createMemory() }),
     observer(nodes) {
       const read = createCursorStepReader(processes, nodes)
-      return ({ seen, of }, _state, node) => {
+      return ({ seen, of: memory }, _state, node) => {
         let result: Answer | null = null
         for (const step of read(seen, node)) {
-          result = check(of, step, node.id) ?? result
+          result = check(memory, step, node.id) ?? result
           if (result !== null && result !== true) return result
         }
         return result
@@ -227,10 +230,10 @@ export function commitIfAllVotedYes(processes: readonly CommitProcess[]): Proper
     'AC4 commit if all voted yes',
     processes,
     () => ({ ballots: {} as VoteTallies, aborted: {} as Record<TransactionId, NodeId> }),
-    ({ ballots, aborted }, step, nodeId) => {
-      countVote(ballots, step, nodeId)
+    ({ ballots: tallies, aborted }, step, nodeId) => {
+      countVote(tallies, step, nodeId)
       if (step.type === 'abort') aborted[step.transaction] = nodeId
-      if (findMissingYesVotes(ballots, step.transaction)?.length !== 0) return null
+      if (findMissingYesVotes(tallies, step.transaction)?.length !== 0) return null
       const abortedBy = aborted[step.transaction]
       return (
         abortedBy === undefined ||

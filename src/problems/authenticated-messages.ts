@@ -1,3 +1,5 @@
+// Replay protection for authenticated messages, and properties that detect forgeries and replays.
+
 import { always } from '../checkers/always.ts'
 import type { NodeView, Property } from '../checkers/property.ts'
 import { fingerprint } from '../data/fingerprint.ts'
@@ -80,10 +82,11 @@ export function acceptedOnce<Receiver>(
   )
 }
 
-type Side = 'sent' | 'accepted'
-type Counts = Record<Side, number>
+type ListName = 'sent' | 'accepted'
+type Counts = Record<ListName, number>
+/** For each list, the node kind that has it and the function that reads it from a node's state. */
 type Lists = Partial<
-  Record<Side, readonly [NodeKind<unknown>, (state: never) => readonly unknown[]]>
+  Record<ListName, readonly [NodeKind<unknown>, (state: never) => readonly unknown[]]>
 >
 
 /**
@@ -102,18 +105,18 @@ function withIncrementalCounts(
       const counts = new Map<string, Counts>()
       let violations = 0
       let checkCount = 0
-      const adjustCount = (key: string, side: Side, delta: number) => {
+      const adjustCount = (key: string, listName: ListName, delta: number) => {
         const entry = counts.get(key) ?? { sent: 0, accepted: 0 }
         violations -= Number(isViolation(entry))
-        entry[side] += delta
+        entry[listName] += delta
         violations += Number(isViolation(entry))
         counts.set(key, entry)
       }
       const readers = nodes.map((node) =>
         Object.entries(lists)
           .filter(([, [{ kind }]]) => kind === node.kind)
-          .map(([side, [, getList]]) => ({
-            side: side as Side,
+          .map(([listName, [, getList]]) => ({
+            listName: listName as ListName,
             getList,
             keys: [] as string[],
             last: undefined as unknown,
@@ -121,18 +124,19 @@ function withIncrementalCounts(
       )
       const read = ({ index, isThere, state }: NodeView) => {
         for (const reader of readers[index]!) {
-          const { side, getList, keys, last } = reader
+          const { listName, getList, keys, last } = reader
           // A node that is not a cluster member (`isThere`) contributes nothing.
           const list = isThere === false ? [] : getList(state as never)
           if (list[keys.length - 1] !== last)
-            for (const key of keys.splice(0)) adjustCount(key, side, -1)
+            for (const key of keys.splice(0)) adjustCount(key, listName, -1)
           for (const key of list.slice(keys.length).map(toKey)) {
             keys.push(key)
-            adjustCount(key, side, 1)
+            adjustCount(key, listName, 1)
           }
           reader.last = list.at(-1)
         }
       }
+      // Runs the full check, in a fresh monitor of the wrapped property.
       const checkAll = () => property.monitor(nodes).changed!(nodes[0]!, 0)
       const changed = (node: NodeView) => {
         if (checkCount++ === 0) nodes.forEach(read)
@@ -146,6 +150,7 @@ function withIncrementalCounts(
         // A change that is not yet durable: count it, but do not check.
         missed: read,
         ended: checkAll,
+        // The number of checks that could have failed.
         exercised: () => checkCount,
       }
     },

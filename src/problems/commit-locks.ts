@@ -19,6 +19,7 @@ export function onlyUndecidedHoldLocks(kind: NodeKind<LockingParticipant>): Prop
     for (const { locks, transactions } of participants)
       for (const [lock, transaction] of Object.entries(locks)) {
         const status = transactions[transaction]?.status ?? 'unknown'
+        // The undecided statuses: voted yes, and (in three-phase commit) pre-committed.
         if (status !== 'uncertain' && status !== 'committable')
           return `${lock} is locked for ${transaction}, which is ${status}`
       }

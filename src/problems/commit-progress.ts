@@ -1,3 +1,5 @@
+// The liveness properties of atomic commitment: processes that voted yes reach a decision.
+
 import {
   type Answer,
   type NodeView,
@@ -23,8 +25,7 @@ interface ProgressOptions {
 
 /** A yes vote with no decision yet. */
 interface OpenVote {
-  /** The voter. */
-  readonly by: NodeId
+  readonly voter: NodeId
   readonly transaction: TransactionId
   /** The nodes that may know the outcome: the coordinator and the other participants. */
   readonly waitsFor: readonly NodeId[]
@@ -65,7 +66,7 @@ function decidesWithin(
   name: string,
   processes: readonly CommitProcess[],
   options: ProgressOptions,
-  afterHealing: boolean,
+  startsWhenFaultsStop: boolean,
 ): Property {
   const { within } = is.settings({ within: is.limit(is.time(undefined, 0)) })(
     options,
@@ -75,14 +76,15 @@ function decidesWithin(
     name,
     type: 'eventually',
     kinds: processes.map(({ kind }) => kind),
+    // `rule` is the form for the model checker, and `monitor` the one for simulation.
     rule: {
       type: 'progress',
-      begin: (nodes) => createUnblockedCheck(processes, nodes, afterHealing),
+      begin: (nodes) => createUnblockedCheck(processes, nodes, startsWhenFaultsStop),
     },
     monitor(nodes) {
       const read = createStepReader(processes, nodes)
       const openVotes = new Map<string, TimedVote>()
-      let healedAt: Micros | null = afterHealing ? null : 0
+      let faultsStoppedAt: Micros | null = startsWhenFaultsStop ? null : 0
       let yesVoteCount = 0
       /** The earliest deadline of any open vote, in µs. */
       let nextDeadline = Number.POSITIVE_INFINITY
@@ -106,11 +108,13 @@ function decidesWithin(
         }
         if (!node.up) rereadLog(node)
         for (const vote of openVotes.values())
-          if (vote.by === node.id) vote.since = node.up ? (vote.since ?? now) : null
+          if (vote.voter === node.id) vote.since = node.up ? (vote.since ?? now) : null
         nextDeadline = findNextDeadline()
       }
       const getWaitStart = ({ since }: TimedVote) =>
-        since === null || healedAt === null ? Number.POSITIVE_INFINITY : Math.max(since, healedAt)
+        since === null || faultsStoppedAt === null
+          ? Number.POSITIVE_INFINITY
+          : Math.max(since, faultsStoppedAt)
       const findNextDeadline = () => {
         let min = Number.POSITIVE_INFINITY
         for (const vote of openVotes.values()) min = Math.min(min, getWaitStart(vote) + within)
@@ -128,15 +132,17 @@ function decidesWithin(
           trackNode(node, now)
           return null
         },
+        // Called when the scenario's faults stop.
         healed(now) {
-          if (afterHealing) healedAt = now
+          if (startsWhenFaultsStop) faultsStoppedAt = now
           nextDeadline = findNextDeadline()
           return null
         },
         ended({ at }) {
           const message = checkDeadline(at)
           if (message !== null) return message
-          if (healedAt === null) return undecided
+          // `undecided` is an inconclusive result: the run ended before the deadline.
+          if (faultsStoppedAt === null) return undecided
           return [...openVotes.values()].some((vote) => vote.since !== null) ? undecided : null
         },
         // The number of checks that could have failed.
@@ -147,8 +153,8 @@ function decidesWithin(
 }
 
 /**
- * Creates a check that no running process is waiting for a decision. With `onlyIfAllAreUp`, it also
- * passes while any node is down.
+ * Creates a check that no running process is waiting for a decision. It returns `true` or a
+ * message. With `onlyIfAllAreUp`, it also passes while any node is down.
  */
 function createUnblockedCheck(
   processes: readonly CommitProcess[],
@@ -179,7 +185,7 @@ function toOpenVote(
   { transaction, coordinator, participants }: Extract<CommitStep, { type: 'yes' }>,
 ): OpenVote {
   return {
-    by: voter,
+    voter,
     transaction,
     waitsFor: [coordinator, ...participants].filter((id) => id !== voter),
   }
@@ -188,7 +194,7 @@ function toOpenVote(
 function describeBlockedVotes(votes: readonly OpenVote[], nodes: WatchedNodes): string {
   const isUp = (id: NodeId) => nodes.find((node) => node.id === id)?.up ?? false
   const messages = votes.map(
-    ({ by: voter, transaction, waitsFor }) =>
+    ({ voter, transaction, waitsFor }) =>
       `${voter} is blocked on ${transaction}, waiting for ${waitsFor.map((id) => (isUp(id) ? id : `${id} (down)`)).join(', ')}`,
   )
   return messages.join('; ')

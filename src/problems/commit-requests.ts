@@ -24,14 +24,14 @@ export function requestsBeginOnce(kind: NodeKind<RequestCountingCoordinator>): P
     (before, { lives, begun, requests }) => {
       for (const [client, request] of Object.entries(before.requests))
         if ((requests[client] ?? 0) < request)
-          return `request ${request} of ${client} could begin another one`
+          return `request ${request} of ${client} was forgotten, so it could begin a second transaction`
       const hasNewRequest = Object.keys(requests).some((id) => requests[id] !== before.requests[id])
       const isFirstStart = lives === 1 && before.lives === 0
       return (
         begun <= before.begun ||
         hasNewRequest ||
         isFirstStart ||
-        'a transaction has begun that no new request asks for'
+        'a transaction began without a new request'
       )
     },
   )

@@ -18,6 +18,7 @@ export function votesAreBinding(kind: NodeKind<VotingParticipant>): Property {
     'votes bind',
     kind,
     () => ({}) as Record<NodeId, Record<TransactionId, 'yes' | 'no'>>,
+    // `memory` holds each participant's first vote on each transaction.
     (memory, { transactions }, { id, up }) => {
       if (!up) return true
       const votes = (memory[id] ??= {})
@@ -25,7 +26,7 @@ export function votesAreBinding(kind: NodeKind<VotingParticipant>): Property {
         const status = transactions[transaction]?.status
         if (status === undefined) return `${id} has forgotten how it voted on ${transaction}`
         if (votes[transaction] === 'no' && status !== 'abort')
-          return `${id} refused ${transaction}, and now it is ${status} there`
+          return `${id} voted no on ${transaction}, but now has it as ${status}`
       }
       for (const transaction in transactions)
         votes[transaction] ??= transactions[transaction]!.status === 'abort' ? 'no' : 'yes'

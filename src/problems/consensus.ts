@@ -67,7 +67,10 @@ export function validity<State>(
   )
 }
 
-/** Termination: once a majority is up and messages arrive, every node decides. */
+/**
+ * Termination: once a majority is up and messages arrive, every node decides. `within` is the
+ * deadline after faults stop, in µs.
+ */
 export function everyoneDecides<State>(
   kind: NodeKind<State>,
   decided: Decided<State>,

@@ -1,3 +1,5 @@
+// The key-value store problem: versioned values, the client messages, and a durability property.
+
 import {
   type Answer,
   createMemoryProperty,
@@ -68,7 +70,7 @@ export interface ReplicatedCells<StoreState, DirectoryState> {
    * Returns the latest write that the server acknowledged to a client, or `null` if there is none.
    */
   readonly acknowledged: (state: StoreState) => (Version & { readonly key: string }) | null
-  /** Returns the server's version of `key`. */
+  /** Returns the version of the value (cell) that the server stores for `key`. */
   readonly cell: (state: StoreState, key: string) => Version
   /**
    * Returns the replicas of `key` according to the directory. `server` is any server's state, and
@@ -81,7 +83,7 @@ export interface ReplicatedCells<StoreState, DirectoryState> {
   ) => readonly NodeId[]
   /**
    * Returns a generation number that changes whenever replica sets change or a server may drop
-   * cells.
+   * stored values. All writes are checked again when it does.
    */
   readonly era: (state: StoreState | DirectoryState) => number
 }
@@ -116,6 +118,7 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
       return `the write ${version.counter}.${version.writer} of ${key} was acknowledged, but none of its replicas (${holders.join(', ')}) has it`
     }
   }
+  // Checks every acknowledged write. The `Answer` is `true` or a violation message.
   const createFullCheck = (nodes: WatchedNodes) => {
     const checkWrite = createLossCheck(nodes)
     return ({ latest }: WriteHistory): Answer => {
@@ -134,16 +137,17 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
       return (memory, _state, node) => {
         const { kind } = node as typeof node & NodeKind<unknown>
         const state = node.state as StoreState & DirectoryState
-        const currentEra = era(state)
-        const eraChanged = memory.eras[node.id] !== currentEra
-        memory.eras[node.id] = currentEra
+        const generation = era(state)
+        const generationChanged = memory.eras[node.id] !== generation
+        memory.eras[node.id] = generation
         const write = kind === store.kind ? acknowledged(state) : null
         const previous = write === null ? undefined : getField(memory.latest, write.key)
         const isNew =
           write !== null && (previous === undefined || compareVersions(write, previous) > 0)
         if (isNew)
           setField(memory.latest, write.key, { counter: write.counter, writer: write.writer })
-        if (eraChanged) return Object.keys(memory.latest).length > 0 ? checkAllWrites(memory) : null
+        if (generationChanged)
+          return Object.keys(memory.latest).length > 0 ? checkAllWrites(memory) : null
         return isNew ? (checkWrite(write.key, write) ?? true) : null
       }
     },
@@ -156,6 +160,6 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
 interface WriteHistory {
   /** The latest acknowledged write of each key. */
   latest: Record<string, Version>
-  /** The last observed `era` of each node. */
+  /** The last observed generation number (`era`) of each node. */
   eras: Record<NodeId, number>
 }

@@ -12,7 +12,7 @@ import type { TransactionalResource } from './transactional-resource.ts'
 
 /**
  * A participant's operation on its accounts: `move` adds a signed amount to each account, and
- * `read` reads balances.
+ * `read` reads balances. `f` names the operation, and `by` maps accounts to amounts.
  */
 export type LedgerWork =
   | { readonly f: 'move'; readonly by: Readonly<Balances> }
@@ -67,18 +67,20 @@ export function moneyConserved(
       const read = createCursorStepReader(processes, nodes)
       return (totals, _state, node) => {
         const balances = balancesOf(node)
-        const held = balances === null ? 0 : sum(balances)
+        const nodeTotal = balances === null ? 0 : sum(balances)
         const before = totals.held[node.id]
-        totals.held[node.id] = held
+        totals.held[node.id] = nodeTotal
         // A node's balances at its first observation are its initial balances.
-        if (before === undefined) totals.expected += held
-        totals.total += held - (before ?? 0)
+        if (before === undefined) totals.expected += nodeTotal
+        totals.total += nodeTotal - (before ?? 0)
+        // The node's new votes and decisions.
         const steps = read(totals.seen, node)
         for (const step of steps) totals.total += recordStep(totals, step, node.id)
         const overdrawn = Object.entries(balances ?? {}).find(([, amount]) => amount < 0)
         if (overdrawn) return `${overdrawn[0]} of ${node.id} holds ${overdrawn[1]}`
         const { total, expected } = totals
         if (total !== expected) return `the total balance is ${total}, expected ${expected}`
+        // `null` means that there was nothing to check.
         return steps.length > 0 ? true : null
       }
     },

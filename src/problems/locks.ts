@@ -8,9 +8,9 @@ import { withParsedOptions } from '../node/parsed-options.ts'
 import * as is from '../options/checks.ts'
 
 /**
- * A request to a *distributed lock*. A worker sends it to the lock client, a nested protocol in the
- * same node, which responds once the lock is acquired. Any lock service whose client handles these
- * requests works with the same workers, properties and scenarios.
+ * A request to a *distributed lock*. A worker sends it to the lock client, a protocol embedded in
+ * the same node, which responds once the lock is acquired. Any lock service whose client handles
+ * these requests works with the same workers, properties and scenarios.
  */
 export type LockRequest =
   | { readonly type: 'lock'; readonly name: string }
@@ -115,7 +115,7 @@ export const mutualExclusionAtStore: Property = always(
     const repeatedIndex = turns.findIndex((turn, index) => turns.indexOf(turn) < index)
     return (
       repeatedIndex < 0 ||
-      `${id} took a write of ${turns[repeatedIndex]} after one of ${turns[repeatedIndex - 1]}`
+      `${id} accepted a write of ${turns[repeatedIndex]} after one of ${turns[repeatedIndex - 1]}`
     )
   }),
 )

@@ -4,7 +4,7 @@ import * as is from '../options/checks.ts'
  * A deliberate bug in a correct protocol, used to show that a property detects what it claims to.
  */
 export interface PlantedBug {
-  /** Its id in the bug catalogue: R1, P3, T2, … */
+  /** Its short code in the bug catalogue, such as R1 (Raft) or P3 (Paxos). */
   readonly id: string
   /** A one-sentence description of the bug. */
   readonly brokenRule: string
@@ -12,7 +12,9 @@ export interface PlantedBug {
   readonly violates: string
 }
 
-/** A planted bug with its faulty rule overrides. */
+/**
+ * A planted bug with its overrides. A protocol's `Rules` are its replaceable decision functions.
+ */
 export interface Mutant<Rules> extends PlantedBug {
   readonly rules: Partial<Rules>
 }

@@ -33,8 +33,8 @@ export function toLoggedCommand(
 }
 
 /**
- * A response to a `LogRequest`. `notLeader` carries a leader hint, or `null` if the leader is
- * unknown.
+ * A response to a `LogRequest`. `Applied` is the result of applying its entry. `notLeader` carries
+ * a leader hint, or `null` if the leader is unknown.
  */
 export type LogResponse = Applied | { readonly type: 'notLeader'; readonly leader: NodeId | null }
 
@@ -59,7 +59,7 @@ export function stateMachineSafety<State>(
     'state machine safety',
     kind,
     () => ({
-      /** The first entry applied at each log index. */
+      /** The first entry applied at each log index, and `by` which server. */
       chosen: [] as { entry: unknown; by: string }[],
       /** The last observed `lastApplied` of each server. */
       seen: [] as number[],
@@ -100,7 +100,7 @@ export function sameLogSameState<State>(
     'same log, same state',
     kind,
     () => ({
-      /** The first state observed at each applied index. */
+      /** The first state observed at each applied index, and the server that had it (`by`). */
       states: [] as { state: unknown; by: NodeId }[],
       // The last observed `lastApplied` of each server.
       seen: [] as number[],

@@ -10,8 +10,8 @@ export function startRequestIdRange(state: { boots: number; lastId: number }): v
 
 /**
  * Returns the number from which a starting client counts its requests, if it cannot rely on a disk.
- * That is 0 at the start of a run, and later the monotonic clock in µs, which exceeds every number
- * that an earlier incarnation can have used.
+ * That is 0 at the start of a run, and later the monotonic clock (`steadyNow`) in µs, which exceeds
+ * every number that an earlier incarnation can have used.
  */
 export function getFirstRequestNumber(clocks: {
   readonly now: number

@@ -1,3 +1,5 @@
+// Client sessions, which give the commands of a replicated log exactly-once semantics.
+
 import * as is from '../options/checks.ts'
 import type { StateMachine } from './state-machine.ts'
 

@@ -8,7 +8,9 @@ export interface SystemCluster<Client> {
   readonly nodes: Readonly<Record<NodeId, NodeSpec>>
   /** The ids of `nodes`, for example as the targets of faults. */
   readonly servers: readonly NodeId[]
-  /** The options with which a client, as a node or as a part, reaches this cluster. */
+  /**
+   * The options with which a client, standalone or embedded in another node, reaches this cluster.
+   */
   readonly client: Client
   /** The invariants that hold under every fault that the system tolerates. */
   readonly safety: readonly Property[]

@@ -2,6 +2,7 @@ import type { ListAppend, ReadWrite } from '../checkers/isolation/transaction.ts
 import { getField, setField } from '../data/kind.ts'
 import type { TransactionalResource } from './transactional-resource.ts'
 
+/** One step of a transaction, as in Jepsen: `[kind, key, value]` with kind `r`, `w` or `append`. */
 type MicroOperation = ListAppend | ReadWrite
 
 /**

@@ -2,7 +2,7 @@ import * as is from '../options/checks.ts'
 
 /**
  * The data that a transaction participant manages, with operations to lock, prepare and commit work
- * on it.
+ * on it. `Work` is the participant's share of one transaction's operations.
  */
 export interface TransactionalResource<Database = unknown, Work = unknown> {
   /** Returns the initial database, as plain data. */

@@ -12,7 +12,10 @@ export interface ClientProgress {
   planned: number
 }
 
-/** Creates the liveness property that, after healing, every operation of these clients returns. */
+/**
+ * Creates the liveness property that, once faults stop, every operation of these clients returns.
+ * `within` is the deadline from then, in µs.
+ */
 export function createOperationsReturnProperty<State extends ClientProgress>(
   kind: NodeKind<State>,
   options: { readonly within?: Micros } = {},

@@ -1,3 +1,5 @@
+// A simulated client of a key-value store, which records its reads and writes in the history.
+
 import type { RegisterInput } from '../checkers/models/register.ts'
 import type { Property } from '../checkers/property.ts'
 import { type Micros, ms } from '../kernel/time.ts'
@@ -37,7 +39,7 @@ export interface KeyValueClientOptions extends PaceOptions {
   readonly giveUpAfter?: Micros
 }
 
-/** A planned operation, with the think time before it in µs. */
+/** A planned operation, with the think time before it (`after`) in µs. */
 export interface KeyValueClientOperation {
   readonly after: Micros
   readonly input: RegisterInput
@@ -81,8 +83,9 @@ const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>
       state.planned = operations.length
       // Clients begin at different servers, as behind a load balancer.
       state.favourite = ctx.random.pick(servers)
-      for (const { after, input } of operations) {
-        yield* ctx.sleep(after)
+      for (const { after: thinkTime, input } of operations) {
+        yield* ctx.sleep(thinkTime)
+        // Records the invocation in the history. Without `complete`, it stays indeterminate.
         const operation = ctx.invoke(input)
         const output = yield* executeOperation(state, ctx, input, ctx.now + giveUpAfter)
         state.over++
@@ -158,7 +161,7 @@ function* callWithRetries(
   return null
 }
 
-/** After healing, every operation of a key-value client returns. */
+/** Once faults stop, every operation of a key-value client returns, within `within` µs if given. */
 export function everyKeyValueOperationReturns(
   options: { readonly within?: Micros } = {},
 ): Property {

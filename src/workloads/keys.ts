@@ -18,6 +18,7 @@ export interface KeyOptions {
 
 const maxWeight = 1_000_000
 
+/** The validators of `KeyOptions`. */
 export const keysShape: is.Shape<KeyOptions> = {
   keys: is.satisfying<number>(
     `a whole number from 1 to ${maxWeight}`,

@@ -1,3 +1,6 @@
+// Properties of lock workers. A *turn* is one critical section of a worker, in which it writes to a
+// store at a fixed interval (its option `every`). `turn.left` counts the remaining writes.
+
 import type { ConfiguredNodeView, Property } from '../checkers/property.ts'
 import { formatTime, type Micros } from '../kernel/time.ts'
 import {
@@ -10,7 +13,10 @@ import {
 
 type WorkerView = ConfiguredNodeView<LockWorker, LockWorkerOptions<unknown>>
 
-/** A write is punctual if the time since the previous one is within this share of `every`. */
+/**
+ * A write is punctual if the time since the previous one differs from `every` by at most this
+ * fraction.
+ */
 const punctualityTolerance = 1 / 50
 
 /** What has been observed of a worker's current turn. Times are simulation times in µs. */
@@ -50,8 +56,9 @@ export const oneHolderAtATime: Property = {
           return null
         }
         if (turn.left === observed.writesLeft) return null
-        const every = getWriteInterval(options)
-        const isPunctual = Math.abs(now - observed.wroteAt - every) <= every * punctualityTolerance
+        const interval = getWriteInterval(options)
+        const isPunctual =
+          Math.abs(now - observed.wroteAt - interval) <= interval * punctualityTolerance
         observed.writesLeft = turn.left
         observed.wroteAt = now
         if (!isPunctual) return null
@@ -65,6 +72,7 @@ export const oneHolderAtATime: Property = {
           ? `${turn.name} has held '${lock}' since ${formatTime(observed.beganAt)} and still writes, but ${previous.turn} wrote under that lock at ${formatTime(previous.at)}`
           : null
       },
+      // The number of checks that could have failed.
       exercised: () => checkCount,
     }
   },
@@ -90,26 +98,29 @@ export const fencingTokensIncrease: Property = {
     /** Each worker's current turn, and the grant that its next token must exceed. */
     const workers = new Map<
       string,
-      { readonly turn: string | undefined; readonly floor: Grant | undefined }
+      { readonly turn: string | undefined; readonly tokenFloor: Grant | undefined }
     >()
     let checkCount = 0
     return {
       changed(node) {
         const { id, state, options } = node as WorkerView
         const { turn } = state
-        const { turn: previousTurn, floor } = workers.get(id) ?? {}
+        const { turn: previousTurn, tokenFloor } = workers.get(id) ?? {}
         if (turn?.name === previousTurn) return null
         const lock = getLockName(options)
         const grants = grantsByLock.get(lock) ?? []
         grantsByLock.set(lock, grants)
-        workers.set(id, { turn: turn?.name, floor: turn === null ? grants.at(-1) : floor })
+        workers.set(id, {
+          turn: turn?.name,
+          tokenFloor: turn === null ? grants.at(-1) : tokenFloor,
+        })
         if (turn === null || turn.token === null) return null
         const { name, token } = turn
         checkCount++
         const index = grants.findLastIndex((grant) => grant.token < token) + 1
         const conflict =
-          floor !== undefined && floor.token >= token
-            ? floor
+          tokenFloor !== undefined && tokenFloor.token >= token
+            ? tokenFloor
             : grants[index]?.token === token
               ? grants[index]
               : undefined

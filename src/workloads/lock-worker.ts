@@ -50,7 +50,10 @@ export interface LockWorker {
   /** The number of finished turns, whether completed or ended by losing the lock. */
   over: number
   planned: number
-  /** The current turn, with its fencing token and remaining writes; `null` without the lock. */
+  /**
+   * The current turn, with its fencing token and remaining writes (`left`); `null` without the
+   * lock.
+   */
   turn: { readonly name: string; readonly token: number | null; left: number } | null
 }
 
@@ -77,9 +80,10 @@ export function lockWorker<Client, Service>(
     state.turn = null
     if (state.over < state.planned) ctx.after(ctx.options.thinkTime ?? [0, ms(200)], 'begin')
   }
+  // Embeds the lock service's client in the worker. `lock.ask` passes it a request.
   const lock = part('lock', service, {
     options: ({ service: options }: Options) => options,
-    /** Handles a response from the nested lock client. */
+    /** Handles a response from the embedded lock client. */
     answered(state: LockWorker, response: LockAnswer, ctx: Ctx) {
       if (response.type === 'locked') {
         ctx.note('a worker has the lock')
@@ -136,7 +140,7 @@ export function lockWorker<Client, Service>(
   return withParsedOptions(definition, (options: Options) => checkOptions(options, 'lockWorker()'))
 }
 
-/** After healing, every worker finishes all its planned turns. */
+/** Once faults stop, every worker finishes all its turns, within `within` µs if given. */
 export function everyWorkerHasItsTurns(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'every worker has its turns',

@@ -1,3 +1,5 @@
+// Random operation generators for each data type. As in Jepsen, `f` names an operation.
+
 import type { ListAppend, Transaction } from '../checkers/isolation/transaction.ts'
 import type { CasRegisterInput } from '../checkers/models/cas-register.ts'
 import type { CounterInput } from '../checkers/models/counter.ts'
@@ -28,7 +30,10 @@ export function registerWorkload(options: KeyOptions = {}): Workload<RegisterInp
   }
 }
 
-/** Reads, writes and compare-and-sets of small numbers, so that comparisons often succeed. */
+/**
+ * Reads, writes and compare-and-sets of small numbers, from 1 to `values`, so that comparisons
+ * often succeed.
+ */
 export function casWorkload(
   options: KeyOptions & { readonly values?: number } = {},
 ): Workload<CasRegisterInput> {
@@ -112,7 +117,10 @@ export function lockWorkload(options: KeyOptions = {}): Workload<MutexInput> {
   }
 }
 
-/** Adds, removes and membership tests, with occasional reads of the whole set. */
+/**
+ * Adds, removes and membership tests, with occasional reads of the whole set. The elements are the
+ * numbers from 1 to `values`.
+ */
 export function setWorkload(
   options: KeyOptions & { readonly values?: number } = {},
 ): Workload<SetInput> {
@@ -135,8 +143,8 @@ export function setWorkload(
 }
 
 /**
- * Transactions of one to four reads and appends, each value appended only once, as in Jepsen's
- * list-append.
+ * Transactions of up to `length` (default 4) reads and appends, each value appended only once, as
+ * in Jepsen's list-append.
  */
 export function listAppendWorkload(
   options: KeyOptions & { readonly length?: number } = {},
@@ -160,7 +168,7 @@ export function listAppendWorkload(
 }
 
 /**
- * Transfers of up to `most` between accounts, and reads of all balances.
+ * Transfers of up to `most` (the maximum amount) between accounts, and reads of all balances.
  * @throws UsageError for fewer than two accounts.
  */
 export function bankWorkload(accounts: readonly string[], most = 20): Workload<BankInput> {

@@ -17,6 +17,7 @@ export interface PaceOptions {
   readonly rate?: number
 }
 
+/** The validators of `PaceOptions`. */
 export const paceShape: is.Shape<PaceOptions> = {
   thinkTime: is.range('[ms(1), ms(50)]', 0),
   rate: is.satisfying<number>(

@@ -23,6 +23,7 @@ export interface RegisterClientOptions extends PaceOptions {
   readonly operations?: number
 }
 
+/** The validators of `RegisterClientOptions`. */
 export const registerClientShape: is.Shape<RegisterClientOptions> = {
   ...paceShape,
   workload: checkWorkload,
@@ -36,6 +37,7 @@ export interface RegisterClient extends ClientProgress {
 }
 
 interface PlannedOperation {
+  /** The think time before the operation, in µs. */
   readonly after: Micros
   readonly input: RegisterInput
 }
@@ -44,8 +46,8 @@ type Ctx<Options> = Context<never, Options, 'next'>
 
 /**
  * Returns the node definition shared by clients that run register operations one at a time through
- * a system's nested client protocol. `startOperation` issues the current operation, and its
- * response handler must call `endOperation`.
+ * a system's client library, which is embedded in the node. `startOperation` issues the current
+ * operation, and its response handler must call `endOperation`.
  */
 export function registerClient<Options extends RegisterClientOptions>(
   getServers: (options: Options) => readonly NodeId[],
@@ -61,6 +63,7 @@ export function registerClient<Options extends RegisterClientOptions>(
       planned: options.operations ?? 10,
       current: null,
     }),
+    // Generates the workload up front; handlers read it as `ctx.operations`.
     operations(options, random, { self }) {
       const { workload = registerWorkload(), operations = 10 } = options
       const drawThinkTime = createThinkTimeSampler(options)

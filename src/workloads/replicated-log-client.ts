@@ -1,3 +1,5 @@
+// A simulated client of a replicated log, which records its operations in the history.
+
 import type { Property } from '../checkers/property.ts'
 import { type Micros, ms } from '../kernel/time.ts'
 import type { NodeId, ProgramContext, Wait } from '../node/context.ts'
@@ -41,7 +43,7 @@ export interface LogClientOptions extends PaceOptions {
   readonly reads?: 'query' | 'command'
 }
 
-/** A planned operation, with the think time before it in µs. */
+/** A planned operation, with the think time before it (`after`) in µs. */
 export interface LogClientOperation {
   readonly after: Micros
   readonly input: unknown
@@ -90,9 +92,10 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
       reads = 'query',
     } = ctx.options
     state.planned = operations.length
-    for (const { after, input } of operations) {
-      yield* ctx.sleep(after)
+    for (const { after: thinkTime, input } of operations) {
+      yield* ctx.sleep(thinkTime)
       while (state.session === null) yield* openSession(state, ctx)
+      // Records the invocation in the history; `complete` or `fail` records its outcome.
       const operation = ctx.invoke(input)
       const request: LogRequest =
         reads === 'query' && workload.isRead(input)
@@ -183,7 +186,7 @@ function isResponseTo({ type }: LogRequest, response: LogResponse): boolean {
   return response.type !== 'notLeader' && (response.type === 'registered') === (type === 'register')
 }
 
-/** After healing, every operation of a `logClient` returns. */
+/** Once faults stop, every operation of a `logClient` returns, within `within` µs if given. */
 export function everyOperationReturns(options: { readonly within?: Micros } = {}): Property {
   return createOperationsReturnProperty(logClient, options)
 }

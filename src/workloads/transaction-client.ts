@@ -13,7 +13,7 @@ export interface TransactionWorkload<Input = unknown> {
   readonly name: string
   /** Generates a client's next transaction. `number` counts that client's transactions from 1. */
   next(random: Random, client: NodeId, number: number): Input
-  /** Splits a transaction into each participant's work. */
+  /** Splits a transaction into each participant's operations (its work). */
   work(input: Input): Readonly<Record<NodeId, unknown>>
   /** Combines the participants' reads into the transaction's output. */
   output(input: Input, results: Readonly<Record<NodeId, unknown>>): unknown
@@ -35,7 +35,7 @@ export interface TransactionClientOptions extends PaceOptions {
   readonly timeout?: Micros
 }
 
-/** A planned transaction, with the think time before it in µs. */
+/** A planned transaction, with the think time before it (`after`) in µs. */
 export interface TransactionClientOperation<Input = unknown> {
   readonly after: Micros
   readonly coordinator: NodeId
@@ -82,6 +82,7 @@ const definition = defineProgram<
       input,
     } of ctx.operations as readonly TransactionClientOperation[]) {
       yield* ctx.sleep(after)
+      // Records the invocation in the history; `complete` or `fail` records its outcome.
       const operation = ctx.invoke(input)
       const request = ++state.request
       const response = yield* ctx.call(

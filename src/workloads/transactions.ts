@@ -1,3 +1,5 @@
+// Generators of distributed transactions. As in Jepsen, `f` names an operation.
+
 import type { ListAppend, Transaction } from '../checkers/isolation/transaction.ts'
 import type { Random } from '../kernel/random.ts'
 import type { NodeId } from '../node/context.ts'
@@ -40,6 +42,7 @@ export function transfers(
       const [from, to] = random.sample(accounts, 2) as [string, string]
       return { f: 'transfer', from, to, amount: random.int(1, most) }
     },
+    // Splits the transaction by participant. A `move` adds the signed amounts in `by` to accounts.
     work(input): Readonly<Record<NodeId, LedgerWork>> {
       if (input.f === 'read')
         return Object.fromEntries(
@@ -90,6 +93,7 @@ export function listAppendTransactions(
         (work[getParticipant(Number(String(operation[1]).slice(1)))] ??= []).push(operation)
       return work
     },
+    // Merges the participants' results back into the order of the micro-operations.
     output({ value }, results) {
       const remainingResults = new Map(
         Object.entries(results).map(([id, list]) => [id, [...(list as ListAppend[])]]),

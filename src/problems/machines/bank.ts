@@ -1,7 +1,7 @@
 import { getField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** Moves money, or reads all balances. */
+/** Moves money, or reads all balances. `f` names the operation, as in Jepsen. */
 export type BankInput =
   | { readonly f: 'transfer'; readonly from: string; readonly to: string; readonly amount: number }
   | { readonly f: 'read' }

@@ -2,7 +2,10 @@ import type { CounterInput } from '../../checkers/models/counter.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** Keyed counters that start at 0. `add` returns the new value. Implements `counterModel()`. */
+/**
+ * Keyed counters that start at 0. `add` returns the new value. A command's `f` names its operation.
+ * Histories are checked against `counterModel()`.
+ */
 export const counterStore: StateMachine<Record<string, number>, CounterInput, number> = {
   name: 'counters',
   initial: () => ({}),

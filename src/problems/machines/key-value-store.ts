@@ -6,8 +6,8 @@ import type { StateMachine } from '../state-machine.ts'
 export type KeyValueLists = Record<string, unknown[]>
 
 /**
- * A map from keys to lists that can be read, overwritten or appended to. Implements
- * `keyValueModel()`.
+ * A map from keys to lists that can be read, overwritten or appended to. A command's `f` names its
+ * operation. Histories are checked against `keyValueModel()`.
  */
 export const keyValueStore: StateMachine<KeyValueLists, KeyValueInput, readonly unknown[] | null> =
   {

@@ -16,11 +16,12 @@ export const listAppendStore: StateMachine<
   read: transact,
 }
 
+/** Runs a transaction's micro-operations, `['r', key, list]` and `['append', key, element]`. */
 function transact(lists: Lists, { value }: Transaction<ListAppend>): readonly ListAppend[] {
-  return value.map(([f, name, element]): ListAppend => {
+  return value.map(([operation, name, element]): ListAppend => {
     const key = String(name)
     const list = getField(lists, key) ?? []
-    if (f === 'r') return ['r', name, [...list]]
+    if (operation === 'r') return ['r', name, [...list]]
     setField(lists, key, [...list, element])
     return ['append', name, element]
   })

@@ -4,7 +4,7 @@ import type { StateMachine } from '../state-machine.ts'
 
 /**
  * Named locks, mapped to their owners; a free lock has no entry. Commands return whether they
- * succeeded. Implements `mutexModel()`.
+ * succeeded. A command's `f` names its operation. Histories are checked against `mutexModel()`.
  */
 export const lockTable: StateMachine<Record<string, string>, MutexInput, boolean> = {
   name: 'locks',

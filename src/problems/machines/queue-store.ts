@@ -2,7 +2,10 @@ import type { QueueInput } from '../../checkers/models/queue-operations.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** Keyed FIFO queues. `dequeue` returns `null` if the queue is empty. Implements `queueModel()`. */
+/**
+ * Keyed FIFO queues. `dequeue` returns `null` if the queue is empty. A command's `f` names its
+ * operation. Histories are checked against `queueModel()`.
+ */
 export const queueStore: StateMachine<Record<string, unknown[]>, QueueInput, unknown> = {
   name: 'queues',
   initial: () => ({}),

@@ -4,8 +4,8 @@ import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
 /**
- * Keyed registers with read, write and compare-and-set, initially `null`. Implements
- * `casRegisterModel()`.
+ * Keyed registers with read, write and compare-and-set, initially `null`. A command's `f` names its
+ * operation. Histories are checked against `casRegisterModel()`.
  */
 export const registerStore: StateMachine<Record<string, unknown>, CasRegisterInput, unknown> = {
   name: 'registers',

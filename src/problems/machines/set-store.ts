@@ -6,9 +6,13 @@ import type { StateMachine } from '../state-machine.ts'
 /** The elements of each set by their canonical JSON. */
 type Sets = Record<string, Record<string, unknown>>
 
+/** Names the value in the error for an element that is not plain data. */
 const describeLocation = () => 'an element of setStore'
 
-/** Keyed sets. `add` and `remove` return whether the set changed. Implements `setModel()`. */
+/**
+ * Keyed sets. `add` and `remove` return whether the set changed. A command's `f` names its
+ * operation. Histories are checked against `setModel()`.
+ */
 export const setStore: StateMachine<Sets, SetInput, boolean | readonly unknown[]> = {
   name: 'sets',
   initial: () => ({}),

@@ -1,7 +1,10 @@
 import { createRuleSelector, type Mutant } from '../planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Planted quorum bugs, keyed by the `bug` option of `flexible` and `hierarchical`. */
+/**
+ * Planted (deliberate) quorum bugs, keyed by the `bug` option of `flexible` and `hierarchical`.
+ * `id` is a short catalogue code, and `violates` names the property that detects the bug.
+ */
 export const quorumBugs = {
   'sizes-add-up-to-all': {
     id: 'G1',

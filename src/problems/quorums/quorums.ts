@@ -19,6 +19,7 @@ export type Quorums = (
   | {
       readonly type: 'grid'
       readonly rows: readonly (readonly NodeId[])[]
+      /** Whether a phase 1 quorum needs a full column as well as a full row. */
       readonly crossed: boolean
     }
   | {

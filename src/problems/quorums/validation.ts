@@ -55,6 +55,7 @@ export function findDisjointQuorums(quorums: Quorums, phase: 1 | 2): QuorumPair 
       return null
     case 'grid': {
       const { rows, crossed } = quorums
+      // With `crossed`, a phase 1 quorum has a column as well as a row.
       // Every row intersects every column.
       return phase === 2 || crossed || rows.length < 2 ? null : [rows[0]!, rows[1]!]
     }

@@ -24,8 +24,9 @@ export interface Update {
 }
 
 /**
- * In CRAQ, a read of an object with an uncommitted update. It waits for the tail's version, and is
- * carried in the `versionQuery`, so a lost message leaks no state.
+ * In CRAQ (chain replication in which any server may read), a read of an object with an uncommitted
+ * update. It waits for the tail's version, and is carried in the `versionQuery`, so a lost message
+ * leaks no state.
  */
 export interface DirtyRead {
   readonly command: unknown
@@ -42,7 +43,8 @@ export type ChainMessage =
   | { readonly type: 'forward'; readonly request: LogRequest; readonly caller: Caller }
   /**
    * A server's heartbeat to the master, with its incarnation number (`starts`) and its
-   * configuration's `number`. With `needsConfirmation`, the reply is `confirm`.
+   * configuration's `number`. `needsConfirmation` asks for a `confirm`, because the server may have
+   * been removed before it started.
    */
   | {
       readonly type: 'alive'
@@ -74,6 +76,7 @@ export type ChainMessage =
   | { readonly type: 'version'; readonly read: DirtyRead; readonly index: number }
   /** The successor is missing updates that will not be resent, and requests a copy of the state. */
   | { readonly type: 'incomplete' }
+  /** The full state, after `applied` updates. */
   | { readonly type: 'copy'; readonly applied: number; readonly replica: Replica }
 
 export type Messages = MessagesByType<ChainMessage>

@@ -1,3 +1,7 @@
+// The properties of chain replication (van Renesse & Schneider 2004). `starts` is a server's
+// incarnation number, `applied` its number of applied updates, and `latest.after` that number
+// before its latest update. An observer returns `null` when it has nothing to check.
+
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
 import {
@@ -107,7 +111,7 @@ export const inprocessRequests: Property = createMemoryProperty(
   },
 )
 
-/** Liveness: every recovered server rejoins the chain. */
+/** Liveness: every recovered server rejoins the chain, within `within` µs after faults stop. */
 export function chainIsWhole(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'the chain is whole',
@@ -149,7 +153,10 @@ export const chainCompleteness: Property = checkAgainstTails(
     applied >= committed || `${id} serves with ${applied} updates, but ${committed} are committed`,
 )
 
-/** An update leaves *Sent*, and so becomes clean in CRAQ, only after a tail has applied it. */
+/**
+ * An update leaves *Sent*, and so may be read at any server ("clean", in CRAQ), only after a tail
+ * has applied it.
+ */
 export const cleanUpdatesAreCommitted: Property = checkAgainstTails(
   'clean updates are committed',
   ({ applied, sent }, committed, id) =>

@@ -1,3 +1,5 @@
+// The node definition of a chain server. It joins the handlers of links.ts and updates.ts.
+
 import { defineNode } from '../../node/define-node.ts'
 import { getMonotonicOrigin } from '../../node/instance/clock.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
@@ -39,8 +41,8 @@ function isStartOfRun(ctx: Ctx): boolean {
 function sendHeartbeat(state: ChainServer, ctx: Ctx): void {
   const { starts, configuration, needsConfirmation } = state
   const alive = { type: 'alive', starts, number: configuration?.number ?? 0 } as const
-  // A server without a configuration is sent one anyway, which usually makes confirmation
-  // unnecessary.
+  // Asks the master whether this server is still a member. One without a configuration need not
+  // ask: the master sends it the current one anyway.
   const requestsConfirmation = needsConfirmation && configuration !== null
   ctx.send(ctx.options.master, requestsConfirmation ? { ...alive, needsConfirmation } : alive)
   // Repeated with each heartbeat, because the first `ready` may be lost.
@@ -57,11 +59,14 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
       applied: 0,
       replica: newReplica(machine),
       latest: null,
+      // The committed state, from which any server may answer reads (CRAQ).
       clean: reads === 'any' ? newReplica(machine) : null,
+      // Whether it has every update that its predecessor would not resend.
       isComplete: false,
       isAdmitted: false,
       upstream: null,
       downstream: null,
+      // The forwarded updates that the tail has not acknowledged.
       sent: [],
     }),
     persistent: ['starts'],

@@ -31,8 +31,8 @@ export interface ChainServer {
   applied: number
   replica: Replica
   /**
-   * The last applied update and the history length before it; `null` after a state copy. Used only
-   * by properties.
+   * The last applied update and the history length before it (`after`); `null` after a state copy.
+   * Used only by properties.
    */
   latest: { readonly entry: LoggedCommand; readonly after: number } | null
   /**
@@ -56,7 +56,7 @@ export interface ChainServer {
   removedIn?: number
   /** The connection from the predecessor. */
   upstream: Connection | null
-  /** The connection to the successor's current incarnation. */
+  /** The connection to the successor's current incarnation (`starts`). */
   downstream: {
     readonly to: NodeId
     readonly starts: number

@@ -1,3 +1,7 @@
+// A chain server's handling of updates and queries (van Renesse & Schneider 2004), and of CRAQ
+// reads, which any server may answer. `state.sent` lists the updates that the tail has not
+// acknowledged; an object with such an update is *dirty*.
+
 import type { KeyValueInput } from '../../checkers/models/key-value.ts'
 import type { Caller } from '../../node/context.ts'
 import { getKey, keyValueStore } from '../../problems/machines/key-value-store.ts'
@@ -26,6 +30,7 @@ export function handleRequest(state: ChainServer, message: LogRequest, ctx: Ctx)
 
 /** Handles the request if this server is responsible for it, and returns whether it did. */
 function serve(state: ChainServer, message: LogRequest, caller: Caller, ctx: Ctx): boolean {
+  // The master has not yet confirmed that this server is still a member.
   if (state.needsConfirmation) return false
   if (message.type === 'query') {
     // `clean`, the committed state, exists only in CRAQ mode, where any up-to-date server may read.
@@ -113,6 +118,7 @@ export const updateHandlers = {
       ctx.replyTo(caller, { type: 'notLeader', leader: null })
   },
   update: fromPredecessor<Messages['update']>((state, { index, entry, caller }, ctx) => {
+    // The server has a gap in its history, and waits for a full copy of the state.
     if (!state.isComplete) return
     if (index > state.applied) applyUpdate(state, { index, entry, caller }, ctx)
     else if (isTail(state, ctx.self)) acknowledge(state, ctx)

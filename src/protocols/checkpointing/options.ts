@@ -1,3 +1,5 @@
+// Option validators shared by the checkpointing protocols.
+
 import * as is from '../../options/checks.ts'
 import type { Process } from './process.ts'
 

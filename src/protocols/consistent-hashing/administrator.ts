@@ -1,3 +1,5 @@
+// A simulated client that makes nodes join and leave the consistent-hashing store.
+
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { BaseContext, NodeId } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
@@ -43,6 +45,7 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
   {
     client: true,
     initial: () => ({ accepted: 0 }),
+    // Generates the changes up front; `run` reads them as `ctx.operations`.
     operations({ changes }, random, { nodes }) {
       const planned = 'members' in changes ? generateChanges(changes, random) : changes
       for (const change of planned) {
@@ -92,7 +95,7 @@ export const storeAdministrator = withParsedOptions(definition, (options: Admini
     is.ensure(
       changes.members.length + changes.others.length > changes.least,
       'Expected storeAdministrator({ changes }) to have nodes that may join or leave, got no more members and ' +
-        `others than the least number of members, ${changes.least}.`,
+        `others than the minimum number of members (least: ${changes.least}).`,
     )
   return options
 })

@@ -8,7 +8,8 @@ import { getCell, mergeCell, type StoreContext, type StoreNode } from './store-s
 /**
  * Anti-entropy (DeCandia et al. 2007, §4.7): a node periodically compares the keys that it shares
  * with a random peer, and both repair their stale cells (versioned values). It compares the version
- * of every key; Merkle trees would only save bandwidth.
+ * of every key; Merkle trees would only save bandwidth. A view is a numbered membership of the
+ * store.
  */
 export function startAntiEntropy(state: StoreNode, ctx: StoreContext): void {
   ctx.after(state.settings.repairEvery, 'repair')
@@ -47,6 +48,10 @@ export function repairDifferences(
     ctx.reply({ type: 'repair', view, cells, wanted })
 }
 
+/**
+ * Handles `repair`: merges the peer's newer cells, and sends it the keys that it asked for
+ * (`wanted`).
+ */
 export function repair(
   state: StoreNode,
   { view, cells, wanted }: Extract<StoreMessage, { readonly type: 'repair' }>,

@@ -13,9 +13,9 @@ export type ConsistentHashingBug =
 
 /** A planted bug in the store or its placement. */
 export interface ConsistentHashingMutant extends PlantedBug {
-  /** Rule overrides. */
+  /** Overrides of the store's decision functions in rules.ts. */
   readonly rules?: Partial<StoreRules>
-  /** Setting overrides. */
+  /** Overrides of the quorum sizes R and W. */
   readonly changes?: { readonly readQuorum: number; readonly writeQuorum: number }
   /** A faulty replacement for the placement. */
   readonly plant?: PlacementMutant['plant']
@@ -23,7 +23,8 @@ export interface ConsistentHashingMutant extends PlantedBug {
 
 /**
  * Every planted bug by name. `membershipService({ bug })` plants `trusts-a-late-hello` (`hello` is
- * a store node's heartbeat), and `storeNode({ bug })` the others.
+ * a store node's heartbeat), and `storeNode({ bug })` the others. `id` is a short catalogue code. A
+ * view is a numbered membership, and a transfer moves keys to their replicas in a new view.
  */
 export const consistentHashingBugs: Readonly<
   Record<ConsistentHashingBug, ConsistentHashingMutant>

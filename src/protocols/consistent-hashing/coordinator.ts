@@ -1,3 +1,5 @@
+// The coordinator's side of quorum reads and writes. A view is a numbered membership of the store.
+
 import { ms } from '../../kernel/time.ts'
 import {
   type Cell,
@@ -14,7 +16,7 @@ import {
   type StoreNode,
 } from './store-state.ts'
 
-const RETRY_AFTER = ms(40)
+const RETRY_INTERVAL = ms(40)
 /** After this many retries, the client has long since moved on to another node. */
 const RETRIES_MAX = 50
 
@@ -35,6 +37,7 @@ export function startOperation(
   }
   const isPut = request.type === 'put'
   state.operations.push({
+    // Unique across disk losses (`incarnation`) and restarts (`boots`).
     id: `${state.incarnation}.${state.boots}.${++state.operationCount}`,
     caller: ctx.caller,
     kind: request.type,
@@ -64,7 +67,7 @@ function sendPhaseRequests(state: StoreNode, operation: Operation, ctx: StoreCon
   )
   if (phase === 'query') ctx.broadcast({ type: 'query', operation: id, view, key }, recipients)
   else ctx.broadcast({ type: 'store', operation: id, view, key, cell }, recipients)
-  ctx.after(RETRY_AFTER, 'retry', id)
+  ctx.after(RETRY_INTERVAL, 'retry', id)
 }
 
 export function retry(state: StoreNode, ctx: StoreContext, id: string): void {
@@ -84,6 +87,7 @@ export function restartPhases(state: StoreNode, ctx: StoreContext): void {
   }
 }
 
+/** Counts a replica's response in the query phase. A `version` request ends with that phase. */
 export function handleQueried(
   state: StoreNode,
   { operation: id, cell }: { readonly operation: string; readonly cell: Cell },
@@ -122,6 +126,7 @@ function finishRead(state: StoreNode, operation: Operation, ctx: StoreContext): 
   finishOperation(state, id, ctx)
 }
 
+/** Counts a replica's acknowledgement in the update phase. */
 export function handleStored(
   state: StoreNode,
   { operation: id }: { readonly operation: string },

@@ -11,11 +11,12 @@ import { isMember, isNewer, type View } from './view.ts'
  * Installs a view if it is newer than the node's. The handoff in this file ensures that no
  * acknowledged write is lost, and that reads stay linearizable, when the replicas of a key change.
  *
- * Views are numbered. A phase of an operation counts the replies of one view only, and a replica
- * that has installed a view ignores earlier ones: it is *fenced*. A node that newly holds a key in
- * view e + 1 serves it only when the view is complete, that is, when every member has finished its
- * transfer. A transfer finishes once at most W − 1 nodes of the base (the previous membership) have
- * not handed over their data, and at most min(R, W) − 1 are unfenced.
+ * A view is a numbered membership, and R and W are the read and write quorums of N replicas. A
+ * phase of an operation counts the replies of one view only, and a replica that has installed a
+ * view ignores earlier ones: it is *fenced*. A node that newly holds a key in view e + 1 serves it
+ * only when the view is complete, that is, when every member has finished its transfer. A transfer
+ * finishes once at most W − 1 nodes of the base (the previous membership) have not handed over
+ * their data, and at most min(R, W) − 1 are unfenced.
  *
  * 1. Every read quorum of view e + 1 sees a write that completed in view e. A quorum of nodes that
  *    all held the key before intersects the write quorum, because R + W > N. Any other quorum has a
@@ -51,6 +52,7 @@ export function install(
   state.view = hasKeptData ? { ...view, rebuilding: [] } : view
   dropUnownedKeys(state, view)
   if (before?.number === view.number) return
+  // The nodes of the base whose data has been merged, and those that replied without any.
   state.handedOver = []
   if (state.emptySources !== undefined) state.emptySources = []
   state.transferred = false
@@ -100,6 +102,7 @@ function reportTransfer(state: StoreNode, view: View, ctx: StoreContext): boolea
   return state.transferred
 }
 
+/** Whether fewer than W nodes of the base still owe their data, and fewer than R are unfenced. */
 function hasEnoughReplies(
   { id: self, settings, handedOver, emptySources }: StoreNode,
   view: View,

@@ -7,13 +7,14 @@ import { storesGoForwards } from './store-properties.ts'
 import type { StoreNode } from './store-state.ts'
 import { isMember, type View } from './view.ts'
 
-/** By node, its latest finished transfer. */
+/** By node, the latest view (numbered membership) for which it has received its new keys. */
 type Transfers = Record<NodeId, { readonly incarnation: number; readonly view: number }>
 
 /**
  * An incarnation that the membership service has admitted has received its keys (its transfer) in
- * every complete view in which it serves them. A violation is reported as soon as a node learns
- * that a view was completed without it, even if no client reads a key that it lacks.
+ * every complete view in which it serves them. A view is complete once its members have finished
+ * their transfers. A violation is reported as soon as a node learns that a view was completed
+ * without it, even if no client reads a key that it lacks.
  */
 export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
   'nodes serve only after their transfer',
@@ -35,7 +36,8 @@ export const nodesServeOnlyAfterTransfer: Property = alwaysWithMemory(
 
 /**
  * Returns the number of the complete view whose keys the node claims to have, or 0 if it claims
- * none. `base` is the membership of the previous view.
+ * none. `base` is the membership of the previous view, and `rebuilding` lists the members that lost
+ * their disk.
  */
 function findServedView(
   { id }: StoreNode,

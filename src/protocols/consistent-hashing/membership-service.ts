@@ -1,3 +1,7 @@
+// The membership service of the consistent-hashing store. It issues numbered views (memberships). A
+// view is complete once its members have finished their *transfer*: fetching their new keys from
+// `base`, the previous view's members.
+
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
@@ -12,7 +16,10 @@ import { isMember, isNewer, listInvolvedNodes, type View } from './view.ts'
 export interface MembershipOptions {
   /** The initial members: ids of store nodes, optionally with weights. */
   readonly members: readonly (NodeId | Member)[]
-  /** N, as for `storeNode()`. A leave that would leave fewer members is ignored. @defaultValue 3 */
+  /**
+   * The replication factor N, as for `storeNode()`. A leave that would leave fewer members is
+   * ignored. @defaultValue 3
+   */
   readonly replicas?: number
   /** A planted bug, by its name in `consistentHashingBugs`. */
   readonly bug?: string
@@ -77,6 +84,7 @@ const definition = defineNode<MembershipService, StoreMessage, MembershipOptions
         advanceViews(state, ctx)
         if (isNewer(state.view, message) || !message.admitted) sendView(state, ctx.from, ctx)
       },
+      // `admissions` echoes the number of incarnations that had been admitted when this was asked.
       lossConfirmed(state, { incarnation, admissions }, ctx) {
         const admitted = state.admitted[ctx.from]
         if (admitted?.length !== admissions || admitted.includes(incarnation)) return

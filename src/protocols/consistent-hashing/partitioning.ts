@@ -123,7 +123,8 @@ const partitionings = new Map<string, Partitioning>()
 const CACHED_PARTITIONINGS_MAX = 500
 const CACHED_PREFERENCE_LISTS_MAX = 2_000
 /**
- * A faster cache keyed by the identity of the member list, which is immutable once it is in a view.
+ * A faster cache keyed by the identity of the member list, which is immutable once the membership
+ * service has issued it.
  */
 const partitioningByMemberList = new WeakMap<readonly Member[], Partitioning>()
 
@@ -139,6 +140,7 @@ export function getPartitioning(
   const { placement, virtualNodes, replicas, bug } = settings
   const names = members.map(({ id, weight = 1 }) => `${id}*${weight}`)
   const sortedNames = names.toSorted().join(' ')
+  // A planted (deliberate) bug may replace the placement with a faulty one (`plant`).
   const buildFaultyPlacement = bug === null ? undefined : placementMutants[bug]?.plant
   const cacheKey = `${placement}/${virtualNodes}/${replicas}/${bug} ${buildFaultyPlacement ? names.join(' ') : sortedNames}`
   let partitioning = partitionings.get(cacheKey)

@@ -1,3 +1,5 @@
+// Which nodes hold a key in a view (a numbered membership), and which must fetch it.
+
 import type { NodeId } from '../../node/context.ts'
 import { getPartitioning, type PlacementSettings, type Repartitioning } from './partitioning.ts'
 import type { Member, Placement } from './placement/placement.ts'
@@ -40,6 +42,7 @@ export function receivesKey(
   node: NodeId,
   key: string,
 ): boolean {
+  // A node that lost its disk (`rebuilding`) fetches all its keys again.
   if (view.rebuilding.includes(node))
     return preferenceList(settings, view.members, key).includes(node)
   return getRepartitioning(settings, view).assignsNewKey(node, key)

@@ -6,7 +6,7 @@ import { StoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode, servesKey } from './store-state.ts'
 
-/** The property's monitor state. */
+/** The history variable of `noReadQuorumIsStale`. */
 interface WriteHistory {
   /** The latest acknowledged write of each key. */
   readonly latest: Record<string, Version>
@@ -15,9 +15,10 @@ interface WriteHistory {
 }
 
 /**
- * Among the nodes that serve a key in one view, fewer than a read quorum lack its latest
- * acknowledged write, so every read sees that write (Attiya, Bar-Noy & Dolev 1995, §3). This
- * detects an under-replicated write or a premature handoff long before a client makes a stale read.
+ * Among the nodes that serve a key in one view (numbered membership), fewer than a read quorum lack
+ * its latest acknowledged write, so every read sees that write (Attiya, Bar-Noy & Dolev 1995, §3).
+ * This detects an under-replicated write or a premature handoff long before a client makes a stale
+ * read.
  */
 export const noReadQuorumIsStale: Property = {
   // The change detector, which skips the check after events that change nothing relevant.
@@ -53,6 +54,7 @@ export const noReadQuorumIsStale: Property = {
           if (previous === undefined || compareVersions(acknowledged, previous) > 0)
             setField(latest, key, { counter, writer })
         }
+        // `null` means that there was nothing to check.
         let result: true | null = null
         for (const [key, version] of Object.entries(latest)) {
           const message = findStaleQuorum(key, version)

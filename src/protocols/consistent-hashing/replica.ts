@@ -1,3 +1,5 @@
+// The replica's side of quorum reads and writes. `view` is the number of a membership.
+
 import type { MessagesByType } from '../../node/context.ts'
 import type { StoreMessage } from './store-messages.ts'
 import { getCell, mergeCell, type StoreContext, type StoreNode, servesKey } from './store-state.ts'
@@ -18,7 +20,8 @@ export function handleQuery(state: StoreNode, message: Messages['query'], ctx: S
 export function storeCell(state: StoreNode, message: Messages['store'], ctx: StoreContext): void {
   const { operation, view, key, cell } = message
   mergeCell(state, key, cell)
-  // Only the planted bug `write-during-handoff-is-lost` lets a stale write past the view filter.
+  // Messages of earlier views are dropped before this handler, except under the planted bug
+  // `write-during-handoff-is-lost`.
   const isStale = view < state.view!.number
   if (isStale || servesKey(state, state.view!, key)) ctx.reply({ type: 'stored', operation, view })
 }

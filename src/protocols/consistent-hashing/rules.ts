@@ -1,4 +1,4 @@
-/** The store rules that planted bugs override. */
+/** The store rules that planted (deliberate) bugs override. A view is a numbered membership. */
 export interface StoreRules {
   /**
    * Whether a replica in view `installed` accepts a write that its coordinator sent in view

@@ -24,8 +24,9 @@ export interface StoreOptions {
   /** The interval of anti-entropy, in µs. @defaultValue 200 ms */
   readonly repairEvery?: Micros
   /**
-   * A fixed incarnation number, for model checking. Leave it out if the node may lose its disk:
-   * the membership service notices a lost disk by a new number. @defaultValue a random number
+   * A fixed incarnation number (the identity of the node's disk), for model checking. Leave it out
+   * if the node may lose its disk: the membership service notices a lost disk by a new number.
+   * @defaultValue a random number
    */
   readonly incarnation?: number
   /** A planted bug, by its name in `consistentHashingBugs`. */

@@ -3,14 +3,15 @@ import type { MembershipService } from './membership-service.ts'
 import type { StoreNode } from './store-state.ts'
 
 /**
- * The dirty-mask bits. `view`: the view number changed. `acknowledgements`: the view's
- * completeness, the incarnation or the latest acknowledged write changed.
+ * The dirty-mask bits. `view`: the number of the view (membership) changed. `acknowledgements`: the
+ * view's key transfers completed, the disk was lost (a new incarnation), or a write was
+ * acknowledged.
  */
 export const dirtyBits = { view: 1, acknowledgements: 2 }
 
 /**
  * Detects changes to the fields of a store node or the membership service that safety properties
- * read, so that most events need no check.
+ * read, so that most events need no check. `News` is the interface of such change detectors.
  */
 export class StoreChangeDetector implements News {
   private viewNumber = -1

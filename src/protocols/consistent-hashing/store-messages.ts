@@ -7,8 +7,8 @@ import type { View } from './view.ts'
 export type MembershipChange = { readonly join: Member } | { readonly leave: NodeId }
 
 /**
- * The messages between replicas, coordinators and the membership service. A numeric `view` is a
- * view number, and a `Cell` is a versioned value.
+ * The messages between replicas, coordinators and the membership service. A `View` is a numbered
+ * membership, a numeric `view` is its number, and a `Cell` is a versioned value.
  */
 export type StoreMessage =
   | KeyValueRequest
@@ -58,7 +58,8 @@ export type StoreMessage =
       readonly wanted: readonly string[]
     }
   // A node and the membership service. `hello` is the node's heartbeat; `number` and `complete`
-  // describe its installed view.
+  // describe its installed view. `incarnation` identifies its disk, and `admitted` means that it
+  // may serve keys.
   | {
       readonly type: 'hello'
       readonly incarnation: number
@@ -66,10 +67,14 @@ export type StoreMessage =
       readonly number: number
       readonly complete: boolean
     }
+  /** The node has received all its new keys in this view. */
   | { readonly type: 'transferred'; readonly incarnation: number; readonly view: number }
   /** `admitted` lists the recipient's incarnations that may serve keys. */
   | { readonly type: 'view'; readonly view: View; readonly admitted: readonly number[] }
-  /** Asks whether the node has outlived the first `admissions` incarnations that were admitted. */
+  /**
+   * Asks the node to confirm that it lost its disk. `admissions` is the number of its incarnations
+   * admitted so far, all of which a reply proves dead.
+   */
   | { readonly type: 'confirmLoss'; readonly admissions: number }
   /** The reply of an incarnation that is not admitted; it echoes `admissions`. */
   | { readonly type: 'lossConfirmed'; readonly incarnation: number; readonly admissions: number }

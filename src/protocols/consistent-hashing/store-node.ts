@@ -17,6 +17,7 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
   initial: (options, self) => ({
     id: self,
     settings: resolveStoreOptions(options),
+    // Identifies the disk. The node may serve keys once the membership service has `admitted` it.
     incarnation: 0,
     admitted: false,
     boots: 0,
@@ -25,12 +26,16 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
     cells: {},
     operations: [],
     operationCount: 0,
+    // Handoff in the current view (membership): the nodes whose data has been merged, whether that
+    // is finished, and the number of keys received in all views.
     handedOver: [],
     transferred: false,
     received: 0,
+    // The latest write acknowledged to a client, for properties.
     acknowledged: null,
   }),
   persistent: ['incarnation', 'admitted', 'boots', 'view', 'cells'],
+  // The fields that can grow long, whose writes are tracked entry by entry.
   logs: ['cells'],
   boot(state, ctx) {
     if (state.incarnation === 0)
@@ -49,6 +54,8 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
     queried: inCurrentView(handleQueried),
     store: inCurrentView(storeCell),
     stored: inCurrentView(handleStored),
+    // The responses to `pull`, a request for newly assigned keys: with data, or without (disk
+    // lost).
     handedOver: inCurrentView(takeOver),
     empty: inCurrentView(countEmptySource),
     compare: inCurrentView(repairDifferences),
@@ -62,6 +69,7 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
       install(state, view, ctx, wasAdmitted)
       if (state.admitted && !wasAdmitted) pull(state, ctx)
     },
+    // The membership service asks whether the disk was lost; only a new incarnation replies.
     confirmLoss({ admitted, incarnation }, { admissions }, ctx) {
       if (!admitted) ctx.reply({ type: 'lossConfirmed', incarnation, admissions })
     },

@@ -1,3 +1,6 @@
+// The properties of the consistent-hashing store. A view is a numbered membership. It is complete
+// once the reassigned keys have been transferred from `base`, the previous view's members.
+
 import { alwaysStep } from '../../checkers/always-step.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
@@ -43,7 +46,7 @@ const createChangeDetector = () => new StoreChangeDetector()
 
 /**
  * Creates a property over the views that store nodes install. `check` may see the same view more
- * than once.
+ * than once, and returns `true` or a violation message.
  */
 function createViewProperty<Memory extends object>(
   name: string,
@@ -67,6 +70,7 @@ function createViewChangeProperty(
 ): Property {
   return createViewProperty(
     name,
+    // The number of the latest view checked.
     () => ({ seen: 0 }),
     (memory, { settings }, view) => {
       if (view.number <= memory.seen) return true
@@ -123,6 +127,7 @@ const formatSamplePlacement = memoize(({ placement, settings }: Partitioning) =>
 export const sameMembersPlaceAlike: Property = createViewProperty(
   'same members, same placement',
   () => ({
+    // The latest view checked at each node.
     seen: {} as Record<string, number>,
     // For each member set, the first placement seen (`list`), and the node and view that had it.
     places: {} as Record<
@@ -189,11 +194,11 @@ export const storesGoForwards: Property = alwaysStep(
 )
 
 interface DeadlineOptions {
-  /** The deadline after healing, in µs. Defaults to the end of the run. */
+  /** The deadline after faults stop, in µs. Defaults to the end of the run. */
   readonly within?: Micros
 }
 
-/** After healing, every membership change completes and all nodes install the last view. */
+/** Once faults stop, every membership change completes and all nodes install the last view. */
 export function allReachTheLastView(options: DeadlineOptions = {}): Property {
   return eventually(
     'all nodes reach the last view',
@@ -202,7 +207,7 @@ export function allReachTheLastView(options: DeadlineOptions = {}): Property {
       const { view, queue } = services[0]!
       if (!view.complete)
         return `view ${view.number} waits for ${formatPendingMembers(services[0]!)}`
-      if (queue.length > 0) return `${queue.length} changes wait`
+      if (queue.length > 0) return `${queue.length} membership changes are pending`
       const behind = stores.filter(
         (store) => store.view?.number !== view.number || !store.view.complete,
       )
@@ -223,8 +228,8 @@ function formatPendingMembers({ view, transferred }: MembershipService): string 
 }
 
 /**
- * After healing, the newest version of every key ends up on exactly its N replicas: stale replicas
- * are repaired, and nodes that lost their disk are rebuilt.
+ * Once faults stop, the newest version of every key ends up on exactly its N replicas: stale
+ * replicas are repaired, and nodes that lost their disk are rebuilt.
  */
 export function everyKeyOnItsReplicas(options: DeadlineOptions = {}): Property {
   return eventually(
@@ -268,7 +273,7 @@ export const storeSafety: readonly Property[] = [
   loadSpreadWithinBound,
 ]
 
-/** The store's liveness properties, checked after healing. Clients have their own. */
+/** The store's liveness properties, checked once faults stop. Clients have their own. */
 export function storeLiveness(options: DeadlineOptions = {}): readonly Property[] {
   return [allReachTheLastView(options), everyKeyOnItsReplicas(options)]
 }

@@ -12,10 +12,13 @@ export interface Operation {
   readonly caller: Caller
   readonly kind: 'get' | 'version' | 'put'
   readonly key: string
-  /** The view in which the current phase began. Only responses from this view count. */
+  /**
+   * The view (numbered membership) in which the current phase began. Only responses from this view
+   * count.
+   */
   view: number
   phase: 'query' | 'update'
-  /** The newest cell seen so far, which the update phase stores. */
+  /** The newest cell (versioned value) seen so far, which the update phase stores. */
   cell: Cell
   /** The replicas known to have `cell`. */
   holders: NodeId[]
@@ -34,6 +37,7 @@ export interface StoreNode {
    * Whether the membership service has admitted this incarnation, which allows it to serve keys.
    */
   admitted: boolean
+  /** The number of starts with this disk. */
   boots: number
   view: View | null
   /** The versioned value of each key. */
@@ -65,7 +69,7 @@ export function getReplicas(state: StoreNode, view: View, key: string): readonly
 
 /**
  * Returns whether the node serves `key`: it is admitted, is one of the key's replicas, and is not
- * waiting for its transfer.
+ * waiting to receive the key from its previous replicas.
  */
 export function servesKey(state: StoreNode, view: View, key: string): boolean {
   if (!state.admitted) return false

@@ -2,7 +2,7 @@ import { selectRules } from './bugs.ts'
 import type { StoreMessage } from './store-messages.ts'
 import { type StoreContext, type StoreNode, sendHello } from './store-state.ts'
 
-/** A message that is valid only in the view whose number it carries. */
+/** A message that is valid only in the view (numbered membership) whose number it carries. */
 type ViewMessage = Extract<StoreMessage, { readonly view: number }>
 
 type Handler<Message> = (state: StoreNode, message: Message, ctx: StoreContext) => void
@@ -24,6 +24,7 @@ function isCurrent({ view, settings }: StoreNode, message: ViewMessage): boolean
   if (view === null) return false
   if (view.number === message.view) return true
   return (
+    // True only under a planted bug, which accepts writes from earlier views.
     message.type === 'store' &&
     selectRules(settings.bug ?? undefined).takesWrites(view.number, message.view)
   )
@@ -34,5 +35,6 @@ function synchronizeViews(state: StoreNode, coordinatorView: number, ctx: StoreC
   const { view } = state
   if (view !== null && view.number > coordinatorView)
     ctx.send(ctx.from, { type: 'newerView', view })
+  // A heartbeat, to which the membership service replies with the newer view.
   else sendHello(state, ctx)
 }

@@ -29,7 +29,7 @@ export function isMember(members: readonly Member[], node: NodeId): boolean {
   return members.some(({ id }) => id === node)
 }
 
-/** Returns a view's members and, while it is incomplete, those of its base. */
+/** Returns a view's members and, while it is incomplete, the previous members (`base`). */
 export function listInvolvedNodes(view: View): readonly NodeId[] {
   const members = view.complete ? view.members : [...view.members, ...view.base]
   return [...new Set(members.map(({ id }) => id))]

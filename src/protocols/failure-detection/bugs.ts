@@ -13,6 +13,7 @@ export const swimBugs = {
     brokenRule:
       'A member that is considered faulty is not notified, so after a restart it has nothing to refute.',
     violates: 'everybody is trusted again',
+    // `mustHear`: whether a member must be notified of its own status.
     rules: { mustHear: () => false },
   },
   'believes-no-death-of-the-same-incarnation': {
@@ -31,6 +32,7 @@ export const swimBugs = {
     brokenRule:
       'A failed probe raises no suspicion if no other member is available for an indirect probe.',
     violates: 'everybody knows who has gone',
+    // `isSilent`: whether a failed probe raises a suspicion. `helpers` counts the indirect probes.
     rules: { isSilent: (helpers) => helpers > 0 },
   },
   'asks-anybody': {

@@ -1,7 +1,8 @@
 // Gossip of membership updates (`News`) in SWIM. `state.opinions` holds each member's status
 // (`standing`) and incarnation. `state.untold` is the dissemination queue, in which `told` counts
 // an update's transmissions. A suspicion's `witnesses` are the members that independently confirmed
-// it.
+// it, and an update's `by` is the member that raised or confirmed the suspicion. Sections cite Das
+// et al. (2002); Lifeguard is an extension (Dadgar et al. 2018).
 
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
@@ -17,6 +18,7 @@ const updatesPerMessage = 6
  */
 export function takePiggybackUpdates(member: NodeId, state: Swim, ctx: Ctx): News[] {
   const updates: News[] = []
+  // A faulty member (`mustHear`) or, with Lifeguard, a suspect is sent its own status to refute.
   const recipientStatus = state.opinions[member]
   const { rules, lifeguard } = ctx.options
   if (
@@ -25,8 +27,12 @@ export function takePiggybackUpdates(member: NodeId, state: Swim, ctx: Ctx): New
   )
     updates.push({ member, ...recipientStatus })
   if (state.untold.length === 0) return updates
+  // Each update is sent about 3 · log₂(group size) times.
   const retransmitLimit = 3 * bitLength(ctx.peers.length + state.newcomers.length + 1)
-  for (const { member: subject, told } of state.untold.splice(0, updatesPerMessage)) {
+  for (const { member: subject, told: transmissions } of state.untold.splice(
+    0,
+    updatesPerMessage,
+  )) {
     const by = state.suspicions[subject]?.witnesses.at(-1)
     updates.push({
       member: subject,
@@ -34,7 +40,8 @@ export function takePiggybackUpdates(member: NodeId, state: Swim, ctx: Ctx): New
       ...(state.newcomers.includes(subject) && { hasJoined: true }),
       ...(by !== undefined && { by }),
     })
-    if (told + 1 < retransmitLimit) state.untold.push({ member: subject, told: told + 1 })
+    if (transmissions + 1 < retransmitLimit)
+      state.untold.push({ member: subject, told: transmissions + 1 })
   }
   return updates
 }
@@ -82,6 +89,7 @@ export function confirmSuspicion(suspect: NodeId, witness: NodeId, state: Swim, 
   if (!ctx.options.rules.isNewWitness(suspicion.witnesses, witness)) return
   suspicion.witnesses.push(witness)
   queueUpdate(suspect, state)
+  // `since` is when the suspicion began, on the monotonic clock (`steadyNow`).
   const elapsed = ctx.steadyNow - suspicion.since
   ctx.after(Math.max(0, getSuspicionTimeout(suspect, state, ctx) - elapsed), 'suspicion', suspect)
 }
@@ -124,6 +132,7 @@ function getStatus(member: NodeId, state: Swim, ctx: Ctx): Opinion {
 function getSuspicionTimeout(suspect: NodeId, { newcomers, suspicions }: Swim, ctx: Ctx): Micros {
   const { suspicion, period } = ctx.options
   const size = ctx.peers.length + newcomers.length + 1
+  // `suspicion` is in periods. The default is 4 per decimal digit of the size: about 4 · log₁₀.
   const shortest = period * (suspicion ?? 4 * String(size).length)
   const activeSuspicion = suspicions[suspect]
   if (activeSuspicion === undefined) return shortest
@@ -133,6 +142,7 @@ function getSuspicionTimeout(suspect: NodeId, { newcomers, suspicions }: Swim, c
     Math.max(0, activeSuspicion.witnesses.length - 1),
     expectedConfirmations,
     shortest,
+    // The timeout without any confirmation.
     6 * shortest,
   )
 }

@@ -4,8 +4,8 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 /** The rules of heartbeats that planted bugs break. */
 export const heartbeatRules = {
   /**
-   * A check that runs much later than scheduled means that this member was paused, and may have
-   * unread heartbeats.
+   * Whether this member was paused, and so may have unread heartbeats: its periodic check for
+   * silent members ran much later than scheduled.
    */
   hasSlept: (lateness: Micros, checkInterval: Micros): boolean => lateness > checkInterval,
 }

@@ -32,7 +32,8 @@ export interface HeartbeatOptions {
    */
   readonly timeout?: Micros
   /**
-   * The phi value at which a member is declared faulty, instead of using `timeout`. 8 is typical.
+   * The suspicion level (phi, of phi accrual) at which a member is declared faulty, instead of
+   * using `timeout`. 8 is typical.
    */
   readonly threshold?: number
   /**
@@ -45,7 +46,10 @@ export interface HeartbeatOptions {
    * @defaultValue `period` / 10
    */
   readonly deviationMin?: Micros
-  /** A node to notify when this one declares a member faulty, such as a `detectorTrial`. */
+  /**
+   * A node to notify when this one declares a member faulty, such as the benchmark node
+   * `detectorTrial`.
+   */
   readonly reportTo?: NodeId
   /** A planted bug, by its name in `heartbeatBugs`. */
   readonly bug?: HeartbeatBug
@@ -57,7 +61,7 @@ export interface Heartbeats {
   opinions: Record<NodeId, { readonly standing: Standing }>
   /** Each member's latest heartbeat time and recent intervals. */
   heard: Record<NodeId, { last: Micros; intervals: Intervals }>
-  /** When the next check is due, on the monotonic clock. */
+  /** When the next check for silent members is due, on the monotonic clock (`ctx.steadyNow`). */
   looksAt: Micros
   /** When this member's latest pause ended. Silence before that time does not count. */
   awakeSince: Micros
@@ -105,6 +109,7 @@ const definition = defineNode<
     /** The periodic check for silent members. */
     look(state, ctx) {
       const lateness = ctx.steadyNow - state.looksAt
+      // A very late check means that this member was itself paused (`hasSlept`).
       if (selectHeartbeatRules(ctx.options.bug).hasSlept(lateness, getCheckInterval(ctx)))
         state.awakeSince = ctx.steadyNow
       scheduleCheck(state, ctx)

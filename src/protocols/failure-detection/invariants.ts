@@ -20,6 +20,7 @@ const statusesNeverRegress: Property = alwaysWithMemory(
     memory[id] = up ? { ...opinions } : {}
     for (const member in opinions) {
       const [before, after] = [previous[member], opinions[member]!]
+      // The old status takes precedence over the new one, so the change was a regression.
       if (before !== undefined && overrides(before, after))
         return `${id} had ${member} as ${formatStatus(before)}, and now has it as ${formatStatus(after)}`
     }
@@ -31,5 +32,8 @@ function formatStatus({ standing, incarnation }: Opinion): string {
   return `${standing} in incarnation ${incarnation}`
 }
 
-/** SWIM's internal invariants. They hold under any fault, and cost O(members) for each event. */
+/**
+ * SWIM's internal invariants; `witnessesDiffer` checks that a suspicion's confirmations come from
+ * distinct members. They hold under any fault, and cost O(members) for each event.
+ */
 export const swimInvariants: readonly Property[] = [statusesNeverRegress, witnessesDiffer]

@@ -16,7 +16,7 @@ export interface News extends Opinion {
   readonly member: NodeId
   /** Set if the member joined late, so that others may not know it yet. */
   readonly hasJoined?: boolean
-  /** With Lifeguard, the member whose own probe raised the suspicion. */
+  /** With SWIM's Lifeguard extension, the member whose own probe raised the suspicion. */
   readonly by?: NodeId
 }
 

@@ -44,13 +44,18 @@ export interface SwimOptions {
    */
   readonly firstAfter?: Delay
   /**
-   * A node to notify of the suspicions that this member raises itself, such as a `detectorTrial`.
+   * A node to notify of the suspicions that this member raises itself, such as the benchmark node
+   * `detectorTrial`.
    */
   readonly reportTo?: NodeId
   /** A planted bug, by its name in `swimBugs`. */
   readonly bug?: SwimBug
 }
 
+/**
+ * `SwimOptions` with the defaults filled in. `rules` are the decisions that a planted bug
+ * overrides.
+ */
 export interface SwimSettings {
   readonly period: Micros
   readonly timeout: Micros

@@ -1,3 +1,6 @@
+// The properties of failure detectors. A detector's `opinions` hold the status (`standing`) that it
+// assigns to each other member: alive, suspect or faulty.
+
 import { always } from '../../checkers/always.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { each } from '../../checkers/each.ts'
@@ -10,8 +13,8 @@ import { type Opinions, standingOf } from './state.ts'
 import { swim } from './swim.ts'
 
 /**
- * Strong completeness: every member eventually declares all the `gone` members faulty, within
- * `within` µs if given.
+ * Strong completeness: every member eventually declares all the `gone` (crashed or removed) members
+ * faulty, within `within` µs if given.
  */
 export function everybodyKnowsWhoHasGone(
   detector: NodeKind<Opinions>,
@@ -31,7 +34,7 @@ export function everybodyKnowsWhoHasGone(
   )
 }
 
-/** Eventual accuracy: after healing, every member is considered alive again. */
+/** Eventual accuracy: once faults stop, every member is considered alive again. */
 export function everybodyIsTrusted(detector: NodeKind<Opinions>): Property {
   return eventually(
     'everybody is trusted again',
@@ -86,13 +89,20 @@ export function nobodyIsGivenUp(
   detector: NodeKind<Opinions>,
   options: AccuracyOptions = {},
 ): Property {
-  const { by, of, exceptions = 0 } = checkAccuracyOptions(options, 'nobodyIsGivenUp()')
-  const name = `nobody is given up who is there${by === undefined ? '' : `, by ${by.join(', ')}`}`
+  const {
+    by: observers,
+    of: subjects,
+    exceptions = 0,
+  } = checkAccuracyOptions(options, 'nobodyIsGivenUp()')
+  const name = `nobody is given up who is there${observers === undefined ? '' : `, by ${observers.join(', ')}`}`
   const listFalseVerdicts = ({ opinions }: Opinions, id: NodeId): string[] => {
     const verdicts: string[] = []
-    if (by !== undefined && !by.includes(id)) return verdicts
+    if (observers !== undefined && !observers.includes(id)) return verdicts
     for (const member in opinions)
-      if (opinions[member]!.standing === 'faulty' && (of === undefined || of.includes(member)))
+      if (
+        opinions[member]!.standing === 'faulty' &&
+        (subjects === undefined || subjects.includes(member))
+      )
         verdicts.push(`${id} considers ${member} faulty`)
     return verdicts
   }
@@ -114,7 +124,7 @@ export function nobodyIsGivenUp(
         verdicts.length === 0 ? 0 : Object.values(counts).reduce((sum, count) => sum + count)
       return (
         total <= exceptions ||
-        `${total} false verdicts stand, where ${exceptions} may: ${verdicts[0]}`
+        `${total} false verdicts, but at most ${exceptions} are allowed: ${verdicts[0]}`
       )
     },
   )

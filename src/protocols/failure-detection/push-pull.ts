@@ -1,14 +1,18 @@
+// SWIM's push-pull anti-entropy, in which two members exchange their full member lists. `newcomers`
+// are the members that joined after this one started; `News` is a membership update.
+
 import type { Micros } from '../../kernel/time.ts'
 import { addNewcomer, applyUpdates, bitLength } from './dissemination.ts'
 import type { News } from './member-status.ts'
 import type { Ctx, MemberList, Swim } from './state.ts'
 
 /**
- * Member lists grow with the group, so beyond 32 members each doubling of the group adds `every` to
- * the interval (memberlist's `pushPullScale`).
+ * Member lists grow with the group, so beyond 32 members each doubling of the group adds
+ * `baseInterval` to the interval (memberlist's `pushPullScale`).
  */
-export function scalePushPullInterval(every: Micros, size: number): Micros {
-  return every * Math.max(1, bitLength(size - 1) - 4)
+export function scalePushPullInterval(baseInterval: Micros, size: number): Micros {
+  // ⌈log₂ size⌉ − 4 is 1 for 32 members.
+  return baseInterval * Math.max(1, bitLength(size - 1) - 4)
 }
 
 export function createMemberList(

@@ -1,16 +1,19 @@
 import { type Opinion, overrides } from './member-status.ts'
 import { getCurrentIndex, type Random, type Round } from './round.ts'
 
-/** The rules of SWIM that planted bugs break. */
+/** The rules of SWIM that planted bugs override. Sections cite Das et al. (2002). */
 export const rules = {
-  /** With Lifeguard, only confirmations from distinct members shorten a suspicion. */
+  /**
+   * With the Lifeguard extension, only confirmations from distinct members (witnesses) shorten a
+   * suspicion.
+   */
   isNewWitness: (witnesses: readonly string[], witness: string): boolean =>
     !witnesses.includes(witness),
   /** Whether an update replaces the current status (§4.2). */
   overrides,
   /**
    * Whether a member with this status (`standing`) must be notified of it in the next message. A
-   * member that is considered faulty is, so that it can refute.
+   * member that is considered faulty must be, so that it can refute the claim.
    */
   mustHear: ({ standing }: Opinion): boolean => standing === 'faulty',
   /**

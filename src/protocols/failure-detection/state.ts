@@ -7,7 +7,10 @@ import type { Suspicion } from './suspicion.ts'
 /** The state of a SWIM member. */
 export interface Swim {
   incarnation: number
-  /** The status of each other member. One without an entry is alive in incarnation 0. */
+  /**
+   * The status (`standing`) and incarnation of each other member. One without an entry is alive in
+   * incarnation 0.
+   */
   opinions: Record<NodeId, Opinion>
   /** The members that joined after this one started. */
   newcomers: NodeId[]
@@ -16,8 +19,8 @@ export interface Swim {
   /** The current round-robin order of probe targets. */
   round: Round | null
   /**
-   * This period's unacknowledged probe, with the number of indirect probes requested and of nacks
-   * received.
+   * This period's unacknowledged probe, with the number of indirect probes requested (`helpers`)
+   * and of nacks received.
    */
   probe: { readonly member: NodeId; readonly number: number; helpers: number; nacks: number } | null
   /** The number of probes sent so far. */
@@ -62,6 +65,7 @@ export type SwimMessage =
     }
   /** The indirect probe got no ack either. */
   | { readonly type: 'nack'; readonly number: number }
+  /** A push-pull exchange: `pulled` is the reply to `push`. */
   | ({ readonly type: 'push' } & MemberList)
   | ({ readonly type: 'pulled' } & MemberList)
   | Verdict

@@ -4,6 +4,7 @@ import type { NodeId } from '../../node/context.ts'
 
 /** A suspicion that has not yet been refuted or timed out. */
 export interface Suspicion {
+  /** When the suspicion began, in µs on the monotonic clock. */
   readonly since: Micros
   /** The members that independently suspect it, in the order received. */
   readonly witnesses: NodeId[]

@@ -1,7 +1,7 @@
-// In this file, `news` are the membership updates piggybacked on a message, `asked` is the member
-// that requested an indirect probe, and helpers are the members that perform one. `opinions` holds
-// each member's status (`standing`), `untold` the dissemination queue, and `doubt` Lifeguard's
-// local health multiplier.
+// The SWIM failure detector, with the optional Lifeguard extension. `news` are the membership
+// updates piggybacked on a message, `asked` is the member that requested an indirect probe, and
+// helpers are the members that perform one. `opinions` holds each member's status (`standing`),
+// `untold` the dissemination queue, and `doubt` Lifeguard's local health multiplier.
 
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -29,6 +29,7 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
     round: null,
     probe: null,
     probes: 0,
+    // Whether any member has responded yet. Until then, pings introduce this one with `isNew`.
     isKnown: false,
     suspicions: {},
     doubt: 0,
@@ -48,6 +49,7 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
       applyUpdates(news, state, ctx)
       sendPing(target, number, ctx.from, state, ctx)
       const { lifeguard, timeout } = ctx.options
+      // Nack at 80% of the timeout if the target has not acked by then.
       if (lifeguard) ctx.after(Math.floor((4 * timeout) / 5), 'nack', `${number} ${ctx.from}`)
     },
     ack(state, { number, asked, news }, ctx) {
@@ -85,6 +87,7 @@ const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', 
         const { member: target, helpers, nacks } = state.probe
         // Duplicates can make the nacks outnumber the helpers.
         adjustLocalHealth(helpers === 0 ? 1 : Math.max(0, helpers - nacks), state, ctx)
+        // `isSilent` is true unless a planted bug overrides it.
         if (ctx.options.rules.isSilent(helpers)) handleFailedProbe(target, state, ctx)
       }
       const { period, timeout } = ctx.options

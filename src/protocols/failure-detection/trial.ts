@@ -5,7 +5,7 @@ import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
 import type { Verdict } from './state.ts'
 
-/** Options for `detectorTrial`. */
+/** Options for `detectorTrial`, a benchmark node that measures failure detection time. */
 export interface DetectorTrialOptions {
   /** The members that may be removed. Their detectors must set `reportTo` to this node. */
   readonly members: readonly NodeId[]

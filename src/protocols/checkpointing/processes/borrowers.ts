@@ -16,7 +16,7 @@ export function borrowers(): Process<Borrower, 'ask' | 'lend'> {
   return {
     name: 'borrowers',
     initial: () => ({ waitsFor: null, owes: [] }),
-    /** `chance()` returns a random non-negative integer. */
+    /** A spontaneous step. `chance()` returns a random non-negative integer. */
     act(state, chance, { peers, send }) {
       if (state.waitsFor !== null || peers.length === 0) return
       state.waitsFor = peers[chance() % peers.length]!

@@ -9,7 +9,7 @@ export function payments(
   return {
     name: 'payments',
     initial: () => ({ balance }),
-    /** `chance()` returns a random non-negative integer. */
+    /** A spontaneous step. `chance()` returns a random non-negative integer. */
     act(state, chance, { peers, send }) {
       const randomValue = chance()
       const amount = 1 + (randomValue % 10)

@@ -4,7 +4,7 @@ import type { Process } from '../process.ts'
 /**
  * An example diffusing computation, for termination detection. An active process delegates part of
  * its work, and an idle one becomes active only when it receives work. It always terminates, but no
- * process can detect that locally.
+ * process can detect that locally. `amount` is the total number of work units.
  */
 export function spreadingWork(
   options: { readonly amount?: number } = {},
@@ -14,7 +14,7 @@ export function spreadingWork(
     name: 'spreading work',
     // The process with the smallest id starts with all the work.
     initial: (self, peers) => ({ work: peers.every((peer) => self < peer) ? amount : 0 }),
-    /** `chance()` returns a random non-negative integer. */
+    /** A spontaneous step. `chance()` returns a random non-negative integer. */
     act(state, chance, { peers, send }) {
       if (state.work === 0) return
       state.work--

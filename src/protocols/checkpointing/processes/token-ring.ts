@@ -15,7 +15,7 @@ export function tokenRing(
   return {
     name: 'token ring',
     initial: (self, peers) => ({ hasToken: peers.every((peer) => self < peer) }),
-    /** `chance()` returns a random non-negative integer. */
+    /** A spontaneous step. `chance()` returns a random non-negative integer. */
     act(state, chance, { self, peers, send }) {
       if (!state.hasToken) return
       state.hasToken = false

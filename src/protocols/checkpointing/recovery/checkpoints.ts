@@ -1,3 +1,6 @@
+// Taking, discarding and restoring the checkpoints of one process. A *point* is a position in its
+// execution, with the state there; `events` counts the events up to it.
+
 import { selectRules } from './bugs.ts'
 import { dropDeterminantsBefore } from './determinants.ts'
 import type { RecoveryLine } from './messages.ts'
@@ -36,10 +39,12 @@ export function checkpointIfBehind(state: Recoverable, checkpoint: number, ctx: 
   takeCheckpoint(state, checkpoint, ctx)
 }
 
+/** Returns the sequence number of the latest checkpoint. */
 export function getCheckpointNumber({ checkpoints }: Recoverable): number {
   return checkpoints.at(-1)!.number
 }
 
+/** Moves the buffered events (`unlogged`) to the persistent log. */
 export function flushLog(state: Recoverable): void {
   state.log.push(...state.unlogged)
   state.unlogged = []
@@ -67,6 +72,7 @@ export function restorePoint(state: Recoverable, events: number, ctx: Ctx): Proc
   const checkpoint = checkpoints.findLast((candidate) => candidate.events <= events)!
   const point = clonePoint(checkpoint)
   const first = checkpoints[0]!.events
+  // A logged event carries its random value, so the random source `() => 0` is never used.
   for (const event of log.slice(checkpoint.events - first, events - first))
     applyEvent(point, event, getBinding(ctx), () => 0)
   return point
@@ -105,8 +111,8 @@ export function listRollbackPoints(
 }
 
 /**
- * Rolls the process back to the recovery line, if it is past it, and records the epoch of this
- * rollback in `returned`.
+ * Rolls the process back to the recovery line (a consistent global state), if it is past it, and
+ * records the recovery's number (`epoch`) in `returned`.
  */
 export function rollBack(
   state: Recoverable,
@@ -120,6 +126,7 @@ export function rollBack(
   const retained = state.checkpoints.filter((checkpoint) => checkpoint.events <= target)
   if (!state.hasCrashed) {
     state.rollbacks++
+    // The number of checkpoints that this rollback undoes.
     state.undone = state.checkpoints.length - retained.length
     ctx.note('a process is rolled back')
     if (target === 0) ctx.note('a process begins anew')

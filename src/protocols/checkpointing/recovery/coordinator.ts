@@ -15,7 +15,10 @@ export interface RecoveryCoordinatorOptions {
   readonly checkpointEvery?: Micros
 }
 
-/** The state of the coordinator, which computes the recovery line after a crash. */
+/**
+ * The state of the coordinator, which after a crash computes the recovery line: the consistent
+ * global state that all processes roll back to.
+ */
 export interface RecoveryCoordinator {
   /**
    * Whether the coordinator has booted before, which distinguishes a restart from the first start.
@@ -26,7 +29,10 @@ export interface RecoveryCoordinator {
   line: RecoveryLine | null
   /** The number of the current checkpoint round. */
   checkpoint: number
-  /** The responses to `halt`; `null` outside a recovery. */
+  /**
+   * The responses to `halt`, which stops each process and asks for its rollback points; `null`
+   * outside a recovery.
+   */
   halted: Record<NodeId, Messages['halted']> | null
   /**
    * The rollback points (`reaches` in messages) that each process reported for the current
@@ -101,6 +107,7 @@ const coordinator = defineNode<
       const { processes } = ctx.options
       if (processes.some((id) => halted[id] === undefined)) return
       const events = computeLine(processes, (id) => halted[id]!.reaches)
+      // For causal logging: the information needed to replay each nondeterministic event.
       const determinants = processes.reduce<Determinants>(
         (all, id) => mergeDeterminants(all, halted[id]!.determinants),
         {},
@@ -124,6 +131,7 @@ const coordinator = defineNode<
       const { processes } = ctx.options
       if (processes.some((id) => state.checkpointed[id] === undefined)) return
       const events = computeLine(processes, (id) => state.checkpointed[id]!)
+      // No rollback will go past this line, so the processes may discard older checkpoints.
       ctx.broadcast({ type: 'forget', epoch, events }, processes)
     },
   },

@@ -31,6 +31,7 @@ export function mergeDeterminants(a: Determinants, b: Determinants): Determinant
   return merged
 }
 
+/** Keeps the segment that starts later, and extends it with the other's events beyond its end. */
 function mergeSequences(a: Determinants[NodeId], b: Determinants[NodeId]): Determinants[NodeId] {
   const [latest, other] = a.after >= b.after ? [a, b] : [b, a]
   const extraCount = other.after + other.list.length - latest.after - latest.list.length

@@ -18,6 +18,7 @@ interface WithEpoch {
   readonly epoch: number
 }
 
+/** The messages of rollback recovery. `message` wraps one of the application's. */
 export type RecoveryMessage =
   | (WithEpoch & {
       readonly type: 'message'
@@ -49,6 +50,7 @@ export type RecoveryMessage =
       readonly determinants: Determinants
     })
   | { readonly type: 'rollback'; readonly line: RecoveryLine }
+  /** Acknowledges `rollback`: the process has rolled back and resumed. */
   | (WithEpoch & { readonly type: 'goesOn' })
   | (WithEpoch & { readonly type: 'checkpointRequest'; readonly checkpoint: number })
   /** Reports the sender's durable rollback points (`reaches`). */

@@ -70,6 +70,7 @@ export function applyEvent(
   { process, self, peers }: ProcessBinding,
   drawRandom: () => number,
 ): ProcessEvent {
+  // The application's environment. Sent messages are only logged here; the caller transmits them.
   const surroundings = {
     self,
     peers,

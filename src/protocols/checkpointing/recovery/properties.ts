@@ -1,3 +1,6 @@
+// The properties of rollback recovery. `state.now` is a process's current point of execution, with
+// its application state and message counts. `epoch` counts recoveries.
+
 import { always } from '../../../checkers/always.ts'
 import { eventually } from '../../../checkers/eventually.ts'
 import {
@@ -15,10 +18,7 @@ import { countSent, getSentLog } from './process-point.ts'
 import { recoverable } from './recoverable.ts'
 import { isReplaying, type Recoverable } from './state.ts'
 
-/**
- * In this file, `state.now` is a process's current point of execution, and `epoch` counts
- * recoveries.
- */
+/** Whether the process is up, and is neither halted for a recovery nor replaying events. */
 const isRunningNormally = ({ id, up, state }: NodeView<Recoverable>) =>
   up && state.status === 'running' && !isReplaying(state, id)
 
@@ -101,7 +101,7 @@ export function computationHolds(name: string, holds: (state: GlobalState) => bo
         )
           return true
         const global = getGlobalState(processes)
-        return holds(global) || `it does not hold in ${formatValue(global)}`
+        return holds(global) || `the invariant does not hold in ${formatValue(global)}`
       }
     },
   })
@@ -124,7 +124,8 @@ function getGlobalState(nodes: readonly NodeView<Recoverable>[]): GlobalState {
 
 /**
  * A crash of another process never undoes more than `checkpoints` of a process's checkpoints. With
- * 0, only crashed processes roll back.
+ * 0, only crashed processes roll back. `state.rollbacks` counts the rollbacks that other processes'
+ * crashes caused, and `state.undone` the checkpoints that the latest one undid.
  */
 export function rollbackIsBounded(options: { readonly checkpoints: number }): Property {
   const { checkpoints } = is.settings({ checkpoints: is.integer(undefined, 0) })(
@@ -145,7 +146,7 @@ export function rollbackIsBounded(options: { readonly checkpoints: number }): Pr
   )
 }
 
-/** Liveness: every process resumes normal execution. */
+/** Liveness: every process resumes normal execution, within `within` µs after faults stop. */
 export function everybodyGoesOn(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'everybody goes on',

@@ -5,7 +5,7 @@
 // `state.now` is the current point of execution, and `state.returned` the latest epoch whose
 // rollback is done. A determinant is the information needed to replay one nondeterministic event.
 // In messages, `place` is the sequence number on the channel, and `kept` the number of messages
-// that will never have to be resent.
+// that will never have to be resent. A sender discards those, and counts them in `forgotten`.
 
 import { ms } from '../../../kernel/time.ts'
 import { defineNode } from '../../../node/define-node.ts'
@@ -58,6 +58,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
         unlogged: [],
         determinants: {},
         acknowledged: {},
+        // The number of checkpoints undone by the latest rollback that a peer's crash caused.
         undone: 0,
         rollbacks: 0,
       }
@@ -87,6 +88,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       if (checkpoints !== 'coordinated') scheduleCheckpoint(ctx)
     },
     timeout: {
+      // A spontaneous step of the application. `chance` records the random value that it draws.
       act(state, ctx) {
         if (state.status === 'running' && !isReplaying(state, ctx.self))
           processEvent(state, { type: 'act', chance: null }, ctx)
@@ -150,6 +152,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
           })
         },
       ),
+      // Garbage collection: no rollback will go past these event counts.
       forget(state, { epoch, events }, ctx) {
         const ownEvents = events[ctx.self]
         if (epoch === state.epoch && ownEvents !== undefined) discardBefore(state, ownEvents)

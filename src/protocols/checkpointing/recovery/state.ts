@@ -32,7 +32,7 @@ export interface RecoverableOptions {
   readonly bug?: RecoveryBug
 }
 
-/** A point saved on disk. */
+/** A point of execution, with the process's state there, saved on disk. */
 export interface Checkpoint extends ProcessPoint {
   /** The checkpoint's sequence number. */
   readonly number: number
@@ -42,7 +42,8 @@ export interface Checkpoint extends ProcessPoint {
 /** The state of a process that recovers from crashes. */
 export interface Recoverable {
   /**
-   * The latest recovery epoch that the process has seen. Persistent, like the next three fields.
+   * The number of the latest recovery that the process has seen. Persistent, like the next three
+   * fields.
    */
   epoch: number
   /** The latest epoch whose rollback the process has performed. */
@@ -70,6 +71,7 @@ export interface Recoverable {
   rollbacks: number
 }
 
+/** `act` triggers a spontaneous step of the application, and `repeat` the retransmissions. */
 export type Timeout = 'act' | 'checkpoint' | 'repeat'
 
 export type Ctx = Context<RecoveryMessage, RecoverableOptions, Timeout>
@@ -80,12 +82,14 @@ export const retryInterval: Micros = ms(40)
 /** The maximum number of messages resent to a peer at once. */
 export const resendBatchMax = 20
 
+/** Returns the application process together with this node's id and peers. */
 export function getBinding({ options: { process }, self, peers }: Ctx): ProcessBinding {
   return { process, self, peers }
 }
 
 /** Returns whether the process is replaying events from before a crash. */
 export function isReplaying({ determinants, now }: Recoverable, self: NodeId): boolean {
+  // `list` holds the determinants of the events after event number `after`.
   const ownDeterminants = determinants[self]
   return (
     ownDeterminants !== undefined &&

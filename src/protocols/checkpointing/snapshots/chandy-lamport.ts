@@ -1,3 +1,5 @@
+// A node that wraps an application process and takes Chandy–Lamport snapshots of the computation.
+
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
@@ -130,6 +132,7 @@ function startRecording(initiator: NodeId, number: number, state: SnapshotProces
   const { process, sent, received } = state
   const ownRecord = clone({ state: process, sent, received, channels: {} })
   state.recordings[initiator] = { number, record: ownRecord, open: [...ctx.peers] }
+  // Does nothing, unless a planted bug lets the application send a message before the markers.
   selectRules(ctx.options.bug).beforeMarkers(() => act(state, ctx))
   ctx.broadcast({ type: 'marker', by: initiator, number })
 }
@@ -154,6 +157,7 @@ function collect(from: NodeId, localRecord: LocalRecord, state: SnapshotProcess,
   state.snapshot = snapshot
   state.collected = {}
   ctx.note('a snapshot is complete')
+  // `detect` is a stable property, such as deadlock, to evaluate on each snapshot.
   if (detect?.holds(snapshot) && state.detected === null) {
     state.detected = detect.name
     ctx.note(`${detect.name} is detected`)

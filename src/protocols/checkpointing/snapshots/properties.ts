@@ -10,17 +10,17 @@ import type { SnapshotProcess } from './state.ts'
 /**
  * Every snapshot is a consistent cut: on each channel, messages sent = messages received + messages
  * in flight. The snapshot is then reachable from the state in which it began, and the state in
- * which it ended is reachable from the snapshot (Theorem 1).
+ * which it ended is reachable from the snapshot (Chandy & Lamport 1985, Theorem 1).
  */
 export const snapshotsAreConsistent: Property = alwaysWithMemory(
   'snapshots are consistent',
   chandyLamport,
   // `judged` holds the number of each initiator's latest checked snapshot.
   () => ({ judged: {} as Record<string, number> }),
-  ({ judged }, { snapshot }, { id }) => {
-    if (snapshot === null || judged[id] === snapshot.number) return true
+  ({ judged: lastChecked }, { snapshot }, { id }) => {
+    if (snapshot === null || lastChecked[id] === snapshot.number) return true
     const { records, number } = snapshot
-    judged[id] = number
+    lastChecked[id] = number
     for (const [from, { sent }] of Object.entries(records))
       for (const [to, { received, channels }] of Object.entries(records)) {
         const [sentCount = 0, receivedCount = 0, inFlight = 0] = [
@@ -47,11 +47,11 @@ export const snapshotsHaveBeen: Property = createMemoryProperty(
     memory: () => ({ seen: {} as Record<string, true>, judged: {} as Record<string, number> }),
     observer(nodes) {
       const processes = filterByKind(nodes, chandyLamport)
-      return ({ seen, judged }, changed, { id }) => {
+      return ({ seen, judged: lastChecked }, changed, { id }) => {
         seen[fingerprint(processes.map(({ state }) => state.process))] = true
         const { snapshot } = changed as SnapshotProcess
-        if (snapshot === null || judged[id] === snapshot.number) return true
-        judged[id] = snapshot.number
+        if (snapshot === null || lastChecked[id] === snapshot.number) return true
+        lastChecked[id] = snapshot.number
         const states = processes.map((node) => snapshot.states[node.id])
         return (
           seen[fingerprint(states)] === true ||
@@ -62,7 +62,10 @@ export const snapshotsHaveBeen: Property = createMemoryProperty(
   },
 )
 
-/** Once a stable property is detected in a snapshot, it holds in the actual state from then on. */
+/**
+ * Once a stable property (one that stays true, such as deadlock) is detected in a snapshot, it
+ * holds in the actual state from then on.
+ */
 export function detectionsAreTrue(property: StableProperty): Property {
   const { name, holds } = checkStableProperty(property, 'detectionsAreTrue(property)')
   return always(
@@ -73,7 +76,7 @@ export function detectionsAreTrue(property: StableProperty): Property {
       const states = Object.fromEntries(nodes.map(({ id, state }) => [id, state.process]))
       return (
         holds({ states, messages: [] }) ||
-        `it was detected, and now there is ${formatValue(states)}`
+        `${name} was detected, but does not hold in ${formatValue(states)}`
       )
     },
   )

@@ -1,4 +1,4 @@
-/** The rules of a snapshot that planted bugs break. */
+/** The snapshot rules that planted bugs override. Sections cite Chandy & Lamport (1985). */
 export const rules = {
   /**
    * A hook that runs between recording the state and sending the markers. It must not call `act`,

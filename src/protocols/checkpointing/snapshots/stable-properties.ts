@@ -17,7 +17,7 @@ export const checkStableProperty = is.satisfying<StableProperty>(
   ({ name, holds }) => typeof name === 'string' && typeof holds === 'function',
 )
 
-/** For `spreadingWork`: every process is idle and no work is in flight. */
+/** For the example process `spreadingWork`: every process is idle and no work is in flight. */
 export const termination: StableProperty = {
   name: 'termination',
   holds: ({ states, messages }) =>
@@ -25,7 +25,10 @@ export const termination: StableProperty = {
     (Object.values(states) as { work: number }[]).every(({ work }) => work === 0),
 }
 
-/** For `borrowers`: the wait-for graph has a cycle that no in-flight message will break. */
+/**
+ * For the example process `borrowers`: the wait-for graph has a cycle that no in-flight `lend`
+ * message, which ends its recipient's wait, will break.
+ */
 export const deadlock: StableProperty = {
   name: 'deadlock',
   holds({ states, messages }) {
@@ -45,7 +48,7 @@ export const deadlock: StableProperty = {
   },
 }
 
-/** For `tokenRing`: the token is lost. */
+/** For the example process `tokenRing`: the token is lost. */
 export const lostToken: StableProperty = {
   name: 'lost token',
   holds: (state) => tokensIn(state) === 0,

@@ -10,7 +10,10 @@ export interface SnapshotOptions {
   readonly actEvery?: Delay
   /** The interval at which this process starts snapshots, in µs. By default it starts none. */
   readonly snapshotEvery?: Delay
-  /** A stable property to evaluate on each completed snapshot. */
+  /**
+   * A stable property (one that stays true, such as deadlock) to evaluate on each completed
+   * snapshot.
+   */
   readonly detect?: StableProperty
   /** A planted bug. */
   readonly bug?: SnapshotBug

@@ -46,6 +46,7 @@ const manager = defineNode<
   },
   timeout: { repeat, checkpoint },
   on: {
+    // A task has crashed or lost a connection, so the whole job is redeployed.
     failed(state, { attempt }, ctx) {
       if (attempt !== state.attempt) return
       ctx.note('a stream starts again')

@@ -1,3 +1,6 @@
+// The properties of checkpointed stream processing. A task's `work` is its operator state, a
+// `Tally` counts the records from one sender, and `attempt` counts the job's deployments.
+
 import { always } from '../../../checkers/always.ts'
 import { eventually } from '../../../checkers/eventually.ts'
 import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
@@ -61,11 +64,11 @@ export const checkpointsAreConsistent: Property = createMemoryProperty(
           )
           if (inputCheckpoint === undefined || state.attempt !== attempt) continue
           const emitted = inputCheckpoint.work.emitted[id] ?? 0
-          const held =
+          const recordCount =
             (ownCheckpoint.work.applied[input]?.count ?? 0) +
             ownCheckpoint.waiting.filter(({ from }) => from === input).length
-          if (held !== emitted)
-            return `in checkpoint ${ownCheckpoint.checkpoint}, ${id} holds ${held} records of ${input}, which has emitted ${emitted}`
+          if (recordCount !== emitted)
+            return `in checkpoint ${ownCheckpoint.checkpoint}, ${id} holds ${recordCount} records of ${input}, which has emitted ${emitted}`
         }
         return true
       }
@@ -80,13 +83,13 @@ export const streamInvariants: readonly Property[] = [
   checkpointsAreConsistent,
 ]
 
-/** Liveness: at least `checkpoints` checkpoints complete. */
+/** Liveness: at least `checkpoints` checkpoints complete, within `within` µs after faults stop. */
 export function streamGoesOn(options: {
   readonly checkpoints: number
   readonly within?: Micros
 }): Property {
   const shape = { checkpoints: is.integer(undefined, 0), within: is.time(undefined, 0) }
-  const { checkpoints, ...bounds } = is.options<typeof options>(shape, ['checkpoints'])(
+  const { checkpoints, ...deadline } = is.options<typeof options>(shape, ['checkpoints'])(
     options,
     'streamGoesOn()',
   )
@@ -95,6 +98,6 @@ export function streamGoesOn(options: {
     streamManager,
     ([manager]) =>
       manager!.complete >= checkpoints || `${manager!.complete} checkpoints are complete`,
-    bounds,
+    deadline,
   )
 }

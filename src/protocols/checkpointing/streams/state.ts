@@ -48,12 +48,13 @@ export type QueuedItem = (
 
 /** The task state that checkpoints capture. */
 export interface OperatorState {
+  /** The records processed from each input. */
   readonly applied: Record<NodeId, Tally>
   /** The number of records emitted to each output. */
   readonly emitted: Record<NodeId, number>
 }
 
-/** A task's part of a checkpoint: its state and its in-flight input. */
+/** A task's part of a checkpoint: its state (`work`) and its in-flight input (`waiting`). */
 export interface TaskCheckpoint {
   readonly checkpoint: number
   readonly work: OperatorState
@@ -92,6 +93,7 @@ export interface StreamTask {
 }
 
 interface WithAttempt {
+  /** The number of the job's deployment that the message belongs to. */
   readonly attempt: number
 }
 
@@ -111,6 +113,7 @@ export type StreamMessage =
 
 export type Messages = MessagesByType<StreamMessage>
 
+/** The timer `next` processes the next item, and `repeat` resends a failure report. */
 export type Ctx = Context<StreamMessage, StreamTaskOptions, 'next' | 'repeat'>
 
 export function countRecord(tallies: Record<NodeId, Tally>, from: NodeId, sequence: number): void {

@@ -1,6 +1,7 @@
-// In this file, `state.work` is the operator state, `waiting` the input queue, and `open` a sink's
-// records since the latest checkpoint. `attempt` counts the job's deployments, and a record's
-// `place` is its sequence number on its channel.
+// A task of a stream processor with barrier checkpoints, as in Flink. `state.work` is the operator
+// state, `waiting` the input queue, and `open` a sink's records since the latest checkpoint.
+// `attempt` counts the job's deployments, and a record's `place` is its sequence number on its
+// channel.
 
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
@@ -42,8 +43,10 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
         checkpoint: 0,
         work: clone(initialOperatorState),
         waiting: [],
+        // The inputs whose barrier has arrived, and those of them that are paused for alignment.
         arrived: [],
         blocked: [],
+        // The unaligned checkpoint in progress.
         recording: null,
         open: [],
       }
@@ -172,7 +175,8 @@ function publish(state: StreamTask, checkpoint: number): void {
 function scheduleProcessing(state: StreamTask, ctx: Ctx): void {
   if (state.isRunning) return
   state.isRunning = true
-  ctx.after(ctx.options.cost ?? ms(1), 'next')
+  const { cost: processingTime = ms(1) } = ctx.options
+  ctx.after(processingTime, 'next')
 }
 
 /** Processes the next item from an unblocked input. A source emits a record instead. */
@@ -196,6 +200,7 @@ function processItem(state: StreamTask, next: QueuedItem, ctx: Ctx): void {
   }
   countRecord(state.work.applied, next.from, next.place)
   if (ctx.options.outputs !== undefined) emit(state, next.checkpoint, ctx)
+  // `isLate` is true only under a planted bug, which adds the record to a sealed transaction.
   else if (selectRules(ctx.options.bug).isLate(next.checkpoint, state.checkpoint))
     state.transactions.find(({ checkpoint }) => checkpoint === state.checkpoint)?.records.push(next)
   else state.open.push(next)

@@ -28,6 +28,7 @@ const checkOptions = is.options<BoundedLoadsOptions>({
 })
 const checkKeys = is.satisfying<readonly string[]>('a list of strings', Array.isArray)
 
+/** Scratch space for the 64-bit hash. `top52()` gives its upper 52 bits as a number. */
 const hash = new Word64()
 
 /** Returns the distinct keys in a pseudorandom order that depends only on the keys. */
@@ -129,6 +130,7 @@ export class BoundedLoads implements Placement {
     return new BoundedLoads(removeMember(this.members, id), this.keys, this.#options)
   }
 
+  /** An upper bound on the fraction of keys whose primary is `id`. */
   shareBound(id: string): number {
     return this.keys.length === 0 ? 1 : Math.min(1, this.capacity(id) / this.keys.length)
   }

@@ -5,7 +5,7 @@ import { modulo } from './modulo.ts'
 import type { Member, Placement } from './placement.ts'
 import { RingPlacement } from './ring.ts'
 
-/** The planted bugs of placement. */
+/** The planted (deliberate) bugs of key placement, which the properties must detect. */
 export type PlacementBug =
   | 'replicas-share-a-physical-node'
   | 'ring-depends-on-join-order'
@@ -59,7 +59,10 @@ function createJoinOrderRing(
   })
 }
 
-/** The planted placement bugs by name. Each is a faulty variant of `hashRing`. */
+/**
+ * The planted placement bugs by name. Each is a faulty variant of `hashRing`. `id` is a short
+ * catalogue code.
+ */
 export const placementBugs: Readonly<Record<PlacementBug, PlacementMutant>> = {
   'replicas-share-a-physical-node': {
     id: 'H1',

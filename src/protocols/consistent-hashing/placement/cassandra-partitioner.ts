@@ -5,6 +5,7 @@ import { Word64 } from './hashes/word64.ts'
 const TOKEN_MIN = -(1n << 63n)
 const TOKEN_MAX = (1n << 63n) - 1n
 
+// Scratch space for the two halves of the 128-bit hash.
 const firstHalf = new Word64()
 const secondHalf = new Word64()
 
@@ -20,6 +21,7 @@ const secondHalf = new Word64()
  */
 export function cassandraToken(key: string | Uint8Array): bigint {
   const isBytes = ArrayBuffer.isView(key)
+  // `encodeUtf8` writes into the shared buffer `utf8Bytes`.
   const length = isBytes ? key.length : encodeUtf8(key)
   if (length === 0) return TOKEN_MIN
   murmur3(isBytes ? key : utf8Bytes, length, 0, firstHalf, secondHalf, 'signed')

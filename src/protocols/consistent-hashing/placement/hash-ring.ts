@@ -24,6 +24,7 @@ const CIRCUMFERENCE = 4_503_599_627_370_496
 
 const checkOptions = is.options<HashRingOptions>({ virtualNodes: is.integer() })
 
+/** Scratch space for the 64-bit hash. `top52()` gives its upper 52 bits as a number. */
 const hash = new Word64()
 
 function getKeyPosition(key: string): number {
@@ -41,7 +42,10 @@ function countVirtualNodes({ id, weight }: Required<Member>, virtualNodes: numbe
   return count
 }
 
-/** Returns the standard hash ring's definition. Faulty variants override parts of it. */
+/**
+ * Returns the standard hash ring's definition. The deliberately faulty rings of bugs.ts override
+ * parts of it.
+ */
 export function createHashRingDefinition(
   members: readonly Member[],
   options: HashRingOptions,

@@ -12,6 +12,7 @@ import {
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
+/** 2862933555777941757, from the linear congruential generator of Lamping & Veach (2014). */
 const MULTIPLIER = new Word64(0x27bb2ee6, 0x87b0b0fd)
 const ONE = new Word64(0, 1)
 
@@ -27,7 +28,7 @@ const checkCount = is.integer()
  */
 function nextJump(state: Word64, bucket: number): number {
   state.multiply(MULTIPLIER).add(ONE)
-  return Math.floor((bucket + 1) * (2147483648 / ((state.high >>> 1) + 1)))
+  return Math.floor((bucket + 1) * (0x8000_0000 / ((state.high >>> 1) + 1)))
 }
 
 /**
@@ -62,6 +63,7 @@ export class JumpPlacement implements Placement {
   readonly members: Membership
   readonly nodes: readonly string[]
   readonly #buckets: readonly string[]
+  /** Scratch space for `place`: by replica rank, the PRNG state and the next bucket to jump to. */
   readonly #states: Word64[] = [new Word64()]
   readonly #jumps: number[] = []
 
@@ -96,11 +98,12 @@ export class JumpPlacement implements Placement {
     return new JumpPlacement(removeMember(this.members, id))
   }
 
-  /** All buckets are equally likely; the paper gives a standard error of 7.6e-9. */
+  /** Each node's fraction of the keys. The paper gives a relative standard error of 7.6e-9. */
   shareBound(): number {
     return 1 / this.nodes.length
   }
 
+  /** Seeds the jump sequence of each replica from the key. */
   #start(key: string, count: number): void {
     for (let rank = 0; rank < count; rank++) {
       keyHash(key, rank, (this.#states[rank] ??= new Word64()))
@@ -119,6 +122,7 @@ export class JumpPlacement implements Placement {
     return earliest
   }
 
+  /** Moves every replica whose next jump is to `bucket` on to its following jump. */
   #advance(bucket: number, count: number): void {
     for (let rank = 0; rank < count; rank++) {
       if (this.#jumps[rank] === bucket) {

@@ -11,6 +11,7 @@ const checkCount = is.integer()
  */
 export function kafkaPartition(key: string, partitions: number): number {
   checkCount(partitions, 'the number of partitions')
+  // Writes into the shared buffer `utf8Bytes`.
   const length = encodeUtf8(key)
   return (murmur2(utf8Bytes, length) & 0x7fffffff) % partitions
 }

@@ -12,6 +12,7 @@ function digest(text: string): Uint8Array {
   return md5(utf8Bytes.subarray(0, length))
 }
 
+/** Reads ring position number `point` (0 to 3) from a digest: four bytes, little-endian. */
 function readPoint(bytes: Uint8Array, point: number): number {
   const offset = 4 * point
   const upper = (bytes[offset + 3]! << 24) | (bytes[offset + 2]! << 16)
@@ -48,6 +49,7 @@ export function ketama(members: readonly Member[]): RingPlacement {
       )
     },
     position: ketamaHash,
+    // Creates the ring for a changed membership.
     rebuild: ketama,
   })
 }

@@ -17,7 +17,7 @@ import type { Member, Placement } from './placement.ts'
 export interface MaglevOptions {
   /**
    * The lookup table size M, a prime. If M exceeds 100 times the number of nodes, their shares
-   * differ by at most 1% (§3.4).
+   * differ by at most 1% (Eisenbud et al. 2016, §3.4).
    * @defaultValue 65537, as in the paper
    */
   readonly tableSize?: number
@@ -78,6 +78,7 @@ const checkOptions = is.options<MaglevOptions>({
   ),
 })
 
+/** Scratch space for the 64-bit hash. */
 const hash = new Word64()
 
 /**
@@ -148,8 +149,9 @@ export class MaglevPlacement implements Placement {
   }
 
   /**
-   * Nodes take turns by weight, so each gets at most two entries more than its fair share, or less
-   * than one more with equal weights.
+   * An upper bound on the fraction of keys whose primary is `id`. Nodes take turns by weight, so
+   * each gets at most two entries more than its fair share, or less than one more with equal
+   * weights.
    */
   shareBound(id: string): number {
     const { weight } = getMember(this.members, id)

@@ -11,6 +11,7 @@ import {
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
+/** Scratch space for the 64-bit hash. */
 const hash = new Word64()
 
 /**
@@ -50,6 +51,7 @@ export class ModuloPlacement implements Placement {
     return new ModuloPlacement(removeMember(this.members, id))
   }
 
+  /** An upper bound on the fraction of keys of which one node is the primary. */
   shareBound(): number {
     return 1 / this.nodes.length
   }

@@ -38,7 +38,8 @@ export interface Placement {
 
   /**
    * Returns an upper bound on the fraction of keys (0 to 1) whose primary is `id`. The bound fails
-   * with probability at most e^−`surprise` over the choice of hash function.
+   * with probability at most e^−`surprise` over the choice of hash function, so a higher `surprise`
+   * gives a looser and safer bound.
    */
   shareBound(id: string, surprise: number): number
 }

@@ -1,3 +1,5 @@
+// Checks of a placement (a mapping from keys to nodes) on a sample of keys.
+
 import * as is from '../../../options/checks.ts'
 import type { BoundedLoads } from './bounded-loads.ts'
 import type { Member, Placement, PlacementFactory } from './placement.ts'
@@ -135,11 +137,11 @@ function findMovedKeys(
 export function disruption(before: Placement, after: Placement, keys: readonly string[]): number {
   const previousNodes = new Set(before.nodes)
   const currentNodes = new Set(after.nodes)
-  const needless = findMovedKeys(before, after, keys).filter(
+  const needlesslyMoved = findMovedKeys(before, after, keys).filter(
     (key) =>
       currentNodes.has(before.place(key, 1)[0]!) && previousNodes.has(after.place(key, 1)[0]!),
   )
-  return needless.length / keys.length
+  return needlesslyMoved.length / keys.length
 }
 
 interface MovementOptions {
@@ -165,8 +167,8 @@ const checkMovementOptions = is.options<MovementOptions>({
 
 /**
  * Bounded movement: a join or leave moves about K/n of K distinct keys. The limit is the sum of
- * `shareBound` over the joining and leaving members, plus `disrupted` (0 to 1) for algorithms that
- * are not monotone.
+ * `shareBound` (a node's maximum fraction of the keys) over the joining and leaving members, plus
+ * `disrupted` (0 to 1) for algorithms that are not monotone.
  */
 export function boundedMovement(
   before: Placement,

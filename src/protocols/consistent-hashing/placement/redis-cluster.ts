@@ -11,6 +11,7 @@ const CLOSING_BRACE = 0x7d
  * (Redis Cluster specification, *Hash tags*).
  */
 export function redisSlot(key: string): number {
+  // Writes into the shared buffer `utf8Bytes`.
   const length = encodeUtf8(key)
   const opening = utf8Bytes.subarray(0, length).indexOf(OPENING_BRACE)
   const closing =

@@ -13,6 +13,7 @@ import {
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
+// Scratch space for 64-bit hashes.
 const hash = new Word64()
 const mixed = new Word64()
 
@@ -76,6 +77,7 @@ export class RendezvousPlacement implements Placement {
     return new RendezvousPlacement(removeMember(this.members, id))
   }
 
+  /** The expected fraction of keys whose primary is `id`. */
   shareBound(id: string): number {
     return getMember(this.members, id).weight / sumWeights(this.members)
   }

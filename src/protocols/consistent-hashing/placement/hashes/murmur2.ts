@@ -1,4 +1,4 @@
-const M = 0x5bd1e995
+const MULTIPLIER = 0x5bd1e995
 const KAFKA_SEED = 0x9747b28c
 
 /**
@@ -7,22 +7,22 @@ const KAFKA_SEED = 0x9747b28c
  */
 export function murmur2(bytes: Uint8Array, length: number): number {
   let hash = KAFKA_SEED ^ length
-  const body = length & ~3
-  for (let offset = 0; offset < body; offset += 4) {
+  const tailStart = length & ~3
+  for (let offset = 0; offset < tailStart; offset += 4) {
     let block =
       bytes[offset]! |
       (bytes[offset + 1]! << 8) |
       (bytes[offset + 2]! << 16) |
       (bytes[offset + 3]! << 24)
-    block = Math.imul(block, M)
-    block = Math.imul(block ^ (block >>> 24), M)
-    hash = Math.imul(hash, M) ^ block
+    block = Math.imul(block, MULTIPLIER)
+    block = Math.imul(block ^ (block >>> 24), MULTIPLIER)
+    hash = Math.imul(hash, MULTIPLIER) ^ block
   }
-  if (body < length) {
-    for (let offset = length - 1; offset >= body; offset--)
-      hash ^= bytes[offset]! << (8 * (offset - body))
-    hash = Math.imul(hash, M)
+  if (tailStart < length) {
+    for (let offset = length - 1; offset >= tailStart; offset--)
+      hash ^= bytes[offset]! << (8 * (offset - tailStart))
+    hash = Math.imul(hash, MULTIPLIER)
   }
-  hash = Math.imul(hash ^ (hash >>> 13), M)
+  hash = Math.imul(hash ^ (hash >>> 13), MULTIPLIER)
   return hash ^ (hash >>> 15)
 }

@@ -1,3 +1,5 @@
+// MurmurHash3 x64_128. The constants are those of the reference implementation.
+
 import { Word64 } from './word64.ts'
 
 const C1 = new Word64(0x87c37b91, 0x114253d5)
@@ -8,6 +10,7 @@ const BODY_2 = new Word64(0, 0x38495ab5)
 const MIX_1 = new Word64(0xff51afd7, 0xed558ccd)
 const MIX_2 = new Word64(0xc4ceb9fe, 0x1a85ec53)
 
+// Scratch words, reused to avoid allocation.
 const block = new Word64()
 const byteWord = new Word64()
 
@@ -48,8 +51,8 @@ export function murmur3(
 ): void {
   first.set(0, seed)
   second.set(0, seed)
-  const body = length - (length % 16)
-  for (let offset = 0; offset < body; offset += 16) {
+  const tailStart = length - (length % 16)
+  for (let offset = 0; offset < tailStart; offset += 16) {
     first.xor(
       readBlock(bytes, offset, offset + 8, 'unsigned')
         .multiply(C1)
@@ -66,13 +69,13 @@ export function murmur3(
     second.rotateLeft(31).add(first).multiply(FIVE).add(BODY_2)
   }
   second.xor(
-    readBlock(bytes, body + 8, length, tail)
+    readBlock(bytes, tailStart + 8, length, tail)
       .multiply(C2)
       .rotateLeft(33)
       .multiply(C1),
   )
   first.xor(
-    readBlock(bytes, body, Math.min(body + 8, length), tail)
+    readBlock(bytes, tailStart, Math.min(tailStart + 8, length), tail)
       .multiply(C1)
       .rotateLeft(31)
       .multiply(C2),

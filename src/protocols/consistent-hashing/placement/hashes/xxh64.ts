@@ -1,3 +1,6 @@
+// The XXH64 hash function. Lanes (8 bytes), stripes (32 bytes) and the primes are as in its
+// specification.
+
 import { Word64 } from './word64.ts'
 
 const PRIME_1 = new Word64(0x9e3779b1, 0x85ebca87)
@@ -6,6 +9,7 @@ const PRIME_3 = new Word64(0x165667b1, 0x9e3779f9)
 const PRIME_4 = new Word64(0x85ebca77, 0xc2b2ae63)
 const PRIME_5 = new Word64(0x27d4eb2f, 0x165667c5)
 
+// Scratch words, reused to avoid allocation.
 const accumulators = [new Word64(), new Word64(), new Word64(), new Word64()] as const
 const lane = new Word64()
 const seedWord = new Word64()
