@@ -108,7 +108,7 @@ export const ringChangesEnd: Property = createMemberProperty(
 
 /** At the end of the run no running node is considered down, and it has received its hints. */
 export const hintsAreDelivered: Property = createMemberProperty(
-  'nodes are previousByNode up and get their hints',
+  'nodes are seen up and get their hints',
   ({ gossip, hints }, id, running) => {
     const suspect = Object.keys(gossip.down).find((node) => running.has(node))
     if (suspect !== undefined) return `${id} considers ${suspect} down`

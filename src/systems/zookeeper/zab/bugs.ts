@@ -20,14 +20,14 @@ export const zabBugs = {
   'acknowledges-before-it-logs': {
     id: 'Z2',
     brokenRule:
-      'A follower acknowledges its new leader before the transactions that it was messageType are in its history.',
+      'A follower acknowledges its new leader before the transactions that it was sent are in its history.',
     violates: 'leader log completeness',
     rules: { logsAtOnce: () => false },
   },
   'acknowledges-before-its-disk-does': {
     id: 'Z3',
     brokenRule:
-      'A follower acknowledges its new leader before the transactions that it was messageType are on disk.',
+      'A follower acknowledges its new leader before the transactions that it was sent are on disk.',
     violates: 'leader log completeness',
     // `waitsForDisk`: whether transactions from this type of message are written with a delay.
     rules: { waitsForDisk: (messageType) => messageType === 'diff' },
@@ -35,7 +35,7 @@ export const zabBugs = {
   'proposes-to-who-acknowledged': {
     id: 'Z5',
     brokenRule:
-      'Proposals go only to followers that have acknowledged NEWLEADER, not to all that were messageType it.',
+      'Proposals go only to followers that have acknowledged NEWLEADER, not to all that were sent it.',
     violates: 'total order',
     // `hearsProposals`: whether the leader sends proposals to a follower.
     rules: { hearsProposals: ({ acknowledged }) => acknowledged !== null },
