@@ -19,6 +19,7 @@ export type Deciders = number | Quorums
 export function checkDeciders(acceptors: Deciders, argumentName: string): void {
   if (is.isObject(acceptors))
     validateQuorums(
+      // Check only the shape: `isBrokenOnPurpose` skips the test that the quorums intersect.
       { ...(acceptors as Quorums), isBrokenOnPurpose: true },
       { option: argumentName },
     )
@@ -36,7 +37,7 @@ export function formsQuorum(
     : isQuorum(acceptors, phase, members)
 }
 
-/** Like `formsQuorum`, for acceptors given by node index. */
+/** Like `formsQuorum`, for acceptors given by their index in `nodes`, the nodes of the run. */
 export function formsQuorumByIndex(
   nodes: WatchedNodes,
   acceptors: Deciders,

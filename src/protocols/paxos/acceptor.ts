@@ -56,10 +56,12 @@ export const acceptorHandlers = {
 
 const definition = defineNode<Acceptor, PaxosMessage, PaxosOptions, Timeout>('acceptor', {
   initial: createAcceptor,
+  // `acceptorKeeps` lists the persistent fields: both, unless a planted bug drops one.
   persistent: ({ bug }) => selectRules(bug).acceptorKeeps,
   on: acceptorHandlers,
+  // The timers of the other roles, which an acceptor never sets.
   timeout: { propose() {}, inquire() {} },
 })
 
-/** A standalone acceptor node. */
+/** A standalone acceptor node. Its option `learners` is required. */
 export const acceptor = withCheckedOptions(definition, 'learners')

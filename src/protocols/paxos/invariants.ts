@@ -4,8 +4,9 @@ import { oneValueChosenByPaxos, paxosAgreement, paxosPromisesKept } from './prop
 import { paxosRules } from './proposal-properties.ts'
 
 /**
- * Every invariant of `paxos()` nodes. A violation is reported at the step that breaks a rule.
- * Validity depends on the proposed values, so add `paxosValidity(values)` separately.
+ * Every invariant of `paxos()` nodes: agreement, and the steps of its proof (`paxosRules`). A
+ * violation is reported at the step that breaks a rule. Validity depends on the proposed values, so
+ * add `paxosValidity(values)` separately.
  * @param acceptors the number of acceptors, or their quorums
  */
 export function paxosInvariants(acceptors: Deciders): readonly Property[] {

@@ -28,7 +28,7 @@ export const createLearner = (): Learner => ({ heard: [], inquiries: 0, decided:
 
 /**
  * Polls the acceptors until a value is learned. From the second poll on, also requests a new
- * proposal (Lamport 2001, §2.3).
+ * proposal with `unlearned` (Lamport 2001, §2.3).
  */
 export function inquire(state: Learner, ctx: Ctx): void {
   if (state.decided !== null) return
@@ -67,8 +67,9 @@ const definition = defineNode<Learner, PaxosMessage, PaxosOptions, Timeout>('lea
   initial: createLearner,
   boot: (_state, ctx) => ctx.after(resolvePaxosOptions(ctx).inquireEvery, 'inquire'),
   on: learnerHandlers,
+  // `propose` is the proposer's timer, which a learner never sets.
   timeout: { inquire, propose() {} },
 })
 
-/** A standalone learner node. */
+/** A standalone learner node. It needs the options `proposers`, and `acceptors` or `quorums`. */
 export const learner = withCheckedOptions(definition, 'acceptors', 'proposers')

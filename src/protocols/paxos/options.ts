@@ -38,6 +38,7 @@ export interface PaxosOptions {
   readonly bug?: string
 }
 
+/** `propose` starts a ballot, and `inquire` makes a learner poll the acceptors. */
 export type Timeout = 'propose' | 'inquire'
 
 export type Ctx = Context<PaxosMessage, PaxosOptions, Timeout>
@@ -70,7 +71,7 @@ export function isPhaseQuorum(
     : isQuorum(quorums, phase, members)
 }
 
-const shape: is.Shape<PaxosOptions> = {
+const optionChecks: is.Shape<PaxosOptions> = {
   proposers: is.names([]),
   acceptors: is.names(),
   learners: is.names([]),
@@ -94,7 +95,7 @@ export function withCheckedOptions<State>(
 ): NodeFactory<State, PaxosOptions> {
   const { kind } = node
   return withParsedOptions(node, (options: PaxosOptions) => {
-    const { quorums, acceptors } = is.options(shape)(options, `${kind}()`)
+    const { quorums, acceptors } = is.options(optionChecks)(options, `${kind}()`)
     for (const role of required)
       if (role !== 'acceptors' || quorums === undefined)
         is.names()(options[role], `${kind}({ ${role} })`)

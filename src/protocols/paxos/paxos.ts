@@ -24,12 +24,14 @@ export interface PaxosNode extends Proposer, Acceptor, Learner {}
 const definition = defineNode<PaxosNode, PaxosMessage, PaxosOptions, Timeout>('paxos', {
   initial: () => ({ ...createProposer(), ...createAcceptor(), ...createLearner() }),
   persistent({ bug }) {
+    // Each role's persistent fields, of which a planted bug may drop some.
     const { acceptorKeeps, proposerKeeps } = selectRules(bug)
     return [...acceptorKeeps, ...proposerKeeps]
   },
   boot(state, ctx) {
     const { proposers, inquireEvery } = resolvePaxosOptions(ctx)
     if (proposers.includes(ctx.self)) startProposing(state, ctx)
+    // As a learner, poll the acceptors until the value is known.
     ctx.after(inquireEvery, 'inquire')
   },
   on: {

@@ -1,3 +1,6 @@
+// The properties of single-decree Paxos, for `paxos()` nodes, which play all three roles, and for
+// standalone roles. `within` is a deadline after faults stop, in µs.
+
 import { alwaysStep } from '../../checkers/always-step.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import type { Property } from '../../checkers/property.ts'
@@ -49,6 +52,7 @@ function oneValueIsChosen<State extends Acceptor>(
     'one value is chosen',
     kind,
     () => ({
+      // The acceptors that accepted each ballot and value, and the first chosen value.
       votes: {} as Record<string, string[]>,
       chosen: null as { value: string; ballot: string } | null,
     }),

@@ -1,3 +1,6 @@
+// The history of accepted proposals that the Paxos properties keep, and the check of P2c on it. A
+// check returns an `Answer`: `true`, or a violation message.
+
 import type { Answer, WatchedNodes } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
@@ -15,7 +18,7 @@ interface LastAccepted extends Accepted {
 
 /** The proposals accepted so far in one Paxos instance. */
 export interface ProposalHistory {
-  /** The value of each ballot. */
+  /** The fingerprint (canonical JSON) of each ballot's value. */
   readonly values: Record<string, string>
   /** The proposals that each acceptor has accepted, oldest first, keyed by node index. */
   readonly accepted: Record<number, Accepted[]>
@@ -36,7 +39,7 @@ export function createQuorumWithoutCheck(
 /**
  * Records an accepted proposal and checks P2c (Lamport 2001, §2.2): in some quorum, either no
  * acceptor had accepted a lower ballot, or the value is that of the highest lower ballot that any
- * of them accepted.
+ * of them accepted. Returns `null` if the proposal was recorded before.
  */
 export function checkAcceptedProposal(
   { values, accepted }: ProposalHistory,
@@ -79,6 +82,7 @@ function checkProposedValue(
   if (canExclude(earlier)) return true
   const findHigher = ({ ballot }: LastAccepted) =>
     earlier.filter((other) => compareBallots(other.ballot, ballot) > 0)
+  // The proposals that are the highest in some phase 1 quorum.
   const candidates = earlier.filter((proposal) => canExclude(findHigher(proposal)))
   return (
     candidates.some((proposal) => fingerprint(proposal.value) === value) ||

@@ -1,3 +1,7 @@
+// The steps of the Paxos safety proof (Lamport 2001), as properties. `memory` is the state that a
+// property keeps between checks. An observer returns `true`, a violation message, or `null` when it
+// has nothing to check.
+
 import { alwaysStep } from '../../checkers/always-step.ts'
 import { createMemoryProperty, type NodeView, type Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
@@ -80,6 +84,7 @@ function majorityPromisesFirst(
       ) as unknown as NodeView<Acceptor>[]
       return (_memory, state, { id }) => {
         const { attempt } = state as Proposer
+        // `attempt` is the ballot in progress. Its `promises` become `null` when phase 2 begins.
         if (attempt === null || attempt.promises !== null) return null
         const promised = acceptorNodes.filter(
           (node) => compareBallots(node.state.promised, attempt.ballot) >= 0,

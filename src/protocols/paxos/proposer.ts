@@ -106,14 +106,15 @@ export const proposerHandlers = {
     if (state.attempt && compareBallots(ballot, state.attempt.ballot) === 0) state.attempt = null
   },
   /**
-   * Proposes again: a value may be chosen even though the acceptors' latest proposals do not show
-   * it.
+   * A learner still lacks the decision, so propose again: a value may be chosen even though the
+   * acceptors' latest proposals do not show it.
    */
   unlearned(state: Proposer, _message: Messages['unlearned'], ctx: Ctx): void {
     if (!state.isDone) return
     state.isDone = false
     scheduleProposal(ctx)
   },
+  /** A learner has announced the chosen value, so stop proposing. */
   chosen(state: Proposer, _message: Messages['chosen'], ctx: Ctx): void {
     state.isDone = true
     state.attempt = null
@@ -123,6 +124,7 @@ export const proposerHandlers = {
 
 const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('proposer', {
   initial: createProposer,
+  // `proposerKeeps` lists the persistent fields: `round`, unless a planted bug drops it.
   persistent: ({ bug }) => selectRules(bug).proposerKeeps,
   boot: startProposing,
   // Unless `learners` is set, acceptors may send `accepted` here too.
@@ -130,5 +132,5 @@ const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('pr
   timeout: { propose, inquire() {} },
 })
 
-/** A standalone proposer node. */
+/** A standalone proposer node. It needs the option `acceptors` or `quorums`. */
 export const proposer = withCheckedOptions(definition, 'acceptors')

@@ -10,6 +10,7 @@ export const primaryBackupBugs = {
     id: 'RP6',
     brokenRule: 'The primary responds before all live backups have acknowledged an operation.',
     violates: 'linearizability',
+    // `waitsFor` lists the backups whose acknowledgements the primary needs.
     rules: { waitsFor: () => [] },
   },
   'the-old-primary-serves-on': {

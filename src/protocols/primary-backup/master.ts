@@ -1,3 +1,7 @@
+// The master of primary–backup replication: a separate node that detects failed servers and assigns
+// their roles. In `Roles`, `reign` is the primary's term, `starts` each member's incarnation
+// number, and `joining` a server that is catching up to become a backup.
+
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -61,6 +65,7 @@ function checkServers(state: PrimaryBackupMaster, ctx: Ctx): void {
   const isSameIncarnation = (server: NodeId) =>
     isAlive(server) && (state.heard[server]?.starts ?? 1) === roles.starts[server]
   const backups = roles.backups.filter(isSameIncarnation)
+  // Restarted, and thus without its data, or silent for too long to wait for.
   const isLost = (server: NodeId) =>
     (state.heard[server]?.starts ?? 0) > roles.starts[server]! ||
     getSilence(server) > takeoverTimeouts * timeout
@@ -138,6 +143,7 @@ const master = defineNode<
     ctx.after(ctx.options.timeout ?? ms(200), 'look')
   },
   on: {
+    // A heartbeat. `at` is its send time on the server's clock.
     alive(state, { starts, at }, ctx) {
       // `heard` is lost in a restart, so the roles also identify dead incarnations.
       if (starts < (state.heard[ctx.from]?.starts ?? state.roles.starts[ctx.from] ?? 0)) return
@@ -153,6 +159,7 @@ const master = defineNode<
       if (backups.every((server) => state.suspended![server] !== undefined))
         checkServers(state, ctx)
     },
+    // The primary reports that the joining server has caught up.
     ready(state, { number, server }, ctx) {
       const { roles, suspended } = state
       if (suspended !== null || number !== roles.number || roles.joining !== server) return

@@ -19,6 +19,7 @@ export interface Roles {
 }
 
 interface WithRolesNumber {
+  /** The `Roles.number` that the message refers to; in a takeover, that of the next assignment. */
   readonly number: number
 }
 
@@ -30,7 +31,10 @@ interface WithTerm {
 export type PrimaryBackupMessage =
   | LogRequest
   | LogResponse
-  /** A heartbeat to the master. `at` is the send time on the server's clock. */
+  /**
+   * A heartbeat to the master. `starts` is the server's incarnation number, and `at` the send time
+   * on its clock.
+   */
   | { readonly type: 'alive'; readonly starts: number; readonly at: Micros }
   /** The current roles. `heard` echoes the heartbeat's `at`, which renews the primary's lease. */
   | { readonly type: 'roles'; readonly roles: Roles; readonly heard: Micros }
@@ -38,6 +42,7 @@ export type PrimaryBackupMessage =
    * Tells a backup to stop accepting updates from the failed primary and to report its progress.
    */
   | (WithRolesNumber & { readonly type: 'suspend' })
+  /** The reply to `suspend`. Here and below, `applied` counts the sender's applied updates. */
   | (WithRolesNumber & { readonly type: 'suspended'; readonly applied: number })
   | (WithTerm & { readonly type: 'update'; readonly index: number; readonly entry: LoggedCommand })
   /** The primary's full state, for a server whose own state is missing or stale. */

@@ -1,3 +1,7 @@
+// The properties of primary–backup replication. `roles` is the master node's assignment of primary
+// and backups, `reign` a primary's term, `starts` a server's incarnation number, and `applied` its
+// number of applied updates.
+
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
 import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
@@ -6,7 +10,7 @@ import type { NodeId } from '../../node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupServer, primaryBackup } from './server.ts'
 
-/** `reign` is a primary's term, and `starts` a server's incarnation number. */
+/** Whether this incarnation of the server is the primary in its latest `roles`. */
 function isPrimaryOfCurrentTerm(
   { roles, reign, starts }: PrimaryBackupServer,
   id: NodeId,
@@ -25,7 +29,7 @@ export const onlyThePrimaryWrites: Property = alwaysWithMemory(
     const written = appliedByReign[reign] ?? 0
     return (
       applied <= written ||
-      `${id} has ${applied} updates in reign ${reign}, whose primary has applied only ${written}`
+      `${id} has ${applied} updates in term ${reign}, whose primary has applied only ${written}`
     )
   },
 )
@@ -78,7 +82,9 @@ export const primaryBackupInvariants: readonly Property[] = [
   backupCompleteness,
 ]
 
-/** Liveness: every recovered server becomes a backup again. */
+/**
+ * Liveness: every recovered server becomes a backup again, within `within` µs after faults stop.
+ */
 export function allServersServe(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'all servers serve',

@@ -1,3 +1,7 @@
+// A server of primary–backup replication. A separate master node assigns the `roles`. In state and
+// messages, `reign` is a primary's term, and `starts` a server's incarnation number. A primary's
+// followers are its backups and the server that is `joining` to become one.
+
 import { clone } from '../../data/clone.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
@@ -39,12 +43,14 @@ export interface PrimaryBackupServer {
   /** Incarnation number: how many times the server has started. Persistent. */
   starts: number
   roles: Roles | null
-  /** Messages from terms below this number are rejected. */
+  /** The term for whose takeover the master suspended this server. Earlier terms are rejected. */
   suspendedFor: number
   /** The term of the primary that the server's data came from. */
   reign: number
+  /** The number of applied updates. */
   applied: number
   replica: Replica
+  /** When the server's lease as primary ends, on its monotonic clock (`ctx.steadyNow`). */
   leaseUntil: Micros
   /** Primary only: each follower's acknowledged update count and incarnation. */
   acknowledged: Record<NodeId, { readonly starts: number; readonly applied: number }>
@@ -55,7 +61,7 @@ export interface PrimaryBackupServer {
   appliedBefore: number
   /** The updates that some follower may still lack. */
   recent: { readonly index: number; readonly entry: LoggedCommand }[]
-  /** Responses held until all followers have the update. */
+  /** Responses (`answer`) held until all followers have the update. */
   waiting: { readonly index: number; readonly caller: Caller; readonly answer: Applied }[]
 }
 
@@ -92,8 +98,11 @@ const definition = defineNode<
     command: handleRequest,
     query: handleRequest,
     /** `heard` is the send time of the heartbeat that the master is answering. */
-    roles(state, { roles, heard }, ctx) {
-      state.leaseUntil = Math.max(state.leaseUntil, heard + (ctx.options.lease ?? ms(150)))
+    roles(state, { roles, heard: heartbeatSentAt }, ctx) {
+      state.leaseUntil = Math.max(
+        state.leaseUntil,
+        heartbeatSentAt + (ctx.options.lease ?? ms(150)),
+      )
       // The master numbers its role assignments in increasing order. Adopt only a newer one.
       if (roles.number > (state.roles?.number ?? 0)) adoptRoles(state, roles, ctx)
       sendReadyResponses(state, ctx)

@@ -129,6 +129,8 @@ export const raftBugs = {
     brokenRule:
       'The refusal of a heartbeat from an older term echoes its round: a re-elected leader counts it as confirming reads.',
     violates: 'linearizability',
+    // A round numbers a leader's heartbeat broadcasts; a majority of echoes confirms its
+    // leadership.
     rules: { staleRound: (round) => round },
   },
   'votes-during-a-lease': {

@@ -12,14 +12,20 @@ import type { Ctx } from './context.ts'
 import { lastIndex } from './log.ts'
 import { findProgress, type Progress, type Server } from './state.ts'
 
-/** Whether the server is a leader that has to keep its log and snapshot for a follower. */
+/**
+ * Whether the server is a leader that has to keep its log and snapshot for a follower.
+ * `catchUpIndex` is set while it does: the index that the follower has to reach.
+ */
 export function isCompactionPaused({ role }: Server): boolean {
   return (
     role.type === 'leader' && role.progress.some(({ catchUpIndex }) => catchUpIndex !== undefined)
   )
 }
 
-/** Called after the follower has answered a chunk of the snapshot that ends at `snapshotIndex`. */
+/**
+ * Pauses compaction if the snapshot in transit has been replaced. Called after the follower has
+ * answered a chunk of the snapshot that ends at `snapshotIndex`.
+ */
 export function trackSnapshotTransfer(
   server: Server,
   progress: Progress,

@@ -1,3 +1,5 @@
+// Committing and applying Raft log entries. Figures cite Ongaro & Ousterhout (2014).
+
 import type { NodeId } from '../../node/context.ts'
 import type { Applied } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
@@ -12,7 +14,7 @@ import type { Leader, Server } from './state.ts'
 
 /**
  * Leaders (Figure 2): commits the entries that a majority has, then advances any waiting membership
- * change, read or transfer.
+ * change, read or leadership transfer.
  */
 export function advanceCommitIndex(server: Server, leader: Leader, ctx: Ctx): void {
   do {
@@ -67,6 +69,7 @@ export function applyCommitted(server: Server, ctx: Ctx): void {
     takeSnapshot(server, ctx)
 }
 
+/** Sends the entry's result (`applied`) to the client that is waiting for it, if there is one. */
 function respondToClient({ role }: Server, index: number, applied: Applied, ctx: Ctx): void {
   if (role.type !== 'leader' || role.waiting[0]?.index !== index) return
   ctx.replyTo(role.waiting.shift()!.caller, applied)

@@ -2,6 +2,11 @@ import type { Context } from '../../node/context.ts'
 import type { Message } from './messages.ts'
 import type { Settings } from './options.ts'
 
+/**
+ * The timers of a Raft server. `transfer` limits a leadership transfer, and `catchUp` limits how
+ * long log compaction waits for a silent follower.
+ */
 export type TimeoutName = 'election' | 'heartbeat' | 'checkQuorum' | 'transfer' | 'catchUp'
 
+/** The context of a Raft server's handlers: its options, clock, timers and network. */
 export type Ctx = Context<Message, Settings, TimeoutName>

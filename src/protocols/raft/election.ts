@@ -1,3 +1,7 @@
+// Raft leader election, with pre-vote, check-quorum and leadership transfer. Sections cite Ongaro &
+// Ousterhout (2014), and "dissertation" Ongaro (2014). With lease reads, each message from a leader
+// makes its recipient grant it a lease: a period in which it votes for nobody else.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
@@ -145,6 +149,7 @@ export function handleRequestVote(
 
 function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: Ctx): void {
   const leaseLeft = getConflictingLease(server, candidate, isTransfer, ctx)
+  // Recorded for the property `noVoteDuringLease`. This happens only under a planted bug.
   if (leaseLeft > 0) server.leaseLeftAtVote = leaseLeft
   server.votedFor = candidate
 }
@@ -195,6 +200,7 @@ function becomeLeader(server: Server, ctx: Ctx): void {
     type: 'leader',
     noOpIndex: nextIndex,
     progress,
+    // The counter of broadcasts, which responses echo.
     round: 0,
     waiting: [],
     reads: [],

@@ -1,3 +1,7 @@
+// The transfer of Raft snapshots in chunks (Ongaro & Ousterhout 2014). Responses echo `round` and
+// `sentAt`, the number and time of the leader's broadcast. `server.incoming` holds the chunks
+// received so far, and `received` is their length in characters.
+
 import { trackSnapshotTransfer } from './catch-up.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
@@ -96,6 +100,7 @@ export function handleInstallSnapshotResponse(
     progress.snapshotOffset = received
     sendEntries(server, leader, progress, ctx)
   }
+  // Pauses compaction if new snapshots keep restarting the transfer.
   trackSnapshotTransfer(server, progress, lastIncludedIndex, ctx)
   advanceCommitIndex(server, leader, ctx)
 }

@@ -1,3 +1,6 @@
+// Access to a Raft log by 1-based index. `log` holds only the entries after `snapshot.lastIndex`.
+// Sections cite Ongaro & Ousterhout (2014).
+
 import type { Configuration } from './membership/configuration.ts'
 import type { Entry, LogEnd } from './messages.ts'
 import type { Server } from './state.ts'
@@ -90,8 +93,8 @@ export function findLastIndexOfTerm(server: Log, term: number, index: number): n
 }
 
 /**
- * The index of the latest configuration at or below an index; the snapshot's last if the log has
- * none.
+ * Returns the index of the latest configuration entry at or below `index`, or the snapshot's last
+ * index if the log has none.
  */
 export function findLatestConfigurationIndex(server: Log, index: number): number {
   for (let i = index; i > server.snapshot.lastIndex; i--)

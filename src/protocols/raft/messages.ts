@@ -1,3 +1,6 @@
+// Raft's log entries and messages. Sections and figures cite Ongaro & Ousterhout (2014), and
+// "dissertation" Ongaro (2014).
+
 import type { Micros } from '../../kernel/time.ts'
 import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
@@ -41,7 +44,10 @@ type ElectionMessage =
   /** Start an election now (dissertation §3.10). */
   | { readonly type: 'timeoutNow'; readonly term: number }
 
-/** The round in the refusal of a request from an older term. A leader's rounds start at 1. */
+/**
+ * The `Round.round` in the refusal of a request from an older term. It matches none of a leader's
+ * broadcasts, which are numbered from 1.
+ */
 export const noRound = 0
 
 /**

@@ -11,7 +11,10 @@ import { raftBugs } from './bugs.ts'
 import type { MembershipChange } from './membership/configuration.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** The options of a Raft server. Give all servers of a cluster the same ones. */
+/**
+ * The options of a Raft server. Give all servers of a cluster the same ones. Sections cite Ongaro &
+ * Ousterhout (2014), and "dissertation" Ongaro (2014).
+ */
 export interface RaftOptions {
   /**
    * The first configuration. Required if servers are added during the run.
@@ -63,7 +66,10 @@ export interface RaftOptions {
   readonly bug?: string
 }
 
-/** The options with their defaults filled in, and the rules in force. */
+/**
+ * The options with their defaults filled in, and the decision `rules`, which a planted bug may
+ * override.
+ */
 export type Settings = Required<Omit<RaftOptions, 'members' | 'quorums' | 'bug'>> & {
   readonly quorums?: Quorums
   readonly members: readonly NodeId[] | null
@@ -119,7 +125,7 @@ function checkCombinations(settings: Settings): void {
   )
   is.ensure(
     reads !== 'lease' || checkQuorum,
-    "Expected raft({ reads: 'lease' }) with checkQuorum, as a lease rests on followers that refuse votes while they hear their leader; leave checkQuorum out.",
+    "Expected raft({ reads: 'lease' }) with checkQuorum, because leases rely on followers refusing votes while they hear from their leader; leave checkQuorum out.",
   )
   is.ensure(
     quorums === undefined || members === null,

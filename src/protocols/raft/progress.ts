@@ -1,3 +1,7 @@
+// A Raft leader's replication progress for one follower. `round` and `sentAt` are the number and
+// send time of the latest broadcast that it acknowledged. `isActive` means that it has responded
+// since the last quorum check.
+
 import type { NodeId } from '../../node/context.ts'
 import type { Ctx } from './context.ts'
 import type { Round } from './messages.ts'
@@ -12,6 +16,7 @@ export function createProgress(server: NodeId, nextIndex: number): Progress {
     round: 0,
     sentAt: 0,
     isActive: true,
+    // The snapshot being sent, and the number of its characters acknowledged so far.
     snapshotIndex: 0,
     snapshotOffset: 0,
   }

@@ -73,7 +73,8 @@ function boot(server: Server, ctx: Ctx): void {
   server.lastApplied = snapshot.lastIndex
   server.commitIndex = snapshot.lastIndex
   server.configurationIndex = findLatestConfigurationIndex(server, lastIndex(server))
-  // It may have granted a lease just before the crash, so it assumes that it did.
+  // A server grants a read lease on each message from a leader. Assume that one arrived just before
+  // the crash.
   if (ctx.options.reads === 'lease') server.heardFromLeaderAt = ctx.now
   resetElectionTimer(ctx)
 }
@@ -97,6 +98,7 @@ export function newServer({ members, quorums, machine }: Settings): Server {
     role: { type: 'follower', leader: null },
     configurationIndex: 0,
     heardFromLeaderAt: null,
+    // No snapshot is being received.
     incoming: null,
   }
 }

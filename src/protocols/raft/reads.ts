@@ -1,3 +1,6 @@
+// Linearizable Raft reads that bypass the log: by read index, or under a lease (Ongaro's
+// dissertation, 2014, §6.4).
+
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
 import { majoritySatisfies } from './membership/configuration.ts'
@@ -13,6 +16,7 @@ export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
   const isLeased = reads === 'lease' && hasLease(server, leader, ctx)
   for (let read = leader.reads[0]; read !== undefined; read = leader.reads[0]) {
     if (server.lastApplied < read.readIndex) return
+    // Whether a majority has acknowledged a heartbeat that was sent after the read arrived.
     const isConfirmed = rules.isConfirmed(read, server, leader, ctx.self)
     if (!isConfirmed && !isLeased) return
     if (!isConfirmed) ctx.note('a read is answered under a lease')
@@ -30,10 +34,12 @@ export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
  */
 export function hasLease(server: Server, leader: Leader, ctx: Ctx): boolean {
   const { electionTimeout, driftBound, rules } = ctx.options
+  // No lease after a leadership transfer was triggered, or before the term's no-op is committed.
   if (!leader.mayUseLease || server.commitIndex < leader.noOpIndex) return false
   const leaseTime = rules.leaseTime(electionTimeout[0], driftBound)
   return majoritySatisfies(getCurrentConfiguration(server), (id) => {
     const progress = findProgress(leader, id)
+    // `round` and `sentAt` identify the latest broadcast that the follower has acknowledged.
     const hasResponded = progress !== undefined && progress.round > 0
     return id === ctx.self || (hasResponded && ctx.now - progress.sentAt < leaseTime)
   })

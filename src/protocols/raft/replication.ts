@@ -1,3 +1,6 @@
+// Raft log replication (Ongaro & Ousterhout 2014). Responses echo `round` and `sentAt`, the number
+// and time of the leader's broadcast, which confirm its leadership for reads.
+
 import { trackCatchUp } from './catch-up.ts'
 import { advanceCommitIndex, applyCommitted } from './commitment.ts'
 import type { Ctx } from './context.ts'
@@ -113,12 +116,14 @@ export function handleAppendEntriesResponse(
     progress.nextIndex = Math.max(progress.matchIndex + 1, backUpNextIndex(server, message))
     sendEntries(server, leader, progress, ctx)
   }
+  // Resumes log compaction if it was waiting for this follower.
   trackCatchUp(server, progress, ctx)
   // Most responses to heartbeats only confirm the leader.
   if (progress.matchIndex !== previousMatchIndex) advanceCommitIndex(server, leader, ctx)
   else if (leader.reads.length > 0) serveReads(server, leader, ctx)
 }
 
+/** Returns the `nextIndex` to try after a rejection, skipping the whole conflicting term. */
 function backUpNextIndex(
   server: Server,
   { conflictTerm, conflictIndex, prevLogIndex }: AppendEntriesFailure,

@@ -1,3 +1,6 @@
+// A Raft leader's handling of client and administrator requests. Sections cite Ongaro & Ousterhout
+// (2014), and "dissertation" Ongaro (2014).
+
 import { equal } from '../../data/equal.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { SameKindCheck } from '../../node/parts/part-context.ts'
@@ -98,7 +101,10 @@ export function handleChangeMembership(
   advanceCommitIndex(server, leader, ctx)
 }
 
-/** Whether a later call of the same sender is pending, which this one must not displace. */
+/**
+ * Whether a newer request of the same sender is pending, which this one must not displace. `call`
+ * numbers a sender's RPCs.
+ */
 function isSuperseded({ node, call }: Caller, { change }: Leader): boolean {
   return change !== null && change.caller.node === node && change.caller.call > call
 }

@@ -14,7 +14,9 @@ import { type AppendEntriesSuccess, type LogEnd, noRound } from './messages.ts'
 import { findProgress, type Leader, type PendingRead, type Progress, type Server } from './state.ts'
 
 /**
- * The rules that Raft's safety depends on. Each is separate so that a planted bug can override it.
+ * The rules that Raft's safety depends on. Each is separate so that a planted (deliberate) bug can
+ * override it. Sections cite Ongaro & Ousterhout (2014), and "dissertation" Ongaro (2014). A round
+ * is one numbered heartbeat broadcast of a leader.
  */
 export const rules = {
   /** The fields persisted before a server responds (Figure 2). */
@@ -54,6 +56,7 @@ export const rules = {
 
   /** Whether a candidate has won: votes from a majority of the servers (§5.2). */
   isElected(configuration: Configuration, votes: readonly NodeId[]): boolean {
+    // Phase 1 selects the election quorums, which may differ from the replication quorums.
     return isMajority(configuration, votes, 1)
   },
 

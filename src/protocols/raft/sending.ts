@@ -1,3 +1,6 @@
+// A Raft leader's sending of entries, heartbeats and snapshots (Ongaro & Ousterhout 2014). Each
+// broadcast has a number, `round`, which responses echo to confirm the leadership.
+
 import type { NodeId } from '../../node/context.ts'
 import type { Ctx } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
@@ -81,6 +84,7 @@ function createAppendEntries(
     entries: entriesFrom(server, prevLogIndex + 1, ctx.options.batch),
     leaderCommit: server.commitIndex,
     round: leader.round,
+    // The send time, from which leases count. It is 0 if no enabled option needs a clock.
     sentAt: readClockIfNeeded(ctx),
   }
 }

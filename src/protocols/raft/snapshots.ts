@@ -1,3 +1,6 @@
+// Raft snapshots (Ongaro & Ousterhout 2014). A `Replica` is the state machine's state together with
+// the client sessions.
+
 import { deserialize, serialize } from '../../data/serialize.ts'
 import type { NodeId } from '../../node/context.ts'
 import { newReplica, type Replica } from '../../problems/sessions.ts'

@@ -4,7 +4,10 @@ import type { Replica } from '../../problems/sessions.ts'
 import type { ChangeId, Configuration } from './membership/configuration.ts'
 import type { Entry } from './messages.ts'
 
-/** The state of a server (Figure 2). */
+/**
+ * The state of a Raft server. Sections and figures cite Ongaro & Ousterhout (2014), and
+ * "dissertation" Ongaro (2014).
+ */
 export interface Server {
   // Persistent state on all servers
   currentTerm: number
@@ -63,8 +66,8 @@ export interface Leader {
   /** The replication progress of each other server that the leader has contacted. */
   progress: Progress[]
   /**
-   * The broadcast counter. A response to round n shows that the follower still recognised the
-   * leader after round n − 1.
+   * The broadcast counter. Responses echo it, which shows that the follower still recognised the
+   * leader after that broadcast began.
    */
   round: number
   /** Requests to be answered once the entry at their index is applied, in order of index. */
@@ -116,6 +119,7 @@ export interface PendingRead {
   readonly caller: Caller
   readonly command: unknown
   readonly readIndex: number
+  /** The broadcast that a majority must acknowledge: the first one after the read arrived. */
   readonly round: number
 }
 

@@ -1,13 +1,13 @@
 /**
- * Every message between servers passes through this table, which compares its term with the
+ * Every message between Raft servers passes through this table, which compares its term with the
  * server's (§5.1). The handlers behind it never see a stale message.
  *
  * - A stale request is refused, so that its sender learns the current term.
  * - A response of a higher term makes the server a follower. A stale response is dropped.
  *
  * The refusal of a stale request carries the current term, which its receiver may lead by now. It
- * carries no round, so that it cannot be mistaken for a response to one of that leader's
- * heartbeats.
+ * does not echo the request's `round` (the number of the leader's broadcast), so that it cannot be
+ * mistaken for a response to one of that leader's heartbeats.
  */
 
 import type { Ctx } from './context.ts'
@@ -103,7 +103,10 @@ export const serverMessageHandlers = {
   },
 }
 
-/** The server's leader state if the response answers a request of its current term, or `null`. */
+/**
+ * Returns the server's leader state if the response answers a request of its current term, or else
+ * `null`. `noRound` marks the refusal of a request from an older term.
+ */
 function getLeaderForResponse(
   server: Server,
   response: Round & { readonly term: number },

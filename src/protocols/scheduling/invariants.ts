@@ -19,6 +19,7 @@ const attemptsAreAccountedFor: Property = always(
     for (const { id, set, worker } of Object.values(attempts)) {
       const before = free.get(worker)
       if (before === undefined) return `${id} runs on ${worker}, which is not registered`
+      // Subtracts the per-task demand of the attempt's task set.
       free.set(worker, addResources(before, sets[set]!.demand, -1))
     }
     const mismatched = Object.values(workers).find(

@@ -1,4 +1,5 @@
-// Delay scheduling: for a limited time, a job skips workers that are far from its data.
+// Delay scheduling: for a limited time, a job skips workers that are far from its data. A task set
+// (`set`) is a group of parallel tasks, such as a job's map tasks.
 
 import type { NodeLocation, Scheduler, SchedulerContext, TaskSet } from './state.ts'
 
@@ -7,8 +8,8 @@ import type { NodeLocation, Scheduler, SchedulerContext, TaskSet } from './state
 export const localities = ['node-local', 'rack-local', 'off-rack'] as const
 
 /**
- * A task selected for a worker. `level` is its locality level, or `null` if locality does not
- * apply.
+ * A task selected for a worker. `index` is its position in its set. `level` is its index in
+ * `localities`, or `null` if locality does not apply.
  */
 export interface TaskChoice {
   readonly index: number
@@ -19,6 +20,9 @@ function getQueueName(level: number, { machine, rack }: NodeLocation): string {
   return level === 0 ? `machine ${machine}` : level === 1 ? `rack ${rack}` : 'cluster'
 }
 
+/**
+ * Adds an idle task to the queue of each machine and rack that has its data, and of the cluster.
+ */
 export function enqueue({ tasks, queues }: TaskSet, index: number): void {
   const push = (name: string) => {
     const queue = (queues[name] ??= [])
@@ -62,6 +66,7 @@ export function findTaskWithinLocality(
   // Machines whose workers are all lost are not worth waiting for.
   if (set.tasks[choice.index]!.near.every(({ machine }) => machines[machine] === 0)) return choice
   const { rules, localityWait } = ctx.options
+  // When the set began skipping workers, on the monotonic clock (`steadyNow`).
   set.skippingSince ??= ctx.steadyNow
   // The longer a set has waited, the more locality levels it relaxes (`levelsGivenUp`).
   if (

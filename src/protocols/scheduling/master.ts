@@ -1,3 +1,6 @@
+// The scheduler node shared by MapReduce, Spark and `resourceManager`. An attempt is one execution
+// of a task, and a task set is a group of parallel tasks.
+
 import { ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type AttemptId, pingsPerTimeout } from './messages.ts'
@@ -37,6 +40,7 @@ export function createMaster<
   function schedule(state: State, ctx: Ctx): void {
     const { scheduler } = state
     makeOffers(scheduler, (attempt) => framework.describe(state, attempt, ctx), ctx)
+    // `ranking` lists the users with open task sets. The timers run only while there are any.
     if (scheduler.isTicking || scheduler.ranking.length === 0) return
     scheduler.isTicking = true
     ctx.after(tickInterval, 'tick')
@@ -96,7 +100,7 @@ export function createMaster<
       if (ctx.options.speculation) findStragglers(scheduler, ctx)
       if (ctx.options.preemptAfter !== Infinity)
         preempt(scheduler, (attempt) => framework.describe(state, attempt, ctx), ctx)
-      // Offer every worker again in the next scheduling round.
+      // If any user has idle tasks, offer every worker again in the next scheduling round.
       if (ranking.some((user) => users[user]!.waiting.cpus > 0)) scheduler.toOffer = 'all'
       schedule(state, ctx)
     },
@@ -131,6 +135,7 @@ function addWorker(scheduler: Scheduler, capacity: Resources, ctx: SchedulerCont
   }
   scheduler.machines[machine] = (scheduler.machines[machine] ?? 0) + 1
   scheduler.total = addResources(scheduler.total, capacity)
+  // The users' shares of the cluster have changed, so sort them again.
   rankAll(scheduler, ctx.options)
   if (scheduler.toOffer !== 'all') scheduler.toOffer.push(id)
 }

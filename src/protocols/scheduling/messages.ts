@@ -23,7 +23,7 @@ export type SchedulingMessage =
   | Disconnected
 
 /**
- * The number of pings per worker timeout. Pings are datagrams so that they do not queue behind
- * data, and may be lost.
+ * The number of pings that a worker may leave unanswered before it counts as lost. Pings are
+ * datagrams so that they do not queue behind data, and may be lost.
  */
 export const pingsPerTimeout = 3

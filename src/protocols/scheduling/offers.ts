@@ -1,3 +1,6 @@
+// Offers free workers to users and launches their tasks. A task set (`set`) is a group of parallel
+// tasks, and an attempt is one execution of a task.
+
 import { findTaskWithinLocality, localities, type TaskChoice } from './locality.ts'
 import { fits } from './resources.ts'
 import { takeStraggler } from './speculation.ts'
@@ -24,6 +27,7 @@ export function makeOffers(
   describe: DescribeTask,
   ctx: SchedulerContext,
 ): void {
+  // `toOffer` lists the workers to consider in this round.
   const { toOffer, workers } = scheduler
   if (toOffer.length === 0) return
   scheduler.toOffer = []
@@ -36,7 +40,10 @@ export function makeOffers(
     )
 }
 
-/** Offers a worker to the users in ranking order, and returns whether a task was launched on it. */
+/**
+ * Offers a worker to the users in priority order (`ranking`), and returns whether a task was
+ * launched on it.
+ */
 function offer(
   scheduler: Scheduler,
   worker: RegisteredWorker,
@@ -78,6 +85,7 @@ export function launch(
     job: set.job,
     index,
     worker: worker.id,
+    // The launch time, on the monotonic clock.
     since: ctx.steadyNow,
     isStraggler: false,
   }
@@ -93,6 +101,7 @@ export function launch(
   chargeResources(scheduler, attempt, 1, ctx)
   if (level !== null) {
     ctx.note(`a task runs ${localities[level]}`)
+    // The metric is 1 for a node-local task, and 0 for any other.
     if (ctx.options.measured) ctx.measure('locality', level === 0 ? 1 : 0)
   }
   ctx.send(worker.connection, { type: 'launch', attempt: id, demand: set.demand, task })

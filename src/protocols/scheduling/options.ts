@@ -31,7 +31,7 @@ export interface SchedulerOptions {
    */
   readonly preemptAfter?: Micros
   /**
-   * Whether stragglers get a backup attempt on another machine.
+   * Whether stragglers get a backup attempt (a duplicate execution) on another machine.
    * @defaultValue true in MapReduce, otherwise false
    */
   readonly speculation?: boolean
@@ -51,6 +51,7 @@ export interface SchedulerOptions {
 
 export type SchedulerSettings = Required<SchedulerOptions> & { readonly rules: Rules }
 
+/** Validates a positive multiplier, such as a weight. */
 export const checkFactor = is.satisfying<number>(
   'a number above 0',
   (value) => Number.isFinite(value) && value > 0,

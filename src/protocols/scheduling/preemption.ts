@@ -1,3 +1,6 @@
+// Preemption for fair scheduling. A task set is a group of parallel tasks, of which each needs
+// `demand`. A user's `used` and `waiting` are the resources of its running and its idle tasks.
+
 import { findNearestTask } from './locality.ts'
 import { type DescribeTask, launch, mayRunOn } from './offers.ts'
 import type { SchedulerSettings } from './options.ts'
@@ -7,11 +10,12 @@ import { dominantResourceShares, shareEpsilon } from './shares.ts'
 import type { Scheduler, SchedulerContext, TaskSet, User } from './state.ts'
 import { killAttempt } from './task-sets.ts'
 
-/** Returns the task set from which the user's next task would be launched. */
+/** Returns the user's oldest task set that has an idle task and is not on hold (`isHeld`). */
 export function findNextSet({ sets }: Scheduler, user: User): TaskSet | undefined {
   return sets[user.sets.find((name) => !sets[name]!.isHeld && sets[name]!.counts.idle > 0) ?? '']
 }
 
+/** Returns each user's fair share: a dominant share under `drf`, otherwise a number of CPUs. */
 function computeShares(
   { users, total }: Scheduler,
   settings: SchedulerSettings,

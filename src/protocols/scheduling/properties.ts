@@ -46,8 +46,8 @@ export const noJobStarves: Property = eventually(
 /** Options for the fairness properties. */
 export interface FairnessOptions {
   /**
-   * How long a user may stay below its fair share, in µs. Allow for a task to finish, or for
-   * `preemptAfter`.
+   * How long a user may stay below its fair share, in µs. Allow for a task to finish, or for the
+   * scheduler's preemption delay, `preemptAfter`.
    */
   readonly within: Micros
   /**
@@ -77,11 +77,16 @@ function createFairnessProperty(
   options: FairnessOptions,
   findUnfairness: UnfairnessCheck,
 ): Property {
-  const { within, of = resourceManager } = checkFairness(options, `the property '${name}'`)
+  const { within, of: schedulerKind = resourceManager } = checkFairness(
+    options,
+    `the property '${name}'`,
+  )
+  // By scheduler and user, the time since which the user has been treated unfairly.
   const memory = (): Record<string, Record<string, Micros>> => ({})
-  return alwaysWithMemory(name, of, memory, (unfairSince, { scheduler }, { id }) => {
+  return alwaysWithMemory(name, schedulerKind, memory, (unfairSince, { scheduler }, { id }) => {
     const since: Record<string, Micros> = {}
     for (const [userName, user] of Object.entries(scheduler.users)) {
+      // The task set from which the user's next task would come; `undefined` if none is waiting.
       const set = findNextSet(scheduler, user)
       const unfairness = set && findUnfairness(user, addResources(user.used, set.demand), scheduler)
       if (!unfairness) continue
@@ -106,7 +111,7 @@ export function sharingIncentive(options: FairnessOptions): Property {
     ({ used, weight }, usageWithNextTask, { users, total }) => {
       const equalShare = weight / Object.values(users).reduce((all, user) => all + user.weight, 0)
       return dominantShare(usageWithNextTask, total) <= equalShare + shareEpsilon
-        ? `with ${Math.round(100 * dominantShare(used, total))} % of its dominant resource, though ${Math.round(100 * equalShare)} % of the cluster are its own`
+        ? `with ${Math.round(100 * dominantShare(used, total))} % of its dominant resource, though it is entitled to ${Math.round(100 * equalShare)} % of the cluster`
         : null
     },
   )

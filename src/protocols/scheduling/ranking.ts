@@ -7,7 +7,10 @@ import type { Scheduler, User } from './state.ts'
  * because there may be thousands of users.
  */
 
-/** Returns the usage that the policy compares: the dominant share under DRF, otherwise CPUs. */
+/**
+ * Returns the usage that the policy compares: the dominant share under DRF (dominant resource
+ * fairness), otherwise CPUs.
+ */
 export function computeUsage(
   used: Resources,
   total: Resources,
@@ -61,7 +64,7 @@ export function removeFromRanking(scheduler: Scheduler, name: string): void {
   scheduler.ranking.splice(findRankingIndex(scheduler, name), 1)
 }
 
-/** Dominant shares change when workers come or go. */
+/** Recomputes all ranks, because dominant shares change when workers come or go. */
 export function rankAll({ ranking, users, total }: Scheduler, settings: SchedulerSettings): void {
   if (settings.policy !== 'drf') return
   for (const user of Object.values(users)) user.rank = computeRank(user, total, settings)

@@ -65,6 +65,7 @@ type Settings = SchedulerSettings & {
 type Timeout = SchedulerTimeout | 'submit'
 
 const master = createMaster<ResourceManager, Context<SchedulingMessage, Settings, Timeout>, null>({
+  // Returns the task description for the worker: here only the duration of this attempt.
   describe({ scheduler }, { job, set, index, worker }, ctx) {
     const { duration } = ctx.options.jobs[job]!
     const { near } = scheduler.sets[set]!.tasks[index]!
@@ -73,13 +74,14 @@ const master = createMaster<ResourceManager, Context<SchedulingMessage, Settings
     const baseDuration = typeof duration === 'number' ? duration : ctx.random.int(...duration)
     return { duration: Math.round(baseDuration * (isRemote ? ctx.options.remoteSlowdown : 1)) }
   },
+  // Called when an attempt ends. Each job is a single task set, which is named after it.
   reported(state, attempt, _report, ctx) {
     if (!completeAttempt(state.scheduler, attempt, ctx)) return
     closeSet(state.scheduler, attempt.set, ctx)
-    const took = ctx.now - getSubmitTime(ctx.options.jobs[attempt.job]!)
-    state.took[attempt.set] = took
+    const jobDuration = ctx.now - getSubmitTime(ctx.options.jobs[attempt.job]!)
+    state.took[attempt.set] = jobDuration
     state.jobsLeft--
-    if (ctx.options.measured) ctx.measure('job time', took, 'µs')
+    if (ctx.options.measured) ctx.measure('job time', jobDuration, 'µs')
   },
 })
 
@@ -103,8 +105,8 @@ const node = defineNode<ResourceManager, SchedulingMessage, Settings, Timeout>('
         (_, task) => submission.near?.(task) ?? [],
       )
       openSet(state.scheduler, { name: submission.name, job: Number(key), submission, near }, ctx)
-      // Defer offers to the next tick, so that jobs submitted together share the cluster from the
-      // start.
+      // Offer no workers until the scheduler's next periodic tick, so that jobs submitted together
+      // share the cluster from the start.
       state.scheduler.toOffer = []
       master.schedule(state, ctx)
     },

@@ -36,6 +36,7 @@ const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
  * are scaled down.
  */
 export function fairShares(total: number, claims: readonly Claim<number>[]): number[] {
+  // Water-filling: `level` is the share per unit of weight.
   const sharesAtLevel = (level: number) =>
     claims.map(({ demand, weight = 1, minShare = 0 }) =>
       Math.min(demand, Math.max(minShare, level * weight)),
@@ -72,12 +73,14 @@ export function dominantResourceShares(
 ): Resources[] {
   const users = claims.map(({ demand, weight = 1 }) => ({
     demand,
+    // The fill level (dominant share per unit of weight) at which the demand is met.
     satisfiedAt: dominantShare(demand, total) / weight,
     allocation: noResources,
   }))
   let unsatisfiedUsers = users.filter(({ satisfiedAt }) => satisfiedAt > 0)
   let [level, remaining] = [0, total]
   while (unsatisfiedUsers.length > 0) {
+    // The resources consumed per unit by which the level rises.
     const rate = unsatisfiedUsers.reduce(
       (all, user) => addResources(all, user.demand, 1 / user.satisfiedAt),
       noResources,

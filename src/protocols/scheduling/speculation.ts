@@ -3,13 +3,14 @@ import type { TaskChoice } from './locality.ts'
 import type { RegisteredWorker, Scheduler, SchedulerContext, TaskSet } from './state.ts'
 
 /**
- * Marks stragglers by Spark's rule: once 75% of a set is complete, any attempt that has run over
- * 1.5 times the median duration.
+ * Marks stragglers by Spark's rule: once 75% of a task set (such as a stage) is complete, any
+ * attempt (execution of a task) that has run over 1.5 times the median duration.
  */
 export function findStragglers(scheduler: Scheduler, ctx: SchedulerContext): void {
   for (const attempt of Object.values(scheduler.attempts)) {
     const { tasks, counts, durations, stragglers } = scheduler.sets[attempt.set]!
     if (attempt.isStraggler || tasks[attempt.index]!.attempts.length > 1) continue
+    // `durations` is sorted, and `attempt.since` is the launch time on the monotonic clock.
     if (durations.length === 0 || counts.completed < Math.floor(0.75 * tasks.length)) continue
     if (
       ctx.steadyNow - attempt.since <=
@@ -18,6 +19,7 @@ export function findStragglers(scheduler: Scheduler, ctx: SchedulerContext): voi
       continue
     attempt.isStraggler = true
     stragglers.push(attempt.id)
+    // Any worker may run the backup, so offer them all in the next round.
     scheduler.toOffer = 'all'
   }
 }
@@ -34,7 +36,7 @@ export function takeStraggler(
   )
   if (position < 0) return null
   const attempt = attempts[set.stragglers.splice(position, 1)[0]!]!
-  // The attempt may need another backup if this backup dies.
+  // Let it be marked again, in case the backup attempt that is about to start dies.
   attempt.isStraggler = false
   return { index: attempt.index, level: null }
 }

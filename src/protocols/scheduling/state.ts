@@ -1,3 +1,5 @@
+// The state of the task scheduler that MapReduce, Spark and `resourceManager` share.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
@@ -48,6 +50,7 @@ export interface TaskSet {
   readonly user: string
   /** When its job was submitted, µs. */
   readonly since: Micros
+  /** The resources that each task needs. */
   readonly demand: Resources
   readonly tasks: Task[]
   readonly counts: Record<Task['status'], number>
@@ -55,6 +58,7 @@ export interface TaskSet {
    * Stacks of idle tasks by preferred location. Tasks that are no longer idle are removed lazily.
    */
   readonly queues: Record<string, number[]>
+  /** The slow attempts that wait for a backup attempt. */
   stragglers: AttemptId[]
   /** The durations of successful attempts, in ascending order. */
   readonly durations: Micros[]
@@ -68,13 +72,14 @@ export interface TaskSet {
   shunned: NodeId[]
 }
 
+/** A tenant of the cluster. `weight` and `minShare` (in CPUs) determine its fair share. */
 export interface User {
   readonly weight: number
   readonly minShare: number
   used: Resources
   /** The total demand of the user's idle tasks, excluding sets on hold. */
   waiting: Resources
-  /** The oldest job first. */
+  /** The names of the user's open task sets, the oldest job first. */
   readonly sets: string[]
   /** When the user fell below its fair share, in µs on the monotonic clock. */
   starvedSince: Micros | null
@@ -103,7 +108,7 @@ export interface Scheduler {
   /** The number of attempts launched so far. */
   launched: number
   lostWorkers: number
-  /** The workers to consider in the next round of offers. */
+  /** The workers to consider in the next round of task assignments. */
   toOffer: NodeId[] | 'all'
   /** The total time spent with open tasks, in µs, counted in ticks. */
   busyFor: Micros

@@ -1,3 +1,6 @@
+// The life cycle of task sets (groups of parallel tasks) and attempts (executions of one task).
+// Each user's `used` and `waiting` track the resources of its running and its idle tasks.
+
 import type { NodeId } from '../../node/context.ts'
 import { enqueue } from './locality.ts'
 import { getSubmitTime, type Submission } from './options.ts'
@@ -25,6 +28,7 @@ export function openSet(
     job,
     // FIFO is implemented as a single user, because one user's jobs run in submission order.
     user: ctx.options.policy === 'fifo' ? 'everybody' : user,
+    // The job's submission time.
     since: getSubmitTime(submission),
     demand,
     tasks: near.map((nodes) => ({
@@ -41,6 +45,7 @@ export function openSet(
     level: 0,
     skippingSince: null,
     isHeld: false,
+    // The workers excluded because tasks of this set failed on them.
     shunned: [],
   }
   if (!(set.user in scheduler.users)) addUser(scheduler, set.user, ctx)

@@ -3,7 +3,10 @@ import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import type { Resources } from './resources.ts'
 
-/** The worker state common to all frameworks. */
+/**
+ * The worker state common to MapReduce, Spark and `nodeManager`. `attempts` holds the running task
+ * executions.
+ */
 export interface TaskRunner {
   readonly capacity: Resources
   master: Connection | null
@@ -24,6 +27,7 @@ export function register(state: TaskRunner, ctx: Ctx): void {
   ctx.send(state.master, { type: 'register', capacity: state.capacity })
 }
 
+/** Drops an attempt without reporting it, and cancels its simulated CPU and disk work. */
 export function abandonAttempt(
   state: TaskRunner,
   { attempt }: { readonly attempt: AttemptId },

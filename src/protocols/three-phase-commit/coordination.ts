@@ -1,3 +1,6 @@
+// The coordinator's side of three-phase commit. A transaction's `round` is what its coordinator
+// `awaits`, and `missing` lists the sites that have not responded. `work` is a site's operations.
+
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
@@ -37,12 +40,14 @@ export function beginTransaction(
   client: Caller | null,
   ctx: Ctx,
 ): void {
-  // `lives` is the site's incarnation number, which keeps ids unique across crashes.
+  // `lives` is the site's incarnation number, which keeps ids unique across crashes. `begun` counts
+  // its transactions.
   const transaction = `${ctx.self}.${site.lives}.${++site.begun}`
   const participants = Object.keys(work)
   const results: Record<NodeId, unknown> = {}
   const ownWork = work[ctx.self] ?? null
   const hasWork = participants.includes(ctx.self)
+  // `canPromise`: whether this site can vote yes.
   if (hasWork && !canPromise(site, ownWork, ctx)) {
     voteNo(site, transaction)
     if (client) ctx.replyTo(client, { type: 'outcome', transaction, decision: 'abort', results })

@@ -1,3 +1,6 @@
+// A site's votes, decisions and broadcasts in three-phase commit. `work` is the site's share of a
+// transaction's operations, which run against its resource (its local data).
+
 import { setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
@@ -66,6 +69,7 @@ export function decide(site: Site, transaction: TransactionId, decision: Decisio
   const others = listSites(openTransaction).filter((id) => id !== ctx.self)
   applyDecision(site, transaction, decision, ctx)
   ctx.output({ type: 'decided', transaction, decision })
+  // Only a coordinator has a `round`. An elected one, which awaits states, has no client.
   if (round === null) return
   sendToSites(site, others, { type: decision, transaction }, ctx)
   if (round.awaits === 'states' || round.client === null) return

@@ -16,6 +16,7 @@ export const onlyFailedSitesAreExcluded: Property = always(
   (_sites, nodes) => {
     for (const { id, state } of nodes)
       for (const transaction in state.transactions) {
+        // `null` unless the transaction is undecided and the site has not crashed since voting.
         const openTransaction = getActiveTransaction(state, transaction)
         if (openTransaction === null) continue
         const excluded = listSites(openTransaction).filter(

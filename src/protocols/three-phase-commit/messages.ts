@@ -1,7 +1,11 @@
 import type { NodeId } from '../../node/context.ts'
 import type { CommitRequest, CommitResponse, TransactionId } from '../../problems/atomic-commit.ts'
 
-/** The messages of three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5). */
+/**
+ * The messages of three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5). `work` is the
+ * recipient's operations, `result` what they read, and `up` the sites that the sender believes have
+ * not failed.
+ */
 export type ThreePhaseCommitMessage =
   | CommitRequest
   | CommitResponse
@@ -26,7 +30,7 @@ export type ThreePhaseCommitMessage =
       readonly transaction: TransactionId
       readonly up: readonly NodeId[]
     }
-  /** From an elected coordinator. */
+  /** An elected coordinator asks a site for its `state`. */
   | {
       readonly type: 'stateReq'
       readonly transaction: TransactionId

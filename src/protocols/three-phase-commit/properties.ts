@@ -20,6 +20,7 @@ import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
  * commit. `nonBlocking` holds too, unless all sites fail.
  */
 export const threePhaseCommitProperties = {
+  // Agreement, validity and termination. `siteProcess` reads the votes and decisions from a log.
   ...atomicCommitProperties([siteProcess], getBalances),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(threePhaseCommit),
   // A site never changes a no vote or forgets a yes vote, even across crashes.
@@ -70,6 +71,7 @@ function sitesGoForwards(): Property {
   return alwaysWithMemory(
     'sites go forwards',
     threePhaseCommit,
+    // By site and transaction, the previous status and the size of the UP set.
     () => ({}) as Record<NodeId, Record<TransactionId, { isCommittable: boolean; up: number }>>,
     (memory, { transactions }, { id, up: isUp }) => {
       if (!isUp) return true
@@ -92,6 +94,7 @@ function sitesGoForwards(): Property {
   )
 }
 
+/** Returns a site's account balances, for the property that money is conserved. */
 function getBalances({ state }: NodeView): Balances | null {
   const { database } = state as Partial<Site>
   return database === undefined ? null : (database as Balances | null)

@@ -1,3 +1,6 @@
+// Crash recovery of a three-phase commit site. `up` is a site's UP set: the sites that it believes
+// have not failed. A transaction's `recovered` holds the reports of the sites that have restarted.
+
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { selectRules } from './bugs.ts'
 import { applyDecision, decide, prepare } from './decision.ts'
@@ -38,6 +41,7 @@ export function requestDecision(site: Site, transaction: TransactionId, ctx: Ctx
   const { status } = openTransaction
   const others = listSites(openTransaction).filter((id) => id !== ctx.self)
   ctx.broadcast({ type: 'recovered', transaction, status, up: [...openTransaction.up] }, others)
+  // The `others` timer repeats this request.
   ctx.after(getCoordinatorTimeout(ctx.options), 'others', transaction)
   decideIfLast(site, transaction, openTransaction, ctx)
 }

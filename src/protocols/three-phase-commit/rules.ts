@@ -14,7 +14,10 @@ export interface ThreePhaseCommitRules {
   readonly mayAbortAlone: (status: UndecidedStatus) => boolean
   /** The termination rule: the decision when no operational site has decided. */
   readonly terminate: (statuses: readonly UndecidedStatus[]) => Decision
-  /** The sites whose reports count after a total failure, or `null` if more must recover first. */
+  /**
+   * Given the reports of the `recovered` sites and all of a transaction's sites (`processes`),
+   * returns those whose reports count after a total failure, or `null` if more must recover first.
+   */
   readonly lastToFail: (
     recovered: Readonly<Record<NodeId, SiteReport>>,
     processes: readonly NodeId[],
@@ -46,7 +49,7 @@ export const rules: ThreePhaseCommitRules = {
   },
 }
 
-/** Both lists are in coordinator order. */
+/** Compares two UP sets. Both list their sites in the order in which they would coordinate. */
 function areSameSites(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((id, index) => id === b[index])
 }

@@ -42,7 +42,7 @@ export type SiteRecord =
   /** The UP set: the sites that this one believes have not failed. */
   | { type: 'up'; transaction: TransactionId; up: readonly NodeId[] }
 
-/** What a coordinator is waiting for. */
+/** What a coordinator is waiting for. `missing` lists the sites that have not responded. */
 export type Round =
   | { awaits: 'votes'; missing: NodeId[]; results: Record<NodeId, unknown>; client: Caller | null }
   | { awaits: 'acks'; missing: NodeId[]; results: Record<NodeId, unknown>; client: Caller | null }
@@ -53,8 +53,9 @@ export interface OpenTransaction {
   status: UndecidedStatus
   coordinator: NodeId
   participants: readonly NodeId[]
+  /** This site's share of the transaction's operations. */
   work: unknown
-  /** The UP set, in coordinator order. The first site is the current coordinator. */
+  /** The UP set, in the order of succession. The first site is the current coordinator. */
   up: NodeId[]
   /** The responses awaited while this site is the coordinator. */
   round: Round | null

@@ -1,6 +1,8 @@
 // The termination protocol of three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5). A
 // site's UP set (`up`) lists the sites that it believes have not failed. When the coordinator
-// fails, the first site of that set takes over, collects the others' states, and decides.
+// fails, the first site of that set takes over, collects the others' states, and decides. A
+// transaction's `round` is what the site `awaits` as its coordinator, or `null` if it is not one.
+// The `answers` timer limits that wait.
 
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
@@ -19,8 +21,8 @@ import {
 
 /**
  * Returns how long a participant waits for its coordinator, in µs. The worst case is a committable
- * participant of an elected coordinator: 2 bounds to collect states, 2 for acknowledgements, and 1
- * for the decision.
+ * participant of an elected coordinator: 2 message delays (`bound`) to collect states, 2 for
+ * acknowledgements, and 1 for the decision.
  */
 export function getCoordinatorTimeout({ bound = ms(10) }: ThreePhaseCommitOptions): Micros {
   return 5 * bound

@@ -1,3 +1,7 @@
+// The node definition of a three-phase commit site. `up` is a site's UP set: the sites that it
+// believes have not failed. `work` is a site's share of a transaction's operations, and `round` is
+// what the site `awaits` as a coordinator.
+
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
@@ -47,6 +51,7 @@ const definition = defineNode<
     // The incarnation number.
     lives: 0,
     requests: {},
+    // The number of transactions begun in this incarnation.
     begun: 0,
     transactions: {},
     locks: {},
@@ -124,6 +129,7 @@ const definition = defineNode<
         decide(site, transaction, selectRules(ctx.options.bug).withoutAcks(), ctx)
       else if (awaits === 'states') retryWithResponders(site, transaction, ctx)
     },
+    /** A participant's wait for its coordinator has timed out. */
     coordinator(site, ctx, transaction) {
       const openTransaction = getActiveTransaction(site, transaction)
       if (openTransaction === null) return
@@ -135,6 +141,7 @@ const definition = defineNode<
     others(site, ctx, transaction) {
       requestDecision(site, transaction, ctx)
     },
+    /** The next message of a paced broadcast is due. */
     sending(site, ctx) {
       sendNext(site, ctx)
     },
@@ -167,6 +174,7 @@ function castVote(
   work: unknown,
   ctx: Ctx,
 ): void {
+  // Vote no unless the locks are free and the work is certain to succeed.
   if (!canPromise(site, work, ctx)) {
     voteNo(site, transaction)
     ctx.reply({ type: 'no', transaction })

@@ -25,6 +25,7 @@ export interface CoordinatorOptions {
   readonly bug?: TwoPhaseCommitBug
 }
 
+/** A transaction in its voting phase: who has voted `yes`, and what they read (`results`). */
 interface VoteCollection {
   participants: readonly NodeId[]
   yes: NodeId[]
@@ -32,7 +33,7 @@ interface VoteCollection {
   client: Caller | null
 }
 
-/** The state of a coordinator. */
+/** The state of a coordinator. `DtLog` is its distributed transaction log. */
 export interface Coordinator extends DtLog<CoordinatorRecord> {
   /** Incarnation count. Part of transaction ids, so that they stay unique across crashes. */
   lives: number
@@ -198,8 +199,8 @@ function broadcastCommit(transaction: TransactionId, to: readonly NodeId[], ctx:
 }
 
 /**
- * Presumed abort: the record is not forced, no acknowledgements are awaited, and the transaction is
- * forgotten immediately.
+ * Presumed abort: the record is only written, not forced to disk, no acknowledgements are awaited,
+ * and the transaction is forgotten immediately.
  */
 function abort(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
   const voting = state.voting[transaction]

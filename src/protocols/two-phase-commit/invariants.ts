@@ -22,6 +22,7 @@ export const promisesAreLogged: Property = always(
   'promises are logged',
   { coordinators: coordinator, participants: participant },
   ({ coordinators, participants }) => {
+    // `log` holds only the records on disk, and `committed` the commits that are being announced.
     for (const { committed, log } of coordinators)
       for (const transaction in committed)
         if (!hasRecord(log, 'commit', transaction))
@@ -45,6 +46,7 @@ export const abortsAreJustified: Property = always(
   'aborts are justified',
   { coordinators: coordinator, participants: participant },
   ({ coordinators, participants }) => {
+    // `voting` holds the transactions whose votes the coordinator is still collecting.
     for (const { voting } of coordinators)
       for (const transaction in voting)
         if (
@@ -58,6 +60,7 @@ export const abortsAreJustified: Property = always(
 
 function hasAbortedAfterYes({ transactions }: Participant, transaction: TransactionId): boolean {
   const entry = transactions[transaction]
+  // Only a yes vote records the coordinator.
   return entry?.status === 'abort' && entry.coordinator !== null
 }
 

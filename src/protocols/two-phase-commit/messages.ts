@@ -3,7 +3,7 @@ import type { CommitRequest, CommitResponse, TransactionId } from '../../problem
 
 /**
  * The messages of two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4) with presumed
- * abort.
+ * abort. `work` is the participant's operations, and `result` what they read.
  */
 export type TwoPhaseCommitMessage =
   | CommitRequest

@@ -37,12 +37,15 @@ export interface ParticipantOptions {
   readonly bug?: TwoPhaseCommitBug
 }
 
-/** A participant's state for one transaction. */
+/**
+ * A participant's state for one transaction. `uncertain`: it has voted yes and does not know the
+ * decision. `work` is its share of the transaction's operations.
+ */
 type TransactionState =
   | { status: 'uncertain'; coordinator: NodeId; participants: readonly NodeId[]; work: unknown }
   | { status: Decision; coordinator: NodeId | null }
 
-/** The state of a participant. */
+/** The state of a participant. `DtLog` is its distributed transaction log. */
 export interface Participant extends DtLog<CommitStep> {
   /** The resource's committed state. */
   database: unknown

@@ -20,6 +20,8 @@ import { type Participant, participant, participantProcess } from './participant
  * commit. All of them hold except `nonBlocking`.
  */
 export const twoPhaseCommitProperties = {
+  // Agreement, validity and termination. The `…Process` adapters read votes and decisions from
+  // logs.
   ...atomicCommitProperties([coordinatorProcess, participantProcess], getBalances),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(participant),
   // A participant never changes a no vote or forgets a yes vote, even across crashes.
@@ -59,7 +61,7 @@ function commitsAreRemembered(): Property {
             (node) => participantIds.includes(node.id) && !hasLoggedCommit(node, transaction),
           )
           if (unaware)
-            return `${id} has forgotten that ${transaction} is committed, and ${unaware.id} has not heard`
+            return `${id} has forgotten that ${transaction} is committed, but ${unaware.id} has not logged the commit`
           delete commits[transaction]
         }
         for (const transaction in committed) commits[transaction] ??= [...committed[transaction]!]
@@ -78,6 +80,7 @@ function hasLoggedCommit(
   )
 }
 
+/** Returns a participant's account balances, for the property that money is conserved. */
 function getBalances({ state }: NodeView): Balances | null {
   const { database } = state as Partial<Participant>
   return database === undefined ? null : (database as Balances)

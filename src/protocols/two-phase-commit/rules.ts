@@ -3,8 +3,8 @@ import type { CommitStep, TransactionId } from '../../problems/atomic-commit.ts'
 import { type DtLog, force } from './log.ts'
 
 /**
- * Presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1): without a commit record, a transaction
- * has aborted.
+ * A record in the coordinator's transaction log (`DtLog`). Presumed abort (Mohan, Lindsay &
+ * Obermarck 1986, §3.1): without a commit record, a transaction has aborted.
  */
 export type CoordinatorRecord =
   | { type: 'commit'; transaction: TransactionId; participants: readonly NodeId[] }
@@ -23,6 +23,7 @@ export interface TwoPhaseCommitRules {
 }
 
 export const rules: TwoPhaseCommitRules = {
+  // `force` writes the record to disk before any message is sent.
   logCommit: force,
   logYes: force,
   mayAbortAlone: () => false,

@@ -1,3 +1,5 @@
+// The messages of viewstamped replication. Sections cite Liskov & Cowling (2012).
+
 import type { MessagesByType } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'

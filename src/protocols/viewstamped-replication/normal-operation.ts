@@ -1,3 +1,5 @@
+// The normal operation of viewstamped replication. Sections cite Liskov & Cowling (2012).
+
 import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo } from './log.ts'
@@ -12,7 +14,7 @@ import {
   type ViewstampedReplica,
 } from './state.ts'
 
-/** Restarts the timer whose expiry triggers a view change. */
+/** Restarts the timer whose expiry triggers a view change: 150 to 300 ms by default. */
 export function resetPrimaryTimer(ctx: Ctx): void {
   ctx.after(ctx.options.primaryTimeout ?? [150_000, 300_000], 'primary')
 }
@@ -23,6 +25,7 @@ export function serveAsPrimary(state: ViewstampedReplica, ctx: Ctx): void {
   const barrier = getOpNumber(state)
   state.status = {
     type: 'primary',
+    // The highest op-number that each backup has acknowledged.
     prepared: {},
     waiting: [],
     barrier,
@@ -109,6 +112,7 @@ function acceptFromPrimary(state: ViewstampedReplica, viewNumber: number, ctx: C
 
 /**
  * Acknowledges the log so far, requests any missing operations, and executes the committed ones.
+ * `round` is the number of the heartbeat (Commit) to echo, or 0 for a Prepare.
  */
 function acknowledgeAndCommit(
   state: ViewstampedReplica,

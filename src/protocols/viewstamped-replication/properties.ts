@@ -1,3 +1,5 @@
+// The properties of viewstamped replication. Sections cite Liskov & Cowling (2012).
+
 import { alwaysStep } from '../../checkers/always-step.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
@@ -26,7 +28,7 @@ export const oneLogPerView = alwaysWithMemory(
   'a view has one log',
   viewstampedReplication,
   () => ({
-    /** By view, and then by the number of the operation. */
+    /** The first entry observed in each view, at each op-number. */
     logs: {} as Record<number, unknown[]>,
     /** The view and op-number up to which each replica's log has been checked. */
     seen: [] as { view: number; opNumber: number }[],
@@ -69,8 +71,12 @@ export const viewCompleteness: Property = alwaysWithMemory(
   'view completeness',
   viewstampedReplication,
   () => ({
-    /** By view, the last operation executed in it; `entry` is `null` if a checkpoint hid it. */
+    /**
+     * By view, the last operation executed in it; `entry` is `null` if a checkpoint had replaced
+     * it.
+     */
     committed: {} as Record<number, { opNumber: number; entry: unknown }>,
+    /** The latest view in which each replica has been checked. */
     checkedView: {} as Record<NodeId, number>,
   }),
   ({ committed, checkedView }, state, { id, up }) => {
@@ -129,6 +135,7 @@ export const viewstampedInvariants: readonly Property[] = [
 
 /**
  * Liveness: once a majority is up and messages arrive, all running replicas are in the same view.
+ * `within` is the deadline after faults stop, in µs.
  */
 export function viewstampedPrimary(options: { readonly within?: Micros } = {}): Property {
   return eventually(

@@ -1,3 +1,5 @@
+// Linearizable reads in viewstamped replication (Liskov & Cowling 2012).
+
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import type { Messages } from './messages.ts'
 import { type Ctx, getPrimary, isMajority, type Primary, type ViewstampedReplica } from './state.ts'

@@ -1,3 +1,5 @@
+// The recovery protocol of viewstamped replication. "The paper" is Liskov & Cowling (2012).
+
 import { selectRules } from './bugs.ts'
 import { getLogSuffix } from './log.ts'
 import type { Messages } from './messages.ts'
@@ -7,6 +9,7 @@ import { changeView, enterView } from './view-change.ts'
 /** Broadcasts a recovery request, repeating until enough replicas have responded (§4.3, step 1). */
 export function recover(state: ViewstampedReplica, ctx: Ctx): void {
   if (state.status.type !== 'recovering') return
+  // The earliest view to recover into: the persisted one, unless a planted bug overrides it.
   const viewNumber = selectRules(ctx.options.bug).earliestView(state.viewNumber)
   // The incarnation count (`starts`) serves as the nonce.
   ctx.broadcast({ type: 'recovery', viewNumber, nonce: state.starts })

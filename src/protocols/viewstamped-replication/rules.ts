@@ -4,7 +4,7 @@ export interface LogSummary {
   readonly opNumber: number
 }
 
-/** The rules of a replica that planted bugs break. */
+/** The rules of a viewstamped replica that planted bugs override (Liskov & Cowling 2012). */
 export const rules = {
   /** The log from the later normal view wins, and within one view the longer log (§4.2, step 3). */
   isBetterLog: (a: LogSummary, b: LogSummary): boolean =>
@@ -15,7 +15,10 @@ export const rules = {
   mustRecover: (incarnation: number): boolean => incarnation > 1,
   /** The earliest view that a replica may recover into, given the view that it had reached. */
   earliestView: (viewNumber: number): number => viewNumber,
-  /** Sequence numbers identify a command only within a session; `''` means that there is none. */
+  /**
+   * Whether the primary may treat a repeated sequence number as a retry. Sequence numbers identify
+   * a command only within a client session; `''` means that there is none.
+   */
   recognizesRetries: (session: string): boolean => session !== '',
 }
 

@@ -4,9 +4,9 @@ import { type Ctx, getOpNumber, type ViewstampedReplica } from './state.ts'
 import { enterView } from './view-change.ts'
 
 /**
- * State transfer (§5.2). In the paper, a replica that learns of a later view first truncates its
- * log to the commit number. Here it keeps the log until the response arrives, because a view change
- * in between may need its uncommitted operations.
+ * State transfer (Liskov & Cowling 2012, §5.2). In the paper, a replica that learns of a later view
+ * first truncates its log to the commit number. Here it keeps the log until the response arrives,
+ * because a view change in between may need its uncommitted operations.
  */
 export const stateTransferHandlers = {
   getState(
@@ -23,13 +23,15 @@ export const stateTransferHandlers = {
     const { log } = message
     const isCurrentView = message.viewNumber === viewNumber && status.type !== 'viewChange'
     if (isCurrentView && getSuffixEnd(log) <= getOpNumber(state)) return
-    // A response to a request from before a restart, which lost the log that it extends.
+    // The entries follow op-number `log.after`. If that leaves a gap, they answer a request from
+    // before a restart, which lost the earlier log.
     if (log.checkpoint === null && log.after > commitNumber) return
     enterView(state, message, ctx)
     ctx.reply({
       type: 'prepareOk',
       viewNumber: message.viewNumber,
       opNumber: getOpNumber(state),
+      // This response echoes no heartbeat round.
       round: 0,
     })
   },

@@ -5,7 +5,7 @@ import type { StateMachine } from '../../problems/state-machine.ts'
 import type { ViewstampedReplicationBug } from './bugs.ts'
 import type { Checkpoint, Messages, ViewstampedReplicationMessage } from './messages.ts'
 
-/** The options of a replica. */
+/** The options of a viewstamped replica. Sections cite Liskov & Cowling (2012). */
 export interface ViewstampedReplicationOptions {
   /** The replicated state machine. @defaultValue `keyValueStore` */
   readonly machine?: StateMachine
@@ -52,6 +52,7 @@ export interface ViewChange {
   readonly type: 'viewChange'
   /** The replicas known to have started this view change. */
   readonly startedBy: NodeId[]
+  /** Whether this replica has sent its DoViewChange message. */
   hasSentLog: boolean
   /** The DoViewChange messages received. Used only by the new view's primary. */
   readonly logs: (Messages['doViewChange'] & { readonly from: NodeId })[]

@@ -1,3 +1,5 @@
+// The view change protocol of viewstamped replication. Sections cite Liskov & Cowling (2012).
+
 import { selectRules } from './bugs.ts'
 import { commitUpTo, getLogSuffix, getSuffixEnd, replaceLog } from './log.ts'
 import type { LogSuffix, Messages } from './messages.ts'
@@ -147,6 +149,7 @@ export const viewChangeHandlers = {
       type: 'prepareOk',
       viewNumber: message.viewNumber,
       opNumber: getOpNumber(state),
+      // This response echoes no heartbeat round.
       round: 0,
     })
   },

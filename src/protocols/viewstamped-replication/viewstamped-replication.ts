@@ -1,3 +1,6 @@
+// The node definition of a viewstamped replica. `unlessStale` drops messages of earlier views, and
+// all messages during recovery.
+
 import { defineNode } from '../../node/define-node.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
@@ -68,7 +71,9 @@ const replica = defineNode<
     command: handleRequest,
   },
   timeout: {
+    // The primary has been silent, or a view change has stalled.
     primary: (state, ctx) => changeView(state, state.viewNumber + 1, ctx),
+    // The primary's heartbeat, a Commit message.
     commit: handleHeartbeatTimeout,
     recovery: recover,
   },

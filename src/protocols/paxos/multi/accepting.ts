@@ -1,3 +1,5 @@
+// The acceptor's side of Multi-Paxos.
+
 import { collectChosenFrom, isKnownChosen, learnFromLeader } from './learning.ts'
 import { grantLease } from './master-lease.ts'
 import type { Messages } from './messages.ts'
@@ -31,7 +33,7 @@ export function handleAcceptSlot(
   learnFromLeader(state, message, ctx)
 }
 
-/** Confirms the leader, and renews its master lease. */
+/** Acknowledges a heartbeat (`heartbeatHeard`), and renews the leader's lease. */
 export function handleHeartbeat(
   state: MultiPaxosNode,
   message: Messages['heartbeat'],

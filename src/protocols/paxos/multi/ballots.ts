@@ -1,11 +1,12 @@
 /**
- * Every message between replicas passes through this table, which checks it against the replica's
- * ballot and role. The handlers behind it never see a stale message.
+ * Every message between Multi-Paxos replicas passes through this table, which checks it against the
+ * replica's ballot and role. The handlers behind it never see a stale message.
  *
  * - A request below the promised ballot is rejected with `outbid`. Any other raises the promise.
  * - A response, such as the heartbeat ack `heartbeatHeard`, counts only in the ballot and the role
  *   that requested it.
- * - `catchUp` and its response `known` have no ballot, because a chosen value stays chosen.
+ * - `catchUp`, a request for chosen slots, and its response `known` have no ballot, because a
+ *   chosen value stays chosen.
  */
 import type { NodeId } from '../../../node/context.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
@@ -20,6 +21,7 @@ import type { Ctx, MultiPaxosNode } from './state.ts'
 
 export const replicaMessageHandlers = {
   prepareAll(state: MultiPaxosNode, message: Messages['prepareAll'], ctx: Ctx): void {
+    // Ignore the request while a lease that this replica granted to another leader is running.
     if (isBoundByLease(state, message.ballot.proposer, ctx)) return
     if (admitRequest(state, message.ballot, null, ctx)) handlePrepareAll(state, message, ctx)
   },

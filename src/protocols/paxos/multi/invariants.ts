@@ -16,7 +16,7 @@ import type { Leader, MultiPaxosNode } from './state.ts'
 
 /**
  * While it leads, a replica learns only that its own proposals are chosen. Its followers rely on
- * that when they read `chosenUpTo`.
+ * that when they read its commit index, `chosenUpTo`.
  */
 export const leaderLearnsOnlyOwnProposals: Property = alwaysWithMemory(
   'a leader learns only its own proposals',
@@ -53,7 +53,8 @@ function findForeignSlot(
 }
 
 /**
- * Every invariant of `multiPaxos()`. A violation is reported at the step that breaks a rule.
+ * Every invariant of `multiPaxos()`: safety, and the steps of its proof (`multiPaxosRules`). A
+ * violation is reported at the step that breaks a rule.
  * @param replicas the number of replicas, or their quorums
  */
 export function multiPaxosInvariants(replicas: Deciders): readonly Property[] {

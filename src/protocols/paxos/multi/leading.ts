@@ -1,3 +1,5 @@
+// The proposer's side of Multi-Paxos: winning a ballot (phase 1) and proposing in slots (phase 2).
+
 import type { Micros } from '../../../kernel/time.ts'
 import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
@@ -15,6 +17,7 @@ import {
   type MultiPaxosNode,
 } from './state.ts'
 
+/** Restarts the timer on whose expiry this replica campaigns: 150 to 300 ms by default. */
 export function resetLeaderTimer(ctx: Ctx): void {
   ctx.after(ctx.options.leaderTimeout ?? [150_000, 300_000], 'leader')
 }
@@ -27,7 +30,7 @@ export function handleLeaderTimeout(state: MultiPaxosNode, ctx: Ctx): void {
 
 /**
  * Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3). `masterUntil` is
- * the end of this replica's master lease, if it holds one.
+ * the end of this replica's master (leader) lease, if it holds one.
  */
 function campaign(
   state: MultiPaxosNode,
@@ -105,8 +108,8 @@ export function handleOutbid(state: MultiPaxosNode, { round }: Ballot, ctx: Ctx)
  * slot, and fills gaps with no-ops (Lamport 2001, §3).
  */
 function tryBecomeLeader(state: MultiPaxosNode, { promises }: Candidate, ctx: Ctx): void {
-  const promised = promises.map(({ from }) => from)
-  if (!isPhaseQuorum(1, promised, ctx)) return
+  const promisers = promises.map(({ from }) => from)
+  if (!isPhaseQuorum(1, promisers, ctx)) return
   const highest: Record<number, { ballot: { round: number; proposer: string }; value: SlotValue }> =
     {}
   let lastSlot = Math.max(state.lastApplied, ...Object.keys(state.chosen).map(Number))

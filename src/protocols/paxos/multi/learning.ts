@@ -1,3 +1,5 @@
+// The learner's side of Multi-Paxos: learning chosen slots, applying them, and catching up.
+
 import { clone } from '../../../data/clone.ts'
 import { applyOnce } from '../../../problems/sessions.ts'
 import type { ChosenSlots, Messages, SlotValue } from './messages.ts'
@@ -27,6 +29,7 @@ export function applyChosen(state: MultiPaxosNode, ctx: Ctx): void {
     if (value === undefined) break
     state.lastApplied = slot
     ctx.output({ type: 'applied', index: slot, entry: value })
+    // The response to the client. `applyOnce` skips a command that its session has applied already.
     const applied =
       value.type === 'noOp' ? null : applyOnce(state.replica, getMachine(ctx.options), slot, value)
     if (role.type !== 'leader') continue

@@ -11,8 +11,8 @@ import {
 
 /**
  * Grants a master lease (Chandra et al. 2007, §5.2): after a heartbeat, a replica promises no other
- * proposer for a while, so the leader can serve reads locally. Leases use monotonic clocks, and the
- * leader shortens its own to allow for drift.
+ * proposer for a while, so the leader can serve reads locally. Leases use monotonic clocks
+ * (`steadyNow`), and the leader shortens its own to allow for drift.
  */
 export function grantLease(state: MultiPaxosNode, ctx: Ctx): void {
   const { masterLease } = ctx.options
@@ -52,22 +52,30 @@ export function requestLease(state: MultiPaxosNode, leader: Leader, ctx: Ctx): v
   if (isPhaseQuorum(2, [ctx.self], ctx)) extendLease(leader, leader.round, ctx)
 }
 
-/** Extends the lease after a quorum has acknowledged `round`. */
+/**
+ * Extends the lease after a quorum has acknowledged `round`. `driftBound` is in parts per million.
+ */
 export function extendLease(leader: Leader, round: number, ctx: Ctx): void {
   const { masterLease, driftBound = 10_000 } = ctx.options
-  const { asked } = leader
-  if (masterLease === undefined || asked === undefined || asked[round] === undefined) return
+  const { asked: sentAtByRound } = leader
+  if (
+    masterLease === undefined ||
+    sentAtByRound === undefined ||
+    sentAtByRound[round] === undefined
+  )
+    return
   leader.masterUntil = Math.max(
     leader.masterUntil ?? 0,
-    asked[round] + computeSafeLeaseDuration(masterLease, driftBound),
+    sentAtByRound[round] + computeSafeLeaseDuration(masterLease, driftBound),
   )
-  for (const key of Object.keys(asked)) if (Number(key) <= round) delete asked[Number(key)]
+  for (const key of Object.keys(sentAtByRound))
+    if (Number(key) <= round) delete sentAtByRound[Number(key)]
 }
 
 /**
  * Returns when the replica's master lease ends, in µs on its monotonic clock (`steadyNow`). Returns
- * 0 unless it is the leader and has applied everything chosen before its ballot. For nodes that
- * nest a Multi-Paxos with `masterLease`.
+ * 0 unless it is the leader and has applied everything chosen before its ballot (up to slot
+ * `barrier`). For nodes that embed a Multi-Paxos replica with `masterLease`.
  */
 export function masterUntil({ role, lastApplied }: MultiPaxosNode): Micros {
   return role.type === 'leader' && lastApplied >= role.barrier ? (role.masterUntil ?? 0) : 0

@@ -36,7 +36,7 @@ export type MultiPaxosMessage =
   | LogResponse
   /** Phase 1a, for every slot from `from` on. The sender knows the earlier slots to be chosen. */
   | { readonly type: 'prepareAll'; readonly ballot: Ballot; readonly from: number }
-  /** Phase 1b. */
+  /** Phase 1b. `known` holds the slots that the acceptor already knows to be chosen. */
   | {
       readonly type: 'promiseAll'
       readonly ballot: Ballot
@@ -60,11 +60,13 @@ export type MultiPaxosMessage =
       readonly round: number
       readonly chosenUpTo: number
     }
+  /** Acknowledges a heartbeat. */
   | { readonly type: 'heartbeatHeard'; readonly ballot: Ballot; readonly round: number }
-  /** A higher ballot has been promised. */
+  /** Rejects a request, because a higher ballot has been promised. */
   | { readonly type: 'outbid'; readonly promised: Ballot }
   /** A lagging replica requests the chosen slots from `from` on. */
   | { readonly type: 'catchUp'; readonly from: number }
+  /** The response to `catchUp`. */
   | { readonly type: 'known'; readonly known: ChosenSlots }
 
 export type Messages = MessagesByType<MultiPaxosMessage>

@@ -44,7 +44,8 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
       state.replica = clone(state.snapshot.replica)
       state.lastApplied = state.snapshot.slot
       applyChosen(state, ctx)
-      // It may have granted a lease just before the crash, so it assumes that it did.
+      // The replica may have granted the leader a lease just before the crash, so it assumes that
+      // it did.
       grantLease(state, ctx)
       resetLeaderTimer(ctx)
     },

@@ -32,6 +32,7 @@ export function oneValueChosenPerSlot(replicas: Deciders): Property {
     'one value is chosen per slot',
     multiPaxos,
     () => ({
+      // The replicas that accepted each slot and ballot, and each slot's first chosen value.
       votes: {} as Record<string, string[]>,
       chosen: {} as Record<string, { value: string; ballot: string }>,
     }),
@@ -77,6 +78,7 @@ export const multiPaxosPromisesKept = alwaysStep(
 
 /**
  * Progress: once a majority is up and messages arrive, there is a leader that all others follow.
+ * `within` is the deadline after faults stop, in µs.
  */
 export function multiPaxosLeader(options: { readonly within?: Micros } = {}): Property {
   return eventually(

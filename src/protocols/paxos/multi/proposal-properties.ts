@@ -1,3 +1,7 @@
+// The steps of the Multi-Paxos safety proof, as properties. `memory` is the state that a property
+// keeps between checks. An observer returns `true`, a violation message, or `null` when it has
+// nothing to check.
+
 import {
   type Answer,
   createMemoryProperty,
@@ -67,9 +71,10 @@ function majorityPromisesFirst(replicas: Deciders): Property {
  */
 function acceptedValuesAreKept(replicas: Deciders): Property {
   return createMemoryProperty('accepted values are kept', [multiPaxos.kind], {
-    /** By slot. */
+    /** The proposals accepted so far, by slot. */
     memory: () => ({}) as Record<string, ProposalHistory>,
     observer(nodes) {
+      // Tests whether a phase 1 quorum exists without the given replicas.
       const quorumExistsWithout = createQuorumWithoutCheck(nodes, replicas)
       return (slots, state, { index }) => {
         let result: Answer | null = null
@@ -94,7 +99,10 @@ function onlyChosenIsApplied(replicas: Deciders): Property {
     memory: () => ({
       /** The indexes of the replicas that accepted each slot, ballot and value. */
       voters: {} as Record<string, number[]>,
-      /** By slot; `null` if a snapshot replaced the value in the very step that chose it. */
+      /**
+       * The fingerprint of each slot's chosen value; `null` if a snapshot replaced the value in the
+       * very step that chose it.
+       */
       chosen: {} as Record<number, string | null>,
       /** How far each replica has applied the log. */
       applied: {} as Record<number, number>,

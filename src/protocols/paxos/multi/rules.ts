@@ -7,8 +7,8 @@ export interface Rules {
 }
 
 export const rules: Rules = {
-  // Followers take `chosenUpTo` to mean that the leader's own proposals were chosen, and waiting
-  // clients get the result of their slot. Both would be wrong if a leader learned a value chosen by
-  // a higher ballot.
+  // Followers take the leader's commit index (`chosenUpTo`) to mean that the leader's own proposals
+  // were chosen, and waiting clients get the result of their slot. Both would be wrong if a leader
+  // learned a value chosen by a higher ballot.
   mayCatchUp: (role) => role.type !== 'leader',
 }

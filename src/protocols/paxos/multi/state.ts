@@ -20,9 +20,9 @@ export interface MultiPaxosOptions {
   /** The number of applied slots at which a snapshot replaces them. @defaultValue 100 */
   readonly snapshotThreshold?: number
   /**
-   * How long after a heartbeat a replica refuses promises to other proposers, in µs. `masterUntil`
-   * gives the end of the leader's lease. It must span several heartbeats, or it lapses between
-   * them.
+   * How long after a heartbeat a replica refuses promises to other proposers, in µs. This gives the
+   * leader (master) a lease, which ends at `masterUntil`. It must span several heartbeats, or it
+   * lapses between them.
    * @defaultValue no leases
    */
   readonly masterLease?: Micros
@@ -100,6 +100,7 @@ export interface MultiPaxosNode {
   snapshot: Snapshot
   /** The last slot applied; all up to it are chosen. */
   lastApplied: number
+  /** The state machine and its client sessions. */
   replica: Replica
   role: Follower | Candidate | Leader
   /** With master leases: when the lease that this replica granted ends, on its monotonic clock. */

@@ -1,3 +1,5 @@
+// A simulated client that requests Raft membership changes and leadership transfers.
+
 import { eventually } from '../../../checkers/eventually.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { type Micros, ms, seconds } from '../../../kernel/time.ts'
@@ -62,6 +64,7 @@ const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOp
       refused: 0,
       planned: 0,
     }),
+    // Generates the requests up front. Random ones fall in the first half of the run (`until` µs).
     operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
       const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
         const at = random.int(0, Math.floor(until / 2))
@@ -152,7 +155,10 @@ function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: Administrat
   }
 }
 
-/** After healing, every administrator request is eventually completed or refused. */
+/**
+ * Once faults stop, every administrator request is completed or refused, within `within` µs if
+ * given.
+ */
 export function everyChangeIsAnswered(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'every change is answered',

@@ -1,3 +1,6 @@
+// Raft cluster configurations: their majorities, and the steps of a membership change. Sections
+// cite Ongaro & Ousterhout (2014), and "dissertation" Ongaro (2014).
+
 import type { NodeId } from '../../../node/context.ts'
 import {
   isQuorum,
@@ -19,7 +22,7 @@ export interface Configuration {
   readonly learners: readonly NodeId[]
   /** A custom quorum system. Without one, majorities are used. */
   readonly quorums?: Quorums
-  /** The latest numbered change of each administrator that is complete. */
+  /** For each administrator (a client that requests changes), its latest completed change. */
   readonly completed?: readonly ChangeId[]
 }
 

@@ -1,3 +1,7 @@
+// The leader's side of membership changes and leadership transfers (Ongaro & Ousterhout 2014;
+// "dissertation" is Ongaro 2014). `leader.change` is the change that an administrator has
+// requested, and a configuration's `outgoing` is C_old while it is joint.
+
 import type { Ctx } from '../context.ts'
 import { getCurrentConfiguration, lastIndex } from '../log.ts'
 import { becomeFollower } from '../roles.ts'
@@ -47,9 +51,9 @@ function isDone({ members, id }: PendingChange, committed: Configuration): boole
 }
 
 /**
- * Returns the configuration to append next, or `null`. A numbered change always ends with a
- * configuration that records it, even if the members already match, because a deposed leader could
- * not commit that entry.
+ * Returns the configuration to append next, or `null`. A numbered change (one with an `id`, for
+ * deduplication) always ends with a configuration that records it, even if the members already
+ * match, because a deposed leader could not commit that entry.
  */
 function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configuration | null {
   const current = getCurrentConfiguration(server)

@@ -1,7 +1,7 @@
-// In these properties, `news` creates a per-node change detector, and `reads` selects the changes
-// that trigger a check. `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is
-// the state that a property keeps between checks, and an observer returns `null` when it has
-// nothing to check.
+// Invariants of Raft voters and followers (Ongaro & Ousterhout 2014). `news` creates a per-node
+// change detector, and `reads` selects the changes that trigger a check. `unread: 'nothing at
+// risk'` counts a skipped check as vacuous. `memory` is the state that a property keeps between
+// checks, and an observer returns `null` when it has nothing to check.
 
 import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
 import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from '../log.ts'
@@ -49,6 +49,7 @@ function getLogEndAtElection(server: Server): LogEnd | null {
   const { role } = server
   if (role.type === 'candidate') return getLogEnd(server)
   if (role.type !== 'leader') return null
+  // A leader's first own entry is the no-op at `noOpIndex`.
   const lastLogIndex = role.noOpIndex - 1
   const lastLogTerm = termAt(server, lastLogIndex)
   return lastLogTerm === undefined ? null : { lastLogIndex, lastLogTerm }

@@ -1,3 +1,6 @@
+// Raft's invariants for reads and leases ("dissertation" is Ongaro 2014), and the list of all its
+// invariants. A round is one numbered heartbeat broadcast of a leader.
+
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { formatTime } from '../../../kernel/time.ts'
@@ -36,6 +39,7 @@ export const noVoteDuringLease: Property = alwaysWithMemory(
   'no vote during a lease',
   raft,
   () => ({}),
+  // `leaseLeftAtVote` is set only by such a vote: the lease's remaining time, in µs.
   (_memory, { leaseLeftAtVote, votedFor, currentTerm }, { id }) =>
     leaseLeftAtVote === undefined ||
     `${id} votes for ${votedFor} in term ${currentTerm}, ${formatTime(leaseLeftAtVote)} before the lease that it granted ends`,

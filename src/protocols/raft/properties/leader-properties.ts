@@ -1,7 +1,7 @@
-// In these properties, `news` creates a per-node change detector, and `reads` selects the changes
-// that trigger a check. `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is
-// the state that a property keeps between checks, and an observer returns `null` when it has
-// nothing to check.
+// Invariants of Raft leaders (Ongaro & Ousterhout 2014). `news` creates a per-node change detector,
+// and `reads` selects the changes that trigger a check (`onLeader`: only at a leader). `unread:
+// 'nothing at risk'` counts a skipped check as vacuous. `memory` is the state that a property keeps
+// between checks, and an observer returns `null` when it has nothing to check.
 
 import { alwaysStep } from '../../../checkers/always-step.ts'
 import {
@@ -38,6 +38,7 @@ export const leadersHaveVotes: Property = {
           (other.currentTerm === currentTerm && other.votedFor === id)
         const voters = servers.filter(mayHaveVoted).map((voter) => voter.id)
         return (
+          // Phase 1 selects the election quorums, which may differ from the replication quorums.
           isMajority(getCurrentConfiguration(leader), voters, 1) ||
           `${id} leads term ${currentTerm} by the votes of ${voters.join(' and ') || 'nobody'}`
         )

@@ -1,7 +1,9 @@
-// In these properties, `news` creates a per-node change detector, and `reads` selects the changes
-// that trigger a check. `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is
-// the state that a property keeps between checks, and an observer returns `null` when it has
-// nothing to check.
+// Raft's safety and liveness properties (Ongaro & Ousterhout 2014). `news` creates a per-node
+// change detector, and `reads` selects the changes that trigger a check (`onLeader`: only at a
+// leader). `unread: 'nothing at risk'` counts a skipped check as vacuous. `memory` is the state
+// that a property keeps between checks, and an observer returns an `Answer` (`true` or a violation
+// message), or `null` when it has nothing to check. `within` is a deadline after faults stop, in
+// µs.
 
 import { alwaysStep } from '../../../checkers/always-step.ts'
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
@@ -213,7 +215,7 @@ function createLeaderCompleteness(kind: NodeKind<RaftState>): Property {
   }
 }
 
-/** The last entry committed, and the term of the leader that committed it. */
+/** The last entry committed, and the term of the leader that committed it (`inTerm`). */
 interface LastCommitted {
   readonly index: number
   readonly term: number
@@ -342,7 +344,7 @@ export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
   ]
 }
 
-/** After healing, a leader is elected that a majority of its configuration follows. */
+/** Once faults stop, a leader is elected that a majority of its configuration follows. */
 export function leaderIsElected(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'a leader is elected',
@@ -364,7 +366,7 @@ export function leaderIsElected(options: { readonly within?: Micros } = {}): Pro
 }
 
 /**
- * After healing, every member applies all that the leader has applied. The leader sends entries
+ * Once faults stop, every member applies all that the leader has applied. The leader sends entries
  * "until all followers eventually store all log entries" (§5.3).
  */
 export function everyServerCatchesUp(options: { readonly within?: Micros } = {}): Property {

@@ -3,8 +3,8 @@ import type { News } from '../../../node/instance/dirty-tracker.ts'
 import { type LogView, lastIndex, lastTerm } from '../log.ts'
 
 /**
- * The server state that the Raft properties read, named as in Figure 2. A leader's `role` is
- * `'leader'` or `{ type: 'leader' }`. `snapshot` is optional.
+ * The server state that the Raft properties read, named as in Figure 2 of the Raft paper. A
+ * leader's `role` is `'leader'` or `{ type: 'leader' }`. `snapshot` is optional.
  */
 export interface RaftState extends LogView {
   readonly role: string | { readonly type: string }
@@ -35,6 +35,7 @@ export const onLeader = (bits: number) => bits << 4
 /**
  * Detects changes to the fields that the Figure 3 properties read, so that events such as most
  * heartbeats need no check. Only the end of the log is compared; log matching covers the rest.
+ * `News` is the interface of such change detectors.
  */
 class ServerChangeDetector implements News {
   private term = -1
