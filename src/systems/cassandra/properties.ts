@@ -112,7 +112,7 @@ function createNoStaleReadsProperty(
         const { write, reason } = latest
         if ((writeEndByValue.get(read.value) ?? -1) < write.invoked)
           violations.push(
-            `${read.process} read ${read.value}, though ${write.process} had written ${write.value} after that was there, and ${reason}`,
+            `${read.process} read ${read.value}, though ${write.process} had overwritten it with ${write.value}, and ${reason}`,
           )
       }
     }

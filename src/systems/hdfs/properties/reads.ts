@@ -174,7 +174,7 @@ export const oneLeaseHolder: Property = createPerFileProperty(
       const predecessor = predecessors.get(record)
       if (predecessors.has(record) && found.has(record)) return `${record} is there twice`
       if (predecessor !== undefined && predecessor !== longest[position - 1])
-        return `${record} was written after ${predecessor}, and does not stand behind it`
+        return `${record} was written after ${predecessor}, but does not follow it in the file`
       found.add(record)
     }
     return null

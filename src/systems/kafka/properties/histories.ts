@@ -41,7 +41,7 @@ export const producerOrder: Property = createHistoryProperty('order of a produce
       const previous = latest.get(`${producer} ${sent.log}`)
       if (previous !== undefined && previous.offset! >= sent.offset)
         return createInvalidResult(
-          `${producer} sent ${describeRecord(sent)} after ${previous.value}, and they stand at ${sent.offset} and ${previous.offset}.`,
+          `${producer} sent ${describeRecord(sent)} after ${previous.value}, but their offsets are ${sent.offset} and ${previous.offset}.`,
         )
       latest.set(`${producer} ${sent.log}`, sent)
     }
@@ -86,7 +86,7 @@ export const atomicTransactions: Property = createHistoryProperty(
       )
       if (missed !== undefined)
         return createInvalidResult(
-          `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} passed over.`,
+          `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} was skipped.`,
         )
     }
     return validIf(hadCasesToCheck)
@@ -125,7 +125,7 @@ export function exactlyOnce(pipeline: KafkaPipeline): Property {
     for (const [value, { min, max, locations }] of results)
       if ((locations.size < min && !wasRunCutShort) || locations.size > max)
         return createInvalidResult(
-          `${max} of the records of ${from} came to ${value}, which was read ${locations.size === 0 ? `nowhere in ${to}` : `at ${[...locations].join(' and ')}`}.`,
+          `${max} of the records of ${from} should produce ${value}, which was read ${locations.size === 0 ? `nowhere in ${to}` : `at ${[...locations].join(' and ')}`}.`,
         )
     return validIf(results.size > 0)
   })

@@ -42,7 +42,7 @@ export const partitionsRecover: Property = createEndOfRunProperty('partitions re
   for (const [partition, { leader, isr, replicas, reassignment }] of partitions) {
     if (leader === null) return `${partition} has no leader`
     if (reassignment !== null)
-      return `${partition} is still on its way to ${reassignment.target.join(', ')}`
+      return `${partition} is still being reassigned to ${reassignment.target.join(', ')}`
     const behind = replicas.find(
       (broker) => !isr.includes(broker) || brokers.get(broker)!.replicas[partition] === undefined,
     )

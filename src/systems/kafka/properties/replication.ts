@@ -81,7 +81,7 @@ export const replicationQuorumSuperset: Property = createCommitProperty(
       const omitted = decided.isr.find((broker) => !role.maximalIsr.includes(broker))
       return (
         omitted === undefined ||
-        `the controller has ${omitted} in the ISR of ${partition}, and ${decided.leader} commits by ${role.maximalIsr.join(', ')}`
+        `the controller has ${omitted} in the ISR of ${partition}, but ${decided.leader} waits only for ${role.maximalIsr.join(', ')}`
       )
     },
   }),

@@ -219,7 +219,10 @@ export function everyServerIsSynchronized(options: { readonly within?: Micros } 
           role.phase !== 'broadcast' ||
           lastCommitted < leader.lastCommitted,
       )
-      return lagging.length === 0 || `${lagging.map(({ id }) => id).join(', ')} come late`
+      return (
+        lagging.length === 0 ||
+        `${lagging.map(({ id }) => id).join(', ')} did not catch up with the leader`
+      )
     },
     options,
   )
