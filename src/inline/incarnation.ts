@@ -106,7 +106,10 @@ export class Incarnation implements Owner {
    */
   refuse(action: string, advice: string): UsageError {
     const frames = listForeignFrames(captureStack())
-    const location = formatFrame(frames[0])
+    // For `vi.waitFor` and `expect.poll`, name the line that called them.
+    const location = formatFrame(
+      frames.find((frame) => !/node_modules[\\/]@?vitest[\\/]/.test(frame)),
+    )
     const error = new UsageError(
       `'${this.name}' ${action}${location === null ? '' : ` at ${location}`}, which an inline test cannot reproduce. ${advice}`,
     )

@@ -88,8 +88,8 @@ export class InlineCampaign {
   private requirePass(run: Run, origin: string, isSaved = false): void {
     const { save = true, budget = seconds(5) } = this.options
     // A shrunk plan may end at the time of its failure, which leaves liveness unchecked.
-    const endsEarly = run.verdict === 'undecided' && run.endedAt === run.plan.until
-    if (run.verdict === 'passed' || endsEarly) return
+    const endsEarly = run.endedAt === run.plan.until && run.plan.until < this.inline.scenario.until
+    if (run.verdict === 'passed' || (run.verdict === 'undecided' && endsEarly)) return
     if (run.verdict === 'undecided')
       throw new Error(
         `The run of ${formatRunName(run.plan.seed)} could not be decided: it reached the limit on events, or a checker ran out of budget or time.`,

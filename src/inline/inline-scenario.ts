@@ -134,9 +134,7 @@ export class InlineScenario {
     const run = new TestRun(state, control, this.discovered === null ? null : this.scenario)
     this.runs.set(environment, run)
     this.latestRun = run
-    run.startTest(instance, this.body, () => {
-      if (!this.runsToEndTime) control.complete()
-    })
+    run.startTest(instance, this.body, this.runsToEndTime)
     if (this.discovered !== null && state.failure === null)
       checkDeclarations(run, this.discovered, environment.nodes)
     return run

@@ -47,7 +47,8 @@ export interface NodeHandle<Value> {
   readonly value: Value | undefined
   /**
    * Runs `task` on the node, as soon as that is up, and returns its result. Rejects with an error
-   * named `CrashError` if the node crashes before the task ends.
+   * named `CrashError` if the node crashes before the task ends, and with one named
+   * `UnfinishedError` if the test body returns first.
    * @throws UsageError for a handler node; send it a message instead.
    */
   readonly run: <Result>(task: (value: Value) => Result) => Promise<Awaited<Result>>
@@ -68,7 +69,8 @@ export interface Sim extends SimNode {
   readonly sleep: (duration: Micros) => Promise<void>
   /**
    * Waits until a synchronous condition returns a truthy value, and resolves with that value. The
-   * condition is evaluated now and after every event.
+   * condition is evaluated now and after every event. Rejects with an error named
+   * `UnfinishedError` if the test body returns first.
    */
   readonly until: <Value>(
     condition: () => Value,

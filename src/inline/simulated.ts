@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers'
+import { types } from 'node:util'
 import { UsageError } from '../kernel/errors.ts'
 import { seconds } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
@@ -44,6 +45,10 @@ export function simulated(
 ): Promise<readonly Run[]> {
   checkSimulatedOptions(options)
   is.callback()(body, 'the body of simulated(options, body)')
+  is.ensure(
+    !types.isGeneratorFunction(body),
+    'The body of simulated(options, body) is a generator, which would never run. Write an async function.',
+  )
   const caller = findCurrentNode()
   if (caller !== null) throw caller.run.refuse(new UsageError('simulated() cannot be nested.'))
   const { seeds, seed, plan, corpus, save, budget, deepHash, ...parts } = options

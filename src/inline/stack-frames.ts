@@ -3,9 +3,11 @@
 import { fileURLToPath } from 'node:url'
 import { findSourceLocation } from '../kernel/stack-location.ts'
 
-// This file is one folder deep in both the sources and the build.
-const libraryUrl = new URL('..', import.meta.url)
-const libraryPrefixes = [libraryUrl.href, fileURLToPath(libraryUrl).replaceAll('\\', '/')]
+// This file is one folder deep in both the sources and the build. Where source maps are applied, as
+// in vitest, the frames of the build name the sources.
+const libraryPrefixes = ['..', '../../src/']
+  .map((folder) => new URL(folder, import.meta.url))
+  .flatMap((url) => [url.href, fileURLToPath(url).replaceAll('\\', '/')])
 
 /** Async callers follow the engine's frames in a stack trace, beyond the default limit of 10. */
 export const deepStackLimit = 100

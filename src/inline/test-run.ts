@@ -17,11 +17,12 @@ import type { RunControl } from '../simulation/loop/run-control.ts'
 import { getNodeLocations } from '../simulation/scenario/node-locations.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
-import { runAsOwner } from './ownership.ts'
+import { getOwner, runAsOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
 import type { NodeHandle, Sim, SimNode } from './sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from './sim-node.ts'
-import { captureStack } from './stack-frames.ts'
+import { type CapturedStack, captureStack } from './stack-frames.ts'
+import { listPendingAssertions } from './vitest-state.ts'
 
 /** The name of the node that runs the test body. */
 export const testNodeName = 'test'
@@ -35,6 +36,8 @@ export type NodeDeclaration = ((node: SimNode) => unknown) | NodeSpec
 interface Watcher {
   readonly owner: Incarnation
   readonly check: () => boolean
+  /** Rejects the promise that waits for `check`, if the run ends first. */
+  readonly abandon: (() => void) | undefined
 }
 
 export class TestRun {
@@ -55,18 +58,50 @@ export class TestRun {
     control.onStateChange(() => this.evaluateWatchers())
   }
 
-  /** Runs the body until it first waits. `onFinished` is called when it has returned. */
-  startTest(instance: NodeInstance, body: TestBody, onFinished: () => void): void {
+  /**
+   * Runs the body until it first waits.
+   * @param runsToEndTime Whether the run goes on after the body has returned.
+   */
+  startTest(instance: NodeInstance, body: TestBody, runsToEndTime: boolean): void {
     const test = this.createIncarnation(instance)
-    const finish = () => {
+    const onSettled = () => {
       this.state.isFinished = true
-      // In a later event, so that invariants are first checked on what the body did last.
-      test.wake(onFinished)
+      if (!runsToEndTime) test.wake(() => this.endRun())
     }
+    // In a later event, so that all nodes have started, and invariants have been checked on what
+    // the body did last.
+    const finish = () => test.wake(() => this.waitForAssertions(test, onSettled))
     runAsOwner(test, () => {
       Promise.resolve(body(this.createSim(test))).then(finish, (error) => test.fail(error))
     })
     this.acceptsDeclarations = false
+  }
+
+  /** Waits, as vitest does, for the asynchronous assertions that the test has not awaited. */
+  private waitForAssertions(test: Incarnation, onSettled: () => void): void {
+    const isLive = (assertion: object) => {
+      const owner = getOwner(assertion) as Incarnation | undefined
+      return owner?.run === this.state && owner.isAlive
+    }
+    const begun = new Set(listPendingAssertions().filter(isLive))
+    this.watch(test, () => {
+      const isSettled = !listPendingAssertions().some((it) => begun.has(it) && isLive(it))
+      if (isSettled) onSettled()
+      return isSettled
+    })
+  }
+
+  /**
+   * Rejects each `handle.run` and `sim.until` that is still pending. If the test forgot to await
+   * one, that is an unhandled rejection, so the checks in it cannot be skipped silently.
+   */
+  private endRun(): void {
+    for (const watcher of [...this.watchers]) {
+      if (watcher.abandon === undefined || watcher.owner.name !== testNodeName) continue
+      this.watchers.delete(watcher)
+      watcher.abandon()
+    }
+    this.control.complete()
   }
 
   /** Starts or restarts an async node. */
@@ -162,24 +197,32 @@ export class TestRun {
     return new Promise((resolve, reject) => {
       let target: Incarnation | undefined
       let isSettled = false
+      let isDelivered = false
       const settle = (complete: (outcome: unknown) => void) => (outcome: unknown) => {
         isSettled = true
-        caller.wake(() => complete(outcome))
+        caller.wake(() => {
+          isDelivered = true
+          complete(outcome)
+        })
       }
       const startTask = (node: Incarnation) => {
         node.describer?.setTrigger(`${name} starts a task for ${caller.name}`, origin)
         const execute = async () => await task(node.result?.value)
         execute().then(settle(resolve), settle(reject))
       }
-      this.watch(caller, () => {
+      const check = () => {
         if (target === undefined) {
           const ready = this.findReadyNode(name)
           ready?.wake(() => startTask(ready), 'run')
           target = ready
         } else if (!isSettled && !target.isAlive)
           settle(reject)(createRejection('CrashError', `${name} crashed during run()`, origin))
-        return isSettled
-      })
+        return isDelivered
+      }
+      const advice = 'For background work, write await handle.run((value) => void value.work()).'
+      this.watch(caller, check, () =>
+        reject(createUnfinishedError(`run() on ${name}`, origin, advice)),
+      )
     })
   }
 
@@ -192,12 +235,14 @@ export class TestRun {
   private until(condition: () => unknown): Promise<unknown> {
     is.callback()(condition, 'the condition of sim.until')
     const caller = this.getCaller()
-    const { promise, resolve } = createDeferred()
-    this.watch(caller, () => {
+    const origin = this.state.isDiagnostic ? captureStack() : null
+    const { promise, resolve, reject } = createDeferred()
+    const check = () => {
       const value = this.requireSynchronous(condition(), 'sim.until')
       if (value) caller.wake(() => resolve(value))
       return Boolean(value)
-    })
+    }
+    this.watch(caller, check, () => reject(createUnfinishedError('sim.until', origin)))
     return promise
   }
 
@@ -242,8 +287,8 @@ export class TestRun {
   }
 
   /** Evaluates `check` now and after every event, until it returns true. */
-  private watch(owner: Incarnation, check: () => boolean): void {
-    if (!check()) this.watchers.add({ owner, check })
+  private watch(owner: Incarnation, check: () => boolean, abandon?: () => void): void {
+    if (!check()) this.watchers.add({ owner, check, abandon })
   }
 
   private evaluateWatchers(): void {
@@ -259,10 +304,17 @@ export class TestRun {
   }
 }
 
-function createDeferred(): { promise: Promise<unknown>; resolve: (value: unknown) => void } {
+function createUnfinishedError(call: string, origin: CapturedStack | null, advice = ''): Error {
+  const text = `${call} was still pending when the test body returned. Await it. ${advice}`
+  return createRejection('UnfinishedError', text.trimEnd(), origin)
+}
+
+function createDeferred() {
   let resolve: (value: unknown) => void = () => {}
-  const promise = new Promise((settle) => {
-    resolve = settle
+  let reject: (error: Error) => void = () => {}
+  const promise = new Promise((onValue, onError) => {
+    resolve = onValue
+    reject = onError
   })
-  return { promise, resolve }
+  return { promise, resolve, reject }
 }

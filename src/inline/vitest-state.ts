@@ -12,7 +12,7 @@ interface Task {
   readonly tasks?: readonly Task[]
   readonly result?: { state: string; retryCount?: number; repeatCount?: number }
   /** The asynchronous assertions that vitest waits for at the end of the test. */
-  promises?: unknown[] | undefined
+  promises?: object[] | undefined
   /** Includes a check for each asynchronous assertion that it was awaited. */
   onFinished?: unknown[] | undefined
 }
@@ -66,14 +66,16 @@ export function nameCurrentCall(): { readonly file: string; readonly title: stri
   return { file: test.file.filepath, title: names.join(' > ') + (count > 1 ? ` (${count})` : '') }
 }
 
+/** The tests to which vitest may attribute the assertions of the current `simulated` call. */
+let testsInRun: readonly Task[] = []
+
 /**
  * Runs `work`, and makes vitest forget the `expect(…).resolves` and `.rejects` begun in it. A run
  * that is cut short, or a crash, abandons them, and vitest would wait for them for ever.
  */
 export function forgetAsyncAssertions<Result>(work: () => Result): Result {
-  const current = getCurrentTask()
-  const tests = current === undefined ? [] : listRunningTests(current.file ?? current)
-  const restorers = tests.map((test) => {
+  testsInRun = listCurrentTests()
+  const restorers = testsInRun.map((test) => {
     const { promises, onFinished } = test
     Object.assign(test, { promises: [], onFinished: [] })
     return () => Object.assign(test, { promises, onFinished })
@@ -82,7 +84,18 @@ export function forgetAsyncAssertions<Result>(work: () => Result): Result {
     return work()
   } finally {
     for (const restore of restorers) restore()
+    testsInRun = []
   }
+}
+
+/** Lists the unsettled `expect(…).resolves` and `.rejects` of the current `simulated` call. */
+export function listPendingAssertions(): object[] {
+  return testsInRun.flatMap(({ promises }) => promises ?? [])
+}
+
+function listCurrentTests(): Task[] {
+  const current = getCurrentTask()
+  return current === undefined ? [] : listRunningTests(current.file ?? current)
 }
 
 function listRunningTests(task: Task): Task[] {

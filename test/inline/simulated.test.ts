@@ -19,6 +19,7 @@ import {
 } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { type Property, undecided } from '../../src/checkers/property.ts'
 import { catchFailure, runOnce } from './run-once.ts'
 
 const network = { latency: uniform(ms(1), ms(20)) }
@@ -160,6 +161,22 @@ describe('a test does not pass', { tags: 'long' }, () => {
   it('if no property is exercised', async () => {
     const test = simulated({ seeds: 2, holds: [linearizable(counterModel())] }, () => {})
     await expect(test).rejects.toThrow(/vacuously/)
+  })
+
+  it('if a checker is undecided at the end time', async () => {
+    const holds: Property[] = [
+      {
+        name: 'too hard',
+        type: 'eventually',
+        kinds: [],
+        monitor: () => ({ exercised: () => 1, ended: () => undecided }),
+      },
+    ]
+    await expect(runOnce(() => {}, { holds })).rejects.toThrow(/could not be decided/)
+  })
+
+  it('if its body is a generator', () => {
+    expect(() => simulated({}, function* () {})).toThrow(/Write an async function/)
   })
 
   it('if it always ends before its first fault', async () => {

@@ -118,6 +118,40 @@ describe('a test', { tags: 'long' }, () => {
     await expect(test).rejects.toThrow(/expected 1 to be \+?0/)
   })
 
+  it.each<[string, (sim: Sim) => unknown, RegExp]>([
+    ['an assertion', () => expect(delay(5, 1)).resolves.toBe(2), /expected 1 to be 2/],
+    [
+      'an assertion on a node',
+      (sim) => sim.node('a', () => [expect(delay(5, 1)).resolves.toBe(2)]),
+      /expected 1 to be 2/,
+    ],
+    [
+      'an assertion that never settles',
+      () => expect(new Promise(() => {})).resolves.toBe(1),
+      /still waiting/,
+    ],
+    ['a task', (sim) => sim.node('a', () => 0).run(() => delay(5)), /run\(\) on a was still/],
+    ['a condition', (sim) => sim.until(() => false), /sim.until was still pending/],
+  ])('fails if it does not await %s', async (_, start, message) => {
+    await expect(runOnce((sim) => [start(sim)], { budget: 0 })).rejects.toThrow(message)
+  })
+
+  it.each([0, 1, 2, 3])('fails on an unawaited task that throws, after %i waits', async (count) => {
+    const body = async (sim: Sim) => {
+      const a = sim.node('a', () => 0)
+      a.run(() => sim.sleep(0).then(throwError))
+      for (let event = 0; event < count; event++) await sim.sleep(0)
+    }
+    await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/^planted|still pending/)
+  })
+
+  it('may leave background work, and the loser of a race, unfinished', () =>
+    runOnce(async (sim) => {
+      const a = sim.node('a', () => 0)
+      await a.run(() => [delay(50)])
+      await Promise.race([a.run(() => delay(50)), sim.until(() => false), delay(1)])
+    }))
+
   it('is not kept waiting by an abandoned asynchronous assertion', () =>
     runOnce(async (sim) => {
       const a = sim.node('a', () => 0)

@@ -6,6 +6,9 @@ import { readFile } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 
+// As in vitest, lightcone's own stack frames then point into its src/ folder.
+process.setSourceMapsEnabled(true)
+
 const { now: savedNow } = Date
 const { setTimeout: savedSetTimeout } = globalThis
 const { crash, ms, uniform } = await import('lightcone')
@@ -31,7 +34,7 @@ const [run] = await simulated(options, async (sim) => {
 })
 
 const failures = [
-  [() => readFile('package.json'), /fs.promises.readFile/],
+  [() => readFile('package.json'), /fs.promises.readFile at inline.mjs/],
   [() => crypto.subtle.digest('SHA-256', new Uint8Array(1)), /real asynchronous work/],
   [() => savedSetTimeout(() => {}, 1), /real timer/],
   [() => savedNow(), /real Date.now at inline.mjs/],
