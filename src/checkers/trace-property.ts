@@ -131,8 +131,8 @@ export interface MessageLimitOptions<Message extends AnyMessage = AnyRecord> {
 }
 
 const checkLimitOptions = is.options<MessageLimitOptions>({
-  count: is.integer(undefined, 0),
-  bytes: is.number(undefined, 0),
+  count: is.integer({ min: 0 }),
+  bytes: is.number({ min: 0 }),
   where: is.callback(),
 })
 

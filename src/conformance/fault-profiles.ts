@@ -43,7 +43,11 @@ export const checkTolerance = is.options<Tolerance>({
   crashes: is.boolean(),
   majorityCrashes: is.boolean(),
   pauses: is.boolean(),
-  clockDrift: is.either((value) => typeof value === 'number', is.perMillion(1, 1), is.boolean()),
+  clockDrift: is.either(
+    (value) => typeof value === 'number',
+    is.perMillion({ default: 1, min: 1 }),
+    is.boolean(),
+  ),
 })
 
 /** For each profile that mixes faults, the kinds that it injects if they are tolerated. */

@@ -48,7 +48,7 @@ export interface SuiteOptions {
 
 export const suiteShape: is.Shape<SuiteOptions> = {
   title: is.name(),
-  timeout: is.time(undefined, ms(1)),
+  timeout: is.time({ min: ms(1) }),
   deadline: is.time(),
   tolerates: checkTolerance,
   servers: is.list(is.integer(), { min: 1 }),

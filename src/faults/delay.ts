@@ -52,7 +52,7 @@ const checkOptions = is.options<DelayOptions>(
     where: is.callback(),
     count: is.integer(),
     duplicate: is.boolean(),
-    lasts: is.time(undefined, 0),
+    lasts: is.time({ min: 0 }),
   },
   ['by'],
 )

@@ -126,7 +126,7 @@ interface DurationOptions {
   readonly lasts?: Micros
 }
 
-const lasts = is.time(undefined, 0)
+const lasts = is.time({ min: 0 })
 /** The third argument maps likely misspellings to the option to suggest. */
 const checkDurationOptions = is.options<DurationOptions>({ lasts }, [], {
   for: 'lasts',
@@ -353,7 +353,7 @@ export const replayMessage = <const Id extends string>(
   options: Endpoints<Id> & { readonly back?: number } = {},
 ): Fault<Id> => ({
   type: 'replay',
-  ...is.options<typeof options>({ ...endpointsShape, back: is.integer(undefined, 0) })(
+  ...is.options<typeof options>({ ...endpointsShape, back: is.integer({ min: 0 }) })(
     options,
     'replayMessage()',
   ),

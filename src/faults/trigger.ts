@@ -72,11 +72,11 @@ const checkOptions = is.options<FaultTriggerOptions>({
   onOutput: is.callback(),
   onSend: is.callback(),
   onTimer: is.callback(),
-  start: is.time(undefined, 0),
+  start: is.time({ min: 0 }),
   every: is.time(),
   times: is.limit(is.integer()),
-  skip: is.integer(undefined, 0),
-  delay: is.time(undefined, 0),
+  skip: is.integer({ min: 0 }),
+  delay: is.time({ min: 0 }),
 })
 
 /**

@@ -20,8 +20,8 @@ const nodeGroups = is.satisfying<unknown>(
   (value) => Array.isArray(value) && value.every(Array.isArray),
 )
 const nodeSet = is.names()
-const lasts = is.time(undefined, 0)
-const index = is.integer(undefined, 0)
+const lasts = is.time({ min: 0 })
+const index = is.integer({ min: 0 })
 const isNumber = (value: unknown) => typeof value === 'number'
 
 const checkPartitionShape = is.variants<PartitionShape, 'shape'>('shape', {
@@ -63,11 +63,7 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
       message: is.name(),
       from: nodeSet,
       to: nodeSet,
-      where: is.either(
-        (value) => typeof value === 'number',
-        is.integer(undefined, 0),
-        is.callback(),
-      ),
+      where: is.either((value) => typeof value === 'number', is.integer({ min: 0 }), is.callback()),
       count: is.integer(),
       duplicate: is.boolean(),
       by: is.time(),

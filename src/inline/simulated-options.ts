@@ -81,7 +81,11 @@ const checkFields = is.options<SimulatedOptions>(
     hardware: checkedLater,
     versions: checkedLater,
     events: checkedLater,
-    seeds: is.either(Array.isArray, is.range('[101, 200]', Number.MIN_SAFE_INTEGER), is.integer()),
+    seeds: is.either(
+      Array.isArray,
+      is.range({ example: '[101, 200]', min: Number.MIN_SAFE_INTEGER }),
+      is.integer(),
+    ),
     seed: is.either((seed) => typeof seed === 'string', is.name(), is.signedInteger()),
     plan: is.satisfying('a plan', is.isObject),
     until: is.time(),

@@ -227,7 +227,7 @@ export class TestRun {
   }
 
   private sleep(duration: Micros): Promise<void> {
-    is.time(undefined, 0)(duration, 'the duration of sim.sleep')
+    is.time({ min: 0 })(duration, 'the duration of sim.sleep')
     const caller = this.getCaller()
     return new Promise((resolve) => caller.setTimer('sim.sleep', duration, resolve))
   }

@@ -20,7 +20,7 @@ export type Latency =
       readonly rarely: PerMillion
     }
 
-const time = is.time(undefined, 0)
+const time = is.time({ min: 0 })
 const sigma = is.satisfying<number>(
   'between 0 and 5',
   (value) => Number.isFinite(value) && value >= 0 && value <= 5,
@@ -66,7 +66,10 @@ export const uniform = (min: Micros, max: Micros): Latency =>
  * network: { latency: exponential({ min: ms(1), mean: ms(5) }) }
  */
 export function exponential(options: { min?: Micros; mean: Micros }): Latency {
-  const fields = is.settings({ min: is.time(0, 0), mean: time })(options, 'exponential()')
+  const fields = is.settings({ min: is.time({ default: 0, min: 0 }), mean: time })(
+    options,
+    'exponential()',
+  )
   return checkLatency({ type: 'exponential', ...fields }, 'exponential')
 }
 

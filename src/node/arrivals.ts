@@ -51,8 +51,8 @@ export function bursts(options: {
 }): Arrivals {
   is.options(
     {
-      rate: is.number(undefined, 0),
-      between: is.number(undefined, 0),
+      rate: is.number({ min: 0 }),
+      between: is.number({ min: 0 }),
       lasting: is.time(),
       every: is.time(),
     },
@@ -79,7 +79,7 @@ export function bursts(options: {
  * 24 hourly rates) and linearly interpolated. The day may be shortened to fit the run.
  */
 export function daily(rates: readonly number[], day: Micros): Arrivals {
-  is.list(is.number(undefined, 0))(rates, 'rates of daily(rates, day)')
+  is.list(is.number({ min: 0 }))(rates, 'rates of daily(rates, day)')
   for (const rate of rates) checkRate(rate, 'rates of daily(rates, day)', 0)
   if (!isPositiveTime(day) || day < rates.length || !rates.some((rate) => rate > 0))
     throw invalid(

@@ -7,6 +7,6 @@ export type Duration = Micros | Latency
 
 /** The check for an option that is a `Duration`. */
 export function checkDuration(fallback?: Duration): is.Check<Duration> {
-  const checkTime = is.time(undefined, 0)
+  const checkTime = is.time({ min: 0 })
   return (given = fallback, where) => (is.isObject(given) ? checkLatency : checkTime)(given, where)
 }

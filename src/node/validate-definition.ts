@@ -26,7 +26,7 @@ const commonShape = {
   client: is.boolean(),
   lane: is.list(is.optional(is.string()), { min: 1 }),
   operations: is.callback(),
-  sizes: is.record(is.either(isFunction, is.anything, is.optional(is.number(undefined, 0)))),
+  sizes: is.record(is.either(isFunction, is.anything, is.optional(is.number({ min: 0 })))),
 }
 
 const checkNodeParts = is.options<AnyNodeParts>(

@@ -33,5 +33,5 @@ export type SettledCost = Micros | { readonly disk: Bytes }
 
 export const checkPool = is.options<Pool>({
   slots: is.limit(is.integer()),
-  queue: is.limit(is.integer(undefined, 0)),
+  queue: is.limit(is.integer({ min: 0 })),
 })

@@ -57,8 +57,17 @@ export const callback = /* @__NO_SIDE_EFFECTS__ */ () =>
     (input) => typeof input === 'function',
   )
 
+interface NumberOptions {
+  /** The value to use if the option is omitted. */
+  readonly default?: number | undefined
+  readonly min?: number | undefined
+}
+
 /** An integer of at least `min`. */
-export const integer = /* @__NO_SIDE_EFFECTS__ */ (fallback?: number, min = 1) =>
+export const integer = /* @__NO_SIDE_EFFECTS__ */ ({
+  default: fallback,
+  min = 1,
+}: NumberOptions = {}) =>
   satisfying<number>(`a whole number, ${min} or more`, (input) => isInteger(input, min), fallback)
 
 /** An integer of any sign. */
@@ -66,7 +75,10 @@ export const signedInteger = /* @__NO_SIDE_EFFECTS__ */ () =>
   satisfying<number>('a whole number', Number.isSafeInteger)
 
 /** A finite number of at least `min`. */
-export const number = /* @__NO_SIDE_EFFECTS__ */ (fallback?: number, min = 1) =>
+export const number = /* @__NO_SIDE_EFFECTS__ */ ({
+  default: fallback,
+  min = 1,
+}: NumberOptions = {}) =>
   satisfying<number>(
     `a number, ${min} or more`,
     (input) => Number.isFinite(input) && input >= min,
@@ -78,7 +90,10 @@ export const positive = /* @__NO_SIDE_EFFECTS__ */ (expected = 'a number above 0
   satisfying<number>(expected, (input) => typeof input === 'number' && input > 0)
 
 /** A time or a duration in µs, of at least `min`. */
-export const time = /* @__NO_SIDE_EFFECTS__ */ (fallback?: Micros, min = 1) =>
+export const time = /* @__NO_SIDE_EFFECTS__ */ ({
+  default: fallback,
+  min = 1,
+}: NumberOptions = {}) =>
   satisfying<Micros>(
     `a time in whole µs, ${min} or more, such as ms(100)`,
     (input) => isInteger(input, min),
@@ -86,15 +101,21 @@ export const time = /* @__NO_SIDE_EFFECTS__ */ (fallback?: Micros, min = 1) =>
   )
 
 /** A probability or a fraction in millionths, of at least `min`. */
-export const perMillion = /* @__NO_SIDE_EFFECTS__ */ (fallback?: number, min = 0) =>
+export const perMillion = /* @__NO_SIDE_EFFECTS__ */ ({
+  default: fallback,
+  min = 0,
+}: NumberOptions = {}) =>
   satisfying<number>(
     `a share in whole millionths, from ${min} to a million, such as percent(10)`,
     (input) => isInteger(input, min) && input <= million,
     fallback,
   )
 
-/** `[min, max]`, two integers of at least `lowest`. */
-export const range = /* @__NO_SIDE_EFFECTS__ */ (example = '[ms(10), ms(50)]', lowest = 1) =>
+/** `[min, max]`, two integers of at least `min`. The error message shows `example`. */
+export const range = /* @__NO_SIDE_EFFECTS__ */ ({
+  example = '[ms(10), ms(50)]',
+  min: lowest = 1,
+} = {}) =>
   satisfying<readonly [min: number, max: number]>(
     `[min, max], whole numbers with ${lowest} ≤ min ≤ max, such as ${example}`,
     (input) =>

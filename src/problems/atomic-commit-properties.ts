@@ -15,7 +15,7 @@ import type { Balances } from './machines/bank.ts'
 /** How long a process may stay undecided, in µs: `{ within }`, or the bare number. */
 type Deadline = Micros | { readonly within?: Micros }
 
-const checkWithin = is.time(seconds(2), 0)
+const checkWithin = is.time({ default: seconds(2), min: 0 })
 const checkOptions = is.settings({ within: checkWithin })
 
 function parseDeadline(

@@ -68,7 +68,7 @@ function decidesWithin(
   options: ProgressOptions,
   startsWhenFaultsStop: boolean,
 ): Property {
-  const { within } = is.settings({ within: is.limit(is.time(undefined, 0)) })(
+  const { within } = is.settings({ within: is.limit(is.time({ min: 0 })) })(
     options,
     `the property '${name}'`,
   )

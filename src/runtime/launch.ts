@@ -110,11 +110,11 @@ const checkOptions = is.options<ProgramOptions>({
   restartAfter: is.time(),
   signals: is.list(
     is.settings({
-      at: is.time(undefined, 0),
+      at: is.time({ min: 0 }),
       signal: is.satisfying("a signal, such as 'SIGTERM'", isSignal),
     }),
   ),
-  diskLatency: is.range('[ms(1), ms(5)]'),
+  diskLatency: is.range({ example: '[ms(1), ms(5)]' }),
   fragmentation: is.perMillion(),
 })
 

@@ -145,7 +145,7 @@ export interface HttpQuestion {
 
 const validateRequest = is.options<HttpQuestion>(
   {
-    timeout: is.time(undefined, 0),
+    timeout: is.time({ min: 0 }),
     method: is.name(),
     headers: is.record(is.string()),
     body: is.string(),

@@ -99,7 +99,7 @@ export const checkSimulationOptions = is.options<SimulationOptions>(
     vitals: is.anything,
     states: is.oneOf(['plain', 'immutable']),
     deepHash: is.oneOf([true, false, 'exact']),
-    until: is.limit(is.number(undefined, 0)),
+    until: is.limit(is.number({ min: 0 })),
     fates: is.anything,
     timers: is.anything,
     watch: is.anything,

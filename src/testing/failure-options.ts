@@ -1,7 +1,7 @@
 import * as is from '../options/checks.ts'
 
 /** Validators for the options that control how a failure is explained. */
-export const explanationChecks = { budget: is.time(undefined, 0), file: is.name() }
+export const explanationChecks = { budget: is.time({ min: 0 }), file: is.name() }
 
 /** Validators for the options that control where failures are saved. */
 export const corpusChecks = {

@@ -100,9 +100,9 @@ const checkOptions = is.options<KeyValueClientOptions>(
     servers: is.list(is.name(), { min: 1 }),
     ...paceShape,
     workload: checkWorkload,
-    operations: is.integer(undefined, 0),
+    operations: is.integer({ min: 0 }),
     timeout: is.time(),
-    giveUpAfter: is.limit(is.number(undefined, 0)),
+    giveUpAfter: is.limit(is.number({ min: 0 })),
   },
   ['servers'],
 )

@@ -19,7 +19,7 @@ export interface PaceOptions {
 
 /** The validators of `PaceOptions`. */
 export const paceShape: is.Shape<PaceOptions> = {
-  thinkTime: is.range('[ms(1), ms(50)]', 0),
+  thinkTime: is.range({ example: '[ms(1), ms(50)]', min: 0 }),
   rate: is.satisfying<number>(
     'operations a second, more than 0',
     (rate) => Number.isFinite(rate) && rate > 0,

@@ -72,7 +72,7 @@ describe('an options object', () => {
 
 describe('settings', () => {
   const parse = is.settings({
-    count: is.integer(3),
+    count: is.integer({ default: 3 }),
     limit: is.nullable(is.integer()),
     to: is.name(),
   })
@@ -98,8 +98,8 @@ describe('a check', () => {
     ['callback', is.callback(), [() => {}], [{}]],
     ['integer', is.integer(), [1], [0, 1.5, '1', 1n, Number.NaN, Number.POSITIVE_INFINITY]],
     ['signedInteger', is.signedInteger(), [-1, 0], [0.5]],
-    ['number', is.number(1, 0), [0, 0.5], [-1, '1', Number.NaN]],
-    ['time', is.time(1, 0), [0], [-1, 0.5, '5ms', cyclic]],
+    ['number', is.number({ default: 1, min: 0 }), [0, 0.5], [-1, '1', Number.NaN]],
+    ['time', is.time({ default: 1, min: 0 }), [0], [-1, 0.5, '5ms', cyclic]],
     ['perMillion', is.perMillion(), [0, 1_000_000], [0.1, 1_000_001]],
     ['range', is.range(), [[1, 1]], [[2, 1], [0, 1], [1], [1, 2, 3], 5]],
     ['node', is.node(['n1']), ['n1'], ['n2']],

@@ -41,7 +41,7 @@ export interface IsolationOptions {
 /** Validators for `IsolationOptions`. `resolveSettings` validates the name of the level. */
 export const isolationChecks = {
   level: is.name(),
-  examples: is.integer(undefined, 0),
+  examples: is.integer({ min: 0 }),
   effort: is.satisfying<number>(
     'a number, 0 or more',
     (value) => typeof value === 'number' && value >= 0,

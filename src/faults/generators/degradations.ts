@@ -49,7 +49,7 @@ const checkOptions = is.options<DegradationOptions>(
     ...targetsShape,
     ...timingShape,
     changes: checkKinds(degradationKinds),
-    latency: is.range('[ms(5), ms(500)]'),
+    latency: is.range({ example: '[ms(5), ms(500)]' }),
   },
   ['every', 'lastFor'],
 )

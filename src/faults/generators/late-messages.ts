@@ -19,7 +19,7 @@ export interface LateMessageOptions extends Targets {
 const checkOptions = is.options<LateMessageOptions>({
   nodes: is.names(),
   every: is.time(),
-  by: is.range('[ms(10), seconds(2)]'),
+  by: is.range({ example: '[ms(10), seconds(2)]' }),
   duplicates: is.boolean(),
 })
 

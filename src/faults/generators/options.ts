@@ -46,10 +46,10 @@ export const targetsShape: is.Shape<Targets> = { nodes: is.list(is.name(), { min
 
 export const timingShape: is.Shape<FaultTiming> = {
   every: is.time(),
-  lastFor: is.range('[ms(10), seconds(2)]'),
+  lastFor: is.range({ example: '[ms(10), seconds(2)]' }),
 }
 
-export const checkNodeCount = is.integer(undefined, 0)
+export const checkNodeCount = is.integer({ min: 0 })
 
 export const budgetShape: is.Shape<Budget> = {
   atMost: checkNodeCount,

@@ -19,7 +19,7 @@ export interface SlowdownOptions extends Targets {
 }
 
 const checkOptions = is.options<SlowdownOptions>(
-  { ...targetsShape, ...timingShape, factor: is.range('[2, 100]') },
+  { ...targetsShape, ...timingShape, factor: is.range({ example: '[2, 100]' }) },
   ['every', 'lastFor'],
 )
 

@@ -28,7 +28,7 @@ const maxUnshrunkEvents = 30
  */
 export function breakIt(options: BreakItOptions): Exercise {
   const { world, fewest } = is.options<BreakItOptions>(
-    { world: is.callback(), fewest: is.integer(undefined, 0) },
+    { world: is.callback(), fewest: is.integer({ min: 0 }) },
     ['world', 'fewest'],
   )(options, 'breakIt()')
   return {

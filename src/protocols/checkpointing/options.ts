@@ -13,7 +13,7 @@ export const checkProcess = is.satisfying<Process>(
 export const checkInterval = is.either(Array.isArray, checkRange, is.time())
 
 function checkRange(value: unknown, optionPath: string) {
-  const range = is.range('[ms(1), ms(20)]', 0)(value, optionPath)
+  const range = is.range({ example: '[ms(1), ms(20)]', min: 0 })(value, optionPath)
   is.time()(range[1], `the maximum of ${optionPath}`)
   return range
 }

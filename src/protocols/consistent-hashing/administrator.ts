@@ -68,16 +68,16 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
 
 const checkTimedChange = is.either(
   (value) => is.isObject(value) && 'leave' in value,
-  is.settings({ after: is.time(undefined, 0), leave: is.name() }),
-  is.settings({ after: is.time(undefined, 0), join: checkMember }),
+  is.settings({ after: is.time({ min: 0 }), leave: is.name() }),
+  is.settings({ after: is.time({ min: 0 }), join: checkMember }),
 )
 
 const checkRandomChanges = is.settings<RandomMembershipChanges>({
   members: is.names(),
   others: is.list(is.name(), { distinct: true }),
-  least: is.integer(undefined, 0),
-  count: is.integer(undefined, 0),
-  every: is.range('[ms(100), ms(500)]', 0),
+  least: is.integer({ min: 0 }),
+  count: is.integer({ min: 0 }),
+  every: is.range({ example: '[ms(100), ms(500)]', min: 0 }),
 })
 
 const checkOptions = is.options<AdministratorOptions>(

@@ -134,7 +134,7 @@ const checkOptions = is.options<HeartbeatOptions>({
     'a level of phi above 0, such as 8',
     (value) => typeof value === 'number' && value > 0,
   ),
-  window: is.integer(undefined, 2),
+  window: is.integer({ min: 2 }),
   deviationMin: is.time(),
   reportTo: is.name(),
   bug: is.oneOf(Object.keys(heartbeatBugs)),

@@ -69,13 +69,13 @@ export interface SwimSettings {
 }
 
 const checkOptions = is.options<SwimOptions>({
-  period: is.time(undefined, ms(1)),
+  period: is.time({ min: ms(1) }),
   timeout: is.time(),
-  helpers: is.integer(undefined, 0),
-  suspicion: is.integer(undefined, 0),
+  helpers: is.integer({ min: 0 }),
+  suspicion: is.integer({ min: 0 }),
   lifeguard: is.boolean(),
   pushPullEvery: is.time(),
-  firstAfter: is.either(Array.isArray, is.range(undefined, 0), is.time(undefined, 0)),
+  firstAfter: is.either(Array.isArray, is.range({ min: 0 }), is.time({ min: 0 })),
   reportTo: is.name(),
   bug: is.oneOf(Object.keys(swimBugs)),
 })

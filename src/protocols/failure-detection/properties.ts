@@ -77,7 +77,7 @@ interface AccuracyOptions {
 const checkAccuracyOptions = is.options<AccuracyOptions>({
   by: is.list(is.name()),
   of: is.list(is.name()),
-  exceptions: is.integer(undefined, 0),
+  exceptions: is.integer({ min: 0 }),
 })
 
 /**

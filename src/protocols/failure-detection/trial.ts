@@ -56,7 +56,7 @@ const definition = defineNode<Trial, Verdict, DetectorTrialOptions, 'strike'>('d
 })
 
 const checkOptions = is.options<DetectorTrialOptions>(
-  { members: is.names(), victims: is.integer(undefined, 0), after: is.time(undefined, 0) },
+  { members: is.names(), victims: is.integer({ min: 0 }), after: is.time({ min: 0 }) },
   ['members', 'victims', 'after'],
 )
 

@@ -78,7 +78,7 @@ const optionChecks: is.Shape<PaxosOptions> = {
   quorums: (value, option) => validateQuorums(value as Quorums, { option }),
   // `null` stands for "nothing decided", so it cannot be proposed.
   values: is.list(is.satisfying('plain data other than null', () => true)),
-  backOff: is.range('[ms(50), ms(250)]', 0),
+  backOff: is.range({ example: '[ms(50), ms(250)]', min: 0 }),
   inquireEvery: is.time(),
   bug: (value) => selectRules(value as string),
 }

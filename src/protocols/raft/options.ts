@@ -80,7 +80,7 @@ const checkOptions = is.options<RaftOptions>({
   members: is.names(),
   quorums: (value, option) => validateQuorums(value as Quorums, { option, oneLeader: true }),
   machine: checkStateMachine,
-  electionTimeout: is.range('[ms(150), ms(300)]'),
+  electionTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   heartbeat: is.time(),
   preVote: is.boolean(),
   checkQuorum: is.boolean(),

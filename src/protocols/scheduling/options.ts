@@ -66,7 +66,7 @@ export const checkName = is.satisfying(
 export const schedulerOptionChecks = {
   policy: is.oneOf(['fifo', 'fair', 'drf']),
   users: is.record(is.anything),
-  localityWait: is.time(undefined, 0),
+  localityWait: is.time({ min: 0 }),
   preemptAfter: is.time(),
   speculation: is.boolean(),
   workerTimeout: is.time(),
@@ -80,7 +80,7 @@ export const schedulerOptionChecks = {
 export function resolveSchedulerSettings(options: SchedulerOptions): SchedulerSettings {
   const { policy = 'fifo', users = {}, preemptAfter = Infinity } = options
   for (const [name, user] of Object.entries(users))
-    is.options({ weight: checkFactor, minShare: is.integer(undefined, 0) })(user, `users.${name}`)
+    is.options({ weight: checkFactor, minShare: is.integer({ min: 0 }) })(user, `users.${name}`)
   if (policy === 'fifo' && preemptAfter !== Infinity)
     throw new UsageError(
       "Expected preemptAfter with policy: 'fair' or 'drf', got 'fifo', which has no shares.",
@@ -117,7 +117,7 @@ export interface Submission {
 export const submissionOptionChecks = {
   name: checkName,
   user: checkName,
-  at: is.time(undefined, 0),
+  at: is.time({ min: 0 }),
   demand: is.record(is.anything),
 }
 
@@ -147,7 +147,7 @@ export function validateSubmissions(
       throw new UsageError(`Expected each job to have a name of its own, got '${name}' twice.`)
     names.add(name)
     if (demand !== undefined)
-      is.options({ cpus: is.integer(), memory: is.integer(undefined, 0) }, ['cpus', 'memory'])(
+      is.options({ cpus: is.integer(), memory: is.integer({ min: 0 }) }, ['cpus', 'memory'])(
         demand,
         `${name}.demand`,
       )

@@ -153,7 +153,7 @@ const checkOptions = is.options<ThreePhaseCommitOptions>({
   vote: is.oneOf(['yes', 'no']),
   resource: checkResource,
   bound: is.time(),
-  sendingTime: is.time(undefined, 0),
+  sendingTime: is.time({ min: 0 }),
   bug: is.oneOf(Object.keys(threePhaseCommitBugs)),
 })
 

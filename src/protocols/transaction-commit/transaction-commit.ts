@@ -64,7 +64,7 @@ const resourceManagerNode = defineNode<
   },
 })
 
-const checkDelay = is.range(undefined, 0)
+const checkDelay = is.range({ min: 0 })
 
 const checkResourceManagerOptions = is.options<ResourceManagerOptions>(
   { transactionManager: is.name(), prepareAfter: checkDelay, abortAfter: checkDelay },

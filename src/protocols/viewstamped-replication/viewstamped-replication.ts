@@ -81,7 +81,7 @@ const replica = defineNode<
 
 const checkOptions = is.options<ViewstampedReplicationOptions>({
   machine: checkStateMachine,
-  primaryTimeout: is.range('[ms(150), ms(300)]'),
+  primaryTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   heartbeat: is.time(),
   checkpointEvery: is.integer(),
   bug: is.oneOf(Object.keys(viewstampedReplicationBugs)),

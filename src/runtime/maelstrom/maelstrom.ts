@@ -79,13 +79,13 @@ export interface MaelstromParts {
 
 const parseOptions = is.settings({
   workload: is.oneOf(Object.keys(workloads) as MaelstromWorkload[]),
-  nodes: is.integer(3),
+  nodes: is.integer({ default: 3 }),
   firstNode: is.oneOf([0, 1], 1),
-  clientsPerNode: is.integer(1),
-  operations: is.integer(20),
-  duration: is.time(seconds(2)),
-  recovery: is.time(seconds(10)),
-  timeout: is.time(ms(500)),
+  clientsPerNode: is.integer({ default: 1 }),
+  operations: is.integer({ default: 20 }),
+  duration: is.time({ default: seconds(2) }),
+  recovery: is.time({ default: seconds(10) }),
+  timeout: is.time({ default: ms(500) }),
   consistency: is.name('strict-serializable'),
   // Validated by `createLaunchConfig`.
   program: is.anything,

@@ -151,12 +151,12 @@ export class ScriptSession {
   }
 
   private *sleep(delay: Micros): ScriptWait<void> {
-    const deadline = this.now + is.time(undefined, 0)(delay, "the delay of a script's sleep")
+    const deadline = this.now + is.time({ min: 0 })(delay, "the delay of a script's sleep")
     while (this.now < deadline) yield deadline
   }
 
   private *receive(pattern: MessagePattern, options: ExpectOptions): ScriptWait<Send | null> {
-    const matches = this.createMatcher(pattern, options, { within: is.time(undefined, 0) })
+    const matches = this.createMatcher(pattern, options, { within: is.time({ min: 0 }) })
     const deadline = this.now + (options.within ?? seconds(1))
     for (;;) {
       const index = this.mailbox.findIndex(matches)

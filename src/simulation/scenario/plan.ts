@@ -160,7 +160,7 @@ const checkPlanFields = is.options<Plan>({
   operations: is.record(is.satisfying('a list', Array.isArray)),
   initial: is.record(is.anything),
   nodes: is.list(is.name()),
-  until: is.number(undefined, 0),
+  until: is.number({ min: 0 }),
   network: is.anything,
   pins: is.anything,
   timers: is.anything,

@@ -59,7 +59,7 @@ export function validateParts(value: unknown): void {
 
 /** Checks the keys and the values that do not depend on the scenario's nodes. */
 function checkFields(value: unknown, where: string): Parts {
-  const time = is.time(undefined, 0)
+  const time = is.time({ min: 0 })
   const object = is.satisfying('an object', is.isObject)
   const properties = is.list(
     is.satisfying<Property>(
@@ -123,7 +123,7 @@ function checkFaultSource(value: unknown, where: string): unknown {
   if ('generate' in value) return is.callback()(value.generate, locate(where, 'generate'))
   // `faultTrigger` and `scriptedScenario` have validated what they return.
   if ('trigger' in value || 'script' in value) return value
-  const time = is.time(undefined, 0)
+  const time = is.time({ min: 0 })
   const fault = is.anything
   return 'at' in value
     ? is.options({ at: time, fault }, ['at', 'fault'])(value, where)

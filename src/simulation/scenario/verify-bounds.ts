@@ -142,7 +142,7 @@ export function validateVerifyBounds(
   nodes: readonly string[],
   where: string,
 ): void {
-  const count = is.integer(undefined, 0)
+  const count = is.integer({ min: 0 })
   const node = is.node(nodes)
   const fields = is.satisfying("fields of the node's state, such as { vote: 'no' }", is.isObject)
   is.options<VerifyBounds>({

@@ -56,7 +56,7 @@ const parseOptions = is.settings({
   ...endpointOptions,
   arrivals: checkArrivals(evenly(50)),
   via: is.nullable(is.name()),
-  changeKeyAfter: is.integer(100),
+  changeKeyAfter: is.integer({ default: 100 }),
   bug: is.nullable(is.name()),
 })
 

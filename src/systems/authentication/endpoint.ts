@@ -55,7 +55,7 @@ export interface Endpoint extends Required<EndpointOptions> {
   inbound: Record<NodeId, Inbound>
 }
 
-export const endpointOptions = { secrets: is.names(), windowSize: is.integer(64) }
+export const endpointOptions = { secrets: is.names(), windowSize: is.integer({ default: 64 }) }
 
 /**
  * Creates an endpoint with no history.

@@ -62,7 +62,7 @@ const parseOptions = is.settings({
       value.every((trick) => allAttacks.includes(trick)),
     allAttacks,
   ),
-  often: is.perMillion(500_000),
+  often: is.perMillion({ default: 500_000 }),
 })
 
 const node = defineNode<Meddler, Sealed, ReturnType<typeof parseOptions>>('meddler', {

@@ -96,7 +96,7 @@ export const clusterValidators = {
   files: is.record(is.anything),
   scale: checkFactor,
   speed: checkFactor,
-  taskOverhead: is.time(undefined, 0),
+  taskOverhead: is.time({ min: 0 }),
   maxAttempts: is.integer(),
   hdfs: is.record(is.anything),
 }

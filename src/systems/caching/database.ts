@@ -55,9 +55,9 @@ const parseOptions = is.settings({
   caches: is.names([]),
   replicas: is.names([]),
   isReplica: is.boolean(false),
-  shipEvery: is.time(ms(50)),
+  shipEvery: is.time({ default: ms(50) }),
   work: checkDuration(ms(5)),
-  slots: is.integer(4),
+  slots: is.integer({ default: 4 }),
   bug: is.nullable(is.oneOf(['leaves-invalidation-to-writers'])),
 })
 

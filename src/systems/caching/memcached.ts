@@ -71,12 +71,12 @@ export interface Memcached {
 }
 
 const parseOptions = is.settings({
-  capacity: is.integer(Number.MAX_SAFE_INTEGER),
+  capacity: is.integer({ default: Number.MAX_SAFE_INTEGER }),
   ttl: is.nullable(is.time()),
-  leaseFor: is.time(seconds(10)),
-  staleFor: is.time(seconds(1), 0),
-  holdOff: is.time(seconds(2), 0),
-  markerFor: is.time(seconds(10)),
+  leaseFor: is.time({ default: seconds(10) }),
+  staleFor: is.time({ default: seconds(1), min: 0 }),
+  holdOff: is.time({ default: seconds(2), min: 0 }),
+  markerFor: is.time({ default: seconds(10) }),
   bug: is.nullable(
     is.oneOf(['stores-without-a-token', 'leases-to-every-miss', 'adds-without-hold-off']),
   ),

@@ -177,7 +177,7 @@ const checkOptions = is.options<CassandraClientOptions>({
   attempts: is.integer(),
   ...paceShape,
   workload: checkWorkload,
-  operations: is.integer(undefined, 0),
+  operations: is.integer({ min: 0 }),
   timeout: is.time(),
   bug: (bug) => selectRules(bug as string),
 })

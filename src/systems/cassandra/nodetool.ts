@@ -52,7 +52,7 @@ const checkOptions = is.options<NodetoolOptions>(
   {
     commands: is.list(
       is.settings({
-        after: is.time(undefined, 0),
+        after: is.time({ min: 0 }),
         node: is.name(),
         command: is.oneOf(['repair', 'decommission']),
       }),

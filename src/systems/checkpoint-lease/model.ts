@@ -60,8 +60,8 @@ type Settings = ReturnType<typeof resolveModelOptions>
 
 const initialVolatileState = { executed: 0, lease: 0, reported: 0, turn: 'none' } as const
 const parseOptions = is.settings({
-  replicas: is.integer(3),
-  leases: is.integer(2),
+  replicas: is.integer({ default: 3 }),
+  leases: is.integer({ default: 2 }),
   bug: is.nullable(is.name()),
 })
 

@@ -131,7 +131,7 @@ const checkOptions = is.options<CheckpointingReplicaOptions>({
   takes: is.time(),
   lease: is.time(),
   heartbeat: is.time(),
-  electionTimeout: is.range('[ms(150), ms(300)]'),
+  electionTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   bug: is.anything,
 })
 

@@ -76,7 +76,7 @@ const checkOptions = is.options<CrdtClientOptions>(
   {
     replica: is.name(),
     updates: is.callback(),
-    operations: is.integer(undefined, 0),
+    operations: is.integer({ min: 0 }),
     retryEvery: is.time(),
     ...paceShape,
   },

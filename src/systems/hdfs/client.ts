@@ -145,7 +145,7 @@ function validateRequest<R extends HdfsRequest>(original: R): R {
     is.integer()(request.replication ?? 1, `replication of ${where}`)
   if (type === 'setReplication') is.integer()(request.replication, `replication of ${where}`)
   if (type === 'read' || type === 'locate')
-    is.integer(undefined, 0)(request.block ?? 0, `block of ${where}`)
+    is.integer({ min: 0 })(request.block ?? 0, `block of ${where}`)
   if (type === 'rename') {
     checkPath(request.to, `to of ${where}`)
     if (request.to.startsWith(`${path}/`))

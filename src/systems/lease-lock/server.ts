@@ -118,7 +118,7 @@ export const serverShape: is.Shape<LeaseServerOptions> = {
   ttl: is.time(),
   lookEvery: is.time(),
   heartbeat: is.time(),
-  electionTimeout: is.range('[ms(150), ms(300)]'),
+  electionTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   bug: is.anything,
 }
 

@@ -92,11 +92,11 @@ export interface Backend {
 
 const parseOptions = is.settings({
   work: checkDuration({ type: 'exponential', min: 0, mean: ms(10) }),
-  slots: is.integer(1),
-  queue: is.integer(Number.MAX_SAFE_INTEGER, 0),
+  slots: is.integer({ default: 1 }),
+  queue: is.integer({ default: Number.MAX_SAFE_INTEGER, min: 0 }),
   dropsExpired: is.boolean(true),
-  errors: is.perMillion(0),
-  coldFor: is.time(0, 0),
+  errors: is.perMillion({ default: 0 }),
+  coldFor: is.time({ default: 0, min: 0 }),
   coldWork: checkDuration(ms(50)),
   calls: is.names([]),
   service: is.name('service'),

@@ -53,7 +53,12 @@ export function mesh(options: MeshOptions): Mesh {
   validateCalls(services)
   const listInstances = (service: string) =>
     Array.from(
-      { length: is.integer(2)(services[service]!.instances, `mesh.${service}.instances`) },
+      {
+        length: is.integer({ default: 2 })(
+          services[service]!.instances,
+          `mesh.${service}.instances`,
+        ),
+      },
       (_, index) => `${service}${index + 1}`,
     )
   const balancers = new Map(

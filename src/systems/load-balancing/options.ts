@@ -141,35 +141,51 @@ const parseOptions = is.settings({
   servers: is.names(),
   policy: is.oneOf(policies, 'round-robin'),
   weights: is.record(is.integer()),
-  balance: is.number(1.25),
-  errorPenalty: is.time(seconds(1)),
+  balance: is.number({ default: 1.25 }),
+  errorPenalty: is.time({ default: seconds(1) }),
   timeout: is.nullable(is.time()),
   retry: is.nullable(
     is.settings({
-      attempts: is.integer(3),
-      backoff: is.time(ms(25), 0),
-      backoffMax: is.time(ms(250), 0),
+      attempts: is.integer({ default: 3 }),
+      backoff: is.time({ default: ms(25), min: 0 }),
+      backoffMax: is.time({ default: ms(250), min: 0 }),
     }),
   ),
-  budget: is.nullable(is.settings({ tokens: is.integer(10), ratio: is.perMillion(100_000) })),
-  breaker: is.nullable(is.settings({ failures: is.integer(5), openFor: is.time(seconds(5)) })),
-  throttling: is.nullable(is.settings({ factor: is.number(2), halfLife: is.time(seconds(10)) })),
+  budget: is.nullable(
+    is.settings({
+      tokens: is.integer({ default: 10 }),
+      ratio: is.perMillion({ default: 100_000 }),
+    }),
+  ),
+  breaker: is.nullable(
+    is.settings({
+      failures: is.integer({ default: 5 }),
+      openFor: is.time({ default: seconds(5) }),
+    }),
+  ),
+  throttling: is.nullable(
+    is.settings({ factor: is.number({ default: 2 }), halfLife: is.time({ default: seconds(10) }) }),
+  ),
   healthChecks: is.nullable(
-    is.settings({ every: is.time(seconds(1)), fall: is.integer(2), rise: is.integer(2) }),
+    is.settings({
+      every: is.time({ default: seconds(1) }),
+      fall: is.integer({ default: 2 }),
+      rise: is.integer({ default: 2 }),
+    }),
   ),
   outliers: is.nullable(
     is.settings({
-      failures: is.integer(5),
-      every: is.time(seconds(10)),
-      volume: is.integer(100),
-      deviations: is.number(1.9, 0),
-      ejectFor: is.time(seconds(30)),
-      atMost: is.perMillion(100_000),
+      failures: is.integer({ default: 5 }),
+      every: is.time({ default: seconds(10) }),
+      volume: is.integer({ default: 100 }),
+      deviations: is.number({ default: 1.9, min: 0 }),
+      ejectFor: is.time({ default: seconds(30) }),
+      atMost: is.perMillion({ default: 100_000 }),
     }),
   ),
   sites: is.names([]),
-  spillBelow: is.perMillion(700_000, 1),
-  panicBelow: is.perMillion(500_000),
+  spillBelow: is.perMillion({ default: 700_000, min: 1 }),
+  panicBelow: is.perMillion({ default: 500_000 }),
   bug: is.nullable(is.name()),
 })
 

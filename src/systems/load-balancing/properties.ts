@@ -240,7 +240,7 @@ export function goodputRecovers(
   options: { readonly inARow?: number; readonly within?: Micros } = {},
 ): Property {
   const { inARow, within } = is.settings({
-    inARow: is.integer(30),
+    inARow: is.integer({ default: 30 }),
     within: is.nullable(is.time()),
   })(options, 'goodputRecovers')
   const name = 'goodput recovers'

@@ -46,8 +46,8 @@ export interface Traffic {
 const parseOptions = is.settings({
   to: is.names(),
   arrivals: checkArrivals(),
-  deadline: is.time(seconds(3)),
-  keys: is.integer(100),
+  deadline: is.time({ default: seconds(3) }),
+  keys: is.integer({ default: 100 }),
   skew: is.oneOf([0, 1, 2], 0),
 })
 

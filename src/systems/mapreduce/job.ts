@@ -55,13 +55,13 @@ const validators = {
   ...submissionOptionChecks,
   input: validatePaths,
   output: validatePath,
-  reducers: is.integer(undefined, 0),
+  reducers: is.integer({ min: 0 }),
   map: is.callback(),
   combine: is.callback(),
   reduce: is.callback(),
   partition: is.callback(),
   skipBadRecords: is.boolean(),
-  costPerRecord: is.time(undefined, 0),
+  costPerRecord: is.time({ min: 0 }),
 }
 
 /**

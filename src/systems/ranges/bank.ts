@@ -65,7 +65,7 @@ const checkOptions = is.options<RangeBankOptions>(
   {
     accounts: is.record(is.signedInteger()),
     driver: is.name(),
-    operations: is.integer(undefined, 0),
+    operations: is.integer({ min: 0 }),
     timeout: is.time(),
     ...paceShape,
     bug: (bug) => selectRules(bug as string),

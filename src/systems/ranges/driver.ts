@@ -146,7 +146,7 @@ const definition = defineNode<
   },
 })
 
-const stepShape = { type: is.anything, at: is.time(undefined, 0), key: is.string() }
+const stepShape = { type: is.anything, at: is.time({ min: 0 }), key: is.string() }
 
 const checkStep = is.variants<Step, 'type'>('type', {
   split: is.settings(stepShape),
@@ -159,10 +159,10 @@ const checkOptions = is.options<PlacementDriverOptions>(
   {
     stores: is.list(is.name(), { min: 1 }),
     every: is.time(),
-    splitFrom: is.limit(is.integer(undefined, 0)),
+    splitFrom: is.limit(is.integer({ min: 0 })),
     mergeUpTo: is.limit(is.signedInteger()),
     balances: is.boolean(),
-    draws: is.integer(undefined, 0),
+    draws: is.integer({ min: 0 }),
     steps: is.list(checkStep),
     numbered: is.boolean(),
     bug: (bug) => selectRules(bug as string),

@@ -53,7 +53,7 @@ export const storeShape: is.Shape<RangeStoreOptions> = {
   replicas: is.integer(),
   reportEvery: is.time(),
   heartbeat: is.time(),
-  electionTimeout: is.range('[ms(150), ms(300)]'),
+  electionTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   reads: is.oneOf(['read-index', 'lease']),
   driftBound: validateDriftBound,
   snapshotThreshold: is.integer(),

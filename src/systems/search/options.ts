@@ -95,10 +95,10 @@ const parseOptions = is.settings({
     'a list, such as sampleDocuments(100)',
     Array.isArray,
   ),
-  shards: is.integer(4),
-  replicas: is.integer(2),
+  shards: is.integer({ default: 4 }),
+  replicas: is.integer({ default: 2 }),
   work: checkDuration(ms(2)),
-  deadline: is.time(ms(200)),
+  deadline: is.time({ default: ms(200) }),
   hedge: is.nullable(
     is.settings({
       after: is.nullable(is.time()),
@@ -107,16 +107,20 @@ const parseOptions = is.settings({
         (value) => value > 0 && value < 100,
         95,
       ),
-      budget: is.perMillion(100_000),
-      burst: is.integer(10),
+      budget: is.perMillion({ default: 100_000 }),
+      burst: is.integer({ default: 10 }),
     }),
   ),
   tied: is.boolean(false),
   probation: is.nullable(
-    is.settings({ slowerThan: is.time(), strikes: is.integer(3), probeEvery: is.time(ms(100)) }),
+    is.settings({
+      slowerThan: is.time(),
+      strikes: is.integer({ default: 3 }),
+      probeEvery: is.time({ default: ms(100) }),
+    }),
   ),
   scoring: is.oneOf(['global', 'local'], 'global'),
-  spareCategories: is.integer(10, 0),
+  spareCategories: is.integer({ default: 10, min: 0 }),
   bug: is.nullable(is.name()),
 })
 

@@ -60,7 +60,7 @@ export const rootNode = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
 export const searchRoot: NodeKind<SearchRoot> = rootNode
 
 const validateText = is.satisfying<string>('a text', (value) => typeof value === 'string')
-const validateCount = is.integer(undefined, 0)
+const validateCount = is.integer({ min: 0 })
 
 function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
   const { leaves, shards, tied, hedge, deadline, spareCategories, rules } = ctx.options

@@ -33,7 +33,7 @@ export function sampleDocuments(howMany: number): SearchDocument[] {
   const pickSkewed = (words: readonly string[]) =>
     words[random.int(0, random.int(0, words.length - 1))]!
   return Array.from(
-    { length: is.integer(undefined, 0)(howMany, 'the number of sampleDocuments') },
+    { length: is.integer({ min: 0 })(howMany, 'the number of sampleDocuments') },
     (_, index) => ({
       id: `doc${index + 1}`,
       text: Array.from({ length: random.int(2, 8) }, () => pickSkewed(animals)).join(' '),
@@ -81,9 +81,9 @@ const parseOptions = is.settings({
       Array.isArray(value) && value.length > 0 && value.every((text) => typeof text === 'string'),
     animals.slice(1).map((animal, index) => `${animals[index]} ${animal}`),
   ),
-  k: is.integer(5, 0),
-  categories: is.integer(0, 0),
-  clicks: is.perMillion(0),
+  k: is.integer({ default: 5, min: 0 }),
+  categories: is.integer({ default: 0, min: 0 }),
+  clicks: is.perMillion({ default: 0 }),
 })
 
 const users = defineNode<SearchUsers, SearchMessage, ReturnType<typeof parseOptions>, 'arrival'>(

@@ -50,7 +50,7 @@ const validators = {
   ...clusterValidators,
   applications: is.list(is.anything),
   parallelism: is.integer(),
-  cacheSize: is.integer(undefined, 0),
+  cacheSize: is.integer({ min: 0 }),
   maxStageAttempts: is.integer(),
   shuffleService: is.boolean(),
   bug: is.oneOf(Object.keys(sparkBugs)),

@@ -76,7 +76,7 @@ export class Rdd<Item> {
 
   /** The same records, with an extra compute time of `perRecord` µs each. */
   costing(perRecord: Micros): Rdd<Item> {
-    is.time(undefined, 0)(perRecord, 'the argument of costing(…)')
+    is.time({ min: 0 })(perRecord, 'the argument of costing(…)')
     return this.derive(
       'costing',
       { type: 'narrow', compute: (parents) => parents[0]!, cost: perRecord },
@@ -214,7 +214,7 @@ export class Rdd<Item> {
 
   /** The first `count` records. Computes all partitions. */
   take(count: number): Action<Item[]> {
-    is.integer(undefined, 0)(count, 'the argument of take(…)')
+    is.integer({ min: 0 })(count, 'the argument of take(…)')
     const takeFirst = (records: readonly Item[]) => records.slice(0, count)
     return this.resultAction('take', takeFirst, takeFirst)
   }

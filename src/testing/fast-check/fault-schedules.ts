@@ -42,11 +42,11 @@ function validate(nodes: readonly string[], constraints: FaultScheduleConstraint
     {
       until: is.time(),
       budget: is.options<Budget>(
-        { atMost: is.integer(undefined, 0), countPartitions: is.boolean() },
+        { atMost: is.integer({ min: 0 }), countPartitions: is.boolean() },
         ['atMost'],
       ),
-      lastFor: is.range('[ms(10), ms(50)]', 0),
-      maxLength: is.integer(undefined, 0),
+      lastFor: is.range({ example: '[ms(10), ms(50)]', min: 0 }),
+      maxLength: is.integer({ min: 0 }),
       victims: is.list(is.node(nodes), { min: 1, distinct: true }),
       // `selectFaultKinds` validates these three.
       include: is.anything,

@@ -35,7 +35,7 @@ export interface KeyedOperationConstraints extends OperationConstraints {
   readonly keys?: number
 }
 
-const operationChecks = { maxLength: is.integer(undefined, 0), pause: is.time(undefined, 0) }
+const operationChecks = { maxLength: is.integer({ min: 0 }), pause: is.time({ min: 0 }) }
 const checkKeyed = is.options<KeyedOperationConstraints>({ ...operationChecks, keys: is.integer() })
 const checkUnkeyed = is.options<OperationConstraints>(operationChecks)
 

@@ -33,10 +33,10 @@ export interface PinnedNetworkConstraints {
 }
 
 const parseConstraints = is.settings<Required<PinnedNetworkConstraints>>({
-  latencyMax: is.time(ms(20)),
-  delayMax: is.time(ms(1_000)),
-  messages: is.integer(100),
-  maxLength: is.integer(32, 0),
+  latencyMax: is.time({ default: ms(20) }),
+  delayMax: is.time({ default: ms(1_000) }),
+  messages: is.integer({ default: 100 }),
+  maxLength: is.integer({ default: 32, min: 0 }),
 })
 
 /**

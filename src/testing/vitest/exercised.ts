@@ -19,7 +19,7 @@ import { isRun } from './received.ts'
 /** Counts by name of injected fault kinds, exercised properties and reached notes. */
 type Tally = ReadonlyMap<string, number>
 
-const parseOptions = is.settings({ seeds: is.integer(100) })
+const parseOptions = is.settings({ seeds: is.integer({ default: 100 }) })
 
 /**
  * `expect(run).toHaveExercised('leader crashed with uncommitted entries')`. Also accepts a batch or

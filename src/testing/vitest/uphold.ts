@@ -67,7 +67,11 @@ const checkUpholdOptions = is.options<UpholdOptions>(
   {
     ...explanationChecks,
     ...corpusChecks,
-    seeds: is.either(Array.isArray, is.range('[101, 200]', Number.MIN_SAFE_INTEGER), is.integer()),
+    seeds: is.either(
+      Array.isArray,
+      is.range({ example: '[101, 200]', min: Number.MIN_SAFE_INTEGER }),
+      is.integer(),
+    ),
     token: is.name(),
   },
   [],

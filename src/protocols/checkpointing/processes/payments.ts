@@ -5,7 +5,10 @@ import type { GlobalState, Process } from '../process.ts'
 export function payments(
   options: { readonly balance?: number } = {},
 ): Process<{ balance: number }, { readonly amount: number }> {
-  const { balance } = is.settings({ balance: is.number(100, 0) })(options, 'payments()')
+  const { balance } = is.settings({ balance: is.number({ default: 100, min: 0 }) })(
+    options,
+    'payments()',
+  )
   return {
     name: 'payments',
     initial: () => ({ balance }),

@@ -9,7 +9,10 @@ import type { Process } from '../process.ts'
 export function spreadingWork(
   options: { readonly amount?: number } = {},
 ): Process<{ work: number }, { readonly work: number }> {
-  const { amount } = is.settings({ amount: is.integer(20, 0) })(options, 'spreadingWork()')
+  const { amount } = is.settings({ amount: is.integer({ default: 20, min: 0 }) })(
+    options,
+    'spreadingWork()',
+  )
   return {
     name: 'spreading work',
     // The process with the smallest id starts with all the work.

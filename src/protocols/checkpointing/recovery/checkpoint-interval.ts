@@ -8,7 +8,7 @@ import * as is from '../../../options/checks.ts'
  * @param betweenFailures The mean time between failures (M).
  */
 export function checkpointInterval(cost: Micros, betweenFailures: Micros): Micros {
-  is.number(undefined, 0)(cost, 'checkpointInterval(cost)')
-  is.number(undefined, 0)(betweenFailures, 'checkpointInterval(betweenFailures)')
+  is.number({ min: 0 })(cost, 'checkpointInterval(cost)')
+  is.number({ min: 0 })(betweenFailures, 'checkpointInterval(betweenFailures)')
   return Math.round(Math.sqrt(2 * cost * betweenFailures))
 }

@@ -128,7 +128,7 @@ function getGlobalState(nodes: readonly NodeView<Recoverable>[]): GlobalState {
  * crashes caused, and `state.undone` the checkpoints that the latest one undid.
  */
 export function rollbackIsBounded(options: { readonly checkpoints: number }): Property {
-  const { checkpoints } = is.settings({ checkpoints: is.integer(undefined, 0) })(
+  const { checkpoints } = is.settings({ checkpoints: is.integer({ min: 0 }) })(
     options,
     'rollbackIsBounded()',
   )

@@ -88,7 +88,7 @@ export function streamGoesOn(options: {
   readonly checkpoints: number
   readonly within?: Micros
 }): Property {
-  const shape = { checkpoints: is.integer(undefined, 0), within: is.time(undefined, 0) }
+  const shape = { checkpoints: is.integer({ min: 0 }), within: is.time({ min: 0 }) }
   const { checkpoints, ...deadline } = is.options<typeof options>(shape, ['checkpoints'])(
     options,
     'streamGoesOn()',

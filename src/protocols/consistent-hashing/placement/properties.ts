@@ -162,7 +162,7 @@ const checkMovementOptions = is.options<MovementOptions>({
     'a share from 0 to 1',
     (value) => Number.isFinite(value) && value >= 0 && value <= 1,
   ),
-  surprise: is.number(undefined, 0),
+  surprise: is.number({ min: 0 }),
 })
 
 /**

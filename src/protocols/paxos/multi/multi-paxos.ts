@@ -62,7 +62,7 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
 const checkOptions = is.options<MultiPaxosOptions>({
   quorums: (value, option) => validateQuorums(value as Quorums, { option }),
   machine: checkStateMachine,
-  leaderTimeout: is.range('[ms(150), ms(300)]'),
+  leaderTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   heartbeat: is.time(),
   snapshotThreshold: is.integer(),
   masterLease: is.time(),

@@ -111,12 +111,12 @@ const checkOptions = is.options<RaftAdministratorOptions>(
   {
     servers: is.list(is.name(), { min: 1 }),
     steps: is.list(
-      is.options<RaftAdministratorStep>({ at: is.time(undefined, 0), request: checkRequest }, [
+      is.options<RaftAdministratorStep>({ at: is.time({ min: 0 }), request: checkRequest }, [
         'at',
         'request',
       ]),
     ),
-    draws: is.integer(undefined, 0),
+    draws: is.integer({ min: 0 }),
     membersMin: is.integer(),
     timeout: is.time(),
     numbered: is.boolean(),

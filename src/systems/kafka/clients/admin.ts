@@ -93,7 +93,7 @@ export const kafkaAdmin: NodeFactory<KafkaAdmin, KafkaAdminOptions> = Object.ass
       const { replicas, leader } = withoutUndefined(
         is.options<typeof command>(
           {
-            at: is.time(undefined, 0),
+            at: is.time({ min: 0 }),
             partition: checkName,
             replicas: is.list(is.string(), { min: 1, distinct: true }),
             leader: is.string(),

@@ -18,7 +18,7 @@ import {
 } from './calls.ts'
 
 export const commonClientShape = {
-  startAt: is.time(undefined, 0),
+  startAt: is.time({ min: 0 }),
   requestTimeout: is.time(),
   retryBackoff: is.time(),
 }

@@ -102,7 +102,7 @@ export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> 
           group: checkName,
           transactionalId: checkName,
           protocol: checkGroupProtocol,
-          openFor: is.time(undefined, 0),
+          openFor: is.time({ min: 0 }),
           ...commonClientShape,
         },
         ['from', 'to', 'group', 'transactionalId'],

@@ -125,14 +125,14 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
       is.options<typeof options>(
         {
           topic: checkName,
-          records: is.either(Array.isArray, is.anything, is.integer(undefined, 0)),
+          records: is.either(Array.isArray, is.anything, is.integer({ min: 0 })),
           keys: is.integer(),
           acks: is.oneOf([0, 1, 'all']),
           idempotence: is.boolean(),
-          retries: is.integer(undefined, 0),
+          retries: is.integer({ min: 0 }),
           maxInFlight: is.integer(),
           batchSize: is.integer(),
-          linger: is.time(undefined, 0),
+          linger: is.time({ min: 0 }),
           measure: is.string(),
           ...paceShape,
           ...commonClientShape,
@@ -148,7 +148,7 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
     for (const record of records)
       withoutUndefined(
         is.options<typeof record>(
-          { at: is.time(undefined, 0), key: is.string(), value: is.anything },
+          { at: is.time({ min: 0 }), key: is.string(), value: is.anything },
           ['at', 'value'],
         )(record, `a record of ${where}`),
       )

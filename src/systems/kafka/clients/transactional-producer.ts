@@ -74,7 +74,7 @@ export const kafkaTransactionalProducer: NodeFactory<
           transactionalId: checkName,
           transactions: is.integer(),
           size: is.integer(),
-          openFor: is.time(undefined, 0),
+          openFor: is.time({ min: 0 }),
           abortEvery: is.integer(),
           ...paceShape,
           ...commonClientShape,

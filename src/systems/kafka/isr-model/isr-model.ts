@@ -78,7 +78,7 @@ export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
       is.options<typeof options>({
         replicas: is.integer(),
         records: is.integer(),
-        maxLeaderEpoch: is.integer(undefined, 0),
+        maxLeaderEpoch: is.integer({ min: 0 }),
         symmetry: is.boolean(),
         replication: is.oneOf(['high-watermark', 'kip-101', 'kip-279', 'kip-320']),
         bug: is.oneOf([

@@ -87,12 +87,12 @@ const parseOptions = is.settings({
   servers: is.names(),
   spare: is.names([]),
   balancers: is.names(),
-  min: is.integer(1),
-  target: is.perMillion(600_000, 10_000),
-  tolerance: is.perMillion(100_000),
-  every: is.time(seconds(15), 10),
-  stabilisation: is.time(minutes(5), 0),
-  startUp: is.time(seconds(30), 0),
+  min: is.integer({ default: 1 }),
+  target: is.perMillion({ default: 600_000, min: 10_000 }),
+  tolerance: is.perMillion({ default: 100_000 }),
+  every: is.time({ default: seconds(15), min: 10 }),
+  stabilisation: is.time({ default: minutes(5), min: 0 }),
+  startUp: is.time({ default: seconds(30), min: 0 }),
   bug: is.nullable(is.name()),
 })
 

@@ -24,7 +24,7 @@ const parseOptions = is.settings({
     'a queue, such as mmc({ rate: 50, work: ms(10) })',
     ({ percentile }) => typeof percentile === 'function',
   ),
-  at: is.time(undefined, 0),
+  at: is.time({ min: 0 }),
   measure: is.name('formula'),
 })
 

@@ -9,7 +9,7 @@ import { type Autoscaler, autoscaler } from './autoscaler.ts'
 
 /** The number of starting and serving servers stays between `min` and `max`. */
 export function sizeStaysWithin(min: number, max: number): Property {
-  is.integer(undefined, is.integer()(min, 'min of sizeStaysWithin(min, max)'))(
+  is.integer({ min: is.integer()(min, 'min of sizeStaysWithin(min, max)') })(
     max,
     'max of sizeStaysWithin(min, max)',
   )
@@ -28,7 +28,7 @@ export function sizeStaysWithin(min: number, max: number): Property {
  * one peak needs one reversal.
  */
 export function sizeDoesNotSwing(turns: number): Property {
-  is.integer(undefined, 0)(turns, 'turns of sizeDoesNotSwing(turns)')
+  is.integer({ min: 0 })(turns, 'turns of sizeDoesNotSwing(turns)')
   return alwaysWithMemory(
     'the size does not swing',
     autoscaler,

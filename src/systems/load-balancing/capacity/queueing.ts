@@ -25,7 +25,7 @@ export interface Equilibrium {
   percentile(percent: number): number
 }
 
-const demandValidators = { rate: is.number(undefined, 0), work: is.time() }
+const demandValidators = { rate: is.number({ min: 0 }), work: is.time() }
 const validatePercentile = is.satisfying<number>(
   'above 0 and below 100, such as 99',
   (value) => value > 0 && value < 100,
@@ -59,10 +59,10 @@ export function erlangC(servers: number, load: number): number {
 
 /** M/M/c: exponential service times and one queue shared by `servers` (default 1). */
 export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium {
-  const { work, servers } = is.settings({ ...demandValidators, servers: is.integer(1) })(
-    queue,
-    'mmc',
-  )
+  const { work, servers } = is.settings({
+    ...demandValidators,
+    servers: is.integer({ default: 1 }),
+  })(queue, 'mmc')
   const load = getOfferedLoad(queue)
   const spareCapacity = servers - load
   const waits = erlangC(servers, load)
@@ -113,7 +113,7 @@ function findSmallestAbove(floor: number, isEnough: (value: number) => boolean):
 export function mg1Mean(queue: Demand & { readonly deviation: number }): number {
   const { work, deviation } = is.settings({
     ...demandValidators,
-    deviation: is.number(undefined, 0),
+    deviation: is.number({ min: 0 }),
   })(queue, 'mg1Mean')
   const load = getOfferedLoad(queue)
   return load < 1

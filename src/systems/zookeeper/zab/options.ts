@@ -47,8 +47,8 @@ export type ZabSettings = Required<Omit<ZabOptions, 'bug'>> & { readonly rules: 
 /** The options that ZooKeeper shares with Zab. */
 export const zabShape = {
   tick: is.time(),
-  initLimit: is.integer(undefined, 2),
-  syncLimit: is.integer(undefined, 2),
+  initLimit: is.integer({ min: 2 }),
+  syncLimit: is.integer({ min: 2 }),
   finalizeWait: is.time(),
   snapCount: is.limit(is.integer()),
   bug: is.anything,
