@@ -14,8 +14,9 @@ import { type TypeScript, withTypeScript } from './typescript.ts'
 /**
  * The output format for an ES module.
  * - `await`, `yield`: a function body that suspends at each static import with that keyword. It
- *   needs the variables `$lcExports`, `$lcObject`, `$lcImport` and `$meta`; `await` also needs
- *   `$lcLink`. With `yield`, files compiled to CommonJS also suspend at their static imports.
+ *   needs the variables `$lcExports`, `$lcObject`, `$lcImport` and `$meta`, which stand for
+ *   `exports`, `Object`, `import()` and `import.meta`; `await` also needs `$lcLink`, which loads a
+ *   static import. With `yield`, files compiled to CommonJS also suspend at their static imports.
  * - `bundle`: an ES module, as input for a bundler.
  */
 export type Output = 'await' | 'yield' | 'bundle'

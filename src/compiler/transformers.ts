@@ -1,5 +1,6 @@
 // TypeScript's CommonJS output already has live bindings and hoisted function exports. These
 // transformers add the remaining ES module semantics, so that a module can run as a function body.
+// The loader provides the `$lc…` and `$meta` variables.
 import type ts from 'typescript-6'
 import { hasSpecifier, isDynamicImport, isImportMeta } from './module-syntax.ts'
 import type { TypeScript } from './typescript.ts'

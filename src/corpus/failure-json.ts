@@ -3,7 +3,7 @@ import type { FailureRecord } from '../explore/replay/failure-record.ts'
 
 /**
  * Formats a failure record as diff-friendly JSON, with one line per field, fault, operation and
- * pinned message (a message whose delivery the plan fixes).
+ * pinned message (one with a fixed delivery) of its plan, the run's inputs.
  */
 export function formatFailureJson(failure: FailureRecord): string {
   return `${formatJson(toJsonValue(failure), '', 0)}\n`

@@ -13,13 +13,13 @@ export interface SavedOutcome {
   readonly property: string
   /**
    * `reproduced`: it fails with the saved trace. `drifted`: it fails with a different trace.
-   * `unfit`: the plan or property no longer matches the scenario. `undecided` also covers a
+   * `unfit`: its saved inputs or property no longer matches the scenario. `undecided` also covers a
    * scenario that fails to load and a handler that never returns.
    */
   readonly outcome: ReplayOutcome | 'unfit'
   /** The violation message, or the reason why the replay was inconclusive. */
   readonly message: string | null
-  /** If the replay throws, the error's type and place. */
+  /** If the replay throws, the error's type and source location. */
   readonly origin?: string
   /** True if the scenario expects this property to be violated. */
   readonly declared: boolean

@@ -45,12 +45,13 @@ import { Transmission } from './transport/transmission.ts'
 
 /** The components of a running simulation. */
 export interface RunComponents extends LoopComponents {
-  readonly transmission: Transmission
   /** Decides each sent message's latency, loss and duplication. */
-  readonly traffic: Traffic | null
+  readonly transmission: Transmission
   /** Models shared bandwidth; `null` if the scenario sets no limits. */
-  readonly departures: Departures
+  readonly traffic: Traffic | null
   /** Holds outgoing messages until their sender is no longer busy. */
+  readonly departures: Departures
+  /** Applies partitions and blocked links to messages that are already in flight. */
   readonly inFlight: InFlight
   readonly delays: MessageDelays
   readonly connections: Connections
@@ -79,6 +80,8 @@ export function assembleRun(
   const hasMachines = Object.keys(scenario.machines).length > 0
   const locations = hasMachines ? resolveLocations(nodes, scenario.machines, topology) : null
   const network = new Network(nodes, scenario.network, plan.seed, locations)
+  // `fates` is the caller's own policy for each message's latency, loss and duplication.
+  // `plan.network` is a deterministic network, which with `keepsLinks` respects the topology.
   const deliveryPolicy =
     options.fates ??
     (plan.network?.keepsLinks
@@ -136,6 +139,7 @@ export function assembleRun(
   environment.attach(instances, membership)
   const intruder = new Intruder(recorder, network, transmission, connections, nodes)
   const delays = new MessageDelays(eventList, recorder, scenario, nodes)
+  // `every` is the sampling interval of the built-in metrics, in µs.
   const { every } = scenario.measures
   if (every !== undefined) {
     workScheduler.enableMetrics()
@@ -162,6 +166,7 @@ export function assembleRun(
     indexes,
     options.watch,
   )
+  // A driver node runs the body of an inline test, and may control the whole run.
   if (instances.some(({ spec }) => spec.definition.isDriver))
     environment.control = new RunControl(instances, eventList, observer, checker)
   const durability = new Durability(eventList, departures)
@@ -212,6 +217,7 @@ export function assembleRun(
   // Scheduled before the heal, so that they come first at equal times.
   for (const { at, fault } of plan.faults) eventList.schedule(at, entryKinds.fault, -1, fault)
   if (scenario.healAt !== null) eventList.schedule(scenario.healAt, entryKinds.heal, -1, null)
+  // Reactions are fault triggers and scripts, which act on the nodes' outputs and sent messages.
   let controls: RunControls | null = null
   const readsSends = checker.reads('onSend') || reactsToSends(scenario)
   if (options.record || readsSends || checker.reads('onOutput') || hasReactions(scenario)) {
@@ -264,6 +270,7 @@ function createInstance(
   if (clock) instance.clock = new NodeClock(clock)
   const overrides = plan.initial?.[id]
   if (overrides) Object.assign(instance.state, clone(overrides))
+  // `storage.persist` is the time in µs that a write of persistent fields takes.
   if (scenario.storage.persist > 0) instance.trackDurability()
   instance.ctx.operations = plan.operations[id] ?? []
   return instance

@@ -6,7 +6,9 @@ import type { NodeInstance } from '../node/instance/node-instance.ts'
 /** The subset of `Simulation` that checkpoints use, declared here to avoid an import cycle. */
 interface Copyable<Sim> {
   readonly now: number
+  /** The run's nodes. */
   readonly hosts: readonly NodeInstance[]
+  /** Returns a deep copy, and the number of objects that were copied. */
   copy(earlier?: Sim, eventsMax?: number): { readonly copy: Sim; readonly objects: number }
 }
 
@@ -30,8 +32,8 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
 
   /**
    * Saves a simulation between two events; it must have been created with `rewindable`, which
-   * records generator inputs. Returns `null` if a generator has used its disk, a Node.js program is
-   * running, or a state holds an object that cannot be copied.
+   * records generator inputs. Returns `null` if a generator has used its disk, a Node.js program or
+   * inline test (a driver node) is running, or a state holds an object that cannot be copied.
    * @param earlier A previous checkpoint to share unchanged objects with.
    */
   static tryCreate<Sim extends Copyable<Sim>>(
@@ -89,12 +91,15 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
  */
 export class Checkpoints<Sim extends Copyable<Sim>> {
   private readonly checkpoints: Checkpoint<Sim>[] = []
-  private readonly divisor: number
+  private readonly gapDivisor: number
+  /** The position at which to take the next checkpoint. */
   private nextDue = intervalMin
 
-  /** @param divisor A seek re-executes at most 1/`divisor` of the run. */
-  constructor(divisor: number) {
-    this.divisor = divisor
+  /**
+   * @param gapDivisor The gap after a checkpoint is at least its position divided by this.
+   */
+  constructor(gapDivisor: number) {
+    this.gapDivisor = gapDivisor
   }
 
   takeIfDue(position: number, simulation: Sim): void {
@@ -120,7 +125,7 @@ export class Checkpoints<Sim extends Copyable<Sim>> {
       checkpoint === null
         ? intervalMin
         : Math.max(intervalMin, checkpoint.objectCount / objectsPerEvent)
-    this.nextDue = position + Math.max(gapMin, position / this.divisor)
+    this.nextDue = position + Math.max(gapMin, position / this.gapDivisor)
     if (checkpoint !== null) this.checkpoints.push(checkpoint)
   }
 }

@@ -1,3 +1,6 @@
+// Keeps simulated code deterministic. While it runs, globals such as `Math.random` and `setTimeout`
+// are replaced by traps: functions that throw and name the `ctx` method to use.
+
 import { cloneGraph } from '../data/clone.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
@@ -60,6 +63,7 @@ export function withDeterminismGuard<Result>(body: () => Result): Result {
       if (!selfGuardingGlobals.has(trap.original)) trap.owner[trap.name] = trap.trap
     }
   try {
+    // The activity tells the watchdog for hung handlers whether user code is running.
     return runAsActivity(activities.events, body)
   } finally {
     // Restore before decrementing, because a timeout may terminate execution here too.

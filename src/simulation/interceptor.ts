@@ -18,11 +18,14 @@ export type InterceptedEvent =
     }
   | { readonly type: 'timeout'; readonly name: string }
   /**
-   * The completion of `ctx.work`. `message` is `null` for a node written as a generator function.
+   * The completion of simulated CPU or disk work (`ctx.work`). `message` is `null` for a node
+   * written as a generator function.
    */
   | { readonly type: 'worked'; readonly message: AnyMessage | null }
+  /** The completion of an fsync. */
   | { readonly type: 'synced' }
 
+/** The sender, the recipient's index, the message's type name, the message and its request id. */
 export type SendArguments = Parameters<SimulatedEnvironment['send']>
 
 export interface Interceptor {
@@ -33,7 +36,10 @@ export interface Interceptor {
   handle(instance: NodeInstance, event: InterceptedEvent, proceed: () => void): void
   /** Called for each message that a node sends; returns the message that is sent in its place. */
   send(...args: SendArguments): AnyMessage
-  /** Whether the running handler's outputs and messages are to be hidden from their readers. */
+  /**
+   * Whether the running handler's outputs and messages are to be hidden from properties, fault
+   * triggers and scripts.
+   */
   isSuppressing?(): boolean
 }
 

@@ -12,8 +12,9 @@ import {
 } from './simulation.ts'
 
 /**
- * Runs a scenario to its end. The result is a pure function of the scenario and the seed or plan.
- * With `record`, the trace is produced lazily, by a rerun on first access.
+ * Runs a scenario to its end. The result is a pure function of the scenario and the seed or plan
+ * (the inputs that a seed generates: faults and client operations). With `record`, the trace is
+ * produced lazily, by a rerun on first access.
  * @throws UsageError without a seed or plan, or if virtual time stops advancing.
  * @example
  * const run = simulate(election, { seed: 1 })
@@ -40,11 +41,12 @@ function runGuarded(scenario: Scenario, options: SimulationOptions): Run {
  * const { n1 } = rewind(trace!, ms(250))
  */
 export function rewind(trace: Trace, time: Micros): Readonly<Record<string, unknown>> {
-  const { scenario, plan, checkpoints, handled } = trace
+  const { scenario, plan, checkpoints, handled: eventCount } = trace
   const simulation =
-    checkpoints.findLatest(({ now }) => now <= time)?.resume(handled) ??
+    checkpoints.findLatest(({ now }) => now <= time)?.resume(eventCount) ??
     new Simulation(scenario, { plan })
   const startEvents = simulation.events
+  // Repeat the faults that were injected by hand, each after the same number of events.
   for (const { afterEvents, at, fault } of trace.injected ?? []) {
     if (at > time) break
     if (afterEvents < startEvents) continue

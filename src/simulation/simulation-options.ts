@@ -78,7 +78,8 @@ export interface SimulationOptions {
   /** Decides timer delays, replacing those that the plan fixes. */
   readonly timers?: TimerPolicy
   /**
-   * A hook for tools that observe nodes, such as the guided search. It must not change their state.
+   * A hook for tools that observe nodes, such as coverage collection. It must not change their
+   * state.
    */
   readonly watch?: NodeWatcher
   /** A hook for tools that alter the effects of events, such as `explain`. */
@@ -106,5 +107,6 @@ export const checkSimulationOptions = is.options<SimulationOptions>(
     interceptor: is.anything,
   },
   [],
+  // Likely mistakes, each with the option to suggest instead.
   { seeds: 'seed', trace: 'record' },
 )

@@ -65,7 +65,10 @@ export interface Run {
   readonly sent?: readonly SentMessage[]
   /** If the scenario has fault triggers or a script: the faults that they injected, in order. */
   readonly triggered?: readonly TimedFault[]
-  /** With `perils`: the run's fault coverage. */
+  /**
+   * With the `perils` option: the run's fault coverage, that is, which situations that exercise
+   * recovery code occurred.
+   */
   readonly perils?: readonly FaultCoveragePoint[]
   /** With `record`: the run's trace. */
   readonly trace?: Trace
@@ -83,8 +86,9 @@ export interface Injected {
 export interface Trace {
   readonly scenario: Scenario
   readonly plan: Plan
+  /** The journal: the ordered log of everything that happened. */
   readonly events: Journal
-  /** How many events were handled; the journal has more entries. */
+  /** How many events were handled. `events` has more entries, such as for lost messages. */
   readonly handled: number
   /** Saved states from which the run can be resumed. */
   readonly checkpoints: Checkpoints<Simulation>
@@ -112,6 +116,7 @@ export class Simulation {
    */
   private readonly rerunOptions: SimulationOptions | null
   private eventsMax: number
+  /** The faults injected through `inject`. */
   private readonly injected: Injected[] = []
   private started = false
   /** Whether the last `steps` call found no more events before the end time. */
@@ -139,6 +144,7 @@ export class Simulation {
     this.scenario = scenario
     this.plan = plan
     this.nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    // With 2, the gap after a checkpoint is half its position, so gaps grow geometrically.
     this.checkpoints = options.record ? new Checkpoints(2) : null
     this.until = Math.min(
       options.until ?? scenario.until,
@@ -168,7 +174,10 @@ export class Simulation {
     return this.components.recorder.events
   }
 
-  /** Bytes sent between racks so far; 0 unless the hardware sets `card` or `uplink`. */
+  /**
+   * Bytes sent between racks so far; 0 unless the hardware limits network interface (`card`) or
+   * rack `uplink` bandwidth.
+   */
   get uplinkBytes(): number {
     return this.components.traffic?.uplinkBytes ?? 0
   }
@@ -328,6 +337,7 @@ export class Simulation {
       if (instance.isMember && !this.components.checker.stopped)
         this.components.nodeEvents.boot(instance, -1)
     this.components.checker.onStart()
+    // Without a time at which faults end, liveness properties count from the start.
     if (this.scenario.healAt === null) this.components.observer.onHeal()
     return true
   }

@@ -34,7 +34,7 @@ export interface Selection {
 
 /**
  * The saved failures to replay for a scenario.
- * @param corpus the user's `corpus` option
+ * @param corpus the folder of saved failures, if the user named one
  */
 export function selectSavedFailures(
   scenario: Scenario,
@@ -52,6 +52,7 @@ export function selectSavedFailures(
       : allRoots.flatMap((root) => findScenarioFile(root, fileOption) ?? [])
   const ownPaths = [...location.paths, ...givenPaths]
 
+  // Whether there is evidence that the file defines another scenario.
   const isForeign = (path: string): boolean => {
     const exported = loaded.get(path)
     // A copy under another title, `{ ...scenario, title }`, still has the same `nodes` object.
@@ -60,6 +61,7 @@ export function selectSavedFailures(
         ownPaths.length > 0 ||
         (exported.title !== scenario.title && exported.nodes !== scenario.nodes)
       )
+    // `isInline`: the file defines its scenario itself, rather than re-exporting one.
     const { isInline = false, title = null } = readDefinition(path) ?? {}
     return isInline && (ownPaths.length > 0 || (title !== null && title !== scenario.title))
   }

@@ -11,7 +11,10 @@ import type { Plan } from '../simulation/scenario/plan.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { type Palette, plainPalette } from './palette.ts'
 
-/** A plan that violates a property of its scenario, and how it was found. */
+/**
+ * A plan (a run's inputs: faults, operations and seed) that violates a property of its scenario,
+ * and how it was found.
+ */
 export interface FailingPlan {
   readonly scenario: Scenario
   readonly plan: Plan
@@ -48,7 +51,7 @@ export interface ExplainedFailure {
   readonly text: (palette?: Palette, saved?: SavedFile) => string
 }
 
-/** For longer tokens the report gives the seed instead. */
+/** A token encodes a failure as one string. For longer ones the report gives the seed instead. */
 const tokenLengthMax = 4_000
 
 /**

@@ -1,3 +1,6 @@
+// Selects the one property that a test checks. A scenario lists its properties under `holds` (must
+// hold), `violates` (expected to fail) and `reaches` (must occur in some run).
+
 import type { Property } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'

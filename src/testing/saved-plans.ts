@@ -1,3 +1,6 @@
+// Replays saved failures in tests. Each has a plan (the run's inputs), and they are kept in a
+// folder called the corpus.
+
 import { relative } from 'node:path'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { allowedFaults } from '../explore/batch.ts'
@@ -18,6 +21,7 @@ import type { ScenarioLocation } from './scenario-file.ts'
 export interface ReplayedPlan {
   readonly failure: FailureRecord
   readonly run: Run
+  /** Whether the property held in the replay. */
   readonly finding: PropertyOutcome
 }
 
@@ -31,16 +35,16 @@ export function replaySavedFailure(scenario: Scenario, failure: FailureRecord): 
 }
 
 /**
- * A saved failure that does not pass: either its run, or a message that says why it could not be
- * run or decided.
+ * A saved failure that does not pass: either its run, with a sentence on where it came from
+ * (`found`), or a message that says why it could not be run or decided.
  */
 export type FailingSavedFailure =
   | (ReplayedPlan & { readonly saved: SavedFile; readonly found: string })
   | { readonly message: string }
 
 /**
- * Replays the saved failures of the properties in `scenario.holds`, and those of handlers that
- * threw. Returns the first that does not pass, or `null`.
+ * Replays the saved failures of the properties that must hold (`scenario.holds`), and those of
+ * handlers that threw. Returns the first that does not pass, or `null`.
  * @param corpus the user's `corpus` option
  * @param failsTest whether a run that does not pass should fail the test
  */
@@ -85,7 +89,11 @@ export function findFailingSavedFailure(
   return { message: `The saved failure ${broken.path} cannot be read: ${broken.reason}\n${advice}` }
 }
 
-/** @throws UsageError if the plan does not fit, or if its property was renamed or removed. */
+/**
+ * Replays a failure that is known to belong to this scenario; `null` if it does not concern this
+ * test. `exported` is the scenario as its file exports it.
+ * @throws UsageError if the plan does not fit, or if its property was renamed or removed.
+ */
 function replayOwn(
   scenario: Scenario,
   { failure, exported }: SelectedFailure,
@@ -94,6 +102,7 @@ function replayOwn(
     const replayed = replaySavedFailure(scenario, failure)
     return exported !== undefined && lacksAddedNode(scenario, exported, replayed) ? null : replayed
   }
+  // Throws if the property no longer exists.
   if (exported !== undefined) restrictToFailure(exported, failure)
   return null
 }
@@ -150,6 +159,7 @@ export function formatUndecided(property: string, subject: string): string {
 export interface SaveTarget {
   readonly scenario: Scenario
   readonly name: string | null
+  /** Whether the scenario itself lists the property. */
   readonly isDeclared: boolean
 }
 

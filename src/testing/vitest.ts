@@ -22,8 +22,8 @@ type Asymmetric = ReturnType<ExpectStatic['anything']>
 interface LightconeMatchers {
   /**
    * Asserts that a property holds in a run, or in all seeds of a scenario, at least one of which
-   * must exercise it. A failure is shrunk and explained. With `token`, that saved failure is
-   * replayed instead of seeds.
+   * must exercise it. A failure is shrunk and explained. With `token`, a failure encoded as a
+   * string, that failure is replayed instead of seeds.
    *
    * @example
    * ```ts
@@ -37,16 +37,16 @@ interface LightconeMatchers {
     options?: ExplainedOptions,
   ) => MatcherResult<this>
   /**
-   * Asserts that a run, a batch or some seed of a scenario reached a `sometimes`, exercised a
-   * property or injected a kind of fault.
+   * Asserts that a run, a batch or some seed of a scenario reached a `sometimes` property,
+   * evaluated a property where it could have failed, or injected a kind of fault.
    */
   toHaveExercised: (
     what: Property | string,
     options?: { readonly seeds?: number },
   ) => MatcherResult<this>
   /**
-   * Asserts determinism: a run, or a scenario with a seed, has the same trace hash when repeated in
-   * plain, immutable and recorded mode.
+   * Asserts determinism: a run, or a scenario with a seed, has the same trace hash when repeated as
+   * is, with immutable states, and with trace recording.
    */
   toReplayIdentically: () => MatcherResult<this>
 }

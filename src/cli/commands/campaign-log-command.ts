@@ -6,12 +6,16 @@ import { validateReportPath, writeLogReport } from '../pages/campaign-log-page.t
 import { parseDurationMs } from './run/run-options.ts'
 
 export interface LedgerCommandOptions {
+  /** How far back runs count as recent, such as `24h`. */
   readonly since: string
   readonly report?: string
   readonly json?: true
 }
 
-/** `lightcone ledger`: summarizes the campaign log without running anything. */
+/**
+ * `lightcone ledger`: summarizes the campaign log (the "ledger"), in which `run --for` records its
+ * results.
+ */
 export async function ledgerCommand(
   path: string | undefined,
   options: LedgerCommandOptions,

@@ -84,8 +84,8 @@ interface Row {
   readonly saved: SavedFailure
   readonly outcome: SavedOutcome
   /**
-   * The number of faults, operations and pinned messages (those whose delivery the plan fixes),
-   * formatted for display.
+   * The number of faults, operations and pinned messages (those with a fixed delivery) in the
+   * failure's plan (its inputs), formatted for display.
    */
   readonly size: string
   readonly json: unknown
@@ -104,6 +104,7 @@ async function replayCorpus({ saved }: Corpus, { stall }: CorpusCommandOptions):
     for (const [index, entry] of entries.entries()) {
       const outcome = outcomes[index]!
       const { plan, scenario, property } = entry.failure
+      // `conditions` are the enabled conditional faults.
       const count = {
         faults: plan.faults.length + plan.conditions.length,
         operations: Object.values(plan.operations).flat().length,

@@ -60,6 +60,7 @@ export async function demoCommand(
   printIndented(`${formatCount(events)} events in ${took} s. ${failing} runs are not linearizable.`)
 
   printStep(2, `Shrink the first failure, seed ${seed}.`)
+  // `also: []` and `alone`: shrink this failure only, without trying other seeds.
   const task: ExplainTask = {
     file,
     seed,
@@ -79,6 +80,8 @@ export async function demoCommand(
     },
   )
   progressLine.clear()
+  // The size of the run's inputs (`plan`) before and after shrinking; `pins` counts the messages
+  // whose delay matters.
   const { before, after, plan } = explanation
   printIndented(
     `${pluralize(before.faults, 'partition')} → ${after.faults}, ${before.operations} operations → ${after.operations}, ${before.pins} random delays → ${after.pins}`,
@@ -126,6 +129,7 @@ async function findFirstFailure(loaded: LoadedScenario, { line, ...search }: Sea
       ...search,
       stall: STALL_TIMEOUT_MS,
       strategy: 'random',
+      // Do not stop early when coverage saturates.
       untilQuiet: null,
       checkDeterminism: false,
     },

@@ -64,12 +64,13 @@ function formatDiff(nameA: string, nameB: string, result: DiffResult): string {
       ...formatScriptLines('B', onlyB),
       '',
     )
+  // `sentence` describes the divergence, and `parting` holds the transcript lines around it.
   if (difference === null) lines.push('They are the same run.')
   else lines.push(difference.sentence, '', ...formatDivergence(difference.parting, 'A', 'B'))
   return lines.join('\n')
 }
 
-/** Longer scripts are truncated. */
+/** A script lists a run's faults and operations, one per line. Longer ones are truncated. */
 const MAX_SCRIPT_LINES = 12
 
 function formatScriptLines(name: string, lines: readonly string[]): string[] {
@@ -89,6 +90,7 @@ function formatRunSummary(
     violations.length > 0
       ? `violates ${violations.map(({ property }) => property).join(', ')}`
       : verdict
+  // A replay token, which starts like `lc1_`, is abbreviated.
   const label = /^lc\d_/.test(name)
     ? `${name.slice(0, 12)}…`
     : /^-?\d+$/.test(name)

@@ -26,12 +26,14 @@ import { requireReportName, writeReport } from '../pages/html-report.ts'
 
 export interface ExplainCommandOptions {
   readonly seed?: string
+  /** Scenario parameters, each as `name=value`. */
   readonly param?: readonly string[]
   readonly property?: string
   /** Other failing seeds, comma-separated. */
   readonly also?: string
   /** Explain this failure even if another seed shrinks to a smaller counterexample. */
   readonly alone: boolean
+  /** The time limit for shrinking and analysis, such as `8s`. */
   readonly budget: string
   /** Print the full explanation without truncating it. */
   readonly full: boolean
@@ -73,6 +75,7 @@ export async function explainCommand(
       stall: parseTime(options.stall) / 1000,
       nodes: Object.keys(scenario.nodes),
       signal: interrupt.signal,
+      // A plan is a candidate set of inputs; `pins` counts its messages with a fixed delivery.
       onProgress: ({ size: { faults, operations, nodes, pins }, trials, isAnalysing }) =>
         progressLine.show(() =>
           isAnalysing
@@ -100,6 +103,7 @@ export async function explainCommand(
   const text = explanationText(explanation, { full: options.full === true }) + budgetHint
   const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY
   console.log(`${wrapIndented(text, width)}\n\nTo see it again:\n  ${command}`)
+  // `instead` names the seed that was explained in place of this one, if any.
   const usedOtherSeed = explanation.instead !== null
   if (usedOtherSeed) {
     const seedArgs =

@@ -28,7 +28,10 @@ export interface GradeCommandOptions {
 /** Time (ms) and memory (MB) limits for one submission. */
 const limits = { time: 30_000, memory: 1024 }
 
-/** `lightcone grade`: grades one student's answers, or a class with one folder per student. */
+/**
+ * `lightcone grade`: grades one student's answers to the course's exercises, or a class with one
+ * folder per student.
+ */
 export async function gradeCommand(
   folder: string,
   options: GradeCommandOptions,
@@ -103,6 +106,8 @@ function readStudentSubmissions(path: string, { exercises }: CourseFolder): Subm
 }
 
 function toJsonRecord({ student, exercise, attempt: { verdict, printed } }: GradedAnswer) {
+  // `found` is the checker's message, `printed` the answer's console output, and `run` the run to
+  // show.
   const { passed, found, run } = verdict
   return { student, exercise: exercise.name, passed, found, printed, run }
 }

@@ -29,11 +29,14 @@ import { siteCommand } from './site-command.ts'
 
 export interface LearnCommandOptions {
   readonly course?: string
+  /** The folder for the student's answers. */
   readonly folder?: string
   /** Do only the last exercise of each topic. */
   readonly fast?: true
   readonly list?: true
+  /** Validate the course instead of taking it. */
   readonly check?: true
+  /** Export the course as a static website into this folder. */
   readonly site?: string
 }
 
@@ -245,6 +248,7 @@ class LessonSession {
     this.render()
   }
 
+  /** Grades the student's answer or, if there is none, the starter code (`start`). */
   private grade(exercise: ExerciseFolder): Promise<Attempt> {
     return this.sandboxes.grade(
       exercise.checkerPath,

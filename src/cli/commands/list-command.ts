@@ -44,12 +44,14 @@ function print(rows: readonly Row[], { json: asJson }: ListCommandOptions): void
 /** @param from `'lightcone'` for built-in scenarios; appears in the JSON output */
 function createScenarioRows(scenarios: readonly LoadedScenario[], from?: 'lightcone'): Row[] {
   return scenarios.map(({ file: { name }, scenario: { title, holds, violates } }) => {
+    // `holds` are the properties that must hold, and `violates` those expected to fail.
     const names = (properties: typeof holds) => properties.map((property) => property.name)
     const json = { scenario: name, title, holds: names(holds), violates: names(violates), from }
     return { name, text: title, json }
   })
 }
 
+/** Lists `bugZoo`, the catalogue of bugs that can be switched on in the built-in protocols. */
 function createBugRows(): Row[] {
   const width = Math.max(...bugZoo.map(({ protocol }) => protocol.length))
   return bugZoo.map((bug) => ({

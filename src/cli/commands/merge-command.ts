@@ -25,7 +25,7 @@ export interface MergeCommandOptions extends ReportingOptions {
 
 /**
  * `lightcone merge`: reports a sharded run as if one machine had run it, using the shards' result
- * files.
+ * files ("parts").
  */
 export async function mergeCommand(
   args: readonly string[],
@@ -41,6 +41,7 @@ export async function mergeCommand(
   ])
   const scenarios = await loadFoundFiles(files.map((file) => ({ ...file, isNamed: true })))
   const shardingPlan = { ...run, scenarios: scenarios.length }
+  // `stall` is the watchdog timeout in ms.
   const { signal, stall } = session
   const dispatcher = new Dispatcher(workers)
   const progress = session.createProgressReporter({
@@ -54,6 +55,7 @@ export async function mergeCommand(
         signal,
         stall,
         progress,
+        // Do not stop early when coverage saturates.
         untilQuiet: null,
       })
       for (const generation of assignGenerations(shardingPlan, scenarioIndex)) {

@@ -20,9 +20,12 @@ import {
 import { ProgressLine } from '../output/progress-line.ts'
 
 export interface MutateCommandOptions {
+  /** The files or lines to mutate, such as `lock.ts:12,queue.ts`. */
   readonly only?: string
+  /** The number of mutants to test. */
   readonly sample?: string
   readonly seeds: string
+  /** `random` runs only seeds; `adversary` adds runs in which a search picks the faults. */
   readonly strategy: string
   readonly jobs?: string
   readonly json?: true
@@ -84,7 +87,7 @@ export async function mutateCommand(
   }
 }
 
-/** Describes a failure of the unmutated code. */
+/** Describes a failure of the unmutated code. `type` and `number` name the run, as in "seed 7". */
 function describeBaselineFailure(
   { scenario, type, number, reason }: FailedTrial,
   scenarios: readonly ScenarioFile[],

@@ -23,7 +23,9 @@ import { parseWhatIf, runWhatIf, type WhatIfOptions } from './what-if-command.ts
 
 export interface ReplayCommandOptions extends WhatIfOptions {
   readonly seed?: string
+  /** Scenario parameters, each as `name=value`. */
   readonly param?: readonly string[]
+  /** Where to stop: a time, an event number or an event's description. */
   readonly until?: string
   readonly expectPass?: true
   readonly export?: string
@@ -35,7 +37,7 @@ export interface ReplayCommandOptions extends WhatIfOptions {
 
 /**
  * `lightcone replay`: prints a seed or saved failure event by event, optionally with a modified
- * plan.
+ * plan (the run's inputs: faults, operations and seed).
  */
 export async function replayCommand(
   name: string,
@@ -87,6 +89,7 @@ async function replay(
     console.log(
       `\nThe nodes at ${formatTime(run.endedAt)}, after event #${run.lines}:\n${formatNodeStates(run.nodes)}`,
     )
+  // The script is the plan as text; `dueFaults` counts the faults scheduled before the end.
   console.log(`\nThe script:\n${abbreviateScript(run.script, run.dueFaults).replace(/^/gm, '  ')}`)
   const violated = run.violations[0]?.property
   if (violated !== undefined && until === null)

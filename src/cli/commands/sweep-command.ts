@@ -82,6 +82,7 @@ export async function sweepCommand(
     seeds,
     stall: parseTime(options.stall) / 1000,
     strategy: 'random',
+    // Do not stop early when coverage saturates.
     untilQuiet: null,
     checkDeterminism: false,
     signal: interrupted,
@@ -125,6 +126,7 @@ function parseSweepParameters(
   args: readonly string[],
 ): SweepParameter[] {
   const sweepParameters = args.map(parseSweepParameter)
+  // `variable` holds a parameterized scenario's default values.
   const names = Object.keys(scenario.variable?.parameters ?? {})
   if (sweepParameters.length === 0)
     throw new UsageError(
@@ -206,9 +208,9 @@ function formatTables(
     metricName,
     ...formatColumns([
       [...names, 'mean', 'median', '90 %', '99 %'],
-      ...points.map(({ parameters, measures: found }) => [
+      ...points.map(({ parameters, measures }) => [
         ...names.map((name) => String(parameters[name])),
-        ...formatCells(found[metricName]),
+        ...formatCells(measures[metricName]),
       ]),
     ]),
   ])
@@ -219,6 +221,7 @@ function formatCells(overview: MetricOverview | undefined): string[] {
   const { unit, mean, median, p90, p99 } = overview
   return [
     formatEstimate(mean, unit),
+    // Each percentile is computed per seed, and then averaged over the seeds.
     ...[median, p90, p99].map((statistic) => formatQuantity(statistic.mean, unit)),
   ]
 }

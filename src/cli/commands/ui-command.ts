@@ -20,6 +20,7 @@ export interface UiCommandOptions {
   readonly seed?: string
   readonly port?: string
   readonly open: boolean
+  /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
 }
 

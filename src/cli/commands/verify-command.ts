@@ -31,7 +31,9 @@ import { stepThrough } from './step-command.ts'
 
 export interface VerifyCommandOptions {
   readonly seed?: string
+  /** The search order, such as `breadth` or `random`. */
   readonly order: string
+  /** The number of walks for the order `random`. */
   readonly walks?: string
   readonly jobs?: string
   /** State-space reductions to enable. */
@@ -47,6 +49,7 @@ export interface VerifyCommandOptions {
   /** Time limit for shrinking a counterexample. */
   readonly budget: string
   readonly json?: true
+  /** Choose each transition interactively instead of searching. */
   readonly step?: true
   /** Watchdog timeout for one handler, such as `10s`. */
   readonly stall: string
@@ -84,6 +87,7 @@ export async function verifyCommand(
       scenarios.length,
     )
     if (checkpointHeader !== null) {
+      // `source` is the hash of the scenario's code, which version 0.1.0 computed differently.
       const isLegacyDigest =
         checkpointHeader.source !== identity!.source &&
         checkpointHeader.source === (await legacySourceDigest(file))
@@ -108,6 +112,7 @@ export async function verifyCommand(
       resume:
         checkpointHeader === null ? null : { path: options.resume!, took: checkpointHeader.took },
     }
+    // `took` is the search time before the checkpoint, in ms.
     const startTime = Date.now() - (checkpointHeader?.took ?? 0)
     const result = await runModelChecker(task, {
       jobs,

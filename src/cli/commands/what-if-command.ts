@@ -1,3 +1,6 @@
+// `replay --without` and `--inject`: reruns a seed or saved failure with a modified plan (the run's
+// inputs), and compares it with the original.
+
 import { formatCommand } from '../../corpus/shell-command.ts'
 import type { WhatIf } from '../../explore/replay/what-if.ts'
 import { describeTimedFault } from '../../faults/describe.ts'
@@ -15,7 +18,9 @@ import { formatDivergence } from '../output/divergence-text.ts'
 import { abbreviateScript, describeViolation, formatRunSummary } from '../output/explained-run.ts'
 
 export interface WhatIfOptions {
+  /** The entries to remove, such as `fault#2` or a node. */
   readonly without: readonly string[]
+  /** The times of the injected faults that do not state their own. */
   readonly at: readonly string[]
   readonly inject: readonly string[]
 }
@@ -41,6 +46,7 @@ export function parseWhatIf({ without, at, inject }: WhatIfOptions): WhatIf | nu
   return { without, inject: inject.map(toTimedFault) }
 }
 
+/** Whether a fault's text includes its time, as in script lines, transcript lines and JSON. */
 function hasTime(text: string): boolean {
   return /^\s*(at |fault#|! |\{.*"at":)/.test(text)
 }
@@ -62,6 +68,7 @@ export async function runWhatIf(
       nodes: Object.keys(scenario.nodes),
     },
   )
+  // `script` is the plan as text, and `dueFaults` the number of faults scheduled before the end.
   const { previousViolations, run, script, dueFaults, difference, token } = result
   const violated = run.violations.map(({ property }) => property)
   console.log(

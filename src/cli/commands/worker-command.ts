@@ -22,6 +22,7 @@ import { parseDurationMs } from './run/run-options.ts'
 
 export interface WorkerCommandOptions {
   readonly jobs?: string
+  /** Exit after this long without work, such as `10m`. */
   readonly idle?: string
 }
 

@@ -24,6 +24,7 @@ export function applyParamOptions(
       )
     if (values.has(name))
       throw new UsageError(`Expected each parameter to be set once, got --param ${name} twice.`)
+    // `variable` holds a parameterized scenario's default values.
     values.set(name, parseValue(text, scenario.variable?.parameters[name]))
   }
   const parameters = Object.fromEntries(values)
@@ -36,6 +37,7 @@ export function applyParamOptions(
       error.message = `With --param ${args.join(' --param ')}: ${error.message}`
     throw error
   }
+  // `pinParameters` fixes the values, so that saved failures record them.
   return { file: { ...file, parameters }, scenario: pinParameters(scenario, parameters) }
 }
 

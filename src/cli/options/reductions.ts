@@ -7,7 +7,11 @@ import type { Reductions } from '../../verify/states/transition-system.ts'
  * sleep sets.
  */
 export const OPT_IN_REDUCTIONS = ['sleep'] as const satisfies readonly (keyof Reductions)[]
-/** State-space reductions that are enabled by default. `Reductions` describes each. */
+/**
+ * State-space reductions that are enabled by default. `symmetry` merges states that differ only by
+ * a permutation of nodes, `unheard` drops messages that have no handler, and `idle` skips
+ * deliveries that would change nothing.
+ */
 export const DEFAULT_REDUCTIONS = [
   'symmetry',
   'unheard',

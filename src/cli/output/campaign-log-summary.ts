@@ -1,3 +1,7 @@
+// Summarizes the campaign log (the "ledger"), in which `run --for` records its results. A "run"
+// here is one invocation of that command, and a "situation" is an abstract state, the unit of
+// coverage.
+
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { countSeeds, mergeRanges } from '../../runner/campaign/seed-range.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
@@ -12,8 +16,8 @@ import { formatColumns } from './columns.ts'
 import { formatCount, pluralize } from './number-format.ts'
 
 /**
- * A failure's status relative to the scenario's previous run. `back` means that it reappeared:
- * older runs had it, but the previous one did not.
+ * A failure's status relative to the scenario's previous run: seen for the first time (`new`),
+ * reappeared after that run (`back`), seen in both (`still`), or no longer seen (`gone`).
  */
 type Status = 'new' | 'back' | 'still' | 'gone'
 
@@ -24,6 +28,7 @@ export interface ScenarioSummary {
   readonly code: 'new' | 'changed' | 'same'
   /** Distinct seeds in the recent runs. */
   readonly seeds: number
+  /** Distinct seeds run on the latest version of the scenario and of lightcone. */
   readonly seedsOfLatestCode: number
   /** Distinct seeds in the whole log. */
   readonly seedsInAll: number

@@ -8,7 +8,10 @@ export interface GradedAnswer {
   readonly attempt: Attempt
 }
 
-/** Formats a class's results per exercise, and the most common failure in the hardest one. */
+/**
+ * Formats the results of a class of students per course exercise, and the most common failure in
+ * the hardest one.
+ */
 export function formatClassTable(
   exercises: readonly ExerciseFolder[],
   gradedAnswers: readonly GradedAnswer[],

@@ -7,8 +7,8 @@ import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { rewind, simulate } from '../../simulation/simulate.ts'
 
 /**
- * Returns one line per fault and per client response, with the role and term of the responding Raft
- * server.
+ * Runs a plan (a run's inputs) for `lightcone demo`. Returns one line per fault and per client
+ * response, with the role and term of the responding Raft server.
  */
 export function formatDemoTimeline(scenario: Scenario, plan: Plan): string[] {
   const { trace, history } = simulate(scenario, { plan, record: true })
@@ -17,9 +17,11 @@ export function formatDemoTimeline(scenario: Scenario, plan: Plan): string[] {
   for (const { kind, at, cause, detail } of trace!.events) {
     if (kind === 'fault') rows.push({ at, description: describeFault(detail as Fault) })
     if (kind !== 'return' || cause === null) continue
+    // The event that caused the client's return is the delivery of a response from `peer`.
     const server = trace!.events.at(cause)!.peer!
     const { role, currentTerm } = rewind(trace!, at)[server] as Server
     const { process, input, output } = history[(detail as { operation: number }).operation]!
+    // `f` is the operation's name, `read` or `write`.
     const { f, key, value } = input as { f: string; key: string; value?: unknown }
     const description = `${process} ${f}s ${key} = ${String(value ?? output) || 'nothing'}`
     rows.push({ at, description, responder: `${server}, ${role.type} of term ${currentTerm}` })

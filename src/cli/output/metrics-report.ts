@@ -61,12 +61,14 @@ function formatRow(
   return [
     `  ${name}`,
     formatEstimate(mean, unit),
+    // Each percentile is computed per seed, and then averaged over the seeds.
     ...[median, p90, p99].map((statistic) => formatQuantity(statistic.mean, unit)),
     formatQuantity(max, unit),
     formatCount(count),
   ]
 }
 
+/** Formats a statistical property's verdict (`answer`) and its message (`sentence`). */
 function formatPropertyResult(
   name: string,
   { answer, sentence }: DistributionVerdict,

@@ -37,7 +37,10 @@ export function collectTestedMutants(
   })
 }
 
-/** Returns one JSON record per mutant, and one for the mutation score. */
+/**
+ * Returns one JSON record per mutant, and one for the mutation score. In a record, `place` is the
+ * source location, `fate` the result, and `by` the property or error that killed the mutant.
+ */
 export function createMutantRecords(
   tested: readonly TestedMutant[],
   scenarios: readonly ScenarioFile[],

@@ -30,6 +30,7 @@ export interface RunReport extends TableOptions {
   readonly outcomes: readonly ScenarioOutcome[]
   /** For each outcome, the lines about its failing seeds. */
   readonly failures: readonly (readonly string[])[]
+  /** The files among the saved failures that could not be parsed. */
   readonly unreadable: readonly UnreadableFile[]
   readonly code: ExitCode
 }
@@ -65,6 +66,7 @@ export function formatRunTotals(report: RunReport): string {
     ...(guidedRuns > 0 ? [`${formatCount(guidedRuns)} adversarial`] : []),
     ...(saved.length > 0 ? [pluralize(saved.length, 'saved failure')] : []),
   ]
+  // `eventsOfGames` counts the events of guided runs.
   const events = sum(({ events, eventsOfGames }) => events + eventsOfGames)
   const hiddenCounts = {
     warning: splitWarnings(report).hidden.length,

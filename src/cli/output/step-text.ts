@@ -14,6 +14,7 @@ export function formatStep({ type, node, from, message, timer, file, over }: Hap
     return `connection ${over} ends at ${node}: ${getDisconnectReason(message)}`
   if (message !== undefined)
     return `${type} ${from} → ${node} ${shortJson(message)}${over === undefined ? '' : ` over ${over}`}`
+  // A newline separates a timer's name from its key.
   if (timer !== undefined) return `${type} ${node} ${timer.replace('\n', ' of ')}`
   if (type === 'synced') return `fsync of ${file} ends at ${node}`
   if (type === 'writeBack') return `${node} writes ${file} back`

@@ -1,3 +1,6 @@
+// Formats each scenario's result for `run`. A scenario lists the properties that must hold
+// (`holds`) and those expected to fail (`violates`), and `batch` aggregates its runs.
+
 import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { formatRunName } from '../../explore/adversary/run-name.ts'
@@ -125,10 +128,12 @@ export function getReportedStatus(
 export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions): string {
   const { scenario, batch, trouble, complete } = outcome
   const unexpectedSaved = findUnexpected(outcome, saved).length
+  // `difference` means nondeterminism, and `sentence` is the error message.
   if (trouble?.type === 'difference')
     return `${formatRunName(trouble.seed)} is nondeterministic: ${trouble.sentence}`
   if (trouble !== null) return `${formatRunName(trouble.seed)}: ${trouble.sentence}`
   const verdict = evaluateBatch(scenario, batch)
+  // `notShown` lists the expected violations that never occurred.
   const parts: string[] = []
   if (verdict.violated.length > 0)
     parts.push(
@@ -145,6 +150,7 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
       `${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`,
     )
   if (!complete) parts.push('stopped')
+  // `judgements` holds the results of statistical properties.
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
     .filter((name) => verdict.judgements[name]?.answer === 'violated')
@@ -179,7 +185,8 @@ export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): strin
 }
 
 /**
- * Lists the fault coverage points (situations in which a fault could be injected) that no run hit.
+ * Lists the fault coverage points (situations in which a fault could be injected) that no run hit
+ * (`neverMet`).
  */
 export function formatCoverageGaps(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) =>
@@ -242,7 +249,8 @@ export function formatFailureReport(
       `${colorize('red', '✗')} ${file.name}, ${formatRunName(seed)}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
       describe(failure).replace(/^/gm, '  '),
       ...(index === 0 && replayWarning !== null ? [`  ${replayWarning}`] : []),
-      // An adversary-guided run has no seed. It is replayed from its saved failure file.
+      // A guided run has no seed, only its own inputs (`plan`). It is replayed from its saved
+      // failure file.
       ...(plan
         ? []
         : [

@@ -1,3 +1,7 @@
+// Formats the progress and results of the model checker. In its statistics, `generated` counts the
+// transitions examined, `unchanged` the self-loops among them, `ends` the terminal states, and
+// `levels` the states at each depth. `took` is the search time in ms.
+
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import { toJsonValue } from '../../data/serialize.ts'
@@ -68,12 +72,13 @@ export function formatVerification(
       `  '${violation.property}' is violated after ${pluralize(violation.depth, 'step')}${isShownBelow ? '' : formatMessageSuffix(violation)}`,
     )
     if (!isExpected && !isExplained) lines.push(...formatCounterexample(violation))
+    // `replays` is true if simulating the counterexample's inputs (`plan`) reproduces it.
     if (!violation.replays && violation.property !== deadlock)
       lines.push(`  ${explainReplayMismatch(violation)}`)
     // Only liveness violations have a `cycle`: the index where the endless loop starts, or `null`
     // if the run simply stops.
     if (violation.cycle !== undefined && violation.replays)
-      lines.push(`  ${formatCommand('replay', createLassoToken(file, scenario, violation))}`)
+      lines.push(`  ${formatCommand('replay', createLivenessToken(file, scenario, violation))}`)
   }
   if (explanation !== null) {
     const { property } = explanation.violation
@@ -221,7 +226,7 @@ function createToken({ name }: ScenarioFile, explanation: Explanation): string {
 }
 
 /** Returns the replay token of a liveness counterexample, which is not shrunk. */
-function createLassoToken(
+function createLivenessToken(
   { name }: ScenarioFile,
   scenario: Scenario,
   violation: Counterexample,

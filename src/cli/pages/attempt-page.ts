@@ -8,8 +8,9 @@ import { openInBrowser } from './browser.ts'
 import { writeReport } from './html-report.ts'
 
 /**
- * Writes an attempt's run as an HTML report and opens it if a browser is available. Returns the
- * message to print. An exercise's `worlds` are its scenarios, by name.
+ * Writes the run of a student's attempt at a course exercise as an HTML report and opens it if a
+ * browser is available. Returns the message to print. An exercise's `worlds` are its scenarios, by
+ * name, and `plan` is the run's inputs.
  */
 export async function showAttempt(
   workspace: Workspace,
@@ -33,6 +34,7 @@ export async function showAttempt(
   const file = { name: exercise.name, path }
   const reportPath = join(folder, 'run.html')
   const task = { file, plan, property, explanation: null, commands: [] }
+  // `stall` is the watchdog timeout in ms.
   const message = await writeReport(task, reportPath, { scenario: { nodes: {} }, stall: 10_000 })
   return (await openInBrowser(pathToFileURL(reportPath).href))
     ? 'It opens in your browser.'

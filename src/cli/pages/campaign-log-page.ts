@@ -1,3 +1,6 @@
+// Charts the campaign log, in which `run --for` records its results. In an entry, `run` is the
+// start time of that command, and `at` the time at which the entry was written.
+
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { requireWritable, writeFileAtomically } from '../../corpus/atomic-write.ts'
@@ -18,7 +21,7 @@ const units = [
 ] as const
 
 /**
- * Called before a long run rather than after it.
+ * Checks the report's path, so that a bad one is found before a long run rather than after it.
  * @throws UsageError if `target` is not a writable HTML file.
  */
 export function validateReportPath(target: string): void {
@@ -35,7 +38,7 @@ export function writeLogReport(
   writeFileAtomically(
     target,
     [Buffer.from(renderSweepHtml('What has been tried', createLogCharts(entries), summary))],
-    'the page',
+    'the report',
   )
   return `HTML report: ${pathToFileURL(resolve(target))}`
 }

@@ -54,6 +54,7 @@ export function createSweepCharts(
             x: categoryLabels
               ? categoryLabels.indexOf(String(parameters[name]))
               : (parameters[name] as number),
+            // The statistic's mean over the seeds, and its error bar.
             y: overview[plottedStatistic].mean,
             error: overview[plottedStatistic].error,
           })),
@@ -62,6 +63,7 @@ export function createSweepCharts(
     })
     return {
       title: plotted.length === 1 ? `${metricName}: ${titles[plotted[0]!]}` : metricName,
+      // `words` are the tick labels of a categorical axis.
       x: { label: name, unit: '', ...(categoryLabels && { words: categoryLabels }) },
       y: { label: metricName, unit: measuredPoints[0]?.overview.unit ?? '' },
       curves,

@@ -10,6 +10,7 @@ const SKETCH_SIZE = 4_096
 export class CoverageSketch {
   private readonly smallestHashes: number[] = []
 
+  /** @param entries campaign log entries, each with its coverage points (`situations`) */
   constructor(entries: readonly { readonly situations: readonly number[] }[] = []) {
     for (const { situations } of entries) this.add(situations)
   }

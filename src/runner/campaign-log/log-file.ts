@@ -1,3 +1,6 @@
+// The campaign log, which the command line calls the "ledger": an append-only JSON Lines file of
+// the seeds that `run --for` has tried on each scenario, and their results.
+
 import { appendFileSync, closeSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
@@ -23,8 +26,9 @@ export const ALL_SEEDS = 'all'
 
 /** One line of the campaign log: a scenario's results since its previous line. */
 export interface LogEntry {
-  /** Start time of the run, in ISO 8601. `at` is the time at which the entry was written. */
+  /** The start time of the command that wrote the entry, in ISO 8601. */
   readonly run: string
+  /** When the entry was written, in ISO 8601. */
   readonly at: string
   readonly scenario: string
   /** The hash of the scenario's code. */
@@ -32,15 +36,20 @@ export interface LogEntry {
   /** lightcone's version and build hash. */
   readonly engine: string
   readonly strategy: string
+  /** The early end time of each run in µs, if `--until` was given. */
   readonly until?: Micros
   readonly seeds: readonly SeedRange[]
-  /** The number of adversary-guided runs. */
+  /** The number of guided runs, in which a search picks the faults as the run proceeds. */
   readonly games: number
   readonly events: number
+  /** The number of runs that failed. */
   readonly failed: number
+  /** The combined trace hash of the runs. */
   readonly hash: string
   readonly failures: readonly LoggedFailure[]
-  /** Hashes of the coverage points that changed the scenario's coverage sketch. */
+  /**
+   * Hashes of newly reached abstract states: those that changed the scenario's coverage estimate.
+   */
   readonly situations: readonly number[]
 }
 
@@ -141,6 +150,7 @@ async function* readRepaired(path: string): AsyncGenerator<Uint8Array> {
   const bytes = await readFile(path)
   if (detectEncoding(bytes) !== 'utf-8') yield bytes
   else {
+    // Zeros at the start of a line become `{`, so that the line is reported as a torn record.
     const text = bytes
       .toString('latin1')
       .replace(/(?<![^\n])\0+/g, '{')

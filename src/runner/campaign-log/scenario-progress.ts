@@ -21,13 +21,18 @@ type EntryHeader = Pick<LogEntry, 'run' | 'scenario' | 'code' | 'engine' | 'stra
  */
 export const FIRST_GENERATION_SIZE = 100
 
-/** The pseudo-properties under which run errors are logged. */
+/**
+ * The pseudo-properties under which a hang (`stuck`) and nondeterminism (`difference`) are logged.
+ */
 const RUN_ERROR_PROPERTIES: Readonly<Record<RunError['type'], string>> = {
   stuck: 'every run comes to its end',
   difference: 'a seed always goes the same way',
 }
 
-/** Tracks one scenario in the campaign log: its next seeds, and the results not yet written. */
+/**
+ * Tracks one scenario in the log that `run --for` keeps across invocations: its next seeds, and the
+ * results not yet written.
+ */
 export class ScenarioLog {
   private readonly header: EntryHeader
   private readonly coverage: CoverageSketch
@@ -76,6 +81,7 @@ export class ScenarioLog {
     }
     if (runError !== null) {
       const property = RUN_ERROR_PROPERTIES[runError.type]
+      // A guided run has no seed, and is named `game <index>`.
       const seed = `${runError.type === 'stuck' && runError.areGames ? 'game ' : ''}${runError.seed}`
       pending.failures.set(property, { property, seed, count: 1 })
       pending.failed++
@@ -89,6 +95,7 @@ export class ScenarioLog {
    */
   addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
+    // `judgements` holds the results of statistical properties, by name.
     const { violated, judgements, notShown, notReached } = evaluateBatch(scenario, batch)
     const failedProperties = [
       ...violated.filter((name) => name in judgements),

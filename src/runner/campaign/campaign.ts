@@ -21,6 +21,10 @@ import type { Generation } from './generations.ts'
 import type { SeedRange } from './seed-range.ts'
 
 export interface CampaignOptions {
+  /**
+   * `random` runs only seeds. `adversary` follows them with guided runs ("games"), in which a
+   * search picks the faults as the run proceeds.
+   */
   readonly strategy: StrategyName
   /**
    * Stop once the probability that another seed adds coverage is at most this; `null` disables the
@@ -29,6 +33,7 @@ export interface CampaignOptions {
   readonly untilQuiet: number | null
   /** Record coverage for one seed in this many. By default, coverage is not recorded. */
   readonly watchEvery?: number
+  /** An early end time for each run, in µs. */
   readonly until?: Micros
   readonly checkDeterminism: boolean
   /** Watchdog timeout: how long a worker may make no progress, in wall-clock ms. */
@@ -52,6 +57,7 @@ export interface RunErrorReport {
 
 /** The result of running one scenario. */
 export interface ScenarioOutcome extends LoadedScenario {
+  /** The aggregated results of all runs. */
   readonly batch: Batch
   /** The error of the lowest seed that had one. Later seeds are discarded. */
   readonly trouble: RunErrorReport | null
@@ -65,6 +71,7 @@ export interface ScenarioOutcome extends LoadedScenario {
  * The serializable result of one generation: a range of seeds, followed by adversary-guided runs.
  */
 export interface GenerationResult {
+  /** Results of the seeds. */
   readonly seeds: RangeFindings
   /** Results of the adversary's guided runs; `null` if none were requested. */
   readonly games: RangeFindings | null
@@ -90,9 +97,10 @@ export class Campaign {
    */
   private readonly partialSums: Batch[] = []
   /** The identities of the failures found so far. */
-  private readonly violated = new Set<string>()
+  private readonly foundFailures = new Set<string>()
   /** The hang or nondeterminism that ended the campaign, if any. */
   trouble: RunError | null = null
+  /** Whether new coverage has become unlikely enough to stop (see `untilQuiet`). */
   private isSaturated = false
 
   constructor(loaded: LoadedScenario, dispatcher: Dispatcher, options: CampaignOptions) {
@@ -141,9 +149,10 @@ export class Campaign {
     while (
       isPassing(seeds) &&
       isPassing(guidedResults) &&
-      this.violated.size === 0 &&
+      this.foundFailures.size === 0 &&
       !this.signal.aborted
     ) {
+      // The guided runs so far, and their total events.
       const { games, eventsOfGames } = guidedResults.batch
       const count = countAffordableGuidedRuns(scenario, { ...seeds.batch, games, eventsOfGames })
       if (count === 0) break
@@ -167,7 +176,7 @@ export class Campaign {
     this.isSaturated =
       isComplete && novelty !== null && novelty.nextRunProbability <= options.untilQuiet!
     const counted =
-      games === null || this.isSaturated || this.violated.size > 0 ? [seeds] : [seeds, games]
+      games === null || this.isSaturated || this.foundFailures.size > 0 ? [seeds] : [seeds, games]
     const { batch, trouble } = concatFindings(this.loaded.scenario, counted)
     this.trouble = trouble
     this.seeds += batch.seeds
@@ -175,8 +184,9 @@ export class Campaign {
     while (partialSums.length > 1 && 2 * partialSums.at(-1)!.seeds >= partialSums.at(-2)!.seeds)
       partialSums.push(mergeBatches(...partialSums.splice(-2)))
     for (const failure of firstFailures(batch)) {
-      if (!this.violated.has(identifyFailure(failure))) options.onFailure?.(failure, this.loaded)
-      this.violated.add(identifyFailure(failure))
+      if (!this.foundFailures.has(identifyFailure(failure)))
+        options.onFailure?.(failure, this.loaded)
+      this.foundFailures.add(identifyFailure(failure))
     }
     if (this.isSaturated || trouble !== null) this.finished.abort()
     return batch
@@ -201,6 +211,7 @@ async function describeRunError(
   { file, scenario }: LoadedScenario,
   stall: number,
 ): Promise<RunErrorReport> {
+  // `stuck` is a hang. The other type is nondeterminism, which a worker diagnoses.
   if (runError.type === 'stuck') {
     const { type, seed, areGames, sentence } = runError
     return { type, seed: areGames ? `game ${seed}` : seed, sentence }

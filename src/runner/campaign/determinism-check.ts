@@ -16,6 +16,7 @@ export function describeNondeterminism(scenario: Scenario, options: SimulationOp
   for (let running = true; running; ) {
     // Step both, even if one has finished.
     running = [a.step(), b.step()].includes(true)
+    // A journal is a run's ordered log of events.
     const length = Math.max(a.journal!.length, b.journal!.length)
     for (; index < length; index++) {
       const [x, y] = [a.journal!.at(index), b.journal!.at(index)]
@@ -35,6 +36,7 @@ export function describeNondeterminism(scenario: Scenario, options: SimulationOp
  */
 function describeStateDifference(a: Simulation, b: Simulation): string | null {
   const node = lastEvent(a.journal!)?.node
+  // `hosts` are a simulation's nodes.
   const [x, y] = [a, b].map(({ hosts }) => hosts.find(({ id }) => id === node)?.state)
   const [first] = describeStateChanges(x, y)
   return first === undefined

@@ -9,7 +9,7 @@ export interface Workers {
   readonly jobs: number
   /** True while a single thread executes the tasks sequentially. */
   readonly isSingleThreaded?: boolean
-  /** Target duration of one task. */
+  /** Target duration of one task, in wall-clock ms. */
   readonly targetTaskMs: number
   /**
    * Number of generations (seed ranges with their guided runs) that may start before the oldest one
@@ -25,7 +25,10 @@ export interface Workers {
   splitIntoSingleWorkers?(): Workers[]
 }
 
-/** The results of a range of seeds or adversary-guided runs. `trouble` is the run error, if any. */
+/**
+ * The results of a range of seeds or adversary-guided runs. `trouble` is the run error (a hang or
+ * nondeterminism), if any.
+ */
 export interface RangeFindings extends Findings {
   /** The subranges that ran: all of them, unless the range hit an error or was aborted. */
   readonly done: readonly SeedRange[]
@@ -81,6 +84,7 @@ export class Dispatcher {
       controllers.set(seeds.first, controller)
       this.inFlight++
       try {
+        // The aggregated results, the coverage of sampled runs, the run error, and the time in ms.
         const { batch, discoveries, trouble, took } = await this.workers.run(
           { ...workItem, seeds },
           controller.signal,

@@ -26,6 +26,7 @@ export async function checkReproducible(
   { seed, property, at, hash, plan }: Failure,
   { until, stall }: ReproduceOptions,
 ): Promise<string | null> {
+  // A plan is a run's inputs. A failure has its own only if a seed cannot regenerate it.
   const explicitPlan = {
     ...(plan ?? planOf(scenario, seed)),
     ...(until !== undefined && { until }),
@@ -60,8 +61,9 @@ export async function checkReproducible(
 }
 
 /**
- * Fast path: most failures reproduce, and this confirms it long before a worker thread could load
- * the engine.
+ * Runs the plan on this thread, with a reloaded scenario; `null` if that is impossible or times
+ * out. Most failures reproduce, and this confirms it long before a worker thread could load the
+ * engine.
  */
 async function runFreshCopy(file: ScenarioFile, plan: Plan): Promise<RunSummary | null> {
   const copy = await loadFreshScenario(file)

@@ -1,8 +1,8 @@
 import { type SeedRange, splitRange } from './seed-range.ts'
 
 /**
- * A block of seeds followed by the adversary's guided runs. Their budget depends only on these
- * seeds, so generations are independent.
+ * A block of seeds followed by guided runs ("games"), in which a search picks the faults as the run
+ * proceeds. The number of guided runs depends only on these seeds, so generations are independent.
  */
 export interface Generation {
   readonly seeds: SeedRange

@@ -88,6 +88,7 @@ export function saveIfNew(
   folder: string,
 ): string[] {
   if (isKnown(replayed, file.name, found)) return []
+  // A failure has its own plan (the run's inputs) only if no seed reproduces it.
   const { seed, property, plan } = found
   const origin = { engine: version, scenario: file.name }
   try {

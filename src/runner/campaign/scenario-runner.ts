@@ -15,7 +15,8 @@ export interface RunOptions extends CampaignOptions {
 }
 
 /**
- * A generation (a range of seeds, followed by adversary-guided runs) and its scenario's campaign.
+ * A generation (a range of seeds, followed by adversary-guided runs) and the campaign that
+ * accumulates its scenario's results.
  */
 export interface ScheduledGeneration {
   readonly campaign: Campaign
@@ -23,7 +24,8 @@ export interface ScheduledGeneration {
 }
 
 /**
- * The generation size with `--until-quiet`. The stop condition is checked after each generation.
+ * The generation size with `--until-quiet` (`untilQuiet`), which stops once new coverage is
+ * unlikely. That is checked after each generation.
  */
 const SEEDS_PER_SATURATION_CHECK = 100
 

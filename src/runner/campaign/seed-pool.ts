@@ -25,6 +25,7 @@ export class LocalWorkers implements Workers {
   readonly jobs: number
   /** Short enough for prompt Ctrl-C and progress updates, long enough to amortize messaging. */
   readonly targetTaskMs = 50
+  /** Blocks of seeds run one at a time. */
   readonly maxGenerationsAhead = 1
   private pool: Promise<Tinypool> | null = null
   private useMainThread: boolean
@@ -50,6 +51,7 @@ export class LocalWorkers implements Workers {
 
   async run(workItem: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
+    // `areGames`: the range numbers guided runs, not seeds. `stall`: the watchdog timeout in ms.
     const { seeds, areGames, stall, nodes } = workItem
     const watchdogBuffer = createWatchdogBuffer()
     const controller = new AbortController()
@@ -74,6 +76,7 @@ export class LocalWorkers implements Workers {
       { ...workItem, seeds: { first: seeds.first, last: stallError.seed - 1 } },
       signal,
     )
+    // `trouble` is the first run error: a hang or nondeterminism.
     return { ...earlierResult, trouble: earlierResult.trouble ?? stallError }
   }
 
@@ -111,11 +114,14 @@ export class LocalWorkers implements Workers {
   }
 
   /** Records a task's duration and returns whether to switch to worker threads. */
-  private recordAndCheckHandoff({ file, seeds, areGames }: RunTask, { took }: WorkResult): boolean {
-    this.mainThreadMs += took
+  private recordAndCheckHandoff(
+    { file, seeds, areGames }: RunTask,
+    { took: taskMs }: WorkResult,
+  ): boolean {
+    this.mainThreadMs += taskMs
     const scenarioCount = this.mainThreadFiles.add(file).size
-    // Adversary-guided runs (`areGames`) give no estimate of the remaining work.
-    const remainingMs = areGames ? 0 : ((this.lastSeed - seeds.last) * took) / countSeeds(seeds)
+    // Guided runs give no estimate of the remaining work.
+    const remainingMs = areGames ? 0 : ((this.lastSeed - seeds.last) * taskMs) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
     return (
       this.jobs > 1 &&

@@ -1,3 +1,6 @@
+// The Redis side of `run --queue`: a coordinator publishes jobs, and workers on other machines
+// claim them and send back results.
+
 import type { ChainableCommander, Redis } from 'ioredis'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import type { WorkItem, WorkResult } from '../workers/run-worker.ts'

@@ -8,6 +8,7 @@ import { decodeText } from '../text-stream.ts'
 
 /** Serializes a value. The stored formats encode infinities and NaN as `{ $number }`. */
 export function toJson(value: unknown): string {
+  // `toJsonValue` tags values that JSON lacks with `$lightcone`.
   return JSON.stringify(toJsonValue(value), (_, part) =>
     part?.$lightcone === 'number' ? { $number: part.value } : part,
   )
@@ -29,7 +30,7 @@ export function fromJson<Value extends object>(text: string): Value | null {
 
 /**
  * Yields a file's non-blank lines, each with its location for error messages.
- * @param description the expected kind of file, such as 'a ledger'
+ * @param description the expected kind of file, such as 'a campaign log'
  * @param read opens the file as a byte stream
  * @throws UsageError if the file is not readable text.
  */

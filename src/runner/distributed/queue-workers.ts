@@ -133,7 +133,10 @@ export class QueueWorkers implements Workers {
     return 3 * this.threads + 2
   }
 
-  /** Enough to keep the other workers busy until a dead worker's lease expires. */
+  /**
+   * How many blocks of seeds may run ahead of the oldest unfinished one: enough to keep the other
+   * workers busy until a dead worker's lease expires.
+   */
   get maxGenerationsAhead(): number {
     return 16 * this.jobs
   }
@@ -189,6 +192,8 @@ export class QueueWorkers implements Workers {
 
   private handleMessage(message: Message): void {
     const { session, files } = this.options
+    // `alive` is a heartbeat, `refusal` a worker leaving, `answer` a job's result, and the
+    // remaining type a claim of a job whose lease expired.
     if (message.type === 'alive') {
       const { worker, threads } = message
       if (!this.workers.has(worker)) {
@@ -209,6 +214,7 @@ export class QueueWorkers implements Workers {
       const openJob = this.openJobs.get(message.job)
       if (openJob === undefined || ++openJob.takeovers !== MAX_TAKEOVERS) return
       const { job } = openJob
+      // `areGames`: the range numbers adversarial runs instead of seeds.
       const description =
         'run' in job
           ? `${job.run.areGames ? 'adversarial runs' : 'seeds'} ${job.run.seeds.first}..${job.run.seeds.last}`

@@ -18,8 +18,10 @@ export interface ShardedRun extends CodeVersion {
   readonly shards: number
   readonly seeds: SeedRange
   readonly strategy: StrategyName
+  /** An early end time for each run, in µs. */
   readonly until?: Micros
   readonly checkDeterminism: boolean
+  /** Whether a fault that is never injected, or a property that is never evaluated, is an error. */
   readonly strict: boolean
 }
 
@@ -38,6 +40,7 @@ interface ShardHeader {
   readonly slices: number
 }
 
+/** One line of the file. `check` is the checksum of `data`. */
 type Line = { readonly format: string; readonly check: string; readonly data: ShardHeader | Slice }
 
 /**

@@ -31,8 +31,8 @@ interface Worker {
 }
 
 /**
- * A worker's participation in one run. It has its own threads, so no code from an earlier run
- * remains loaded.
+ * A queue worker's participation in one distributed run (`run --queue`). It has its own threads, so
+ * no code from an earlier run remains loaded.
  */
 export class WorkerSession {
   private readonly worker: Worker
@@ -89,6 +89,7 @@ export class WorkerSession {
     if (reason !== undefined)
       await Promise.allSettled([
         stream.setLease(worker.name, entries, 0),
+        // A `refusal` tells the coordinator that this worker has left.
         stream.sendMessage({ type: 'refusal', worker: worker.name, reason }),
       ])
     await this.threads.end()
@@ -159,6 +160,7 @@ export class WorkerSession {
       ? this.threads.run({ ...job.run, file }, signal)
       : shrinkFailure(file, job.shrink, signal))
     // Threads load a scenario lazily, and the checkout may have changed since the session started.
+    // A shrink result (one with `text`) always comes from a newly started thread.
     if ('text' in result || result.hasLoaded) {
       const codeVersion = {
         ...this.codeVersion,
@@ -176,8 +178,10 @@ async function shrinkFailure(
   request: ShrinkRequest,
   kill: AbortSignal,
 ): Promise<ShrinkResult> {
+  // `budget` limits shrinking and `stall` is the watchdog timeout, both in wall-clock ms.
   const { failure, budget, stall, nodes } = request
   const { engine, scenario, property } = failure
+  // `also: []` and `alone`: shrink this failure only, without trying other seeds.
   const task = { file, seed: null, failure, property, also: [], alone: true, budget }
   try {
     const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(

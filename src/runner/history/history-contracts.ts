@@ -1,5 +1,4 @@
-// Checks externally recorded histories against the guarantees of specific systems. A
-// `ReadOperation` is any operation parsed from a history file, not only a read.
+// Checks externally recorded histories against the guarantees of specific systems.
 
 import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
@@ -16,9 +15,11 @@ import { normalizeHistory } from './history-vocabulary.ts'
 export interface ContractOptions {
   /** The parsed value of `--initial`. */
   readonly initial: unknown
+  /** The values of `--assume`. */
   readonly assume: readonly string[]
 }
 
+/** The client-visible guarantees of one system. */
 export interface Contract {
   readonly supportedOptions: readonly ('initial' | 'assume')[]
   /** @throws UsageError for an unknown assumption. */

@@ -1,3 +1,6 @@
+// Maps the `--model` option of `check-history` to a checker: linearizability, transaction
+// isolation, or the guarantees of a specific system.
+
 import type { ParsedInput } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
 import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
@@ -31,10 +34,12 @@ import { normalizeHistory, type Vocabulary } from './history-vocabulary.ts'
 /** The command-line options that select the model to check a history against. */
 export interface HistoryCheckOptions {
   readonly model?: string
+  /** The value before the first write: `nil` or JSON. */
   readonly initial?: string
   /** Whether a failed operation reveals the state: `ignored` or `observed`. */
   readonly failures: string
   readonly consistency?: string
+  /** Comma-separated assumptions, which depend on the model. */
   readonly assume?: string
 }
 
@@ -45,9 +50,6 @@ export interface CheckerHooks {
   readonly onEarlyVerdict: (result: HistoryVerdict) => void
 }
 
-/**
- * Checks a history. A `ReadOperation` is any operation parsed from a history file, not only a read.
- */
 export type HistoryChecker = (
   history: History<ParsedInput, unknown>,
   hooks: CheckerHooks,
@@ -61,8 +63,8 @@ interface ModelEntry extends Vocabulary {
 }
 
 /**
- * Erases the model's types. Operations come from a file and are validated against `functions`
- * before the model sees them.
+ * Creates an entry, erasing the model's types. Operations come from a file and are validated
+ * against `functions`, the allowed operation names, before the model sees them.
  */
 function defineModelEntry<State, Input, Output>(
   functions: readonly string[],
@@ -174,6 +176,7 @@ export function createHistoryChecker(checkOptions: HistoryCheckOptions): History
       const transactions = normalizeHistory(name, isolation, history)
       const result = isolation.check(transactions, options)
       if (result.verdict !== 'unknown' || result.complete) return summarizeIsolationResult(result)
+      // The search ran out of its step budget (`effort`). Report that, then retry without one.
       onEarlyVerdict(summarizeIsolationResult(result))
       return summarizeIsolationResult(
         isolation.check(transactions, { ...options, effort: Number.MAX_SAFE_INTEGER }),
@@ -268,6 +271,8 @@ function checkLinearizable(
 }
 
 function summarizeIsolationResult(result: IsolationResult): HistoryVerdict {
+  // `ruledOut` lists the weakest isolation levels that the history violates, and `strongestLeft`
+  // the strongest ones that it may satisfy.
   const { verdict, reason, level, counts, ruledOut, strongestLeft, anomalies } = result
   const shown = anomalies.filter(({ forbidden }) => forbidden).slice(0, 3)
   const explanation = [

@@ -32,8 +32,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
 }
 
 /**
- * Translates the names (`f`) of a parsed history's operations to the model's. A `ReadOperation` is
- * any operation parsed from a file, not only a read.
+ * Translates the names (`f`) of a parsed history's operations to the model's.
  * @throws UsageError for an operation that the model does not have.
  */
 export function normalizeHistory(

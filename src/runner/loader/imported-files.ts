@@ -4,8 +4,9 @@ import { createCompilerPlugin } from './bundler-plugin.ts'
 import { bundleUserCode } from './user-bundle.ts'
 
 /**
- * Returns `path` and the user files that it imports or runs as programs, including missing ones.
- * Best effort if the code does not compile.
+ * Returns `path` and the user files that it imports or runs as Node.js programs (with
+ * `program('./x')` or `maelstrom('./x')`), including missing ones. Best effort if the code does not
+ * compile.
  */
 export async function findImportedFiles(path: string): Promise<string[]> {
   const files = new Set([path])

@@ -2,7 +2,7 @@ import { libraryRequire } from '../../compiler/files.ts'
 import type { Exports } from '../../compiler/namespace.ts'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
 import { publicModules, resolveLibraryModule } from '../package-paths.ts'
-import * as essentials from './core-exports.ts'
+import * as coreExports from './core-exports.ts'
 
 /**
  * Preloaded entry points when lightcone runs from TypeScript sources, which `require` cannot load.
@@ -28,7 +28,7 @@ export function importLightcone(
 ): Exports | undefined {
   if (!Object.hasOwn(publicModules, specifier)) return undefined
   if (specifier === 'lightcone' && names !== null) {
-    if (names.every((name) => name in essentials)) return { ...essentials }
+    if (names.every((name) => name in coreExports)) return { ...coreExports }
     if (names.every((name) => name in loadLibraryModule('index')))
       return { ...loadLibraryModule('index') }
   }
@@ -37,6 +37,7 @@ export function importLightcone(
 
 function loadLibraryModule(name: string): Exports {
   return (
+    // A running simulation traps globals such as `Date.now`, which loading may need.
     sources?.[name] ?? withoutDeterminismGuard(() => libraryRequire(resolveLibraryModule(name)))
   )
 }

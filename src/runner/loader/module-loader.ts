@@ -175,6 +175,7 @@ export class ModuleLoader {
   }
 
   private create(filename: string): LoadedModule {
+    // A running simulation traps globals such as `Date.now`, which the compiler needs.
     const compiled = withoutDeterminismGuard(() => compileCached(filename, 'yield'))
     const module = { filename, compiled, exports: {}, loaded: false }
     this.modules[filename] = module
@@ -251,7 +252,10 @@ function createFunction(
   }
 }
 
-/** @throws Error if the specifier cannot be resolved. */
+/**
+ * Resolves an import, and decides whether Node.js or this loader runs the file.
+ * @throws Error if the specifier cannot be resolved.
+ */
 function findTarget(
   specifier: string,
   { filename, compiled }: LoadedModule,
@@ -294,6 +298,8 @@ function listUsedNames(
 }
 
 /**
+ * Returns what an importer sees of a module. With `honoursEsModule`, a default import from CommonJS
+ * respects `__esModule`, as in bundlers.
  * @param needsAllKeys whether the importer may enumerate the exports, rather than only read known
  *   names
  */

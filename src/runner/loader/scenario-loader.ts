@@ -44,6 +44,7 @@ export async function loadFreshScenario(file: ScenarioFile): Promise<Scenario | 
   }
 }
 
+/** Applies the file's parameter overrides, so that saved failures record them. */
 function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scenario {
   return parameters === undefined ? scenario : pinParameters(scenario, parameters)
 }

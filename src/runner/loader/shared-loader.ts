@@ -25,6 +25,7 @@ export function isSelfContained(path: string): boolean {
     if (!/\.m?ts$/.test(file) || usesSharedState.test(readFileSync(file, 'utf8'))) return false
     const { importedNames, aliases } = compileCached(file, 'yield')
     for (const specifier of Object.keys(importedNames)) {
+      // lightcone's own entry points that do not need Node.js hold no user state.
       if (specifier in browserModules) continue
       const imported = resolveInProject(specifier, { path: file, aliases })
       if (imported === null) return false

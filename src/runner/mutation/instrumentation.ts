@@ -18,7 +18,7 @@ export interface Mutant {
   readonly declaration: number
 }
 
-/** A top-level statement or a node definition. */
+/** A top-level statement, or a call of `defineNode` or `defineProgram`. */
 export interface Declaration {
   readonly path: string
   /** The names it declares. Together with `uses`, they give the reference graph. */
@@ -62,6 +62,7 @@ export class Instrumenter {
     )
   }
 
+  /** Registers a declaration, and collects its mutation sites and the names that it uses. */
   private declare(
     root: SyntaxNode,
     file: { path: string; text: string; sites: MutationSite[] },
@@ -80,7 +81,7 @@ export class Instrumenter {
       }
       const mutations = path && findMutations(node, path, file.text)
       // Skip code that runs at module load, which is not node behaviour. The exception is
-      // `persistent`, which is read when a node starts.
+      // `persistent`, the list of fields that survive a crash, which is read when a node starts.
       if (mutations && (isInFunction || mutations.form === 'property')) {
         const { start, end } = node
         const isDefinitionProperty = isDefinition(path!.parentPath?.parent)
@@ -96,7 +97,7 @@ export class Instrumenter {
           this.mutants.push({ path: file.path, start, original, changed, declaration })
       }
       const isFunction = isInFunction || /Function/.test(node.type)
-      // Skip an `if` that only adds notes to the trace.
+      // Skip an `if` that only annotates the trace with `ctx.note`.
       if (isNoteOnlyIf(node)) return
       for (const { child, field } of getChildren(node))
         visit(child, { parent: node, field, parentPath: path }, isFunction)

@@ -10,7 +10,7 @@ import type { Baseline, BaselineRun, MutantResult } from './trial.ts'
 export interface MutationOptions {
   readonly jobs: number
   readonly seeds: SeedRange
-  /** Whether adversary-guided runs follow the seeds. */
+  /** Whether the seeds are followed by guided runs, in which a search picks the faults. */
   readonly useAdversary: boolean
   /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
@@ -73,6 +73,7 @@ export class MutationCampaign {
     mutant: number,
     baselineRuns: readonly BaselineRun[],
   ): Promise<MutantResult | null> {
+    // `reached[mutant]` is 1 if the run executed the mutant's code.
     const notCovering = baselineRuns.filter(({ reached }) => reached[mutant] === 0)
     const covering = baselineRuns.filter(({ reached }) => reached[mutant] === 1)
     if (covering.length === 0) return { type: 'never ran' }
@@ -88,6 +89,7 @@ export class MutationCampaign {
         .filter((name) => !reachedElsewhere.has(`${scenario} ${name}`))
         .map((name) => ({ scenario, type, number, name })),
     )
+    // A trial is one run: `type` says whether `number` is a seed or the index of a guided run.
     const trials = covering.map(({ scenario, type, number, hash }) => ({
       scenario,
       type,

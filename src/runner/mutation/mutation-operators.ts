@@ -137,7 +137,10 @@ function mutateCall(node: SyntaxNode, getText: (part: unknown) => string): strin
   ]
 }
 
-/** Returns one mutation per persistent field, each omitting that field. */
+/**
+ * Mutates a node's `persistent` list (the fields that survive a crash): one mutation per field,
+ * each omitting that field.
+ */
 function mutatePersistentFields(
   { type, elements }: SyntaxNode,
   getText: (part: unknown) => string,

@@ -4,8 +4,9 @@ import { collectTransitiveImports } from './transitive-imports.ts'
 import type { BaselineRun } from './trial.ts'
 
 /**
- * Returns the IDs of the mutants in node code: the declarations that some node executed and those
- * they reference. This excludes properties and other observers in the same file.
+ * Returns the IDs of the mutants in the code of simulated nodes: the declarations that some node
+ * executed (`reached`) in a run without mutations, and those they reference. This excludes
+ * properties and other observers in the same file.
  */
 export function findNodeMutants(
   {

@@ -1,8 +1,12 @@
-/** One run used to test a protocol: a seed, or an adversary-guided run (`game`). */
+/**
+ * One run used to test a protocol: a seed, or a guided run (`game`), in which a search picks the
+ * faults as the run proceeds.
+ */
 export interface Trial {
   /** Index of the scenario. */
   readonly scenario: number
   readonly type: 'seed' | 'game'
+  /** The seed, or the index of the guided run. */
   readonly number: number
 }
 

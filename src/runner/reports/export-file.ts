@@ -16,6 +16,7 @@ interface ExportFormat {
   readonly lines: (run: Run) => Iterable<string>
 }
 
+/** The formats of `--export`, by name. Each turns a recorded run into the lines of a file. */
 export const formats = {
   jsonl: { extension: '.jsonl', lines: ({ trace }) => traceJsonLines(trace!.events) },
   shiviz: { extension: '.log', lines: (run) => shivizLog(run.trace!.events, getNodeIds(run)) },
@@ -88,5 +89,6 @@ function createCharts({ measures, endedAt }: Run): Chart[] {
 }
 
 function getNodeIds({ plan, trace }: Run): readonly string[] {
+  // A shrunk run's inputs (its plan) may list a subset of the nodes.
   return plan.nodes ?? Object.keys(trace!.scenario.nodes)
 }

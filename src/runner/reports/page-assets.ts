@@ -18,6 +18,9 @@ export function findViewerAsset(name: `${'classroom' | 'viewer'}/${string}`): st
   return found
 }
 
+/**
+ * Returns the viewer's protocol-specific visualizations, each with the node kinds that it draws.
+ */
 export function readProtocolViews(): readonly ProtocolScript[] {
   return JSON.parse(readFileSync(findViewerAsset('viewer/views.json'), 'utf8')) as ProtocolScript[]
 }

@@ -14,8 +14,9 @@ interface ReportExtras {
 }
 
 /**
- * Renders a self-contained HTML report: the viewer, the recordings and, if available, the scenario's
- * code.
+ * Renders a self-contained HTML report: the viewer, the recordings and, if available, the
+ * scenario's code. `origin` describes the run's source: lightcone version (`engine`), scenario and
+ * commands.
  */
 export function renderReportHtml(
   recording: Recording,

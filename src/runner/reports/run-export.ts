@@ -9,7 +9,7 @@ import type { ExportTarget } from './export-file.ts'
 /** Which run to write to a file. */
 export interface ExportedRun extends LoadedScenario {
   readonly seed: string
-  /** The failing plan found by the adversary, if any. */
+  /** The run's inputs, if a guided search found it and so no seed reproduces it. */
   readonly guidedPlan: Plan | undefined
   /** End time in µs. Defaults to the scenario's. */
   readonly until: Micros | undefined

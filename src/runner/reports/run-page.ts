@@ -16,11 +16,13 @@ import { toViewerExplanation } from './viewer-explanation.ts'
 /** A run to show in the viewer. */
 export interface RenderTask {
   readonly file: ScenarioFile
+  /** The run's inputs: faults, client operations and seed. */
   readonly plan: Plan
   /** The only property to check, or `null` for all. */
   readonly property: string | null
   /** The failure's explanation. If `null` and the run fails, one is computed within the budget. */
   readonly explanation: Explanation | null
+  /** Shell commands that reproduce the run, to show in the report. */
   readonly commands: readonly string[]
 }
 
@@ -40,7 +42,7 @@ export interface RenderOptions {
 export async function runAndRenderReport(
   scenario: Scenario,
   task: RenderTask,
-  { vitals, budget, isServed = false }: RenderOptions,
+  { vitals: progressCounters, budget: budgetMs, isServed = false }: RenderOptions,
 ): Promise<{ readonly html: string; readonly problem: string | null }> {
   const { file, plan, property, commands } = task
   const checkedScenario = property === null ? scenario : restrictToProperty(scenario, property)
@@ -50,7 +52,7 @@ export async function runAndRenderReport(
   const explanation =
     task.explanation ??
     (recording.verdict === 'violated' && violated !== undefined
-      ? explainWithinBudget(budget, scenario, plan, violated, vitals)
+      ? explainWithinBudget(budgetMs, scenario, plan, violated, progressCounters)
       : null)
   const failure =
     explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))
@@ -71,11 +73,14 @@ export async function runAndRenderReport(
   return { html: renderReportHtml(recording, origin, code, { shrunk, isServed }), problem }
 }
 
-/** The rest of the budget is for finding the necessary faults and the relevant steps. */
+/**
+ * The fraction of the budget for shrinking. The rest is for finding the necessary faults and the
+ * relevant steps.
+ */
 const shrinkingShare = 0.6
 
 function explainWithinBudget(
-  budget: number,
+  budgetMs: number,
   scenario: Scenario,
   plan: Plan,
   property: string,
@@ -87,8 +92,8 @@ function explainWithinBudget(
     return explain(scenario, plan, property, {
       vitals,
       sourceOf: (handler) => locator.locate(handler),
-      stop: () => Date.now() - startTime > budget * shrinkingShare,
-      stopAnalysis: () => Date.now() - startTime > budget,
+      stop: () => Date.now() - startTime > budgetMs * shrinkingShare,
+      stopAnalysis: () => Date.now() - startTime > budgetMs,
     })
   } finally {
     locator.close()

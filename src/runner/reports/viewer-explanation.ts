@@ -8,7 +8,9 @@ import { readSourceExcerpts } from './source-excerpts.ts'
 const quotedLocation = /(?<=\()[\w.-]+\.[cm]?[jt]sx?:\d+(?=\))/
 
 /**
- * Selects what the viewer shows of an explanation, and adds the source of its steps.
+ * Selects what the viewer shows of an explanation, and adds the source of its steps. `script` is
+ * the shrunk run's inputs (its `plan`) as text, and `necessary` the lines without which it passes.
+ * `sentences` is the full causal trace, shown as `story`, and `brief` its key steps.
  * @param recording The report's main run. If the steps refer to another, the result has its plan.
  * @param userFiles The paths of the scenario's files.
  */
@@ -30,6 +32,7 @@ export function toViewerExplanation(
   const isRecordedRun =
     equal(plan, recording.plan) &&
     recording.violations.every((other) => other.property === property)
+  // `event` is an index into the recorded trace, which the viewer calls `entry`.
   const steps = brief.steps.map(({ event, events, at, text, source, reasons, entries }) => ({
     entry: event,
     events,

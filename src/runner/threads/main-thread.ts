@@ -39,6 +39,7 @@ export function runWithTimeout<Result>(work: () => Result): { readonly answer: R
     return { answer: runInContext('work()', timeoutContext, options) as Result }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+    // The timeout skipped `finally` blocks, so the simulator's traps are still on the globals.
     restoreGlobals()
     return null
   }
@@ -89,6 +90,7 @@ export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
   const { port1, port2 } = new MessageChannel()
   try {
     const inlineResult = runWithTimeout(() =>
+      // `here` runs the task on the calling thread.
       work.here(scenario, { ...task, watchdogBuffer: createWatchdogBuffer(), port: port2 }),
     )
     // Yield to the event loop so that a pending Ctrl-C is handled.

@@ -1,3 +1,5 @@
+// Decides when seeds should move from the main thread to worker threads.
+
 /** After this long, V8 has optimized most of a protocol. */
 const JIT_WARM_UP_MS = 2_000
 /**

@@ -26,8 +26,8 @@ export function createWatchdogBuffer(): SharedArrayBuffer {
 }
 
 /**
- * Makes this thread report its activity (planning, events, final checks or internal work) in the
- * given watchdog buffer.
+ * Makes this thread report its activity (generating a run's inputs, handling events, final checks
+ * or internal work) in the given watchdog buffer.
  */
 export function connectWatchdog(watchdogBuffer: SharedArrayBuffer): void {
   publishActivity(new Int32Array(watchdogBuffer).subarray(activityOffset))

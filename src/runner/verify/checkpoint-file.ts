@@ -1,3 +1,5 @@
+// Saves a model-checking search (`verify --checkpoint`) to a file, and reads it back to resume.
+
 import { createHash } from 'node:crypto'
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { endianness } from 'node:os'
@@ -26,6 +28,7 @@ export interface SearchIdentity {
 export interface CheckpointHeader extends SearchIdentity {
   /** Elapsed search time, in wall-clock ms. */
   readonly took: number
+  /** The number of distinct states visited. */
   readonly states: number
 }
 

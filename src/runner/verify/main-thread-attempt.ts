@@ -1,3 +1,6 @@
+// A model-checking search starts on the main thread. This decides when to give up there and restart
+// it in a worker thread.
+
 import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 

@@ -33,6 +33,7 @@ export interface ShardedOptions extends Pick<VerifyOptions, 'seed' | 'bounds' | 
   /** Called periodically and when a bound is exhausted; `null` disables checkpoints. */
   readonly save: ((state: SearchState) => void) | null
   readonly progress: (progress: VerifyProgress) => void
+  /** Polled after each round. Returns why to stop (time limit or user request), or `null`. */
   readonly stop: () => 'time' | 'stopped' | null
 }
 
@@ -42,6 +43,7 @@ export interface ShardedOptions extends Pick<VerifyOptions, 'seed' | 'bounds' | 
  */
 const MIN_ROUND_MS = 50
 const MAX_ROUND_MS = 200
+/** The most states to expand in one round. */
 const MAX_ROUND_SIZE = 1 << 16
 
 const CHECKPOINT_INTERVAL_MS = 60_000
@@ -71,6 +73,7 @@ export class ParallelModelChecker {
       if (this.isCheckpointDue) await this.save()
       if (this.areWorkersReady) this.attachWorkers()
     }
+    // `conclude` builds the verdict.
     const { levels, conclude } = this.search
     // A search can be resumed if a bound stopped it (`exhausted`) and no reduction proved unsound.
     const isResumable = levels.exhausted !== null && levels.unsound === null
@@ -94,6 +97,7 @@ export class ParallelModelChecker {
   private get shouldStartWorkers(): boolean {
     const { links, forceParallel, from } = this.options
     const { levels, shard } = this.search
+    // `isShareable`: the search can be divided among threads.
     if (this.workersStarted || links.length === 0 || !shard.isShareable) return false
     const found = levels.states - (from?.levels.states ?? 0)
     return forceParallel || isParallelFaster(levels.progress, found, Date.now() - this.startedAt)

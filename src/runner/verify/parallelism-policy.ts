@@ -14,9 +14,10 @@ const MIN_REMAINING_MS = 3_000
 const MIN_QUEUED_STATES = 2_000
 
 /**
- * Predicts whether a search would finish sooner on several threads. The size of the state space is
- * estimated from `levels`, the state count at each depth. Without an estimate, assumes that a third
- * of it has been visited.
+ * Predicts whether a model-checking search would finish sooner on several threads. `statesFound`
+ * counts the states found within `elapsedMs`, and so excludes those of a checkpoint. The size of
+ * the state space is estimated from `levels`, the state count at each depth. Without an estimate,
+ * assumes that a third of it has been visited.
  */
 export function isParallelFaster(
   { states, queued, levels }: Pick<VerifyProgress, 'states' | 'queued' | 'levels'>,

@@ -21,7 +21,9 @@ export interface CheckHistoryTask extends HistoryCheckOptions {
   /** Delivers standard input in chunks, followed by `null`. */
   readonly input: MessagePort | null
   readonly format?: string
+  /** `independent` if values are `[key, value]` pairs, or `single`. */
   readonly keys?: string
+  /** `file` or `time`: which order counts if timestamps go backwards. */
   readonly order?: string
   /** Deadline, as a `Date.now()` timestamp. */
   readonly end: number

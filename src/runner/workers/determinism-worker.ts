@@ -10,9 +10,9 @@ export interface DifferenceTask {
 }
 
 /**
- * Describes how two runs of a plan differ. Needs a fresh thread, because module-level state such as
- * a cache is empty only in the first run. The `vitals` option receives the watchdog's progress
- * counters.
+ * Describes how two runs of the same plan (a run's inputs) differ. Needs a fresh thread, because
+ * module-level state such as a cache is empty only in the first run. The `vitals` option receives
+ * the watchdog's progress counters.
  */
 export default defineWorker(
   async ({ file, plan, watchdogBuffer }: DifferenceTask & ThreadTask): Promise<string> =>

@@ -29,7 +29,7 @@ export interface DiffTask {
 export interface DiffResult {
   readonly a: Pick<Run, 'verdict' | 'violations' | 'events' | 'endedAt' | 'hash'>
   readonly b: Pick<Run, 'verdict' | 'violations' | 'events' | 'endedAt' | 'hash'>
-  /** Script lines that appear in only one of the runs. */
+  /** The inputs (faults and operations, one per line) that only one of the runs has. */
   readonly onlyA: readonly string[]
   readonly onlyB: readonly string[]
   /**
@@ -48,6 +48,7 @@ export default defineScenarioWorker((scenario, task: DiffTask & ThreadTask): Dif
   const checkedScenario = saved
     ? { ...restrictToFailure(scenario, saved), until: selectVariant(scenario, saved.plan).until }
     : scenario
+  // A plan is a run's inputs, and `vitals` receives the watchdog's progress counters.
   const [left, right] = [a, b].map((run) => {
     const plan = 'failure' in run ? run.failure.plan : planOf(scenario, run.seed)
     return simulate(checkedScenario, { plan, record: true, vitals: new Int32Array(watchdogBuffer) })

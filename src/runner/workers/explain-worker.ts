@@ -29,6 +29,7 @@ export interface ExplainTask {
 }
 
 export interface ShrinkProgress {
+  /** The size of the smallest failing plan (a run's inputs) so far. */
   readonly size: PlanSize
   /** The number of candidate plans tried so far. */
   readonly trials: number
@@ -36,7 +37,7 @@ export interface ShrinkProgress {
   readonly isAnalysing: boolean
 }
 
-/** The shares of the budget after which shrinking ends, and the analysis. One last run follows. */
+/** The fractions of the budget at which shrinking and analysis end. The rest is for a last run. */
 const shrinkingShare = 0.5
 const analysisShare = 0.75
 
@@ -51,6 +52,7 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
   const progressCounters = new Int32Array(watchdogBuffer)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
+  // The `vitals` option receives the watchdog's progress counters.
   const violated = simulate(checkedScenario, { plan, vitals: progressCounters }).violations.map(
     ({ property }) => property,
   )
@@ -92,8 +94,8 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
       report({ ...latest, isAnalysing: true })
       return Date.now() - startTime > budget * analysisShare
     },
-    // A plan with pinned network decisions is already shrunk, so the user wants exactly this
-    // failure.
+    // `others` supplies failures that may shrink further. A plan with its own fixed `network` is
+    // already shrunk, so the user wants exactly this failure.
     ...(!alone && !plan.network && { others: findOtherFailingPlans }),
     progress: (size, trials) => {
       latest = { size, trials, isAnalysing: false }

@@ -1,3 +1,6 @@
+// The worker thread of mutation testing. A trial is one run: a seed, or a guided run (`game`), in
+// which the `Adversary` search picks the faults as the run proceeds.
+
 import { Adversary } from '../../explore/adversary/adversary.ts'
 import { countAffordableGuidedRuns } from '../../explore/adversary/guided-run-budget.ts'
 import { planOf } from '../../simulation/scenario/plan.ts'
@@ -22,8 +25,10 @@ interface CodeTask {
 
 /** Runs a scenario without mutations. */
 export interface BaselineTask extends CodeTask {
+  /** The scenario's index in the bundle. */
   readonly scenario: number
   readonly seeds: SeedRange
+  /** Whether guided runs follow the seeds. */
   readonly useAdversary: boolean
 }
 
@@ -110,6 +115,7 @@ class MutantRunner {
       const failure = attempt({ scenario, type: 'seed', number })
       if (failure !== null) return { runs: baselineRuns, failure }
     }
+    // `light` selects the smaller budget for guided runs.
     const remainingGuidedRuns = () =>
       useAdversary ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally, 'light') : 0
     for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
@@ -136,6 +142,7 @@ class MutantRunner {
     const missing = expectedProperties.find(
       ({ scenario, name }) => !reachedKeys.has(`${scenario} ${name}`),
     )
+    // The mutant survived (`lived`); `differed` says whether it changed any trace.
     if (missing === undefined) return { type: 'lived', differed }
     const { name, ...trial } = missing
     return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }
@@ -150,6 +157,7 @@ class MutantRunner {
     try {
       if (type === 'game') {
         this.adversaries[index] ??= new Adversary(scenario)
+        // The `vitals` option receives the watchdog's progress counters.
         const { events, failingRun } = this.adversaries[index].run(number, {
           vitals: progressCounters,
         })

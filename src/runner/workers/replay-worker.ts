@@ -15,7 +15,7 @@ export interface ReplayTask {
   readonly file: ScenarioFile
   readonly seed: string | null
   readonly failure: FailureRecord | null
-  /** A plan to run instead of the seed's, such as one found by the adversary. */
+  /** The run's inputs, if they are not the seed's, as when a guided search found them. */
   readonly explicitPlan?: Plan
   /** Stop at this point and report the node states. */
   readonly until: Breakpoint | null
@@ -29,6 +29,7 @@ export interface ReplayResult
   extends Pick<Run, 'verdict' | 'violations' | 'events' | 'endedAt' | 'hash' | 'stats'> {
   /** How the run differs from the saved one, if that can be determined. */
   readonly drift: string | null
+  /** The run's faults and operations, one per line. */
   readonly script: readonly string[]
   /** For each violation, its message or the states that it read. Empty without a transcript. */
   readonly causes: readonly string[]
@@ -56,6 +57,7 @@ export default defineScenarioWorker(
     const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
     const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
     const progressCounters = new Int32Array(watchdogBuffer)
+    // The `vitals` option receives the watchdog's progress counters.
     const simulation = new Simulation(checkedScenario, {
       plan,
       record: true,
@@ -77,6 +79,7 @@ export default defineScenarioWorker(
       }
       if (lines.length > 0) port.postMessage(lines.join('\n'))
     }
+    // Advance the event counter, so that the watchdog does not take a long export for a hang.
     if (exportTo !== null) await writeExport(run, exportTo, () => progressCounters[0]!++)
     const drift = failure ? classifyReplay(failure, run, until !== null).drift : null
     return {

@@ -15,7 +15,7 @@ export type ReportResult = string | null
 /** Time for shrinking and explaining a report's failure, in wall-clock ms. */
 const EXPLAIN_BUDGET_MS = 8_000
 
-/** Runs a plan and writes its HTML report. */
+/** Executes a run and writes its HTML report. `vitals` receives the watchdog's counters. */
 export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
   const { file, target, watchdogBuffer } = task
   const progressCounters = new Int32Array(watchdogBuffer)

@@ -1,3 +1,6 @@
+// The worker thread of `lightcone run`. It runs ranges of seeds or of guided runs ("games"), in
+// which the `Adversary` search picks the faults as the run proceeds.
+
 import { Adversary } from '../../explore/adversary/adversary.ts'
 import {
   type Batch,
@@ -28,6 +31,7 @@ export interface WorkItem {
   readonly areGames: boolean
   /** Record coverage for seeds divisible by this number; 0 disables it. */
   readonly watchEvery: number
+  /** An early end time for each run, in µs. */
   readonly until?: Micros
   readonly checkDeterminism: boolean
   /** Watchdog timeout for one handler, in wall-clock ms. */
@@ -43,6 +47,7 @@ export interface RunTask extends WorkItem {
 }
 
 export interface Findings {
+  /** The aggregated results of the runs. */
   readonly batch: Batch
   /** The coverage of each sampled run, in order. */
   readonly discoveries: readonly RunCoverage[]
@@ -148,7 +153,10 @@ class TaskRunner {
     this.expected = new Set(scenario.violates.map(({ name }) => name))
   }
 
-  /** Runs one seed. With `checkDeterminism`, also returns the plan if two runs of it diverged. */
+  /**
+   * Runs one seed. With `checkDeterminism`, also returns its plan (the inputs generated from the
+   * seed) if two runs of it diverged.
+   */
   runSeed(seed: number): { readonly batch: Batch; readonly divergentPlan: Plan | null } {
     const { scenario, vitals, expected, seenExpected, discoveries } = this
     const { watchEvery, until, checkDeterminism } = this.task

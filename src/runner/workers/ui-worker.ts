@@ -27,7 +27,10 @@ export interface UiResult {
 /** Shrinking budget, in wall-clock ms. It is short because the user is waiting. */
 const SHRINK_BUDGET_MS = 2_000
 
-/** Runs seeds until one fails and renders its report. */
+/**
+ * Runs seeds until one fails and renders its report. The `vitals` options receive the watchdog's
+ * progress counters.
+ */
 export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult> => {
   const { file, seeds, shownSeed, watchdogBuffer } = task
   const progressCounters = new Int32Array(watchdogBuffer)
@@ -60,6 +63,7 @@ export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult>
 
 interface FailingRun {
   readonly seed: number
+  /** The run's inputs, generated from the seed. */
   readonly plan: Plan
   readonly property: string
 }

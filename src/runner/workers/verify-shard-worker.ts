@@ -21,8 +21,8 @@ export interface ShardTask {
 }
 
 /**
- * Holds one shard of a search and executes the coordinator's commands until the thread is
- * terminated.
+ * Holds one shard of a model-checking search and executes the coordinator's commands until the
+ * thread is terminated. The `vitals` option receives the watchdog's progress counters.
  */
 export default defineWorker(async (task: ShardTask & ThreadTask): Promise<never> => {
   const { file, seed, bounds, reductions, link, watchdogBuffer } = task

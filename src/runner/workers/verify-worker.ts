@@ -19,6 +19,7 @@ export interface VerifyTask {
   readonly file: ScenarioFile
   readonly seed: string
   readonly order: OrderName
+  /** The number of random walks, if the order is `random`. */
   readonly walks: number
   /** Overrides for the scenario's bounds. */
   readonly bounds: VerifyBounds
@@ -81,6 +82,7 @@ export default defineScenarioWorker(
     let lastReportTime = startTime
     const isStopped = () => Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1
     const hooks = {
+      // The counters that the watchdog reads.
       vitals: progressCounters,
       stop: () =>
         isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null,
@@ -117,8 +119,9 @@ export default defineScenarioWorker(
     const conclude = (verification: Verification): VerifyResult => {
       const took = previousElapsedMs + Date.now() - startTime
       const expected = new Set(scenario.violates.map(({ name }) => name))
-      // Skip liveness counterexamples. Shrinking could turn one into an unfair run that just
-      // withholds messages.
+      // Keep those that a simulation reproduces (`replays`), and skip liveness counterexamples
+      // (those with a `cycle`). Shrinking could turn one into an unfair run that just withholds
+      // messages.
       const replayable = verification.violations.filter(
         ({ replays, cycle }) => replays && cycle === undefined,
       )

@@ -16,6 +16,7 @@ export interface WhatIfTask {
   readonly file: ScenarioFile
   readonly seed: string | null
   readonly failure: FailureRecord | null
+  /** What to remove from, or add to, the plan (the run's inputs). */
   readonly change: WhatIf
 }
 
@@ -27,6 +28,7 @@ export interface WhatIfResult {
    */
   readonly previousViolations: readonly string[]
   readonly run: Pick<Run, 'verdict' | 'violations' | 'events' | 'endedAt' | 'hash' | 'stats'>
+  /** The modified run's faults and operations, one per line. */
   readonly script: readonly string[]
   /** Number of planned faults that were scheduled before the run ended. */
   readonly dueFaults: number
@@ -45,6 +47,7 @@ export default defineScenarioWorker((scenario, task: WhatIfTask & ThreadTask): W
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
   const changed = applyWhatIf(scenario, plan, change)
+  // The `vitals` option receives the watchdog's progress counters.
   const settings = { record: true, vitals: new Int32Array(watchdogBuffer) }
   const originalRun = simulate(checkedScenario, { ...settings, plan })
   const modifiedRun = simulate(checkedScenario, { ...settings, plan: changed })

@@ -12,10 +12,12 @@ import type { AnyMessage } from '../../node/context.ts'
 
 /**
  * A copy of a message with one field other than its `type` silently changed: a bit of a number, a
- * character of a string, or a boolean. The same `bits` always cause the same damage.
+ * character of a string, or a boolean. `bits` is a random integer that selects the field and the
+ * change.
  */
 export function createCorruptedCopy(message: AnyMessage, bits: number): AnyMessage {
   const leaves = listLeaves(message)
+  // `deriveDraw` derives independent random integers from `bits`; 21 and 22 are arbitrary indices.
   const leaf = leaves[(deriveDraw(bits, 21) >>> 0) % Math.max(1, leaves.length)]
   return leaf ? leaf.replace(corruptValue(leaf.value, deriveDraw(bits, 22) >>> 0)) : clone(message)
 }
@@ -72,7 +74,10 @@ function copyWithChild(owner: object, key: string, value: unknown): object {
   return copy
 }
 
-/** A different value of the same type, close to the given one. */
+/**
+ * A different value of the same type, close to the given one. `bits` is a random integer that
+ * selects the change.
+ */
 export function corruptValue(value: unknown, bits: number): unknown {
   if (typeof value === 'boolean') return !value
   if (typeof value === 'bigint') return value ^ (1n << BigInt(bits % 5))

@@ -23,17 +23,17 @@ export type FaultCoverageKind =
   /** A client invoked an operation after all faults had ended. */
   | 'operation after'
 
-/**
- * A fault coverage point: how often it was hit (`met`), out of how many opportunities (`chances`).
- * `danger` is the kind of situation.
- */
+/** A fault coverage point: one situation, and how often it occurred in a run. */
 export interface FaultCoveragePoint {
+  /** The kind of situation. */
   readonly danger: FaultCoverageKind
   /** The node kind involved; `''` if it applies to any. */
   readonly kind: string
   /** The field or message type involved; `''` if not applicable. */
   readonly what: string
+  /** How often it occurred. */
   readonly met: number
+  /** How often it could have occurred. */
   readonly chances: number
 }
 
@@ -66,7 +66,9 @@ export class FaultCoverageTracker {
   private readonly connections: Connections
   private readonly takesTimeToPersist: boolean
   private faultCount = 0
+  /** Whether some fault was injected while a client operation was pending. */
   private hasHitOperation = false
+  /** The number of operations invoked before all faults ended (the heal); `null` until then. */
   private operationsBeforeHealing: number | null = null
 
   constructor(
@@ -86,6 +88,7 @@ export class FaultCoverageTracker {
     this.hasHitOperation ||= this.recorder.history.hasPendingOperation
   }
 
+  /** `wiped` is true if the crash also erases the node's disk. */
   beforeCrash(instance: NodeInstance, wiped: boolean): void {
     const { eventList, recorder } = this
     const stats = this.getStats(instance)

@@ -25,6 +25,7 @@ export class FaultInjector {
     const id = this.nextId++
     if (!this.apply(id, fault)) return
     this.target.recordInjection(faultLabel(fault))
+    // `lasts` is the fault's duration in µs.
     if ('lasts' in fault && fault.lasts !== undefined)
       this.target.scheduleEnd(fault.lasts, { id, fault })
   }
@@ -52,6 +53,7 @@ export class FaultInjector {
       case 'degrade':
         target.network.end(id)
         break
+      // A clog holds a link's messages back without dropping them.
       case 'clog':
         target.network.end(id)
         target.releaseClogged()
@@ -151,8 +153,10 @@ export class FaultInjector {
         return true
       }
       case 'writeBack':
+        // The OS flushes a file's cached writes to disk without an fsync.
         return target.getInstance(fault.node).disk.writeBack(fault.file)
       case 'outage': {
+        // An outage of a machine, rack or site becomes individual faults.
         const nodeFaults = expandOutage(fault, target.nodes, (node) => target.locate(node))
         for (const nodeFault of nodeFaults) target.inject(nodeFault)
         return nodeFaults.length > 0
@@ -160,6 +164,7 @@ export class FaultInjector {
       case 'replay':
       case 'alter':
       case 'forge':
+        // Man-in-the-middle attacks on messages.
         return target.intrude(fault)
       default:
         return fault satisfies never

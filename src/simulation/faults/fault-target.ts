@@ -15,6 +15,7 @@ export interface FaultTarget {
   readonly scenario: Scenario
   readonly network: Network
   readonly nodes: readonly string[]
+  /** Returns a node's machine, rack and site. */
   locate(node: string): Location
   getInstance(id: string): NodeInstance
   readonly instances: readonly NodeInstance[]
@@ -25,13 +26,14 @@ export interface FaultTarget {
   /** The send path, which decides each message's latency, loss and duplication. */
   readonly transmission: Transmission
   inject(fault: Fault): void
+  /** Crashes a node and, if `wiped`, erases its disk. */
   crash(instance: NodeInstance, wiped: boolean): void
   /** Crashes a node, which will restart with the given spec. */
   upgrade(instance: NodeInstance, spec: NodeSpec): void
   restart(instance: NodeInstance): void
-  /** Returns false if the node is already a member. */
+  /** Adds a node to the cluster. Returns false if it is already a member. */
   add(instance: NodeInstance): boolean
-  /** Returns false if the node is not a member. */
+  /** Removes a node from the cluster. Returns false if it is not a member. */
   remove(instance: NodeInstance, keepsDisk: boolean): boolean
   resume(instance: NodeInstance): void
   /** Reschedules a node's work after a change of its slowdown or paused status. */
@@ -48,6 +50,7 @@ export interface FaultTarget {
   scheduleEnd(delay: Micros, end: ActiveFault): void
   /** Applies a man-in-the-middle attack. Returns false if it had no effect, or none yet. */
   intrude(intrusion: Intrusion): boolean
+  /** Counts a fault in the run's statistics. */
   recordInjection(label: string): void
 }
 

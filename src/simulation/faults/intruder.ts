@@ -8,13 +8,17 @@ import type { IndexedMessage } from '../transport/pinned-network.ts'
 import type { Transmission } from '../transport/transmission.ts'
 import { tamperWith } from './message-tampering.ts'
 
+/**
+ * A message that the attacker has seen. `from` and `to` are node indexes, and `call` is a request's
+ * id, its negation for the reply, or 0.
+ */
 interface ObservedMessage extends IndexedMessage {
   readonly isOnConnection: boolean
 }
 
 /**
- * A man-in-the-middle attacker. Once enabled, it observes every message between machines. It knows
- * no keys.
+ * A man-in-the-middle attacker. Once enabled, it observes every message between machines. It can
+ * replay, alter and forge messages, but knows no cryptographic keys.
  */
 export class Intruder {
   private readonly observed: ObservedMessage[] = []
@@ -55,6 +59,7 @@ export class Intruder {
     this.alterations = this.alterations.filter((alteration) => alteration !== next)
     const { change } = next
     this.recorder.counters.countFault('alter')
+    // A number is a seed for a random change; otherwise `change` holds the fields to overwrite.
     return typeof change === 'number'
       ? tamperWith(message, this.observed, change)
       : applyAlteration(message, change)

@@ -17,14 +17,20 @@ interface ActiveDelay {
   readonly counts: Map<string, number>
 }
 
-/** A delayed message. It waits outside the network, so partitions do not affect it. */
+/**
+ * A delayed message. It waits outside the network, so partitions do not affect it. `from` and `to`
+ * are node indexes, and `call` is a request's id, its negation for the reply, or 0.
+ */
 export interface HeldMessage extends IndexedMessage {
   readonly type: MessageType
   /** The index, in the recorded trace, of the event that sent it. */
   readonly cause: number
 }
 
-/** Applies the active `delay` faults to the messages that are sent. */
+/**
+ * Applies the active `delay` faults to the messages that are sent. Such a fault delays matching
+ * messages by `by` µs or, with `duplicate`, delivers an extra copy that much later.
+ */
 export class MessageDelays {
   private active: ActiveDelay[] = []
   private readonly held = new Set<HeldMessage>()
@@ -144,7 +150,11 @@ export class MessageDelays {
   }
 }
 
-/** @throws UsageError if the fault refers to a predicate that the scenario does not have. */
+/**
+ * Returns the fault's message filter, `where`. In a plan (a run's inputs, as JSON) it is the index
+ * of the scenario's fault that has the function.
+ * @throws UsageError if the fault refers to a predicate that the scenario does not have.
+ */
 function findPredicate(
   { faults, title }: Scenario,
   { where }: Delay,

@@ -7,8 +7,8 @@ import { corruptValue, type Leaf, listLeaves } from './corruption.ts'
 /** Replacement values are taken from this many recent messages. */
 const historyWindow = 64
 
-// Indices of the independent draws derived from one seed. The values are arbitrary, but changing
-// them changes how existing seeds replay.
+// Indices of the independent random integers (draws) derived from one seed. The values are
+// arbitrary, but changing them changes how existing seeds replay.
 const fieldDraw = 31
 const replacementDraw = 32
 const corruptionDraw = 33

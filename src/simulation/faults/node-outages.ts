@@ -11,6 +11,7 @@ type PauseFault = Extract<Fault, { type: 'pause' }>
 interface Outage<Kind extends Fault> {
   readonly id: number
   readonly fault: Kind
+  /** When it ends, in µs; `Infinity` for never. */
   readonly until: Micros
   readonly incarnation: number
 }
@@ -29,13 +30,15 @@ export class NodeOutages {
     this.target = target
   }
 
-  /** Crashes, wipes or upgrades a node, whether it is up or down. */
+  /**
+   * Crashes, wipes (crashes and erases the disk of) or upgrades a node, whether it is up or down.
+   */
   stop(id: number, fault: StopFault): void {
     const { target } = this
     const instance = target.getInstance(fault.node)
     if (!instance.isMember) return
-    const lasts = fault.type === 'upgrade' ? (fault.lasts ?? 0) : fault.lasts
-    const until = target.now + (lasts ?? Number.POSITIVE_INFINITY)
+    const duration = fault.type === 'upgrade' ? (fault.lasts ?? 0) : fault.lasts
+    const until = target.now + (duration ?? Number.POSITIVE_INFINITY)
     const wasUp = instance.up
     const [stop, pause] = wasUp
       ? []

@@ -32,9 +32,12 @@ export interface ClusterEventsDependencies {
   readonly recorder: RunRecorder
   readonly network: Network
   readonly instances: readonly NodeInstance[]
+  /** Maps each node to the nodes on the same machine. */
   readonly colocation: Colocation
   readonly environment: SimulatedEnvironment
+  /** Node indexes by id. */
   readonly indexes: ReadonlyMap<string, number>
+  /** Applies partitions and clogs (links that hold messages back) to messages in flight. */
   readonly inFlight: InFlight
   readonly connections: Connections
   /** The man-in-the-middle attacker. */
@@ -46,13 +49,17 @@ export interface ClusterEventsDependencies {
   readonly workScheduler: MachineScheduler
   /** Models shared bandwidth; `null` if the scenario sets no limits. */
   readonly traffic: Traffic | null
+  /** Forwards state changes to the property checker and to conditional faults. */
   readonly observer: Observer
   /** `null` unless fault coverage was requested. */
   readonly faultCoverage: FaultCoverageTracker | null
   readonly membership: Membership
 }
 
-/** Handles cluster-wide events: faults starting and ending, membership changes and healing. */
+/**
+ * Handles cluster-wide events: faults starting and ending, membership changes, and the heal, which
+ * ends all faults for the rest of the run.
+ */
 export class ClusterEvents implements FaultTarget {
   readonly scenario: Scenario
   readonly network: Network
@@ -142,6 +149,7 @@ export class ClusterEvents implements FaultTarget {
       return
     }
     if (kind === entryKinds.reactionTimer) {
+      // The timer of a fault trigger or a script. It has no causing event.
       const target = payload as TimerTarget
       this.recorder.currentEntry = -1
       target.onTimer()
@@ -274,6 +282,10 @@ export class ClusterEvents implements FaultTarget {
     this.observer.onHeal()
   }
 
+  /**
+   * Records a cluster-wide event, for which node, peer and cause are −1. `hashInput` distinguishes
+   * it in the trace hash.
+   */
   private beginEvent(kind: number, hashInput: number, detail: unknown): void {
     this.recorder.beginEvent(kind, -1, -1, hashInput, -1, detail)
     this.latestFaultEntry = this.recorder.currentEntry

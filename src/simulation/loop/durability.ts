@@ -3,7 +3,10 @@ import { needsWrite, type Snapshot } from '../../storage/snapshot.ts'
 import type { Departures } from '../transport/departures.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 
-/** Makes a handler's writes to persistent fields durable before its messages leave. */
+/**
+ * Makes a handler's writes to persistent fields durable before its messages leave. `departures`
+ * holds those messages meanwhile, in its outbox.
+ */
 export class Durability {
   private readonly eventList: EventList
   private readonly departures: Departures
@@ -18,6 +21,7 @@ export class Durability {
    * if the write takes time, or `failed` if the disk rejects it and the node must stop.
    */
   persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
+    // `instance.durable` is the snapshot of the fields that would survive a crash.
     const snapshot = instance.snapshotPersistent()
     let isDurableNow = true
     if (snapshot === instance.durable || !needsWrite(snapshot, instance.durable!))
@@ -29,11 +33,13 @@ export class Durability {
         this.departures.discardOutbox(instance)
         return 'failed'
       }
-      const { persist } = instance.environment.storage
+      const { persist: writeLatency } = instance.environment.storage
+      // A lying fsync reports success without making the write durable.
       if (faults.has('fsync-lies')) instance.environment.recordDiskFault('fsync-lies')
-      else if (persist === 0) instance.durable = snapshot
+      else if (writeLatency === 0) instance.durable = snapshot
       else {
-        instance.occupy(persist)
+        // The node stays busy until the write completes.
+        instance.occupy(writeLatency)
         this.eventList.schedule(
           instance.busyUntil,
           entryKinds.durable,

@@ -7,8 +7,10 @@ import type { Micros } from '../../kernel/time.ts'
  * rest to `ClusterEvents`.
  */
 export const entryKinds = {
+  // An unused entry.
   free: 0,
   deliver: 1,
+  // A message arrives with detectable corruption.
   corrupted: 2,
   timer: 3,
   // A busy node becomes ready to handle its backlog.
@@ -21,16 +23,21 @@ export const entryKinds = {
   durable: 7,
   fault: 8,
   faultEnd: 9,
+  // All faults end.
   heal: 10,
   cancelled: 11,
+  // All random streams switch to another seed.
   reseed: 12,
+  // Simulated CPU or disk work completes.
   workDone: 13,
+  // A transfer through bandwidth-limited interfaces completes.
   transferDone: 14,
   // A connection's transport event.
   segment: 15,
   connectionDelivery: 16,
   addNode: 17,
   removeNode: 18,
+  // The built-in metrics are sampled.
   sampleGauges: 19,
   // A message held by a `delay` fault is due.
   releaseHeldMessage: 20,
@@ -208,6 +215,7 @@ export class EventList {
 /** The payload of a `synced` entry: an fsync in progress. */
 export interface PendingSync {
   readonly file: string
+  /** The name of the node's handler that runs when it completes. */
   readonly completion: string
   /** The number of writes made before it started, which it makes durable. */
   readonly coveredWrites: number

@@ -21,6 +21,7 @@ export interface LoopComponents {
   readonly instances: readonly NodeInstance[]
   readonly network: Network
   readonly checker: PropertyChecker
+  /** Forwards state changes to the property checker and to conditional faults. */
   readonly observer: Observer
   readonly nodeEvents: NodeEvents
   readonly clusterEvents: ClusterEvents
@@ -64,6 +65,7 @@ export function runEventLoop(
     const entry = queue.pop(limit)
     if (entry < 0) break
     eventList.now = queue.time
+    // An entry is an offset into `words`, the queue's array of 32-bit fields.
     const { words } = queue
     const kindAndType = words[entry + kindOffset]!
     const kind = kindAndType & kindMask
@@ -91,6 +93,7 @@ export function runEventLoop(
         queue.release(entry)
         type.delivered++
         recorder.beginEvent(kindNumbers.deliver, node, from, type.hash, cause, message)
+        // With `deepHash`, the trace hash also covers payloads.
         if (recorder.deepHash === true) recorder.hashValue(message)
         try {
           const returned: unknown = handler(instance.state, message, ctx)
@@ -101,6 +104,7 @@ export function runEventLoop(
           afterEach?.()
           continue
         }
+        // A node has a dirty tracker only while some property reads its state.
         if (instance.status !== 0) nodeEvents.finishEvent(instance)
         else if (instance.dirtyTracker !== null || observer.seesEveryChange)
           observer.onStateChange(instance)

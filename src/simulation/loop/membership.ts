@@ -18,7 +18,10 @@ export class Membership {
   /** For each removed node, whether its disk is kept. */
   private readonly removed = new Map<number, boolean>()
   private lastRequestId = 0
-  /** The cluster view for each node that boots now; `null` after a change, until next needed. */
+  /**
+   * By node index, the cluster view (the members that it knows of) for a node that boots now;
+   * `null` after a change, until next needed.
+   */
   private cachedViews: readonly (ClusterView | null)[] | null = null
   /** Whether every declared node has been a member from the start. */
   private isStatic: boolean
@@ -77,7 +80,7 @@ export class Membership {
       if (!isMember && !this.removed.has(index) && !this.pendingJoins.has(index) && isJoinable(id))
         return instance
     }
-    // A minimized run may have omitted them, which is not an error.
+    // A shrunk run may have omitted the declared nodes, which is not an error.
     if (!Object.keys(nodes).some(isJoinable))
       throw new UsageError(
         `Expected the scenario to declare nodes of the kind '${kind}' that can join, as ${from.id} calls ctx.addNode(${kind}); write nodes: { …, ...cluster(9, later(${kind}()), 'w') }.`,
@@ -110,6 +113,7 @@ export class Membership {
   join(instance: NodeInstance): void {
     const { index } = instance
     const keepsDisk = this.removed.get(index)
+    // Reset the state as after a crash; `wipe` also erases the disk.
     if (keepsDisk === true) instance.crash()
     else if (keepsDisk === false) instance.wipe()
     this.removed.delete(index)

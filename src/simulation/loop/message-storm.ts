@@ -23,8 +23,10 @@ const bytesPerSlot = 8
 /** The backlog is first measured at this many entries, and again whenever it has grown by 25%. */
 const firstMeasurement = 1_024
 const measurementGrowth = 1.25
+/** For each run, the number of entries at which its backlog is next measured. */
 const nextMeasurements = new WeakMap<EventList, number>()
 
+/** The number of messages in the first, rough size estimate. */
 const sampleSize = 16
 
 /**
@@ -36,8 +38,8 @@ export function getBacklogMax({ events }: Pick<Scenario, 'events'>, nodes: numbe
 }
 
 /**
- * The hard limit between two checks. It is higher, so that an ordinary storm triggers the check
- * first.
+ * The hard limit on pending events, enforced between checks. It exceeds `getBacklogMax`, so that an
+ * ordinary storm triggers the check first.
  */
 export function getEventCapacity(scenario: Pick<Scenario, 'events'>, nodes: number): number {
   return 2 * getBacklogMax(scenario, nodes) + eventsPerCheck * nodes

@@ -39,12 +39,17 @@ export interface NodeEventsDependencies {
   readonly workScheduler: MachineScheduler
   /** Models shared bandwidth; `null` if the scenario sets no limits. */
   readonly traffic: Traffic | null
+  /** Forwards state changes to the property checker and to conditional faults. */
   readonly observer: Observer
   readonly checker: PropertyChecker
   readonly membership: Membership
 }
 
-/** Drives each node's lifecycle: booting, handling events when it is ready, and crashing. */
+/**
+ * Drives each node's lifecycle: booting, handling events when it is ready, and crashing. An `entry`
+ * is a handle into the event list, and a `cause` is the index of the causing event in the recorded
+ * trace. Events for a paused or busy node wait in its backlog.
+ */
 export class NodeEvents {
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
@@ -151,6 +156,7 @@ export class NodeEvents {
   /** Removes a node from the cluster. */
   remove(instance: NodeInstance, keepsDisk: boolean, requester: number, cause: number): void {
     this.recorder.counters.removed++
+    // In the trace hash, 2 and 3 distinguish removals from a crash (0) and a wipe (1).
     this.beginEvent(kindNumbers.crash, instance, requester, keepsDisk ? 3 : 2, cause, 'removed')
     this.dropBacklog(instance)
     this.membership.leave(instance, keepsDisk)
@@ -158,6 +164,7 @@ export class NodeEvents {
     this.observer.onMembershipChange(instance)
   }
 
+  /** Crashes a node and, if `wiped`, erases its disk. */
   crash(instance: NodeInstance, wiped: boolean): void {
     this.beginEvent(
       kindNumbers.crash,
@@ -199,6 +206,7 @@ export class NodeEvents {
 
   /** After a handler: persists its writes, releases its messages and checks properties. */
   finishEvent(instance: NodeInstance): void {
+    // `durable` is `null` if persisting is instant and cannot fail.
     if (instance.durable !== null && !this.tryPersist(instance)) return
     this.scheduleWakeUp(instance)
     this.observer.onStateChange(instance)
@@ -353,6 +361,7 @@ export class NodeEvents {
     )
   }
 
+  /** Handles the completion of simulated CPU or disk work. */
   private completeWork(instance: NodeInstance, { item, cause }: Job): void {
     const { message } = item
     this.beginEvent(
@@ -367,6 +376,10 @@ export class NodeEvents {
     this.runHandler(instance, () => instance.completeWork(item))
   }
 
+  /**
+   * Handles the end of a persistent write (`durable`), or a message that leaves a sender that was
+   * busy (`depart`).
+   */
   private processAfterStorage(kind: number, instance: NodeInstance, entry: number): void {
     const { eventList } = this
     const isSameIncarnation = eventList.getArgument(entry) === instance.incarnation

@@ -7,14 +7,14 @@ interface Observer {
   addListener(listener: () => void): void
 }
 
-/** The same for `PropertyChecker`. */
+/** The subset of `PropertyChecker` that is used here. */
 interface PropertyChecker {
   complete(): void
 }
 
 /**
  * The operations on a whole run that are open to a driver node, which runs the body of an inline
- * test. Because the driver is a node, the run is still a function of its scenario and plan.
+ * test. Because the driver is a node, the run is still a function of its scenario and its inputs.
  */
 export class RunControl {
   readonly instances: readonly NodeInstance[]

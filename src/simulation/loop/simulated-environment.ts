@@ -37,7 +37,9 @@ export interface EnvironmentOptions {
   /** Whether blocking `ctx` calls capture a stack trace, to locate a forgotten `yield*`. */
   readonly tracksWaitLocations: boolean
   readonly storage: StorageLatencies
+  /** Schedules simulated CPU and disk work. */
   readonly workers: MachineScheduler
+  /** Replaces the delays of timers and fsyncs; `null` to leave them alone. */
   readonly timerOverrides: TimerPolicy | null
   /** The prefix of all random stream labels. */
   readonly seed: string
@@ -58,7 +60,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private messageSender: Pick<MessageSender, 'send'>
-  /** `null` unless outputs are read or recorded. */
+  /** Passes outputs to the trace, properties, triggers and scripts; `null` if none reads them. */
   private feed: EffectFeed | null = null
   private readonly transmission: Transmission
   private readonly connections: Connections
@@ -66,7 +68,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
   private lastCallId = 0
   private instances: readonly NodeInstance[] = []
   private membership!: Membership
-  /** Set only if the run has a driver node (see `NodeDefinition.isDriver`). */
+  /** Set only if the run has a driver node, which runs the body of an inline test. */
   control: RunControl | null = null
 
   constructor(
@@ -116,6 +118,9 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return this.eventList.now
   }
 
+  /**
+   * Returns the recipient's node index or, if `to` is a connection, a single-use address for it.
+   */
   resolveAddress(from: NodeInstance, to: NodeId): number {
     const { nodes } = this
     // Skip the map lookup for the two common cases: the previous recipient, or the next one in a
@@ -163,6 +168,10 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return index === undefined ? null : this.instances[index]!.spec.kind
   }
 
+  /**
+   * Opens a connection and returns its number among those of the two nodes. The notices are the
+   * messages that each end receives when it disconnects.
+   */
   connect(
     from: NodeInstance,
     to: NodeId,
@@ -204,6 +213,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return index === undefined ? this.throwUnknownNode(from, node, call) : this.instances[index]!
   }
 
+  /** `name` is the message's type, and `call` a request's id, its negation for the reply, or 0. */
   send(from: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
     this.messageSender.send(from, to, name, message, call)
   }
@@ -218,6 +228,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
     this.eventList.add(at, entryKinds.timer, instance.index, timer, generation, cause, undefined)
   }
 
+  /** Starts an fsync. `completion` names the handler that runs when it completes. */
   fsync(instance: NodeInstance, file: string, completion: string): void {
     const covered = instance.disk.countWrites(file)
     const sync: PendingSync = { file, completion, coveredWrites: covered }
@@ -252,6 +263,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
     checkEmptyBroadcast(from.id, from.spec, message, specs)
   }
 
+  /** Returns a new request id. */
   newCall(): number {
     return ++this.lastCallId
   }
@@ -260,10 +272,12 @@ export class SimulatedEnvironment implements NodeEnvironment {
     return new Random(`${this.seed}/${label}`)
   }
 
+  /** Counts a label from `ctx.note`, and records it in the trace. */
   note(instance: NodeInstance, label: string): void {
     this.recorder.note(instance.index, label)
   }
 
+  /** `part` names the nested protocol that produced the output, if any. */
   output(instance: NodeInstance, value: AnyMessage, part: string): void {
     this.feed?.holdOutput(instance, value, part)
   }
@@ -276,6 +290,7 @@ export class SimulatedEnvironment implements NodeEnvironment {
     this.recorder.measure(instance.index, name, value, unit)
   }
 
+  /** Records the invocation of a client operation, and returns its index in the history. */
   invoke(instance: NodeInstance, input: unknown): number {
     return this.recorder.invoke(instance, input)
   }

@@ -1,3 +1,5 @@
+// Simulates the time that nodes' CPU work (`ctx.work`) and disk writes take on shared machines.
+
 import type { Bytes } from '../../kernel/bytes.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
@@ -43,6 +45,7 @@ export class Job {
 class NodeQueue {
   readonly instance: NodeInstance
   readonly resource: Resource
+  /** The node's limits: concurrent jobs (`slots`) and waiting jobs (`queue`). */
   readonly pool: Pool
   readonly running: Job[] = []
   readonly waiting: Job[] = []
@@ -141,6 +144,7 @@ export class MachineScheduler implements WorkScheduler {
     return { waiting: waitTime, busy: runTime / Math.min(slots, resource.capacity ?? slots) }
   }
 
+  /** Queues a work item. Returns false, and drops it, if the node's queue is full. */
   submit(instance: NodeInstance, item: WorkItem): boolean {
     const { waiting, pool } = this.add(instance, item).queue
     if (waiting.length <= (pool.queue ?? Number.POSITIVE_INFINITY)) return true
@@ -161,6 +165,7 @@ export class MachineScheduler implements WorkScheduler {
     return true
   }
 
+  /** Returns the number of a node's running and waiting CPU jobs. */
   load({ index }: NodeInstance): Load {
     const queue = this.cpuQueues[index]
     return { running: queue?.running.length ?? 0, waiting: queue?.waiting.length ?? 0 }
@@ -229,6 +234,7 @@ export class MachineScheduler implements WorkScheduler {
 
   private add(instance: NodeInstance, item: WorkItem): Job {
     const { cost } = item
+    // A cost is either CPU time in µs, or `{ disk }` in bytes.
     const isDisk = typeof cost !== 'number'
     const queue =
       (isDisk ? this.diskQueues : this.cpuQueues)[instance.index] ??
@@ -268,14 +274,14 @@ export class MachineScheduler implements WorkScheduler {
   }
 
   private createResource({ options }: Machine, isDisk: boolean): Resource {
-    const { cores = null, disk = Number.POSITIVE_INFINITY } = {
+    const { cores = null, disk: bytesPerSecond = Number.POSITIVE_INFINITY } = {
       ...this.scenario.hardware,
       ...options,
     }
     return {
       isDisk,
       capacity: isDisk ? 1 : cores,
-      timePerUnit: isDisk ? 1_000_000 / disk : 1,
+      timePerUnit: isDisk ? 1_000_000 / bytesPerSecond : 1,
       queues: [],
       accountedUntil: this.eventList.now,
     }

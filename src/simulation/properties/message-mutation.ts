@@ -1,3 +1,6 @@
+// Detects violations that are caused by a node mutating a message object that it shares with
+// another node, by repeating the run with copied and then with frozen messages.
+
 import { equal } from '../../data/equal.ts'
 import { findSourceLocation } from '../../kernel/stack-location.ts'
 import type { TraceEvent } from '../../trace/journal.ts'

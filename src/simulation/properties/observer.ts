@@ -11,7 +11,10 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { NodeWatcher } from '../simulation-options.ts'
 import type { PropertyChecker } from './property-checker.ts'
 
-/** Forwards node state changes to the property checker, conditional faults and the `watch` hook. */
+/**
+ * Forwards node state changes to the property checker, conditional faults (those injected once a
+ * predicate of the states holds) and the `watch` hook of tools.
+ */
 export class Observer implements EffectReader {
   /** The nodes' outputs and sent messages; `null` unless they are read or recorded. */
   feed: EffectFeed | null = null
@@ -63,6 +66,7 @@ export class Observer implements EffectReader {
 
   onStateChange(instance: NodeInstance): void {
     const { dirtyTracker } = instance
+    // A bitmask of the parts of the state that changed; 0 if no property needs to know.
     const dirtyMask = dirtyTracker === null ? 0 : this.checker.getDirtyMask(instance, dirtyTracker)
     if (this.feed !== null) this.feed.release(instance)
     if (dirtyMask !== 0) this.checkProperties(instance, dirtyMask)
@@ -109,6 +113,7 @@ export class Observer implements EffectReader {
     this.conditions = []
   }
 
+  /** Called when all faults have ended, from which point liveness properties count. */
   onHeal(): void {
     this.checker.onHeal(this.eventList.now, this.recorder.events)
   }
@@ -117,6 +122,7 @@ export class Observer implements EffectReader {
   onEnd(history: History, isComplete: boolean): void {
     const { eventList, recorder, scenario } = this
     const { notes } = recorder.counters
+    // `notes` counts the labels of `ctx.note`, and `measures` holds the metrics.
     const measures = dropWarmUp(recorder.measures, scenario.measures.warmUp)
     this.checker.onEnd(
       { at: eventList.now, history, notes, measures, isCutShort: !isComplete },

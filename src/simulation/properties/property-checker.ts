@@ -7,7 +7,7 @@ import type { Micros } from '../../kernel/time.ts'
 import { UnknownNodeError } from '../../node/argument-checks.ts'
 import type { Output, Send } from '../../node/effects.ts'
 
-import type { News } from '../../node/instance/dirty-tracker.ts'
+import type { News as DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -64,13 +64,13 @@ interface TrackedProperty {
 }
 
 /**
- * Properties that share a node kind and a dirty tracker (`News`), whose `of(state)` returns a
- * bitmask of the parts that changed since its last call.
+ * Properties that share a node kind and a dirty tracker, whose `of(state)` returns a bitmask of the
+ * parts that changed since its last call.
  */
 interface SubscriberGroup {
   readonly properties: readonly TrackedProperty[]
   /** Creates the dirty tracker for a node; `null` if every event counts as a change. */
-  readonly createTracker: (() => News) | null
+  readonly createTracker: (() => DirtyTracker) | null
   /** Whether any of its properties is active. */
   isActive: boolean
 }
@@ -78,7 +78,7 @@ interface SubscriberGroup {
 const allDirty = -1
 
 /** The tracker for properties that declare none. */
-const alwaysDirty: News = { of: () => allDirty }
+const alwaysDirty: DirtyTracker = { of: () => allDirty }
 
 /**
  * Checks a scenario's properties incrementally. A property is evaluated only when a node of a kind
@@ -124,6 +124,7 @@ export class PropertyChecker {
         mayDeactivate,
       }
     }
+    // `holds` must hold, `violates` are expected to fail, and `reaches` must occur in some run.
     this.properties = [
       ...mapPacked(scenario.holds, (property) => track(property, false)),
       ...mapPacked(scenario.violates, (property) => track(property, true)),
@@ -131,7 +132,7 @@ export class PropertyChecker {
     ]
     this.crashExpected = scenario.violates.some(({ name }) => name === noCrash.name)
     const groupsByKind = new Map<string, readonly SubscriberGroup[]>()
-    const defaultTrackers = new Map<string, readonly News[]>()
+    const defaultTrackers = new Map<string, readonly DirtyTracker[]>()
     for (const { kind } of nodes)
       if (!groupsByKind.has(kind)) {
         const kindGroups = groupSubscribers(kind, this.properties)
@@ -154,7 +155,7 @@ export class PropertyChecker {
   }
 
   /** Returns the dirty mask of a node that has handled an event, crashed or started. */
-  getDirtyMask(instance: NodeInstance, tracker: News): number {
+  getDirtyMask(instance: NodeInstance, tracker: DirtyTracker): number {
     // Keeps the call below monomorphic, so that V8 inlines it.
     if (tracker === alwaysDirty) return allDirty
     try {
@@ -198,7 +199,10 @@ export class PropertyChecker {
     return this.violations.length > before
   }
 
-  /** Notifies monitors of a change that is not checked now, such as one that is not yet durable. */
+  /**
+   * Tells monitors, through `missed`, of a change that is not checked now, such as one that is not
+   * yet durable.
+   */
   onUncheckedChange(instance: NodeInstance): void {
     const view = this.views[instance.index]
     // A copy of a run checks no properties, and has no views.
@@ -291,6 +295,7 @@ export class PropertyChecker {
     this.refreshActive()
   }
 
+  /** Called when all faults have ended, from which point liveness properties count. */
   onHeal(now: Micros, event: number): void {
     for (const tracked of this.properties) {
       if (tracked.violated) continue
@@ -313,6 +318,7 @@ export class PropertyChecker {
       if (message === undecided) this.undecided = true
       else if (message !== null) {
         const { monitor } = tracked
+        // `explained` computes a fuller message, which is costly and so deferred.
         const explain =
           monitor.explained && (() => callMonitor(tracked, () => monitor.explained!()))
         this.addViolation(tracked, null, ending.at, event, message, explain)
@@ -381,8 +387,11 @@ function groupSubscribers(kind: string, properties: readonly TrackedProperty[]):
  * Returns the tracker of the only active group; `alwaysDirty` if several are active, and `null` if
  * none is.
  */
-function selectTracker(groups: readonly SubscriberGroup[], trackers: readonly News[]): News | null {
-  let selected: News | null = null
+function selectTracker(
+  groups: readonly SubscriberGroup[],
+  trackers: readonly DirtyTracker[],
+): DirtyTracker | null {
+  let selected: DirtyTracker | null = null
   for (let i = 0; i < groups.length; i++)
     if (groups[i]!.isActive) selected = selected === null ? trackers[i]! : alwaysDirty
   return selected
@@ -426,7 +435,7 @@ class InstanceView {
   readonly instance: NodeInstance
   groups: readonly SubscriberGroup[] = []
   /** One dirty tracker for each group. */
-  trackers: readonly News[] = []
+  trackers: readonly DirtyTracker[] = []
 
   constructor(instance: NodeInstance) {
     this.instance = instance

@@ -3,8 +3,9 @@
  * triggers and scripts. A run without readers has no feed.
  *
  * An effect is held until its handler has ended and the handler's persistent writes are durable,
- * and is dropped if the node crashes before that. Readers therefore never see a claim that a crash
- * could take back unnoticed. The feed schedules no events and adds nothing to the trace hash.
+ * and is dropped if the node crashes before that. Readers therefore never see an effect that
+ * depends on state that a crash could still lose. The feed schedules no events and adds nothing to
+ * the trace hash.
  */
 import { clone } from '../../data/clone.ts'
 import type { Bytes } from '../../kernel/bytes.ts'
@@ -34,10 +35,13 @@ interface HeldEffect {
   readonly incarnation: number
   /** The index, in the recorded trace, of the event that produced it. */
   readonly cause: number
+  /** The output's value, or the message. */
   readonly record: AnyMessage
   /** The recipient of a message; `null` for an output. */
   readonly to: NodeId | null
+  /** A request's id, its negation for the reply, or 0. */
   readonly call: number
+  /** For an output, the nested protocol that produced it; otherwise `''`. */
   readonly part: string
   /** When its handler's writes are durable, in µs; −1 if there are none to wait for. */
   durableAt: Micros

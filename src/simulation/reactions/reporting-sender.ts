@@ -4,7 +4,10 @@ import type { Connections } from '../transport/connections.ts'
 import type { MessageSender } from '../transport/message-sender.ts'
 import type { EffectFeed } from './effect-feed.ts'
 
-/** Wraps the send path in runs that read sent messages, so that other runs pay nothing. */
+/**
+ * Wraps the send path to also report each message to the feed, which passes it to properties, fault
+ * triggers and scripts. Runs in which none reads messages do not use it.
+ */
 export class ReportingSender implements Pick<MessageSender, 'send'> {
   private readonly sender: Pick<MessageSender, 'send'>
   private readonly feed: EffectFeed
@@ -23,6 +26,7 @@ export class ReportingSender implements Pick<MessageSender, 'send'> {
     this.nodes = nodes
   }
 
+  /** `to` is a node index or a connection's address, and `call` the message's request id. */
   send(from: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
     const { connections } = this
     // A connection's address is valid only until the message is sent.

@@ -16,8 +16,12 @@ export interface TimerTarget {
   onTimer(): void
 }
 
-/** The operations with which fault triggers and scripts act on a run. */
+/**
+ * The operations with which fault triggers (callbacks that inject faults in response to events) and
+ * scripts (test code that plays the other nodes) act on a run.
+ */
 export class RunControls {
+  /** The stream of the nodes' outputs and sent messages. */
   readonly feed: EffectFeed
   readonly instances: readonly NodeInstance[]
   /** The faults injected through `inject`, in order. */
@@ -73,7 +77,10 @@ export class RunControls {
     this.eventList.schedule(at, entryKinds.reactionTimer, -1, target)
   }
 
-  /** Sends a message in a node's name, without running any of its code. */
+  /**
+   * Sends a message in a node's name, without running any of its code. `call` is a request's id,
+   * its negation for the reply, or 0.
+   */
   send(from: NodeInstance, to: NodeInstance, message: AnyMessage, call: number): void {
     const { types } = this.recorder
     const type = types.find(message.type) ?? types.add(message.type, from.spec.kind)

@@ -10,7 +10,10 @@ import { type ScriptAction, type ScriptInput, ScriptSession } from './script-ses
  */
 const sessions = new WeakMap<ScriptRunner, ScriptSession>()
 
-/** Connects a script to a run: passes it the effects of the node under test, and acts for it. */
+/**
+ * Connects a script (a generator that plays all other nodes) to a run. Passes it the outputs and
+ * messages of the node under test (`subject`), and performs the actions that it requests.
+ */
 export class ScriptRunner implements EffectReader, TimerTarget {
   private readonly source: ScriptSource
   private readonly controls: RunControls
@@ -18,7 +21,7 @@ export class ScriptRunner implements EffectReader, TimerTarget {
   /** Whether the script has started. It waits until all nodes have booted. */
   private hasStarted = false
   /** The effects of the node's boot, which precede the start of the script. */
-  private readonly early: ScriptInput[] = []
+  private readonly bootInputs: ScriptInput[] = []
   private hasEnded = false
 
   constructor(source: ScriptSource, controls: RunControls) {
@@ -39,13 +42,13 @@ export class ScriptRunner implements EffectReader, TimerTarget {
   onTimer(): void {
     this.hasStarted = true
     this.handle({ at: this.controls.now })
-    for (const input of this.early.splice(0)) this.handle(input)
+    for (const input of this.bootInputs.splice(0)) this.handle(input)
   }
 
   private handle(input: ScriptInput): void {
     if (this.hasEnded) return
     if (!this.hasStarted) {
-      this.early.push(input)
+      this.bootInputs.push(input)
       return
     }
     const session = this.getSession()
@@ -81,6 +84,7 @@ export class ScriptRunner implements EffectReader, TimerTarget {
       case 'passed':
       case 'failed':
         this.hasEnded = true
+        // Report the result as an output, which a property checks; `scriptPart` labels its source.
         controls.feed.publishOutput(subject, action, scriptPart)
         break
       default:

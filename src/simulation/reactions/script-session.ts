@@ -1,3 +1,6 @@
+// Executes a script: a user's generator that tests one real node (`subject`) by playing all the
+// others, sending messages in their names and expecting or forbidding replies.
+
 import { describeSend } from '../../checkers/trace-property.ts'
 import { equal } from '../../data/equal.ts'
 import type { Fault } from '../../faults/fault.ts'
@@ -25,7 +28,7 @@ export interface ScriptInput {
   readonly output?: Output
 }
 
-/** An effect that a script requests. */
+/** An effect that a script requests. `call` is the negated id of the request replied to, or 0. */
 export type ScriptAction =
   | { readonly type: 'send'; readonly from: NodeId; readonly message: AnyMessage; call: number }
   | { readonly type: 'inject'; readonly fault: Fault }
@@ -52,10 +55,13 @@ export class ScriptSession {
   private readonly scripted: readonly NodeId[]
   private readonly generator: ScriptWait<void>
   private readonly outputs: Output[] = []
+  /** The active `forbid` patterns. `rule` is the suffix for the failure message. */
   private readonly prohibitions = new Set<{ matches(send: Send): boolean; rule: string }>()
+  /** Messages from the node under test that no `expect` or `receive` has taken yet. */
   private mailbox: Send[] = []
   private actions: ScriptAction[] = []
   private now: Micros = 0
+  /** The latest wake-up time that was requested, in µs; −1 for none. */
   private wakeAt: Micros = -1
   /** The number of waits that were created but not started, which means a missing `yield*`. */
   private unstartedWaits = 0
@@ -140,6 +146,7 @@ export class ScriptSession {
     }
   }
 
+  /** Counts a wait as unstarted until the script runs it with `yield*`. */
   private track<Result>(wait: ScriptWait<Result>): ScriptWait<Result> {
     this.unstartedWaits++
     return this.start(wait)
@@ -157,6 +164,7 @@ export class ScriptSession {
 
   private *receive(pattern: MessagePattern, options: ExpectOptions): ScriptWait<Send | null> {
     const matches = this.createMatcher(pattern, options, { within: is.time({ min: 0 }) })
+    // `within` is the timeout in µs.
     const deadline = this.now + (options.within ?? seconds(1))
     for (;;) {
       const index = this.mailbox.findIndex(matches)
@@ -167,15 +175,15 @@ export class ScriptSession {
   }
 
   private *expect(pattern: MessagePattern, options: ExpectOptions): ScriptWait<Send> {
-    const since = this.now
+    const startedAt = this.now
     const send = yield* this.receive(pattern, options)
     if (send !== null) return send
     const wanted = typeof pattern === 'function' ? 'a matching message' : formatMessage(pattern)
     const recipient = options.to === undefined ? '' : ` to ${options.to}`
-    const others = this.mailbox.filter(({ at }) => at >= since).slice(0, quotedCountMax)
+    const others = this.mailbox.filter(({ at }) => at >= startedAt).slice(0, quotedCountMax)
     const instead = others.length === 0 ? 'It sent nothing' : others.map(describeSend).join('; ')
     throw new ScriptFailure(
-      `${this.subject} did not send ${wanted}${recipient} within ${formatTime(this.now - since)}${formatRule(options)}. ${instead}`,
+      `${this.subject} did not send ${wanted}${recipient} within ${formatTime(this.now - startedAt)}${formatRule(options)}. ${instead}`,
     )
   }
 
@@ -196,6 +204,7 @@ export class ScriptSession {
   }
 }
 
+/** Formats `because`, the protocol rule that the user cites, as a suffix for a failure message. */
 function formatRule({ because }: PatternOptions): string {
   return because === undefined ? '' : `: ${because}`
 }

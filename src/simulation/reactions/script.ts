@@ -1,3 +1,6 @@
+// The types of scripts. A script is a generator that tests one real node by playing all the others:
+// it sends messages in their names, and expects or forbids messages in return.
+
 import type { Fault } from '../../faults/fault.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
@@ -74,9 +77,10 @@ export interface ScriptSource {
   readonly subject: NodeId
 }
 
-/** The output with which a script reports its result, under the part name {@link scriptPart}. */
+/** The output with which a script reports its result. */
 export type ScriptResult =
   | { readonly type: 'passed' }
   | { readonly type: 'failed'; readonly reason: string }
 
+/** The source label (`part`) of that output, which otherwise names a nested protocol. */
 export const scriptPart = '(script)'

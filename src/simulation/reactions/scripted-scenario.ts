@@ -39,7 +39,7 @@ export interface ScriptedScenarioOptions {
    * @defaultValue all 0
    */
   readonly storage?: Partial<StorageLatencies>
-  /** Further properties. Those on a node kind see only the node under test. */
+  /** Further properties that must hold. Those on a node kind see only the node under test. */
   readonly holds?: readonly Property[]
   /**
    * When the run ends, in µs. A script that has not ended by then fails.
@@ -94,6 +94,7 @@ export function scriptedScenario(options: ScriptedScenarioOptions): Scenario {
       for (;;) yield* ctx.receive()
     },
   })()
+  // `peerOf` makes it appear in `ctx.peers` of the node under test.
   const peer: NodeSpec = { ...sink, peerOf: node.kind }
   const nodes = Object.fromEntries([
     [name, node],
@@ -115,6 +116,7 @@ function createScriptProperty(): Property {
   return traceProperty<{ hasEnded: boolean }, ScriptResult>('follows the script', {
     memory: () => ({ hasEnded: false }),
     onOutput(memory, { part, value }) {
+      // `part` labels an output's source; only the script's result matters here.
       if (part !== scriptPart) return null
       memory.hasEnded = true
       return value.type === 'passed' || value.reason

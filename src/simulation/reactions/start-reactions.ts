@@ -1,3 +1,6 @@
+// Reactions act on a run as it proceeds: fault triggers, which inject faults in response to events,
+// and scripts, which play the peers of a node under test.
+
 import type { FaultTrigger } from '../../faults/trigger.ts'
 import { Random } from '../../kernel/random.ts'
 import type { Plan } from '../scenario/plan.ts'
@@ -18,13 +21,17 @@ export function reactsToSends({ faults }: Scenario): boolean {
   )
 }
 
-/** Starts a scenario's script, and the fault triggers that the plan enables. */
+/**
+ * Starts a scenario's script, and the fault triggers that the plan (the run's inputs) enables by
+ * listing them in `conditions`.
+ */
 export function startReactions(scenario: Scenario, plan: Plan, controls: RunControls): void {
   const { faults, nodes } = scenario
   const { readers } = controls.feed
   for (const [index, source] of faults.entries())
     if ('script' in source) {
-      // With fewer peers the node would rightly behave differently, so they cannot be shrunk away.
+      // Throws if shrinking has removed a node: with fewer peers, the node under test would rightly
+      // behave differently.
       for (const node of Object.keys(nodes)) controls.getInstance(node)
       readers.push(new ScriptRunner(source, controls))
     } else if ('trigger' in source && plan.conditions.includes(index))

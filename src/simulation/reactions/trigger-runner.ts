@@ -8,7 +8,12 @@ import type { Output, Send } from '../../node/effects.ts'
 import type { EffectReader } from './effect-feed.ts'
 import type { RunControls, TimerTarget } from './run-controls.ts'
 
-/** Evaluates one fault trigger during one run. */
+/**
+ * Evaluates one fault trigger during one run: callbacks that choose faults in response to outputs,
+ * sent messages or a timer. Its options: `start` is the earliest time, `every` the minimum interval
+ * and `delay` the time until injection (all in µs); the first `skip` firings are ignored, and the
+ * next `times` take effect.
+ */
 export class TriggerRunner implements EffectReader, TimerTarget {
   private readonly source: FaultTrigger
   private readonly controls: RunControls
@@ -40,11 +45,12 @@ export class TriggerRunner implements EffectReader, TimerTarget {
   onTimer(): void {
     const { onTimer, every } = this.source.trigger
     this.evaluate(onTimer!)
-    if (every !== undefined && !this.isSpent())
+    if (every !== undefined && !this.isExhausted())
       this.controls.setTimer(this.controls.now + every, this)
   }
 
-  private isSpent(): boolean {
+  /** Whether it has used up its firings, or its faults would come after all faults must end. */
+  private isExhausted(): boolean {
     const { skip = 0, times = Number.POSITIVE_INFINITY, delay = 0 } = this.source.trigger
     return this.matches >= skip + times || this.controls.isHealedAt(this.controls.now + delay)
   }
@@ -52,7 +58,7 @@ export class TriggerRunner implements EffectReader, TimerTarget {
   private evaluate(choose: (context: TriggerContext) => TriggerResult): void {
     const { controls, source } = this
     const { now } = controls
-    if (now < this.readyAt || this.isSpent()) return
+    if (now < this.readyAt || this.isExhausted()) return
     const faults = this.chooseFaults(choose)
     const { skip = 0, every = 0, delay = 0 } = source.trigger
     if (faults.length === 0 || ++this.matches <= skip) return

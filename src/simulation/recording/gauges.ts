@@ -26,7 +26,8 @@ class TrafficTally {
 
 /** Samples the built-in metrics at fixed intervals. Sampling does not count as an event. */
 export class Gauges {
-  private readonly every: Micros
+  /** The time between samples, in µs. */
+  private readonly interval: Micros
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private readonly instances: readonly NodeInstance[]
@@ -34,13 +35,13 @@ export class Gauges {
   private readonly tallies: readonly TrafficTally[]
 
   constructor(
-    every: Micros,
+    interval: Micros,
     eventList: EventList,
     recorder: RunRecorder,
     instances: readonly NodeInstance[],
     workScheduler: MachineScheduler,
   ) {
-    this.every = every
+    this.interval = interval
     this.eventList = eventList
     this.recorder = recorder
     this.instances = instances
@@ -58,15 +59,16 @@ export class Gauges {
 
   /** Records the metrics of the interval that just ended. */
   sample(): void {
-    const { every, recorder, workScheduler, tallies } = this
-    const perSecond = 1_000_000 / every
+    const { interval, recorder, workScheduler, tallies } = this
+    const perSecond = 1_000_000 / interval
     for (const instance of this.instances) {
       if (!instance.isMember) continue
       const tally = tallies[instance.index]!
+      // Total waiting time, and busy time per slot, in µs.
       const { waiting, busy } = workScheduler.takeSample(instance)
       const readings = {
-        queue: waiting / every,
-        utilisation: busy / every,
+        queue: waiting / interval,
+        utilisation: busy / interval,
         throughput: tally.messages * perSecond,
         bytes: tally.bytes * perSecond,
       }
@@ -79,6 +81,6 @@ export class Gauges {
   }
 
   private scheduleSample(): void {
-    this.eventList.schedule(this.eventList.now + this.every, entryKinds.sampleGauges, -1, null)
+    this.eventList.schedule(this.eventList.now + this.interval, entryKinds.sampleGauges, -1, null)
   }
 }

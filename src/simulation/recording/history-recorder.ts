@@ -3,6 +3,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 
 interface RecordedOperation {
+  /** The logical process: the client's id, with `#n` appended after n indeterminate operations. */
   process: string
   input: unknown
   outcome: Outcome
@@ -27,6 +28,7 @@ interface Client {
 /** Records the history of client invocations and responses. */
 export class HistoryRecorder {
   private readonly operations: RecordedOperation[] = []
+  /** The next position in the total order of invocations and responses. */
   private position = 0
   private readonly clients = new Map<string, Client>()
   private readonly freezes: boolean
@@ -49,6 +51,7 @@ export class HistoryRecorder {
     return false
   }
 
+  /** Records an invocation by the client `id`, and returns the operation's index. */
   invoke(id: string, input: unknown, now: Micros): number {
     const client = this.clients.get(id)
     if (client?.latest.outcome === 'indeterminate')

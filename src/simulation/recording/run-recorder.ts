@@ -25,6 +25,7 @@ export interface RecordOptions {
   readonly record?: boolean
   /** Freeze a sample of the sent messages, to catch later mutation. */
   readonly freeze?: boolean
+  /** Whether receivers share the sender's message object, or it is copied or frozen. */
   readonly messages?: MessageMode
   /** Log every sent message with its delivery decision. */
   readonly recordSent?: boolean
@@ -75,6 +76,7 @@ export class RunRecorder {
   /** Every sent message, if `recordSent` is set. */
   readonly sent: SentMessageLog | null
   private readonly watchdogCounters: Int32Array | null
+  /** Whether a journal, watchdog or metric sampler needs to see each event. */
   private hasObservers: boolean
   /** Samples the built-in metrics, if the scenario enables them. */
   gauges: GaugeSampler | null = null
@@ -101,7 +103,7 @@ export class RunRecorder {
     this.nodes = nodes
   }
 
-  /** The outputs that do not influence the run, and that a copy of it can drop. */
+  /** The write-only logs and counters, which a copy of the run can drop. */
   get sinks(): readonly (object | null)[] {
     return [this.journal, this.sent, this.watchdogCounters, this.metricRecorder]
   }
@@ -109,6 +111,7 @@ export class RunRecorder {
   /**
    * Records the start of an event. `node` is a node index, or −1 for a cluster-wide event.
    * `hashInput` distinguishes the event in the trace hash, such as the hash of a message type.
+   * `peer` is the other node, and `cause` the journal index of the causing event; −1 for none.
    */
   beginEvent(
     kind: number,
@@ -200,6 +203,7 @@ export class RunRecorder {
     return this.messageMode === 'copied' ? cloneGraph(message).copy : message
   }
 
+  /** Records that a fault is holding a message back. */
   recordHold(from: number, to: number, message: unknown, cause: number): void {
     this.addJournalEntry('held', to, from, message, cause)
   }
@@ -226,16 +230,19 @@ export class RunRecorder {
     this.addJournalEntry('note', node, -1, line)
   }
 
+  /** Counts a label from `ctx.note`, and records it in the journal. */
   note(node: number, label: string): void {
     this.counters.countNote(label)
     this.addJournalEntry('note', node, -1, label)
   }
 
+  /** Records a node's output. `part` names the nested protocol that produced it, if any. */
   recordOutput(node: number, { part, incarnation, value }: Output): void {
     if (this.journal !== null)
       this.addJournalEntry('output', node, -1, { part, incarnation, value })
   }
 
+  /** Records the invocation of a client operation, and returns its index in the history. */
   invoke(instance: NodeInstance, input: unknown): number {
     if (this.freezes) deepFreeze(input)
     this.addJournalEntry('invoke', instance.index, -1, input)

@@ -4,6 +4,7 @@ import type { MessageType } from '../transport/message-types.ts'
 export type LossReason =
   | 'loss'
   | 'partition'
+  /** A partition began, or its connection ended, after it was sent. */
   | 'cut in flight'
   | 'node down'
   | 'corrupted'
@@ -30,6 +31,7 @@ export interface Statistics {
   readonly unhandled: number
   /** Unhandled messages by node kind and type, excluding those sent to generator nodes. */
   readonly ignored: IgnoredMessages
+  /** The number of timers that fired. */
   readonly timeouts: number
   /** Injection counts by fault kind, including the network's loss, duplication and corruption. */
   readonly faults: Readonly<Record<string, number>>

@@ -80,6 +80,7 @@ function buildScenario<const N extends Nodes>(
   const parts = omitUnset(given)
   validateParts(parts)
   const { healAt, swarm } = parts
+  // `swarm` lists candidate parameter values, from which each seed picks its own.
   if (swarm !== undefined) checkSwarm(swarm, parts.title, variable)
   const faults = (parts.faults ?? []) as readonly FaultSource[]
   const verify = (parts.verify ?? null) as VerifyBounds | null
@@ -91,6 +92,7 @@ function buildScenario<const N extends Nodes>(
     network: parts.network ?? {},
     storage: { persist: 0, read: 0, write: 0, fsync: 0, ...withoutUndefined(parts.storage) },
     clocks: (parts.clocks ?? {}) as Readonly<Record<string, ClockOptions>>,
+    // The processing time per event, in µs.
     handling: parts.handling ?? 0,
     measures: parts.measures ?? {},
     faults,
@@ -98,9 +100,10 @@ function buildScenario<const N extends Nodes>(
     healAt: healAt ?? null,
     until: parts.until,
     events: parts.events ?? Number.POSITIVE_INFINITY,
+    // Maps node states to an abstract state, for coverage.
     abstract: (parts.abstract as ((states: States) => string) | undefined) ?? null,
-    // A property of a nested protocol's node kind is adapted to read that protocol inside its
-    // parent nodes.
+    // Properties that must hold, are expected to fail, and must be reached by some run.
+    // `liftToParts` adapts a property of a nested protocol to read it inside its parent nodes.
     holds: (parts.holds ?? []).map((property) => liftToParts(property, parts.nodes)),
     violates: (parts.violates ?? []).map((property) => liftToParts(property, parts.nodes)),
     reaches: (parts.reaches ?? []).map((property) => liftToParts(property, parts.nodes)),

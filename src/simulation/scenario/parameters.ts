@@ -1,3 +1,7 @@
+// Rebuilds a parameterized scenario with other values. `scenario.variable` holds its parameters and
+// builder. Its properties are listed in `holds` (must hold), `violates` (expected to fail) and
+// `reaches` (must occur in some run).
+
 import type { Property } from '../../checkers/property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
@@ -56,8 +60,8 @@ function listProperties({ holds, violates, reaches }: Scenario): Property[] {
 }
 
 /**
- * Like `withParameters`, but every plan records the values, so that a saved failure replays on the
- * original scenario.
+ * Like `withParameters`, but every plan (a run's saved inputs) records the values, so that a saved
+ * failure replays on the original scenario.
  */
 export function pinParameters(scenario: Scenario, values: Parameters): Scenario {
   const variant = withParameters(scenario, values)

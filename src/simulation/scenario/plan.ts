@@ -1,5 +1,5 @@
 import type { Fault, TimedFault } from '../../faults/fault.ts'
-import type { FaultGenerator, FaultOutlook } from '../../faults/generator.ts'
+import type { FaultGenerator, FaultOutlook as FaultContext } from '../../faults/generator.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { activities, runAsActivity } from '../../kernel/activity.ts'
 import { Random } from '../../kernel/random.ts'
@@ -134,19 +134,23 @@ export function drawFaults(
     } else if ('at' in source) {
       const { at, fault } = source
       const hasPredicate = fault.type === 'delay' && fault.where !== undefined
+      // A plan is JSON, so the predicate `where` is replaced by its index in the scenario.
       faults.push(hasPredicate ? { at, fault: { ...fault, where: index } } : source)
     }
   }
   return sortByTime(faults)
 }
 
-/** Returns the context for a scenario's fault generators. */
-export function getFaultContext(scenario: Scenario): FaultOutlook {
+/**
+ * Returns the context for a scenario's fault generators. Faults must end by `healAt`, if it is set.
+ */
+export function getFaultContext(scenario: Scenario): FaultContext {
   const { nodes, healAt, until } = scenario
   const servers = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
   return {
     nodes: servers,
     clients: Object.keys(nodes).filter((id) => nodes[id]!.definition.client),
+    // The nodes that are absent at the start, and may join later.
     later: servers.filter((id) => nodes[id]!.isLater),
     until: healAt ?? until,
     locate: (node) => getNodeLocations(scenario)[node]!,

@@ -82,8 +82,9 @@ export interface ScenarioParts<N extends Nodes> {
    */
   readonly events?: number
   /**
-   * The state abstraction for guided search and coverage: maps the states to one of a small set of
-   * strings. The default keeps booleans, short strings, nulls and the relative order of counters.
+   * The state abstraction for coverage and for the search that steers faults toward new states:
+   * maps the states to one of a small set of strings. The default keeps booleans, short strings,
+   * nulls and the relative order of counters.
    */
   readonly abstract?: (states: StatesOfNodes<N>) => string
   /** Safety and liveness properties that every run must satisfy. */
@@ -106,7 +107,7 @@ export interface ScenarioParts<N extends Nodes> {
   readonly seeds?: number
 }
 
-/** A validated scenario with defaults filled in. */
+/** A validated scenario with defaults filled in. {@link ScenarioParts} documents the fields. */
 export interface Scenario {
   readonly title: string
   readonly nodes: Nodes

@@ -79,7 +79,8 @@ function buildVariant(
   const variant = cache.get(key) ?? build(parameters)
   cache.set(key, variant)
 
-  // Reports list the properties of the default variant, so any other would go unchecked.
+  // Reports list the properties of the default variant, so any other would go unchecked. The lists
+  // are those that must hold, are expected to fail, and must be reached.
   for (const list of ['holds', 'violates', 'reaches'] as const)
     for (const { name } of variant[list])
       is.ensure(

@@ -1,11 +1,11 @@
+// Timer pins fix the delay of individual timers, so that a run's saved inputs (its plan) can
+// reproduce an exact schedule.
+
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
 
-/**
- * The reserved timer name under which a pin (a fixed delay that a run's plan prescribes) sets an
- * fsync's duration. The key is the file name.
- */
+/** The reserved timer name under which a pin sets an fsync's duration. The key is the file name. */
 export const fsyncTimer = 'fsync()'
 
 /** Overrides the delay of one timer. */

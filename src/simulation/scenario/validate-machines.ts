@@ -31,7 +31,7 @@ export function validatePlacement(
     if (site !== undefined) sites.add(site)
     if (sites.size > 1)
       throw invalid(
-        `Expected the machine '${name}' to be at one site, got ${[...sites].join(' and ')}; say it with its site, and leave its nodes out of the placement of network.topology.`,
+        `Expected the machine '${name}' to be at one site, got ${[...sites].join(' and ')}; set its site, and leave its nodes out of the placement of network.topology.`,
       )
     const [machineSite] = sites
     if (rack !== undefined && machineSite !== undefined) {
@@ -48,6 +48,7 @@ export function validatePlacement(
       )
   }
   for (const link of Object.keys(links)) {
+    // A link is named `from>to`.
     const ends = link.split('>')
     const shared = machineEntries.find(([, { nodes: machineNodes }]) =>
       ends.every((node) => machineNodes.includes(node)),

@@ -14,7 +14,8 @@ import type { MeasureOptions, ScenarioParts } from './scenario.ts'
 import { validatePlacement } from './validate-machines.ts'
 import { validateVerifyBounds } from './verify-bounds.ts'
 
-type Parts = ScenarioParts<Readonly<Record<string, NodeSpec>>>
+/** The argument of `scenario`. `ScenarioParts` documents its fields. */
+type Definition = ScenarioParts<Readonly<Record<string, NodeSpec>>>
 
 /** @throws UsageError unless the arguments are a record of default values and a function. */
 export function validateParameters(parameters: unknown, define: unknown): void {
@@ -22,9 +23,9 @@ export function validateParameters(parameters: unknown, define: unknown): void {
   const values = is.isObject(parameters) ? Object.values(parameters) : []
   if (values.length === 0 || !values.every(isPlain))
     throw invalid(
-      `Expected scenario(parameters, world) with default values, such as { servers: 4, policy: 'random' }, got ${formatValue(parameters)}.`,
+      `Expected scenario(parameters, define) with default values, such as { servers: 4, policy: 'random' }, got ${formatValue(parameters)}.`,
     )
-  is.callback()(define, 'the second argument of scenario(parameters, world)')
+  is.callback()(define, 'the second argument of scenario(parameters, define)')
 }
 
 /**
@@ -41,6 +42,7 @@ export function validateParts(value: unknown): void {
   validateNetwork(parts.network ?? {}, ids)
   is.record(is.optional(checkClock), is.node(ids))(parts.clocks, formatPath('clocks'))
   validatePlacement(parts, ids, formatPath)
+  // `until` is the end of the run, and `healAt` the time at which all faults end.
   const { until, healAt = 0, measures: { warmUp = 0 } = {} } = parts
   if (healAt > until)
     throw invalid(
@@ -58,7 +60,7 @@ export function validateParts(value: unknown): void {
 }
 
 /** Checks the keys and the values that do not depend on the scenario's nodes. */
-function checkFields(value: unknown, where: string): Parts {
+function checkFields(value: unknown, where: string): Definition {
   const time = is.time({ min: 0 })
   const object = is.satisfying('an object', is.isObject)
   const properties = is.list(
@@ -67,7 +69,7 @@ function checkFields(value: unknown, where: string): Parts {
       (property) => typeof property.monitor === 'function',
     ),
   )
-  return is.options<Parts>(
+  return is.options<Definition>(
     {
       title: is.satisfying(
         "a descriptive title, such as 'A leader dies'",
@@ -131,7 +133,7 @@ function checkFaultSource(value: unknown, where: string): unknown {
 }
 
 function validateFaults(
-  parts: Parts,
+  parts: Definition,
   ids: readonly string[],
   formatPath: (key: string) => string,
 ): void {
@@ -150,7 +152,7 @@ function validateFaults(
   }
 }
 
-function validateNodes(nodes: Parts['nodes']): string[] {
+function validateNodes(nodes: Definition['nodes']): string[] {
   const ids = Object.keys(nodes)
   if (ids.length === 0)
     throw invalid('Expected a scenario to have nodes, such as nodes: cluster(3, raft()), got none.')
@@ -164,6 +166,7 @@ function validateNodes(nodes: Parts['nodes']): string[] {
         `Expected names of nodes without spaces and without any of > ~ | { }, got '${id}'.`,
       )
   }
+  // `later(…)` marks a node that joins during the run.
   if (ids.every((id) => nodes[id]!.isLater))
     throw invalid(
       `Expected some node of a scenario to be present at the start, got later(…) for all of them (${ids.join(', ')}).`,
@@ -171,7 +174,7 @@ function validateNodes(nodes: Parts['nodes']): string[] {
   return ids
 }
 
-function validateProperties(parts: Parts, ids: readonly string[]): void {
+function validateProperties(parts: Definition, ids: readonly string[]): void {
   const kinds = new Set(
     ids.flatMap((id) => {
       const { kind, definition } = parts.nodes[id]!
@@ -180,6 +183,7 @@ function validateProperties(parts: Parts, ids: readonly string[]): void {
     }),
   )
   const names = new Set<string>()
+  // The properties that must hold, are expected to fail, and must be reached by some run.
   for (const list of ['holds', 'violates', 'reaches'] as const)
     for (const property of parts[list] ?? []) {
       if (names.has(property.name))

@@ -36,7 +36,7 @@ export class ConnectionEnd {
   readonly disconnectNotice: AnyMessage
   random: Random
   /**
-   * Fixed arrival times that replace random ones; `null` unless the run's plan prescribes them for
+   * Fixed arrival times that replace random ones; `null` unless the run's inputs prescribe them for
    * this connection.
    */
   pinned: PinnedStream | null = null
@@ -46,7 +46,7 @@ export class ConnectionEnd {
   isTerminated = false
   /** Whether its node has closed it, and so receives nothing more. */
   isClosed = false
-  /** Journal index of the event that closed it. */
+  /** The index, in the recorded trace, of the event that closed it. */
   closeEntry = -1
   /** Unacknowledged segments, oldest first. */
   readonly segments: Segment[] = []

@@ -29,6 +29,7 @@ interface PendingSend {
  */
 export class Connections {
   readonly transport: Transport
+  /** The number of connections opened so far, by `from~to`. */
   private readonly countByPair = new Map<string, number>()
   /** By single-use address. */
   private readonly pendingSends = new Map<number, PendingSend>()
@@ -99,6 +100,7 @@ export class Connections {
     local.peer = remote
     remote.peer = local
     local.incarnation = from.incarnation
+    // A pin fixes one arrival or failure; `over` is the connection that it applies to.
     const pins = this.pinned?.pins.filter(({ over }) => over === connection)
     if (pins?.length)
       for (const end of [local, remote])
@@ -163,6 +165,7 @@ export class Connections {
 
   /** Closes gracefully: earlier messages are delivered, and then the peer is notified. */
   close(from: NodeInstance, connection: Connection): void {
+    // Throws if the node is not an endpoint.
     getPeer(connection, from.id)
     const end = this.findEnd(from, connection)
     if (!end?.isAlive || end.isClosed) return

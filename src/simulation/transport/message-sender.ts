@@ -47,6 +47,7 @@ export class MessageSender {
     type.sent++
     // On the hot path, `=== true` saves V8 a truthiness conversion.
     if (recorder.transformsMessages === true) message = recorder.prepareMessage(message, type.sent)
+    // Hold the message if the sender is busy, or must first make its writes durable.
     if (sender.status !== 0 && (sender.durable !== null || sender.busyUntil > eventList.now)) {
       this.departures.sendLater(sender, to, type, message, call)
       return
@@ -57,12 +58,14 @@ export class MessageSender {
       return
     }
 
+    // `isUniform`: all links have the default latency and loss, and none is blocked.
     const behaviour =
       network.isUniform === true && from !== to
         ? network.defaultBehaviour
         : network.getBehaviour(from, to)
     const isLinkUp = network.isUniform === true || !network.isBlocked(from, to)
     let latency = behaviour.latencyMin
+    // A deterministic link needs no random integer, but its stream must still advance.
     if (isLinkUp && behaviour.isDeterministic === true) network.draws.skip(from, to)
     else {
       // One random integer per message determines its latency, loss and duplication.
@@ -74,6 +77,7 @@ export class MessageSender {
       }
     }
 
+    // An inlined `EventList.add`: an entry is an offset into the queue's 32-bit `words`.
     const { queue, payloads } = eventList
     const entry = queue.allocate()
     const { words } = queue

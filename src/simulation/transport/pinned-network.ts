@@ -1,3 +1,6 @@
+// Replaces the network's random decisions with fixed ones ("pins"), so that a run's saved inputs
+// (its plan) can reproduce and shrink an exact message schedule.
+
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, us } from '../../kernel/time.ts'
 import type { Network } from '../../network/network.ts'
@@ -30,8 +33,9 @@ export interface PinnedNetwork {
   readonly latency: Micros
   readonly pins: readonly Pin[]
   /**
-   * Whether the scenario's special links still apply: a link within a machine, of a topology or of
-   * `links` takes the median of its own latency, and a FIFO link stays in order.
+   * Whether the scenario's per-link settings still apply. A link within a machine, or one
+   * configured by `topology` or `links`, then takes the median of its own latency, and a FIFO link
+   * stays in order.
    * @defaultValue false
    */
   readonly keepsLinks?: boolean

@@ -3,7 +3,8 @@ import type { Pin } from './pinned-network.ts'
 
 /**
  * The arrival times of one direction of a connection that has pins: delays and failures that the
- * run's plan fixes in place of random ones.
+ * run's inputs fix in place of random ones. A pin gives the delay (`arrivals[0]`, in µs) of the
+ * `nth` segment or, with `fails`, the reason for a failure.
  */
 export class PinnedStream {
   /** When and how this end detects a failure. If absent, normal detection applies. */
@@ -13,7 +14,7 @@ export class PinnedStream {
   private count = 0
   private latestArrival = 0
 
-  /** @param pins The pins of this connection. */
+  /** `self` is this end's node id, and `latency` the delay in µs of segments without a pin. */
   constructor(pins: readonly Pin[], self: string, latency: Micros) {
     this.failure = pins.find(({ to, fails }) => to === self && fails !== undefined)
     this.pins = pins.filter(({ from, fails }) => from === self && fails === undefined)
@@ -22,7 +23,7 @@ export class PinnedStream {
 
   /**
    * Returns the next segment's arrival time in µs, or `Infinity` if it never arrives. Segments stay
-   * in order, and probes are not counted.
+   * in order, and keep-alive probes are not counted.
    */
   nextArrival(now: Micros, isProbe: boolean): Micros {
     const nth = isProbe ? 0 : ++this.count

@@ -14,6 +14,7 @@ import type { MessageType } from './message-types.ts'
 
 /** A message that is being transferred, or is queued for transfer. */
 interface Transfer {
+  /** In bytes. */
   readonly size: number
   readonly type: MessageType
   readonly message: AnyMessage
@@ -29,12 +30,14 @@ interface Transfer {
 class Stream implements Flow {
   readonly from: number
   readonly to: number
+  /** The bandwidth-limited interfaces and uplinks on its path. */
   readonly pipes: readonly Pipe[]
   /** The sending end, if this is a connection. */
   readonly end: ConnectionEnd | null
   readonly transfers: Transfer[] = []
   /** How many bytes of the first transfer are left. */
   bytesLeft = 0
+  /** Its current share of the bandwidth, in bytes per µs. */
   rate = 0
 
   constructor(from: number, to: number, pipes: readonly Pipe[], end: ConnectionEnd | null) {
@@ -216,7 +219,7 @@ export class Traffic {
     this.scheduleAdvance(this.eventList.now)
   }
 
-  /** For connections, the transport decides whether to retransmit. */
+  /** Drops the matching streams. For a connection, the transport decides whether to retransmit. */
   private dropStreams(reason: LossReason, isLost: (stream: Stream) => boolean): void {
     const lost = [...this.streams].filter(([, stream]) => isLost(stream))
     if (lost.length === 0) return

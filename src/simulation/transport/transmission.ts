@@ -13,7 +13,7 @@ import type { DeliveryDecision, DeliveryPolicy, IndexedMessage } from './pinned-
 import type { Traffic } from './traffic.ts'
 
 /** Sees each message as it is sent, and returns the message to transmit in its place. */
-interface Wiretap {
+interface MessageInterceptor {
   intercept(
     from: number,
     to: number,
@@ -26,7 +26,8 @@ interface Wiretap {
 /**
  * Decides the delivery of each message that leaves its sender, and schedules its arrivals. Latency,
  * loss, duplication and corruption all derive from the message's draw (one random integer), unless
- * the message is pinned: its delivery is fixed by the delivery policy.
+ * the message is pinned: its delivery is fixed by the delivery policy. `from` and `to` are node
+ * indexes, and `call` is a request's id, its negation for the reply, or 0.
  */
 export class Transmission {
   private readonly eventList: EventList
@@ -47,7 +48,7 @@ export class Transmission {
   /** The bandwidth model; `null` if bandwidth is not shared. */
   private traffic: Traffic | null = null
   /** `null` unless the run has a man-in-the-middle fault. */
-  private intruder: Wiretap | null = null
+  private intruder: MessageInterceptor | null = null
   /** `null` until the first `delay` fault. */
   private delays: MessageDelays | null = null
 
@@ -76,7 +77,7 @@ export class Transmission {
   }
 
   /** Routes all further messages through the attacker. */
-  enableIntruder(intruder: Wiretap): void {
+  enableIntruder(intruder: MessageInterceptor): void {
     this.intruder = intruder
     this.needsSlowPath = true
   }
@@ -146,6 +147,7 @@ export class Transmission {
     const { now } = this.eventList
     const isBlocked = network.isBlocked(from, to)
     const behaviour = network.getBehaviour(from, to)
+    // Negative unless the draw means a plain delivery, which needs only a latency.
     const latency = isBlocked || recorder.sent !== null ? -1 : behaviour.fastPathLatency(draw)
     if (latency >= 0) {
       this.schedule(now + latency, entryKinds.deliver, type, from, to, message, call)
@@ -214,7 +216,9 @@ export class Transmission {
   }
 
   /**
-   * Applies a pinned decision. Partitions, and clogs that hold messages back, still take effect.
+   * Applies a pinned decision: `arrivals` holds each copy's delay in µs, and `damage` corrupts the
+   * first, detectably or with the given random bits. Partitions, and clogs that hold messages back,
+   * still take effect.
    */
   private transmitPinned(
     { arrivals, damage }: DeliveryDecision,

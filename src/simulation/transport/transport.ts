@@ -32,7 +32,7 @@ export interface ConnectionDelivery {
  * A simplified TCP (RFC 9293). Segments arrive in order, lost ones are retransmitted with
  * exponential backoff, and a sender that gets no acknowledgement within the timeout disconnects.
  * Acknowledgements are not separate events, and windows are unlimited. A pinned connection has
- * arrival times and failures that the run's plan fixes, in place of random ones.
+ * arrival times and failures that the run's inputs fix, in place of random ones.
  */
 export class Transport {
   /** Both ends of each open connection, the initiator first. */
@@ -74,7 +74,7 @@ export class Transport {
       for (const after of end.pinned?.failure?.arrivals ?? [])
         this.schedule(after, 'pinned failure', end)
     if (local.pinned?.failure && remote.pinned?.failure) return
-    // Node.js programs must enable keep-alive themselves.
+    // Node.js programs (`isSocket`) must enable keep-alive themselves.
     if (!local.isSocket) this.schedule(this.network.timeouts.keepAlive, 'keep-alive', local)
   }
 
@@ -161,6 +161,7 @@ export class Transport {
     const from = end.instance.index
     const to = end.peer.instance.index
     const { now } = this.eventList
+    // One random integer determines the segment's latency, loss and corruption.
     const draw = end.random.word()
     if (this.isCut(from, to)) return null
     if (end.pinned !== null) return end.pinned.nextArrival(now, kind === 'probe')
@@ -194,6 +195,7 @@ export class Transport {
   /** Returns a link's latency in a pinned network, in µs; `null` for a random network. */
   private getFixedLatency(from: number, to: number): Micros | null {
     if (this.pinned === null) return null
+    // With `keepsLinks`, a link that the scenario configures keeps its own median latency.
     const { latency, keepsLinks } = this.pinned
     return keepsLinks ? this.network.getFixedLatency(from, to, latency) : latency
   }
@@ -318,6 +320,7 @@ export class Transport {
     this.schedule(this.network.timeouts.keepAlive, 'keep-alive', end)
   }
 
+  /** Disconnects an end, unless its failure is pinned to another time. */
   private fail(end: ConnectionEnd, reason: Disconnected['reason']): void {
     if (end.pinned?.failure === undefined) this.disconnect(end, reason)
   }

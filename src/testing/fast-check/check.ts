@@ -29,7 +29,10 @@ import { locateScenario, type ScenarioLocation } from '../scenario-file.ts'
 import { checkArbitrary } from './arbitrary-check.ts'
 import { plans } from './plans.ts'
 
-/** Which plans to run, what to assert about them, and what happens to a failure. */
+/**
+ * Which plans (a run's inputs: faults, operations and seed) to run, what to assert about them, and
+ * what happens to a failure.
+ */
 export interface CheckOptions {
   /**
    * The number of plans to run.
@@ -41,7 +44,7 @@ export interface CheckOptions {
   /**
    * The only property to check, or a synchronous function of each run. The function fails by
    * throwing or by returning `false`, and may call `fc.pre`. By default, a run must not violate
-   * any property except those that the scenario declares under `violates`.
+   * any property except those that the scenario expects to fail (`violates`).
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would admit async functions
   readonly assert?: Property | ((run: Run) => boolean | void)
@@ -50,7 +53,7 @@ export interface CheckOptions {
    * @defaultValue `seed` of `fc.configureGlobal`, or a new one each time
    */
   readonly seed?: number
-  /** The plan to start with, as printed with a failure. */
+  /** fast-check's counterexample path, as printed with a failure. The run starts from that plan. */
   readonly path?: string
   /**
    * How long to shrink a failure, in µs of real time.
@@ -112,6 +115,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const property =
     assert === undefined || typeof assert === 'function' ? null : resolveProperty(scenario, assert)
   is.ensure(
+    // Only statistical properties have a `judge`, which needs many runs.
     property?.judge === undefined,
     `check() cannot decide the distribution '${property?.name}' run by run; write expect(scenario).toUphold('${property?.name}').`,
   )
@@ -187,6 +191,7 @@ function replayCorpus(context: CheckContext, location: ScenarioLocation): void {
   const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
   if (failing === null) return
   if ('message' in failing) throw new Error(failing.message)
+  // `found` says how the failure was found, and `isOfSeed` whether a seed alone reproduces it.
   const { failure, run, found, saved } = failing
   const { property } = run.violations[0]!
   const plan = { scenario, plan: failure.plan, property, found, isOfSeed: false, isDeclared, file }
@@ -197,7 +202,9 @@ interface CheckContext {
   readonly scenario: Scenario
   readonly passes: (run: Run) => boolean
   readonly options: CheckOptions & { readonly runs: number }
+  /** Whether the scenario itself lists the property, so that the command line can check it. */
   readonly isDeclared: boolean
+  /** Follows the plans with runs in which a search picks the faults as the run proceeds. */
   readonly guidedRuns: GuidedRunScheduler
   /** The name by which the command line finds the scenario. */
   readonly name: string | null

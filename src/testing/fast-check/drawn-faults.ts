@@ -8,8 +8,8 @@ import { largeSubsequences } from './lists.ts'
 /**
  * An arbitrary of the timed faults that a scenario lists or draws from a seed, or a subset of them.
  * It shrinks by dropping faults. Recovery actions are never dropped, because a permanent failure
- * may exceed what the scenario tolerates. Parameters keep their current values: only `plans` draws
- * from a `swarm`.
+ * may exceed what the scenario tolerates. Parameters keep their current values: their candidate
+ * values (`swarm`) are ignored here.
  */
 export function drawnFaults(scenario: Scenario): fc.Arbitrary<readonly TimedFault[]> {
   return fc.nat({ max: 1_000_000 }).chain((seed) => {
@@ -22,18 +22,18 @@ export function drawnFaults(scenario: Scenario): fc.Arbitrary<readonly TimedFaul
 }
 
 /**
- * Subsets of a scenario's armed conditional faults. Those that end other faults are always
- * included.
+ * Subsets of a scenario's enabled conditional faults, given as indexes into its `faults`. Those
+ * that end other faults are always included.
  */
 export function drawnConditions(
   { faults }: Scenario,
-  armed: readonly number[],
+  enabled: readonly number[],
 ): fc.Arbitrary<number[]> {
   const isRequired = (index: number) => {
     const source = faults[index]!
     return 'when' in source && isRecovery(source.fault)
   }
-  return largeSubsequences(armed.filter((index) => !isRequired(index))).map((selected) =>
-    armed.filter((index) => isRequired(index) || selected.includes(index)),
+  return largeSubsequences(enabled.filter((index) => !isRequired(index))).map((selected) =>
+    enabled.filter((index) => isRequired(index) || selected.includes(index)),
   )
 }

@@ -62,9 +62,10 @@ function validate(nodes: readonly string[], constraints: FaultScheduleConstraint
 }
 
 /**
- * Schedules of faults that end by themselves and stay within a budget. They shrink to fewer,
- * earlier and shorter faults, within the same constraints. Each schedule uses a subset of the kinds
- * and of the nodes, and has few faults or many (swarm testing: Groce et al., ISSTA 2012).
+ * Schedules of faults that end by themselves and keep at most `budget` nodes down at once. They
+ * shrink to fewer, earlier and shorter faults, within the same constraints. Each schedule uses a
+ * subset of the kinds and of the nodes, and has few faults or many (swarm testing: Groce et al.,
+ * ISSTA 2012).
  * @throws UsageError for an unknown option or an invalid value.
  */
 export function faultSchedules<Id extends string>(
@@ -92,10 +93,10 @@ export function faultSchedules<Id extends string>(
     fc
       .record({
         victims,
-        most: fc.constantFrom(...geometricSizes(8, maxLength)),
+        countMax: fc.constantFrom(...geometricSizes(8, maxLength)),
         longest: fc.constantFrom(...geometricSizes(shortest, longest)),
       })
-      .chain(({ victims: subset, most, longest: durationMax }) => {
+      .chain(({ victims: subset, countMax, longest: durationMax }) => {
         const context = {
           nodes,
           victims: subset,
@@ -104,7 +105,7 @@ export function faultSchedules<Id extends string>(
           upgradeTo,
         }
         return fc.array(fc.record({ at: time, fault: faultArbitrary(kind, context) }), {
-          maxLength: most,
+          maxLength: countMax,
           size: 'max',
         })
       })
@@ -141,6 +142,7 @@ export function faultSchedules<Id extends string>(
 
 const INSTANTANEOUS_FAULTS: readonly Fault['type'][] = ['clockJump', 'replay', 'alter', 'forge']
 
+/** Returns a fault's duration (`lasts`) in µs; `Infinity` if it has none. */
 function readDuration(fault: Fault): Micros {
   return ('lasts' in fault ? fault.lasts : undefined) ?? Number.POSITIVE_INFINITY
 }

@@ -27,7 +27,7 @@ import * as is from '../../options/checks.ts'
 import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { scaledDurations, scaledIntegers } from './scaled-integers.ts'
 
-/** Selects the kinds of fault, with the same options as `chaos`. */
+/** Selects the kinds of fault, with the same options as the fault generator `chaos`. */
 export interface FaultChoice<Id extends string = string> {
   /** The nodes that faults target; all by default. */
   readonly victims?: readonly Id[]
@@ -44,7 +44,7 @@ export interface FaultChoice<Id extends string = string> {
   readonly upgradeTo?: string | readonly string[]
 }
 
-/** The kinds of fault that plans are made of. */
+/** The kinds of fault that can be generated. A `clog` holds messages back without dropping them. */
 export type FaultKind =
   | NonNullable<ChaosOptions['include']>[number]
   | NonNullable<ChaosOptions['exclude']>[number]
@@ -85,14 +85,17 @@ export function selectFaultKinds(
 interface FaultContext<Id extends string> {
   readonly nodes: readonly Id[]
   readonly victims: readonly Id[]
-  /** How long faults last. */
+  /** The shortest and the longest duration of a fault, in µs. */
   readonly lastFor: Span
   /** All times are multiples of this, in µs. */
   readonly tick: Micros
   readonly upgradeTo: readonly string[]
 }
 
-/** Faults of one kind that end by themselves. They shrink to shorter and milder ones. */
+/**
+ * Faults of one kind that end by themselves. They shrink to shorter and milder ones. `lasts` is a
+ * fault's duration in µs.
+ */
 export function faultArbitrary<Id extends string>(
   kind: FaultKind,
   context: FaultContext<Id>,
@@ -126,10 +129,12 @@ export function faultArbitrary<Id extends string>(
     case 'silentCorruption':
       return degradationArbitrary(kind, context)
     case 'replay':
+      // `back` counts from the most recent message to the one that is replayed.
       return scaledIntegers(1, 256).map((nth) => ({
         type: kind,
         ...(nth > 1 && { back: nth - 1 }),
       }))
+    // For these two, the number is a seed that selects how a message is tampered with.
     case 'alter':
       return fc.nat(999_999).map((change) => ({ type: kind, change }))
     case 'forge':
@@ -137,11 +142,11 @@ export function faultArbitrary<Id extends string>(
     case 'clockJump':
       return fc
         .tuple(node, fc.boolean(), scaledIntegers(1, ms(500)))
-        .map(([id, back, by]) => clockJump(id, back ? -by : by))
+        .map(([id, isBackward, micros]) => clockJump(id, isBackward ? -micros : micros))
     case 'clockDrift':
       return fc
         .tuple(node, fc.boolean(), scaledIntegers(1, 100_000), duration)
-        .map(([id, back, drift, lasts]) => clockDrift(id, back ? -drift : drift, { lasts }))
+        .map(([id, isSlow, ppm, lasts]) => clockDrift(id, isSlow ? -ppm : ppm, { lasts }))
     default:
       return isDiskFault(kind)
         ? onNode((id, options) => diskFault(id, kind, options))

@@ -47,6 +47,7 @@ export function drawnOperations(
   scenario: Scenario,
   client: NodeId,
 ): fc.Arbitrary<readonly unknown[]> {
+  // `planOf` generates a run's inputs from a seed. An empty `swarm` keeps the parameters fixed.
   is.node(Object.keys(planOf({ ...scenario, swarm: {} }, 0).operations))(
     client,
     'the client of drawnOperations()',
@@ -65,8 +66,8 @@ export function fullOperationLists(
 }
 
 /**
- * Lists of operations with a pause before each. `make` gets the operation's number, from 1, so that
- * it can produce unique values.
+ * Lists of operations with a pause before each (`after`, in µs). `make` gets the operation's
+ * number, from 1, so that it can produce unique values.
  */
 function timedOperations<Part, Operation extends { readonly after: Micros }>(
   part: fc.Arbitrary<Part>,
@@ -92,6 +93,7 @@ export function keyValueOperations(
 ): fc.Arbitrary<(LogClientOperation & { readonly input: KeyValueInput })[]> {
   is.name()(client, 'the client of keyValueOperations()')
   checkKeyed(constraints, 'keyValueOperations()')
+  // `f` is the operation's name, as in Jepsen.
   const f = fc.constantFrom('read', 'append', 'write')
   return timedOperations(
     fc.tuple(f, keyArbitrary(constraints)),
@@ -128,7 +130,9 @@ export function registerOperations(
   )
 }
 
-/** Operations for any client that plans them as `{ after, input }`. */
+/**
+ * Operations for any client that takes them as `{ after, input }`: a pause in µs, and the input.
+ */
 export function operations<Input>(
   input: fc.Arbitrary<Input>,
   constraints: OperationConstraints = {},

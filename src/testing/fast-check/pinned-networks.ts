@@ -56,6 +56,7 @@ export function pinnedNetworks(
   if (nodes.length < 2) return latency.map((baseLatency) => ({ latency: baseLatency, pins: [] }))
   const delay = scaledDurations(1, delayMax, ms(1))
   const link = fc.shuffledSubarray([...nodes], { minLength: 2, maxLength: 2 })
+  // The delay of each copy: none (dropped), one (delayed) or two (duplicated).
   const arrivals = fc.oneof(
     fc.constant([]),
     delay.map((after) => [after]),

@@ -13,7 +13,7 @@ import { drawnConditions, drawnFaults } from './drawn-faults.ts'
 import { drawnOperations, fullOperationLists } from './operations.ts'
 import { seeds } from './seeds.ts'
 
-/** Arbitraries for the parts of a plan. */
+/** Arbitraries for the parts of a plan: all inputs of a run. */
 export interface PlanConstraints {
   /**
    * Fault schedules, such as `faultSchedules`. The default is the scenario's own faults or a
@@ -40,8 +40,9 @@ const checkConstraints = is.options<PlanConstraints>({
 })
 
 /**
- * An arbitrary of complete plans for a scenario: a seed, faults, operations, the armed conditional
- * faults, and the parameters if the scenario has a `swarm`. Plans print as readable scripts.
+ * An arbitrary of complete plans for a scenario: a seed, faults, operations, the enabled
+ * conditional faults, and the parameters if the scenario lists candidate values (`swarm`). Plans
+ * print as readable scripts.
  *
  * @example
  * ```ts
@@ -77,6 +78,7 @@ function createPlans(scenario: Scenario, constraints: PlanConstraints): fc.Arbit
       throw new UsageError(
         `Expected plans({ operations }) to name clients with planned operations (${clients.join(', ') || 'there are none'}), got '${id}'.${didYouMean(id, clients)}`,
       )
+  // `holds` are the properties that must hold, and `violates` those expected to fail.
   const isLiveness = [...scenario.holds, ...scenario.violates].some(
     ({ type }) => type === 'eventually',
   )

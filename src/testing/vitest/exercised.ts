@@ -16,14 +16,17 @@ import { findScenario, type Run } from '../../simulation/simulation.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isRun } from './received.ts'
 
-/** Counts by name of injected fault kinds, exercised properties and reached notes. */
+/**
+ * Counts by name of injected fault kinds, exercised properties (evaluated where they could have
+ * failed) and `ctx.note` labels.
+ */
 type Tally = ReadonlyMap<string, number>
 
 const parseOptions = is.settings({ seeds: is.integer({ default: 100 }) })
 
 /**
- * `expect(run).toHaveExercised('leader crashed with uncommitted entries')`. Also accepts a batch or
- * a scenario.
+ * `expect(run).toHaveExercised('leader crashed with uncommitted entries')`. Also accepts a batch
+ * (the aggregated results of many runs) or a scenario.
  */
 export function toHaveExercised(
   this: MatcherState,

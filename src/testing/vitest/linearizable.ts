@@ -31,6 +31,7 @@ export function toBeLinearizable<State, Input, Output>(
       return `Whether a history of ${history.length} operations is linearizable (${model.name}) was not decided within the default step budget.`
     if (verdict === 'linearizable')
       return `Expected a history that is not linearizable (${model.name}), but its ${history.length} operations have a valid sequential order.`
+    // Rerun its inputs (`plan`) with linearizability as the only property, so it can be shrunk.
     if (isRun(received)) {
       const property = linearizable(model)
       const original = getReplayableScenario(received)
@@ -43,6 +44,7 @@ export function toBeLinearizable<State, Input, Output>(
           scenario,
           plan,
           property: name,
+          // The seed alone may not reproduce the run.
           isOfSeed: false,
           isDeclared,
         }).text(getPalette(this))

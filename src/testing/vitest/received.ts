@@ -1,3 +1,5 @@
+// Helpers for the value that a matcher receives from `expect(…)`. A run's `plan` is its inputs.
+
 import { UsageError } from '../../kernel/errors.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { findScenario, type Run, type SimulationOptions } from '../../simulation/simulation.ts'

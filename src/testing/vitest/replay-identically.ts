@@ -10,13 +10,17 @@ import { resolveProperty, withOnlyProperty } from '../property-under-test.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'
 
-/** A run to repeat: a scenario with a seed, a plan or the token of a saved failure. */
+/**
+ * A run to repeat: a scenario with a seed, a plan (a run's inputs) or a token (a failure encoded as
+ * a string).
+ */
 export type Replayable = { readonly scenario: Scenario } & (
   | { readonly seed: Seed | RandomSource }
   | { readonly plan: Plan }
   | { readonly token: string }
 )
 
+/** The simulation modes that must all give the same trace hash. */
 const modes: Readonly<Record<string, SimulationOptions>> = {
   plain: {},
   immutable: { states: 'immutable' },

@@ -42,10 +42,12 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   const { corpus, ...given } = checkOptions(options, 'testSuite()')
   is.satisfying('a suite, such as replicatedLogSuite(raft)', isScenario)(suite, 'testSuite(suite)')
   is.ensure(
+    // `violates` are expected to fail, and `reaches` must occur in some run.
     suite.violates.length + suite.reaches.length === 0,
     'Expected testSuite() with a scenario whose properties are all under holds; check the others with toUphold and toHaveExercised.',
   )
   const seeds = given.seeds ?? suite.seeds ?? 100
+  // `swarm` lists the values that seeds pick from; a suite's `faults` parameter is its profile.
   const profiles = suite.swarm?.faults ?? []
   describe(suite.title, () => {
     if (profiles.length === 0) it('upholds its properties', noTimeout, () => check(suite, seeds))
@@ -71,7 +73,10 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   }
 }
 
-/** Runs the seeds, and then guided runs. Returns the first run that does not pass. */
+/**
+ * Runs the seeds, and then guided runs, in which a search picks the faults. Returns the first run
+ * that does not pass.
+ */
 function findFailingRun(scenario: Scenario, seedCount: number): Run | null {
   const guidedRuns = new GuidedRunScheduler(scenario)
   for (let seed = 1; seed <= seedCount; seed++) {

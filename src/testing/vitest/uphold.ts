@@ -1,3 +1,6 @@
+// The `toUphold` matcher. For a scenario it replays the saved failures, runs the seeds, and then
+// guided runs, in which a search picks the faults. A plan is a run's inputs.
+
 import type { MatcherState } from 'vitest'
 import type { Property } from '../../checkers/property.ts'
 import { saveFailure } from '../../corpus/corpus.ts'
@@ -49,7 +52,7 @@ export interface UpholdOptions extends ExplainedOptions {
    * @defaultValue 100
    */
   readonly seeds?: number | readonly [first: number, last: number]
-  /** For a scenario: a saved failure to run instead of seeds. */
+  /** For a scenario: a failure, encoded as the string in its report, to run instead of seeds. */
   readonly token?: string
   /**
    * The folder of saved failures, which are replayed before any seed; `false` for none.
@@ -114,6 +117,7 @@ function checkRun(
 ): Expectation {
   const scenario = getReplayableScenario(run)
   const property = resolveProperty(scenario, propertyOrName)
+  // Only statistical (distribution) properties have a `judge`.
   if (property.judge !== undefined)
     throw new UsageError(
       `Expected a property that one run can uphold, got the distribution '${property.name}', which needs many runs; write expect(scenario).toUphold('${property.name}').`,
@@ -152,10 +156,11 @@ function checkRun(
 interface UpholdContext {
   readonly scenario: Scenario
   readonly property: Property
+  /** Whether the scenario itself lists the property, so that the command line can check it. */
   readonly isDeclared: boolean
   /**
-   * The scenario lists nothing under `violates`. An expected violation could cause any other, so
-   * guided runs need this.
+   * Whether the scenario expects no property to fail. Guided runs are skipped otherwise, because an
+   * expected violation could cause any other.
    */
   readonly expectsNoViolations: boolean
   readonly options: UpholdOptions
@@ -169,11 +174,11 @@ function checkToken(state: MatcherState, context: UpholdContext, token: string):
       `Expected the token of a run that violated '${property.name}', got one of '${failure.property}'.`,
     )
   const replayed = replaySavedFailure(scenario, failure)
-  const { finding } = replayed
+  const { finding: outcome } = replayed
   return {
-    isMet: finding === (state.isNot ? 'violated' : 'upheld'),
+    isMet: outcome === (state.isNot ? 'violated' : 'upheld'),
     text: () => {
-      if (finding === 'undecided') return formatUndecided(property.name, 'The saved run')
+      if (outcome === 'undecided') return formatUndecided(property.name, 'The saved run')
       if (state.isNot)
         return `Expected the saved run to violate '${property.name}' still, but the property holds in it now.`
       return explainSavedFailure(state, context, replayed).text(getPalette(state))
@@ -217,11 +222,11 @@ function checkDistribution(
     values.push(measured.value)
     unit = measured.unit
   }
-  const { answer, sentence } = decide(values, unit)
+  const { answer: verdict, sentence: reason } = decide(values, unit)
   return {
-    isMet: answer === (isNot ? 'violated' : 'holds'),
+    isMet: verdict === (isNot ? 'violated' : 'holds'),
     text: () =>
-      `Expected '${scenario.holds[0]!.name}' ${isNot ? 'not ' : ''}to hold over ${last - first + 1} seeds, but ${sentence}.`,
+      `Expected '${scenario.holds[0]!.name}' ${isNot ? 'not ' : ''}to hold over ${last - first + 1} seeds, but ${reason}.`,
   }
 }
 
@@ -249,6 +254,7 @@ function checkSeeds(
     failed++
     failures = [...failures, run].sort((a, b) => a.events - b.events).slice(0, shrinkCandidatesMax)
   }
+  // Whether a seed failed, as opposed to only a guided run.
   const isOfSeed = failures.length > 0
   const [
     shortest = expectsNoViolations && first < last ? guidedRuns.runWithinBudget(first) : null,

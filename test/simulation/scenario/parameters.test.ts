@@ -54,6 +54,6 @@ it.each<[typeof plain, Parameters, string]>([
 it('refuses parameters without values', () => {
   const build = () => ({ title: 'x', nodes: { n1: node() }, until: 1 })
   expect(() => scenario({}, build)).toThrow(
-    "scenario(parameters, world) with default values, such as { servers: 4, policy: 'random' }, got {}.",
+    "scenario(parameters, define) with default values, such as { servers: 4, policy: 'random' }, got {}.",
   )
 })

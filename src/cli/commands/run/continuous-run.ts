@@ -105,6 +105,7 @@ export const runContinuously: RunMode = async (
       const batch = campaign.add(
         campaign.seeds < MAX_SEEDS_WITH_METRICS ? result : dropMetrics(result),
       )
+      // `trouble` is the hang or nondeterminism that ended the campaign, if any.
       logs.get(campaign)!.add(result.seeds, batch, campaign.trouble)
       if (Date.now() >= nextFlushTime && !signal.aborted) flush()
     }

@@ -25,6 +25,7 @@ export async function runOnQueue(
   mode: RunMode,
 ): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
+  // `stall` is the watchdog timeout in ms.
   const { signal, stall } = session
   const shrinkBudgetMs = parseTime(options.budget) / 1000
   const files = scenarios.map(({ file }) => file)
@@ -39,6 +40,7 @@ export async function runOnQueue(
   const shrink = async ({ seed, plan, property }: Failure, { file, scenario }: LoadedScenario) => {
     const title = `${file.name}, ${formatRunName(seed)}`
     try {
+      // A failure has its own plan (the run's inputs) only if no seed reproduces it.
       const original = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, {
         engine: version,
         scenario: file.name,

@@ -26,9 +26,11 @@ export async function runCommand(
   // With `--for`, the report shows the campaign log instead of a single run.
   const session = new RunSession(isTimed ? { ...options, report: undefined } : options)
   const settings = {
+    // The watchdog timeout in ms.
     stall: session.stall,
     signal: session.signal,
     strategy: parseStrategy(options.strategy),
+    // Stop once the probability of new coverage falls below this.
     untilQuiet: parseUntilQuiet(options.untilQuiet),
     checkDeterminism: options.checkDeterminism ?? false,
     ...(options.until !== undefined && { until: parseTime(options.until) }),
@@ -41,11 +43,11 @@ export async function runCommand(
   const getSeeds = ({ scenario }: LoadedScenario) =>
     usesOwnSeeds && scenario.seeds !== undefined ? { first: 1, last: scenario.seeds } : seeds
   const last = Math.max(seeds.last, ...scenarios.map((loaded) => getSeeds(loaded).last))
-  const widest = { first: seeds.first, last }
-  const request = { scenarios, seeds: widest, getSeeds, options, session, settings }
+  const allSeeds = { first: seeds.first, last }
+  const request = { scenarios, seeds: allSeeds, getSeeds, options, session, settings }
   if (options.queue !== undefined)
     return (await import('./queued-run.ts')).runOnQueue(options.queue, request, mode)
-  const threads = new LocalWorkers(jobs, isTimed ? null : widest)
+  const threads = new LocalWorkers(jobs, isTimed ? null : allSeeds)
   try {
     return await mode(request, threads)
   } finally {

@@ -8,6 +8,7 @@ export interface RunCommandOptions extends ReportingOptions {
   readonly seed?: string
   /** Each is `name=value`. */
   readonly param?: readonly string[]
+  /** `random` runs only seeds; `adversary` adds runs in which a search picks the faults. */
   readonly strategy: string
   /**
    * Stop when the chance of new coverage falls below this percentage. `true` selects the default.
@@ -15,10 +16,13 @@ export interface RunCommandOptions extends ReportingOptions {
   readonly untilQuiet?: string | true
   readonly jobs?: string
   readonly checkDeterminism?: true
+  /** An early end time for each run, such as `500ms`. */
   readonly until?: string
+  /** The share of the seeds to run, such as `3/16`. */
   readonly shard?: string
   /** With `--shard`: the file that the shard's results are written to. */
   readonly part?: string
+  /** The URL of a Redis through which the seeds are distributed to workers. */
   readonly queue?: string
   /** With `--queue`: how long to wait for a worker. */
   readonly wait: string

@@ -42,6 +42,7 @@ import { formatJunit } from '../../reporters/junit.ts'
 /** The reporting options shared by `run` and `merge`. */
 export interface ReportingOptions extends ReporterOptions {
   readonly verbose?: true
+  /** Exit as undecided if a fault was never injected or a property never evaluated. */
   readonly strict?: true
   readonly report?: string | undefined
   readonly export?: string
@@ -56,6 +57,7 @@ export interface ReportingOptions extends ReporterOptions {
 interface RunScope {
   /** `null` for a time-limited run. */
   readonly seeds: SeedRange | null
+  /** An early end time for each run, in µs. */
   readonly until?: Micros
 }
 
@@ -186,8 +188,8 @@ export class RunSession {
       const saved =
         options.corpus === false ? [] : saveFailures([outcome], replayed, options.corpus)
       const warning = replayWarnings[index] ?? null
-      // Describing the cause reruns the plan without a watchdog. That is safe only if the failure
-      // reproduces and no run hung or was nondeterministic (`trouble`).
+      // Describing the cause reruns the plan (the run's inputs) without a watchdog. That is safe
+      // only if the failure reproduces and no run hung or was nondeterministic (`trouble`).
       const canRerun = !interrupted.aborted && outcome.trouble === null && warning === null
       const describe = (failure: Failure) => {
         if (!canRerun || hasOwnMessage(failure)) return getMessage(failure)
@@ -257,6 +259,7 @@ async function selectSavedFailures(
 ): Promise<SavedFailure[]> {
   const saved = corpus.filter(({ failure }) => failure.scenario === name)
   if (parameters === undefined) return saved
+  // `variable` holds a parameterized scenario's default values.
   const defaults = (await loadScenario({ name, path })).variable?.parameters
   return saved.filter(({ failure }) => {
     const values = { ...defaults, ...failure.plan.parameters }
@@ -277,6 +280,7 @@ function selectRunToShow(
 ): LoadedScenario & { readonly seed: string; readonly guidedPlan: Plan | undefined } {
   const failed = outcomes.find(({ batch }) => batch.failures.length > 0)
   const { file, scenario, batch } = failed ?? outcomes[0]!
+  // `shown` lists the expected violations. Only a guided run's failure has its own plan.
   const failure = batch.failures[0] ?? batch.shown[0]
   return { file, scenario, seed: failure?.seed ?? String(first), guidedPlan: failure?.plan }
 }
@@ -325,6 +329,7 @@ function computeExitCode(
   unreadable: readonly UnreadableFile[],
   strict: boolean,
 ): ExitCode {
+  // `trouble` is a run error, and its type `difference` means nondeterminism.
   if (outcomes.some(({ trouble }) => trouble?.type === 'difference'))
     return exitCodes.nondeterministic
   // `notShown`: expected violations that never occurred. `notReached`: conditions that no seed
@@ -360,6 +365,7 @@ function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): vo
   const { file, scenario, batch, trouble, novelty } = outcome
   const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch
   const verdict = evaluateBatch(scenario, batch)
+  // The JSON's name for "passed": the results match what the scenario declares.
   const asDeclared = getStatus(outcome, saved) === 'passed'
   const { notExercised, neverMet, judgements } = verdict
   const measures = summarizeMetrics(batch)

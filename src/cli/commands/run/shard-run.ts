@@ -19,8 +19,8 @@ import { pluralize } from '../../output/number-format.ts'
 import type { RunMode } from './run-mode.ts'
 
 /**
- * `run --shard`: runs one shard of the seeds and writes its results. `merge` handles the corpus and
- * the verdicts that need all seeds.
+ * `run --shard`: runs one shard of the seeds and writes its results to a file (a "part"). `merge`
+ * handles saved failures and the verdicts that need all seeds.
  */
 export const runShard: RunMode = async (
   { scenarios, seeds, options, session, settings },
@@ -53,6 +53,7 @@ export const runShard: RunMode = async (
       if (campaign.isFinished || signal.aborted) break
       const result = await campaign.run(generation)
       campaign.add(result)
+      // `harvest` is the file's key for a slice's results.
       slices.push({ scenario: scenarioIndex, first: generation.seeds.first, harvest: result })
     }
     // `trouble` is a run error: a hang, or nondeterminism (type 'difference').
