@@ -6,11 +6,13 @@ export { always } from './checkers/always.ts'
 export { alwaysStep } from './checkers/always-step.ts'
 export { alwaysWithMemory } from './checkers/always-with-memory.ts'
 export { type Bound, mean, percentile } from './checkers/distribution.ts'
+// `each` and `summed` build predicates that are re-evaluated only for changed nodes.
 export { each } from './checkers/each.ts'
 export { eventually } from './checkers/eventually.ts'
 export { eventuallyAlways } from './checkers/eventually-always.ts'
 export { ednLinesOf } from './checkers/formats/edn-lines.ts'
 // Histories and their checkers
+// `formatOf` detects a history file's format.
 export {
   formatOf,
   type HistoryFormat,
@@ -20,6 +22,7 @@ export {
 } from './checkers/formats/history-reader.ts'
 export { jsonLinesOf } from './checkers/formats/json-lines.ts'
 export type { History, Operation, Outcome } from './checkers/history.ts'
+// The property that Kafka-style logs lose, duplicate and reorder nothing.
 export { intactLogs } from './checkers/intact-logs.ts'
 export type { IsolationOptions } from './checkers/isolation/check.ts'
 export {
@@ -64,7 +67,9 @@ export {
 } from './checkers/ordered-sequential/check.ts'
 export type { StoreAnswer, StoreOperation } from './checkers/ordered-sequential/operations.ts'
 export { orderedSequential } from './checkers/ordered-sequential.ts'
+// A `Follower` is a predicate's incremental evaluator.
 export type { Follower, Predicate, StatesOf } from './checkers/predicate.ts'
+// An `Answer` is a predicate's result, and an `Ending` the data about a finished run.
 export {
   type Answer,
   type DistributionVerdict,
@@ -86,6 +91,8 @@ export {
   traceProperty,
 } from './checkers/trace-property.ts'
 // Debugging failures: diff, explain, shrink
+// A `Parting` shows the events around the divergence of two runs; `scriptDifference` compares their
+// inputs.
 export {
   type Difference,
   differenceOf,
@@ -97,11 +104,14 @@ export { type Explanation, explain } from './explore/explain/explain.ts'
 export { explanationText } from './explore/explain/explanation-text.ts'
 export type { PlanSize } from './explore/shrink/plan-size.ts'
 export { shrink } from './explore/shrink/shrink.ts'
+// Shrinking minimizes a failing run; `Shrunk` is its result.
 export type { ShrinkOptions, Shrunk } from './explore/shrink/shrink-session.ts'
 // Faults
 export type { Budget } from './faults/budget.ts'
 export { type DelayOptions, delayMessages } from './faults/delay.ts'
 export { describeFault, describeTimedFault } from './faults/describe.ts'
+// A `Place` is a machine, rack or site, an `Intrusion` a man-in-the-middle attack, and a clog holds
+// messages back.
 export {
   addNode,
   alterMessage,
@@ -138,6 +148,7 @@ export {
   wipe,
   writeBack,
 } from './faults/fault.ts'
+// `FaultOutlook` is a fault generator's context, and a `Span` a range of times.
 export type { FaultGenerator, FaultOutlook, Span } from './faults/generator.ts'
 export { type ChaosOptions, chaos } from './faults/generators/chaos.ts'
 export { type ChurnOptions, churn } from './faults/generators/churn.ts'
@@ -151,6 +162,7 @@ export { type LateMessageOptions, lateMessages } from './faults/generators/late-
 export { type PartitionOptions, partitions } from './faults/generators/partitions.ts'
 export { type PauseOptions, pauses } from './faults/generators/pauses.ts'
 export { type SlowdownOptions, slowdowns } from './faults/generators/slowdowns.ts'
+// Combines fault generators under one limit on nodes down at once.
 export { together } from './faults/generators/together.ts'
 export { type UpgradeOptions, upgrades } from './faults/generators/upgrades.ts'
 export { parseFault, parseTimedFault } from './faults/parse.ts'
@@ -202,15 +214,20 @@ export type {
   Synced,
   Wait,
 } from './node/context.ts'
+// A program is a node written as a generator function. `later` declares a node that joins mid-run.
 export { cluster, defineNode, defineProgram, later } from './node/define-node.ts'
+// `Outlook` is a workload generator's context.
 export type { NodeFactory, NodeSpec, Outlook } from './node/definition.ts'
+// The arguments of `defineNode` and `defineProgram`.
 export type { NodeParts, ProgramParts } from './node/definition-fields.ts'
 export type { Output, Send } from './node/effects.ts'
 export type { Hardware, MachineHardware } from './node/hardware.ts'
 export { hmac } from './node/hmac.ts'
 export type { ClockOptions } from './node/instance/clock.ts'
+// Detects which portions of a node's state have changed.
 export type { News } from './node/instance/dirty-tracker.ts'
 export { type MachineOptions, racks } from './node/machine.ts'
+// A part is a protocol nested in a node; `PartParts` holds its options.
 export {
   type AnyPart,
   type Part,
@@ -220,6 +237,7 @@ export {
   parts,
 } from './node/parts/part.ts'
 export type { Sizes } from './node/sizes.ts'
+// The cost of `ctx.work`; a `SettledCost` has been sampled from its distribution.
 export type { Cost, Load, Pool, SettledCost } from './node/work.ts'
 export {
   type CommitProcess,
@@ -245,6 +263,7 @@ export {
 } from './problems/authenticated-messages.ts'
 export { allDecideAfterRepair, nonBlocking } from './problems/commit-progress.ts'
 export { agreement, type Decided, everyoneDecides, validity } from './problems/consensus.ts'
+// A `Cell` is a value with its version, and `neverWritten` the initial one.
 export {
   type Cell,
   compareVersions,
@@ -255,7 +274,9 @@ export {
   type ReplicatedCells,
   type Version,
 } from './problems/key-value.ts'
+// Bank accounts as a transactional resource; `LedgerWork` is an operation on them.
 export { type LedgerWork, ledger, moneyConserved } from './problems/ledger.ts'
+// A store that checks fencing tokens.
 export {
   type GuardedStore,
   type GuardedStoreOptions,
@@ -302,6 +323,7 @@ export {
 export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
 export { scenario } from './simulation/scenario/define-scenario.ts'
 export { withParameters } from './simulation/scenario/parameters.ts'
+// A `Plan` holds all inputs of a run, and `OtherChance` is a switch of seed during one.
 export {
   type OtherChance,
   type Plan,
@@ -309,6 +331,7 @@ export {
   type RandomSource,
   type Seed,
 } from './simulation/scenario/plan.ts'
+// `ScenarioParts` is the argument of `scenario`; `Variable` holds a scenario's parameters.
 export {
   isScenario,
   type MeasureOptions,
@@ -317,6 +340,7 @@ export {
   type ScenarioParts,
   type Variable,
 } from './simulation/scenario/scenario.ts'
+// A pin fixes one timer's delay or one message's delivery, instead of a random choice.
 export type { TimerPin } from './simulation/scenario/timer-pins.ts'
 export type { VerifyBounds, VerifyNetwork } from './simulation/scenario/verify-bounds.ts'
 export { rewind, simulate } from './simulation/simulate.ts'
@@ -334,18 +358,21 @@ export { chromeTrace } from './trace/exporters/chrome.ts'
 export { traceJsonLines } from './trace/exporters/json-lines.ts'
 export { mermaidDiagram } from './trace/exporters/mermaid.ts'
 export { shivizLog, shivizParser } from './trace/exporters/shiviz.ts'
+// The `Journal` is the ordered log of a run's events.
 export { type EventKind, Journal, type TraceEvent } from './trace/journal.ts'
 // Model checking
 export type { Counterexample } from './verify/counterexample.ts'
 export { type OrderName, orderNames } from './verify/order/order-names.ts'
 export type { VerifyProgress } from './verify/progress.ts'
 export type { Reductions } from './verify/states/transition-system.ts'
+// A `Happening` is the event of one step.
 export type { Happening, Step as VerifyStep, StepType } from './verify/step.ts'
 export { type Choice, Stepper } from './verify/stepper.ts'
 export type { Verification } from './verify/verification.ts'
 export { verify } from './verify/verify.ts'
 export type { VerifyOptions } from './verify/verify-options.ts'
 export type { NodeStates, VisitedState } from './verify/visited-state.ts'
+// A trace that reaches a target state.
 export type { Witness } from './verify/witness.ts'
 // Workloads
 export {
@@ -357,6 +384,7 @@ export {
 } from './workloads/key-value-client.ts'
 export type { KeyOptions } from './workloads/keys.ts'
 export { fencingTokensIncrease, oneHolderAtATime } from './workloads/lock-properties.ts'
+// `everyWorkerHasItsTurns` checks that every lock client finishes its critical sections.
 export {
   everyWorkerHasItsTurns,
   type LockWorker,
@@ -374,6 +402,7 @@ export {
   registerWorkload,
   setWorkload,
 } from './workloads/mixes.ts'
+// A client's request rate.
 export type { PaceOptions } from './workloads/pace.ts'
 export type { RegisterClient, RegisterClientOptions } from './workloads/register-client.ts'
 export {

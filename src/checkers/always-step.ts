@@ -14,7 +14,8 @@ import {
  * A safety property of one node's state transitions. A crash counts as a transition.
  *
  * Handlers mutate state in place, so `view` must take a snapshot of the values to compare: a
- * primitive or a fresh object, never a reference into the state.
+ * primitive or a fresh object, never a reference into the state. The predicate returns an `Answer`:
+ * `true`, `false` or a message that describes the violation.
  *
  * @example
  * alwaysStep('terms never decrease', server, ({ term }) => term, (old, next) => next >= old)
@@ -23,16 +24,16 @@ export function alwaysStep<State, View>(
   name: string,
   kind: NodeKind<State>,
   view: (state: State) => View,
-  holds: (before: View, after: View, node: NodeView<State>) => Answer,
+  predicate: (before: View, after: View, node: NodeView<State>) => Answer,
 ): Property {
-  validateProperty('alwaysStep', name, kind, { view, predicate: holds })
-  const check: typeof holds = (before, after, node) =>
-    requireAnswer(holds(before, after, node), name)
+  validateProperty('alwaysStep', name, kind, { view, predicate })
+  const check: typeof predicate = (before, after, node) =>
+    requireAnswer(predicate(before, after, node), name)
   return {
     name,
     type: 'always',
     kinds: [kind.kind],
-    // The model checker passes only nodes of this kind.
+    // The model checker's form of the property, which receives only nodes of this kind.
     rule: { type: 'step', view, holds: check } as unknown as Rule,
     monitor(nodes) {
       const before = new Map(filterByKind(nodes, kind).map((node) => [node.id, view(node.state)]))
@@ -41,7 +42,7 @@ export function alwaysStep<State, View>(
         changed(changed) {
           const node = changed as NodeView<State>
           const after = view(node.state)
-          const result = holds(before.get(node.id) as View, after, node)
+          const result = predicate(before.get(node.id) as View, after, node)
           before.set(node.id, after)
           checkCount++
           return toViolationMessage(requireAnswer(result, name))

@@ -6,8 +6,9 @@ import { type Answer, createMemoryProperty, type NodeView, type Property } from 
  * A safety property over the run so far, such as "at most one leader is elected per term".
  *
  * The memory is a history variable in the TLA+ sense: plain data that the nodes never see.
- * `observe` receives the node that just changed, may update the memory, and returns whether the
- * property still holds. Its cost does not depend on the cluster size.
+ * `observe` receives the node that just changed, may update the memory, and returns an `Answer`:
+ * whether the property still holds, or a message that describes the violation. Its cost does not
+ * depend on the cluster size.
  */
 export function alwaysWithMemory<State, Memory extends object>(
   name: string,

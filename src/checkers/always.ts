@@ -12,10 +12,10 @@ import {
 /**
  * An invariant: the predicate must hold in every state.
  *
- * It receives the states of all nodes of the kind, in declaration order, and returns `true`,
- * `false` or a message that describes the violation. A crashed node has the state it would restart
- * with. To read several kinds, pass a record such as `{ coordinator, participant }`; the predicate
- * then receives their states under the same keys.
+ * It receives the states of all nodes of the kind, in declaration order, and returns an `Answer`:
+ * `true`, `false` or a message that describes the violation. A crashed node has the state it would
+ * restart with. To read several kinds, pass a record such as `{ coordinator, participant }`; the
+ * predicate then receives their states under the same keys.
  *
  * @example
  * always('mutual exclusion', client, (all) => all.filter(({ hasLock }) => hasLock).length <= 1)
@@ -23,32 +23,35 @@ import {
 export function always<State>(
   name: string,
   kind: NodeKind<State>,
-  holds: (states: readonly State[], nodes: readonly NodeView<State>[]) => Answer,
+  predicate: (states: readonly State[], nodes: readonly NodeView<State>[]) => Answer,
 ): Property
 export function always<K extends Readonly<Record<string, NodeKind<unknown>>>>(
   name: string,
   kinds: K,
-  holds: (states: StatesOf<K>) => Answer,
+  predicate: (states: StatesOf<K>) => Answer,
 ): Property
 export function always(
   name: string,
   kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,
-  holds: (states: never, nodes: never) => Answer,
+  predicate: (states: never, nodes: never) => Answer,
 ): Property {
-  validateProperty('always', name, kinds, { predicate: holds })
+  validateProperty('always', name, kinds, { predicate })
   return {
     name,
     type: 'always',
     kinds: listKindNames(kinds),
+    // `rule` is the form of the property that the model checker uses; `monitor` checks one
+    // simulated run.
     rule: {
       type: 'state',
       begin(nodes) {
-        const evaluate = createEvaluator(kinds, holds, nodes)
+        const evaluate = createEvaluator(kinds, predicate, nodes)
         return () => requireAnswer(evaluate(), name)
       },
     },
     monitor(nodes) {
-      let evaluation = prepareEvaluation(kinds, holds, nodes)
+      // `evaluation.answer(node)` evaluates the predicate after that node has changed.
+      let evaluation = prepareEvaluation(kinds, predicate, nodes)
       let checkCount = 0
       return {
         changed(node) {
@@ -61,7 +64,7 @@ export function always(
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */
         regrouped({ isThere }) {
-          evaluation = prepareEvaluation(kinds, holds, nodes)
+          evaluation = prepareEvaluation(kinds, predicate, nodes)
           if (isThere) return null
           checkCount++
           return toViolationMessage(requireAnswer(evaluation.answer(null), name))

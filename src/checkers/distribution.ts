@@ -29,7 +29,7 @@ const checkBound = is.options({
 
 /**
  * A statistical property: the mean of a metric, estimated across seeds, lies within `bound`.
- * Samples from the warm-up are excluded.
+ * `measure` is the metric's name, as given to `ctx.measure`. Samples from the warm-up are excluded.
  *
  * @example
  * mean('latency matches the formula', 'latency', { near: ms(50) })
@@ -48,7 +48,7 @@ export function mean(name: string, measure: string, bound: Bound): Property {
 export function percentile(name: string, measure: string, percent: number, bound: Bound): Property {
   if (!(percent > 0 && percent <= 100))
     throw invalid(
-      `Expected percentile('${name}', '${measure}', percent, …) with one above 0 and up to 100, such as 99, got ${String(percent)}.`,
+      `Expected percentile('${name}', '${measure}', percent, …) with percent above 0 and up to 100, such as 99, got ${String(percent)}.`,
     )
   const statisticName = percent === 50 ? 'the median' : `the ${formatOrdinal(percent)} percentile`
   return createDistributionProperty(name, measure, bound, statisticName, (series) =>
@@ -73,6 +73,7 @@ function createDistributionProperty(
     name,
     type: 'distribution',
     kinds: [],
+    // Computes the verdict from one sample per seed.
     judge: (values, unit) => checkSamples(values, unit, range, subject),
     monitor() {
       let count = 0
@@ -87,15 +88,16 @@ function createDistributionProperty(
         },
         // The number of samples; 0 marks the run as vacuous for this property.
         exercised: () => count,
+        // This run's sample of the statistic.
         measured: () => measured,
       }
     },
   }
 }
 
-function findSeries(measures: Measures, measure: string, at: string | undefined): Series | null {
+function findSeries(measures: Measures, measure: string, node: string | undefined): Series | null {
   const series = Object.hasOwn(measures, measure) ? measures[measure]! : null
-  return series === null || at === undefined ? series : series.at(at)
+  return series === null || node === undefined ? series : series.at(node)
 }
 
 /** The interval that a statistic must lie in, and its description. */
@@ -132,7 +134,7 @@ function parseRange(name: string, bound: Bound): Range {
   const { within = 50_000 } = bound as { readonly within?: PerMillion }
   if (!(within > 0 && within <= 1_000_000) || value === 0)
     throw invalid(
-      `Expected '${name}' to be near a value other than 0, within a share of it (write percent(5)), got ${value} within ${String(within)}.`,
+      `Expected '${name}' to be near a value other than 0, with a relative tolerance such as within: percent(5), got ${value} within ${String(within)}.`,
     )
   const tolerance = Math.abs(value) * (within / 1_000_000)
   return {
@@ -143,7 +145,8 @@ function parseRange(name: string, bound: Bound): Range {
 }
 
 /**
- * The verdict is `undecided` unless the whole confidence interval is inside or outside the range.
+ * The verdict (`answer`, with the message `sentence`) is `undecided` unless the whole
+ * confidence interval is inside or outside the range.
  */
 function checkSamples(
   values: readonly number[],
@@ -158,6 +161,7 @@ function checkSamples(
       sentence: `${subject} is unknown, because no run recorded a sample`,
     }
   const estimate = estimateMean(values)
+  // `error` is the half-width of the 95 % confidence interval; `null` for a single seed.
   const { mean: center, error } = estimate
   const estimateText = `${subject} is ${formatEstimate(estimate, unit)}`
   const expected = `expected ${describe(unit)}`

@@ -10,11 +10,11 @@ import type { Answer, NodeView } from './property.ts'
  * always('load is bounded', server, each(({ load }) => load < 9 || 'overloaded'))
  */
 export function each<State, Result extends Answer>(
-  holds: (state: State, node: NodeView<State>) => Result,
+  predicate: (state: State, node: NodeView<State>) => Result,
 ): Predicate<State, Result | true> {
   const evaluateAll = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
     for (const [index, node] of nodes.entries()) {
-      const result = holds(states[index]!, node)
+      const result = predicate(states[index]!, node)
       if (result !== true) return result
     }
     return true
@@ -23,7 +23,7 @@ export function each<State, Result extends Answer>(
     // Creates the incremental evaluator, which receives the indices of the changed nodes.
     follow: (nodes: readonly NodeView<State>[]) => {
       const failing = new IndexSet(nodes.length)
-      const evaluateNode = (index: number) => holds(nodes[index]!.state, nodes[index]!)
+      const evaluateNode = (index: number) => predicate(nodes[index]!.state, nodes[index]!)
       return (changed: readonly number[]) => {
         for (const index of changed) failing.set(index, evaluateNode(index) !== true)
         const first = failing.first()

@@ -17,10 +17,11 @@ export function createEndOfRunProperty(
   return {
     name,
     type: 'eventually',
+    // It needs no notification of changes to any kind of node.
     kinds: [],
     monitor: (nodes) => ({
       ended: ({ isCutShort }) => (isCutShort ? undecided : toViolationMessage(predicate(nodes))),
-      // The property is evaluated once.
+      // The number of checks that could have failed.
       exercised: () => 1,
     }),
   }

@@ -20,8 +20,9 @@ import {
 
 /**
  * A liveness property: the predicate becomes true and stays true (◇□ in temporal logic). In a run
- * it must hold at the end; with `within`, in every state from that long after `healAt` to the end.
- * So the workload has to stop early enough for the system to settle.
+ * it must hold at the end; with the option `within` (µs), in every state from that long after
+ * `healAt` (the time at which all faults end) to the end. So the workload has to stop early enough
+ * for the system to settle.
  *
  * @example
  * eventuallyAlways('replicas converge', replica, allEqual(({ value }) => value))
@@ -29,30 +30,35 @@ import {
 export function eventuallyAlways<State>(
   name: string,
   kind: NodeKind<State>,
-  holds: (states: readonly State[], nodes: readonly NodeView<State>[]) => Answer,
+  predicate: (states: readonly State[], nodes: readonly NodeView<State>[]) => Answer,
   options?: EventuallyOptions,
 ): Property
 export function eventuallyAlways<K extends Readonly<Record<string, NodeKind<unknown>>>>(
   name: string,
   kinds: K,
-  holds: (states: StatesOf<K>) => Answer,
+  predicate: (states: StatesOf<K>) => Answer,
   options?: EventuallyOptions,
 ): Property
 export function eventuallyAlways(
   name: string,
   kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,
-  holds: (states: never, nodes: never) => Answer,
+  predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {
-  validateProperty('eventuallyAlways', name, kinds, { predicate: holds })
+  validateProperty('eventuallyAlways', name, kinds, { predicate })
   const { within } = checkEventuallyOptions(options, `eventuallyAlways('${name}')`)
   return {
     name,
     type: 'eventually',
     kinds: listKindNames(kinds),
-    rule: { type: 'state', mustStay: true, begin: (nodes) => createEvaluator(kinds, holds, nodes) },
+    // The model checker's form of the property. `mustStay` requires it to remain true.
+    rule: {
+      type: 'state',
+      mustStay: true,
+      begin: (nodes) => createEvaluator(kinds, predicate, nodes),
+    },
     monitor: (nodes) => {
-      const createEvaluation = () => prepareEvaluation(kinds, holds, nodes)
+      const createEvaluation = () => prepareEvaluation(kinds, predicate, nodes)
       return within === undefined
         ? monitorEnd(createEvaluation)
         : monitorDeadline(createEvaluation, within)
@@ -74,23 +80,26 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
     },
     // Requests `changed` calls only until the first one.
     isAttentive: () => !hasChanged,
+    // Called once, when faults end.
     healed() {
       isHealed = true
       return null
     },
     ended({ at }) {
       if (!isHealed) return undecided
+      // `answer` evaluates the predicate.
       const failureReason = toViolationMessage(createEvaluation().answer(null))
       return failureReason === null
         ? null
         : addReason(`false at the end of the run (${formatTime(at)})`, failureReason)
     },
-    // The check counts as non-vacuous only if some node changed.
+    // The number of checks that could have failed: none unless some node changed.
     exercised: () => (hasChanged ? 1 : 0),
   }
 }
 
-function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Monitor {
+/** Checks every state from `timeLimit` µs after faults end. */
+function monitorDeadline(createEvaluation: () => Evaluation, timeLimit: Micros): Monitor {
   let evaluation: Evaluation | null = null
   /** The time from which the predicate must hold; `null` before faults stop at `healAt`. */
   let deadline: Micros | null = null
@@ -132,7 +141,7 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
     },
     isAttentive: () => deadline !== null || !hasChanged,
     healed(now) {
-      deadline = now + within
+      deadline = now + timeLimit
       evaluate(null)
       return null
     },

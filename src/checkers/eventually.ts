@@ -35,8 +35,9 @@ export const checkEventuallyOptions = is.options<EventuallyOptions>({
 })
 
 /**
- * A liveness property: the predicate must hold at some moment after `healAt`, or at any moment if
- * the scenario has no `healAt`. It may return a string that describes what is still pending.
+ * A liveness property: the predicate must hold at some moment after `healAt` (the time at which all
+ * faults end), or at any moment if the scenario has no `healAt`. It may return a string that
+ * describes what is still pending.
  *
  * Being true in the initial state does not satisfy it. Such a predicate must either stay true for
  * the whole run, or become true again after it was false.
@@ -49,33 +50,36 @@ export const checkEventuallyOptions = is.options<EventuallyOptions>({
 export function eventually<State>(
   name: string,
   kind: NodeKind<State>,
-  holds: (states: readonly State[], nodes: readonly NodeView<State>[]) => Answer,
+  predicate: (states: readonly State[], nodes: readonly NodeView<State>[]) => Answer,
   options?: EventuallyOptions,
 ): Property
 export function eventually<K extends Readonly<Record<string, NodeKind<unknown>>>>(
   name: string,
   kinds: K,
-  holds: (states: StatesOf<K>) => Answer,
+  predicate: (states: StatesOf<K>) => Answer,
   options?: EventuallyOptions,
 ): Property
 export function eventually(
   name: string,
   kinds: NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>,
-  holds: (states: never, nodes: never) => Answer,
+  predicate: (states: never, nodes: never) => Answer,
   options: EventuallyOptions = {},
 ): Property {
-  validateProperty('eventually', name, kinds, { predicate: holds })
+  validateProperty('eventually', name, kinds, { predicate })
   const { within } = checkEventuallyOptions(options, `eventually('${name}')`)
   return {
     name,
     type: 'eventually',
     kinds: listKindNames(kinds),
-    rule: { type: 'state', begin: (nodes) => createEvaluator(kinds, holds, nodes) },
-    monitor: (nodes) => createMonitor(() => prepareEvaluation(kinds, holds, nodes), within),
+    // `rule` is the form of the property that the model checker uses; `monitor` checks one
+    // simulated run.
+    rule: { type: 'state', begin: (nodes) => createEvaluator(kinds, predicate, nodes) },
+    monitor: (nodes) => createMonitor(() => prepareEvaluation(kinds, predicate, nodes), within),
   }
 }
 
-function createMonitor(createEvaluation: () => Evaluation, within: Micros | undefined): Monitor {
+/** @param timeLimit how long the goal may take after faults end, in µs */
+function createMonitor(createEvaluation: () => Evaluation, timeLimit: Micros | undefined): Monitor {
   /** `null` while changes are not being tracked. */
   let evaluation: Evaluation | null = null
   let healedAt: Micros | null = null
@@ -88,10 +92,12 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
   /** When a goal that held since the start first failed, if that was after healing. */
   let lostAt: Micros | null = null
   let fulfilled = false
-  // The number of checks that could have failed; 0 marks the run as vacuous.
+  // The number of checks that could have failed, which `exercised` reports; 0 marks the run as
+  // vacuous.
   let checkCount = 0
   let failureReason: string | null = null
 
+  // Evaluates the predicate after a node has changed. Returns why it is false, or `null`.
   const evaluate = (changed: NodeView | null) => {
     evaluation ??= createEvaluation()
     return toViolationMessage(evaluation.answer(changed))
@@ -131,8 +137,8 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
     hasChanged = true
     if (healedAt === null) holdsSinceStart = holdsIfDefined(node)
     // The goal was false until this change, so the deadline passed without it.
-    else if (!holdsSinceStart && within !== undefined && getTimeWaited(now) > within)
-      return describeWait(within)
+    else if (!holdsSinceStart && timeLimit !== undefined && getTimeWaited(now) > timeLimit)
+      return describeWait(timeLimit)
     else check(node, now)
     return null
   }
@@ -150,6 +156,7 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
       return isThere ? null : changed(null, now)
     },
     isAttentive,
+    // Called once, when faults end.
     healed(now) {
       healedAt = now
       evaluation = null
@@ -165,8 +172,8 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
         if (!holdsIfDefined(null)) checkCount = 0
       }
       if (fulfilled || holdsSinceStart) return null
-      if (within === undefined) return describeWait(getTimeWaited(at))
-      return getTimeWaited(at) >= within ? describeWait(within) : undecided
+      if (timeLimit === undefined) return describeWait(getTimeWaited(at))
+      return getTimeWaited(at) >= timeLimit ? describeWait(timeLimit) : undecided
     },
     exercised: () => checkCount,
   }

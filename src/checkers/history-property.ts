@@ -9,8 +9,8 @@ export interface HistoryCheckResult {
 }
 
 /**
- * Wraps a history check that needs no step limit as a property. `isCutShort` is true if the run
- * stopped before the scenario's end.
+ * Turns a check of the client history into a property. The check must be fast, since it has no step
+ * limit. `isCutShort` is true if the run stopped before the scenario's end.
  */
 export function createHistoryProperty(
   name: string,
@@ -22,6 +22,7 @@ export function createHistoryProperty(
     name,
     type: 'history',
     kinds: [],
+    // The model checker's form of the property: `judge` returns a violation message or `null`.
     rule: { type: 'history', judge: (history) => toViolation(check(history)) },
     monitor() {
       let checkedOperationCount = 0
@@ -32,6 +33,7 @@ export function createHistoryProperty(
             checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
           return toViolation(result)
         },
+        // The number of completed operations that were checked; 0 marks the run as vacuous.
         exercised: () => checkedOperationCount,
       }
     },

@@ -45,6 +45,7 @@ export function linearizable<State, Input, Output>(
     name: 'linearizability',
     type: 'history',
     kinds: [],
+    // The model checker's form of the property: `judge` checks one history.
     rule: {
       type: 'history',
       judge(history) {
@@ -52,6 +53,7 @@ export function linearizable<State, Input, Output>(
         return typeof message === 'string' ? explain(history) : message
       },
     },
+    // Returns the data for a diagram of the history.
     depict: (history) => createDiagram(history as History<Input, Output>, model),
     monitor() {
       let finalHistory: History = []
@@ -64,6 +66,7 @@ export function linearizable<State, Input, Output>(
         },
         // Builds the detailed violation message, on demand.
         explained: () => explain(finalHistory),
+        // The number of completed operations that were checked; 0 marks the run as vacuous.
         exercised: () => checkedOperationCount,
       }
     },
@@ -72,7 +75,7 @@ export function linearizable<State, Input, Output>(
 
 /**
  * Returns a linearization of each object or, for a violation, the longest partial linearization and
- * the operation that it cannot include.
+ * the operation that it cannot include (`stuck`).
  */
 function createDiagram<State, Input, Output>(
   history: History<Input, Output>,

@@ -12,7 +12,7 @@ export type StatesOf<K extends Readonly<Record<string, NodeKind<unknown>>>> = {
  */
 export interface Predicate<State, Result extends Answer = Answer> {
   (states: readonly State[], nodes: readonly NodeView<State>[]): Result
-  /** Creates an incremental evaluator for the nodes of one run. */
+  /** Creates an incremental evaluator (a `Follower`) for the nodes of one run. */
   readonly follow: (nodes: readonly NodeView<State>[]) => Follower<Result>
 }
 
@@ -22,7 +22,7 @@ export interface Predicate<State, Result extends Answer = Answer> {
  */
 export type Follower<Result extends Answer = Answer> = (changed: readonly number[]) => Result
 
-/** A predicate bound to the nodes of one run. */
+/** A predicate bound to the nodes of one run. An `Answer` is a boolean or a violation message. */
 export interface Evaluation {
   /**
    * Evaluates the predicate after the given node has changed; `null` if there is no change to
@@ -48,10 +48,10 @@ export function listKindNames(kinds: Kinds): string[] {
  */
 export function createEvaluator(
   kinds: Kinds,
-  holds: (states: never, nodes: never) => Answer,
+  userPredicate: (states: never, nodes: never) => Answer,
   nodes: WatchedNodes,
 ): () => Answer {
-  const predicate = holds as (states: unknown, nodes: unknown) => Answer
+  const predicate = userPredicate as (states: unknown, nodes: unknown) => Answer
   if (isKind(kinds)) {
     const kindNodes = findPresentNodes(nodes, kinds)
     return () =>
@@ -77,11 +77,11 @@ export function createEvaluator(
  */
 export function prepareEvaluation(
   kinds: Kinds,
-  holds: (states: never, nodes: never) => Answer,
+  userPredicate: (states: never, nodes: never) => Answer,
   nodes: WatchedNodes,
 ): Evaluation {
-  const answer = createEvaluator(kinds, holds, nodes)
-  const { follow } = holds as Partial<Predicate<unknown>>
+  const answer = createEvaluator(kinds, userPredicate, nodes)
+  const { follow } = userPredicate as Partial<Predicate<unknown>>
   if (follow === undefined || !isKind(kinds)) return { answer }
   const kindNodes = findPresentNodes(nodes, kinds)
   return new IncrementalEvaluation(nodes.length, kindNodes, follow(kindNodes), answer)

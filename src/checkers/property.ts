@@ -35,7 +35,8 @@ export interface Ending {
   readonly at: Micros
   readonly history: History
   /**
-   * Whether the run stopped before the scenario's end, as with `until`.
+   * Whether the run stopped before the scenario's end, for example at a time limit that the caller
+   * set.
    */
   readonly isCutShort?: boolean
   /** The number of `ctx.note` calls per label. */
@@ -80,7 +81,7 @@ export interface Monitor {
    * and has not started yet. See `NodeView.isThere`.
    */
   regrouped?(node: NodeView, now: Micros): string | null
-  /** Called once, when faults stop at `healAt`. */
+  /** Called once, when all faults end (at the scenario's `healAt`). */
   healed?(now: Micros): string | null
   /** Called once, when the run is over. */
   ended?(ending: Ending): string | null | typeof undecided
@@ -100,14 +101,15 @@ export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
 
 /**
  * A property in the form that the model checker needs. The checker visits states out of execution
- * order, so anything a monitor would remember must be explicit state.
+ * order, so anything a monitor would remember must be explicit state. `begin` binds a predicate to
+ * the nodes.
  * - `state`: a predicate on one state. For liveness, `mustStay` requires it to hold forever from
  *   some state on.
- * - `step`: a predicate on one node's state before and after a step.
+ * - `step`: a predicate (`holds`) on one node's state before and after a step.
  * - `memory`: an observer of the changed node and a history variable. It returns `null` for a
  *   vacuous check.
- * - `history`: a check of the client history.
- * - `note`: the label must be noted.
+ * - `history`: a check (`judge`) of the client history.
+ * - `note`: some handler must call `ctx.note` with the property's name.
  * - `progress`: a predicate on all nodes that says whether anything is pending. Nothing may stay
  *   pending forever, even if crashed nodes never restart.
  */
@@ -130,6 +132,7 @@ export type Rule =
 export interface MemoryRule<Memory extends object = object> {
   /** Creates the initial memory, which must be plain data. */
   readonly memory: () => Memory
+  /** Binds the check to the nodes. It sees each changed node, and returns `null` if vacuous. */
   readonly observer: (
     nodes: WatchedNodes,
   ) => (memory: Memory, state: unknown, node: NodeView) => Answer | null
@@ -142,7 +145,8 @@ export interface MemoryRule<Memory extends object = object> {
  * - `always`: safety; must hold in every state.
  * - `eventually`: liveness; must become true.
  * - `history`: a check of the client history.
- * - `sometimes`: reachability; some run of a batch must reach it, and no single run can violate it.
+ * - `sometimes`: reachability; at least one of the runs (seeds) must reach it, and no single run
+ *   can violate it.
  * - `distribution`: a bound on a statistic across runs.
  */
 export interface Property {
@@ -155,9 +159,9 @@ export interface Property {
   /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**
-   * Creates a change detector for one node, which returns a dirty mask: one bit per part of the
-   * state that changed. The monitor is skipped when nothing it reads is dirty. If omitted, the
-   * monitor is called on every change.
+   * Creates a change detector (`News`) for one node, which returns a dirty mask: one bit per part
+   * of the state that changed. The monitor is skipped when nothing it reads is dirty. If omitted,
+   * the monitor is called on every change.
    */
   readonly news?: () => News
   /**

@@ -47,6 +47,7 @@ export function serializable(
     name: level,
     type: 'history',
     kinds: [],
+    // The model checker's form of the property: `judge` checks one history.
     rule: {
       type: 'history',
       // The check uses only the real-time order of operations, which the model checker preserves.
@@ -56,11 +57,12 @@ export function serializable(
         // written.
         if (!result.judged)
           throw new UsageError(
-            `Expected transactions that '${level}' can check when it is verified, got others: ${result.reason} Make clients write unique values.`,
+            `Expected a history that can be checked for '${level}' under model checking, got one that cannot: ${result.reason} Make clients write unique values.`,
           )
         return toViolation(result, history)
       },
     },
+    // Returns the data for a diagram of the anomalies.
     depict(history) {
       const { anomalies } = check(history)
       const indexByInvocation = new Map(history.map(({ invoked }, index) => [invoked, index]))
@@ -83,6 +85,7 @@ export function serializable(
             checkedOperationCount = history.filter(({ outcome }) => outcome === 'ok').length
           return toViolation(result, history)
         },
+        // The number of completed operations that were checked; 0 marks the run as vacuous.
         exercised: () => checkedOperationCount,
       }
     },
@@ -93,6 +96,7 @@ function toViolation(
   { verdict, complete, anomalies, reason }: IsolationResult,
   history: History,
 ): string | null | typeof undecided {
+  // `complete` is false if the search ran out of budget.
   if (verdict === 'unknown') return history.length === 0 || complete ? null : undecided
   if (verdict === 'valid') return null
   const worst = anomalies.find(({ forbidden }) => forbidden)

@@ -5,7 +5,7 @@ import { createEvaluator, prepareEvaluation } from './predicate.ts'
 import type { NodeView, Property } from './property.ts'
 
 /**
- * A reachability property: at least one run of a batch must reach this situation. Use it to guard
+ * A reachability property: at least one of the runs (seeds) must reach this goal. Use it to guard
  * against tests that pass vacuously. Pass a predicate over the states of a kind, or only a name,
  * which must match a label that handlers pass to `ctx.note`.
  *
@@ -16,34 +16,39 @@ export function sometimes(name: string): Property
 export function sometimes<State>(
   name: string,
   kind: NodeKind<State>,
-  holds: (states: readonly State[], nodes: readonly NodeView<State>[]) => boolean,
+  predicate: (states: readonly State[], nodes: readonly NodeView<State>[]) => boolean,
 ): Property
 export function sometimes<State>(
   name: string,
   kind?: NodeKind<State>,
-  holds?: (states: readonly State[], nodes: readonly NodeView<State>[]) => boolean,
+  predicate?: (states: readonly State[], nodes: readonly NodeView<State>[]) => boolean,
 ): Property {
-  if (kind === undefined && holds === undefined) is.name()(name, 'the argument of sometimes(name)')
-  else validateProperty('sometimes', name, kind, { predicate: holds })
+  if (kind === undefined && predicate === undefined)
+    is.name()(name, 'the argument of sometimes(name)')
+  else validateProperty('sometimes', name, kind, { predicate })
   return {
     name,
     type: 'sometimes',
     kinds: kind ? [kind.kind] : [],
+    // `rule` is the form of the property that the model checker uses; `monitor` checks one
+    // simulated run.
     rule:
-      kind && holds
-        ? { type: 'state', begin: (nodes) => createEvaluator(kind, holds, nodes) }
+      kind && predicate
+        ? { type: 'state', begin: (nodes) => createEvaluator(kind, predicate, nodes) }
         : { type: 'note' },
     monitor(nodes) {
       let reachedCount = 0
-      if (!kind || !holds)
+      if (!kind || !predicate)
         return {
           ended({ notes }) {
             reachedCount = notes.get(name) ?? 0
             return null
           },
+          // How often this run reached the goal.
           exercised: () => reachedCount,
         }
-      let goal = prepareEvaluation(kind, holds, nodes)
+      // `goal.answer(node)` evaluates the predicate after that node has changed.
+      let goal = prepareEvaluation(kind, predicate, nodes)
       return {
         changed(node) {
           if (reachedCount === 0 && isReached(goal.answer(node))) reachedCount = 1
@@ -55,7 +60,7 @@ export function sometimes<State>(
          * On a membership change; `isThere` is true for a joining node and false for one that left.
          */
         regrouped({ isThere }) {
-          goal = prepareEvaluation(kind, holds, nodes)
+          goal = prepareEvaluation(kind, predicate, nodes)
           if (reachedCount === 0 && !isThere && isReached(goal.answer(null))) reachedCount = 1
           return null
         },

@@ -6,8 +6,8 @@ import type { Answer, NodeView } from './property.ts'
 export type Sums = Readonly<Record<string, number>>
 
 /**
- * A predicate over totals across nodes. `counted` returns one node's contribution. A name appears
- * in the totals while at least one node contributes it. Only changed nodes are recounted.
+ * A predicate over totals across nodes. `getContribution` returns one node's contribution. A name
+ * appears in the totals while at least one node contributes it. Only changed nodes are recounted.
  *
  * @throws UsageError during the run if a contribution is not a safe integer.
  * @example
@@ -18,13 +18,14 @@ export type Sums = Readonly<Record<string, number>>
  * )
  */
 export function summed<State, Counted extends Sums, Result extends Answer>(
-  counted: (state: State, node: NodeView<State>) => Counted,
-  holds: (sums: Counted) => Result,
+  getContribution: (state: State, node: NodeView<State>) => Counted,
+  predicate: (sums: Counted) => Result,
 ): Predicate<State, Result> {
   const evaluateAll = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
     const totals = new Totals()
-    for (const [index, node] of nodes.entries()) totals.add(counted(states[index]!, node), 1)
-    return holds(totals.sums as Counted)
+    for (const [index, node] of nodes.entries())
+      totals.add(getContribution(states[index]!, node), 1)
+    return predicate(totals.sums as Counted)
   }
   return Object.assign(evaluateAll, {
     // Creates the incremental evaluator, which receives the indices of the changed nodes.
@@ -35,13 +36,13 @@ export function summed<State, Counted extends Sums, Result extends Answer>(
         for (const index of changed) {
           const node = nodes[index]!
           const before = contributions[index]!
-          const contribution = counted(node.state, node)
+          const contribution = getContribution(node.state, node)
           if (totals.updateInPlace(before, contribution)) continue
           contributions[index] = { ...contribution }
           totals.add(contribution, 1)
           totals.add(before, -1)
         }
-        return holds(totals.sums as Counted)
+        return predicate(totals.sums as Counted)
       }
     },
   })

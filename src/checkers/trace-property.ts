@@ -14,7 +14,8 @@ import {
 
 /**
  * The callbacks of {@link traceProperty}. Each returns `true` if the property still holds, `false`
- * or a message if it is violated, and `null` if the event is irrelevant to it.
+ * or a message if it is violated, and `null` if the event is irrelevant to it. `Memory` is the
+ * state that they share.
  */
 export interface TracePropertyOptions<
   Memory,
@@ -23,7 +24,7 @@ export interface TracePropertyOptions<
 > {
   /** Creates the data that the property keeps during one run. */
   readonly memory: () => Memory
-  /** Called for each `ctx.output` of any node, in order. */
+  /** Called for each record that any node reports with `ctx.output`, in order. */
   readonly onOutput?: (memory: Memory, output: Output<Value>) => Answer | null
   /** Called for each message that any node sends, once per recipient, in order. */
   readonly onSend?: (memory: Memory, send: Send<Message>) => Answer | null
@@ -31,7 +32,7 @@ export interface TracePropertyOptions<
   readonly atEnd?: (memory: Memory, ending: Ending) => Answer | null
   /**
    * Set it if `atEnd` requires that something has happened. Runs that were cut short then skip
-   * `atEnd`, and shrinking keeps the run's length and its servers.
+   * `atEnd`, and minimizing a failure neither shortens the run nor removes servers.
    * @defaultValue false
    */
   readonly liveness?: boolean
@@ -56,7 +57,7 @@ const checkOptions = is.options<TracePropertyOptions<unknown>>(
 
 /**
  * A black-box property: it reads the nodes' outputs, their messages and the client history, but no
- * state. `verify` refuses it.
+ * state. The model checker does not support it.
  * @throws UsageError for invalid options.
  * @example
  * traceProperty('one leader per term', {
@@ -106,6 +107,7 @@ export function traceProperty<
           },
         }),
         ended: (ending) => (atEnd ? toMessage(atEnd(memory, ending)) : null),
+        // The number of checks that could have failed.
         exercised: () => checkCount,
       }
     },
@@ -137,7 +139,8 @@ const checkLimitOptions = is.options<MessageLimitOptions>({
 })
 
 /**
- * Limits the number or the total size of the messages that nodes send. `verify` refuses it.
+ * Limits the number or the total size of the messages that nodes send. The model checker does not
+ * support it.
  * @throws UsageError for invalid options.
  * @example
  * messageLimit('a cheap election', { count: 60, where: ({ at }) => at < seconds(1) })

@@ -29,7 +29,8 @@ function throwFrozenError(): never {
 
 /**
  * Whether nothing in a value can change, so that copies may share it. A frozen class instance
- * counts as immutable whatever it refers to, because the simulator uses such instances as handles.
+ * counts as immutable whatever it refers to, because the simulator freezes the instances that
+ * copies of a run are meant to share.
  */
 export function isImmutable(value: object): boolean {
   if (!Object.isFrozen(value)) return false

@@ -30,8 +30,8 @@ export interface TextStyle {
  * `Map{"a"=>1}`, `bytes[1,2]`, `Int32Array[1,2]`, `Date(0)`, `Point{"x":1}`, and `Cycle(2)` for a
  * reference to the object two levels up. Fields that are `undefined` are left out.
  *
- * The texts of JSON values and of bytes are hashed into checkpoints and signatures, and must not
- * change.
+ * The texts of JSON values and of bytes are hashed into saved model-checker searches and HMAC
+ * signatures, and must not change.
  */
 export class TextWriter {
   private readonly style: TextStyle

@@ -2,7 +2,8 @@ import { UsageError } from '../kernel/errors.ts'
 import { builtInName, classify, className, isObject, type Kind, listChildren } from './kind.ts'
 
 /**
- * A part of a value that an execution mode (such as model checking or rewinding) cannot support.
+ * A part of a value that an execution mode (such as model checking, or copying a run to resume it
+ * later) cannot support.
  */
 export interface Unsupported {
   /** Its path, such as `queue[2].callback`; empty for the value itself. */

@@ -74,6 +74,7 @@ class HashCacheEntry {
 export class ValueHash {
   /** One cache for each value of the `type` field. */
   private readonly cachesByType = new Map<string, HashCacheEntry>()
+  /** The `type` of the value hashed last, whose cache is `currentCache`. */
   private currentType = ''
   private currentCache: HashCacheEntry
 

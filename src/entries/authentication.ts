@@ -2,8 +2,11 @@
  * `lightcone/authentication`: HMAC-authenticated messages with sequence numbers, replay windows and
  * key rotation.
  *
- * `seal` adds a MAC to a message and `unseal` verifies it. A `correspondent` is a node that
- * exchanges such messages. A `meddler` is a man in the middle, and a `Trick` is one of its attacks.
+ * - `seal` adds a MAC to a message and `unseal` verifies it. A `correspondent` is a node that
+ *   exchanges such messages. A `meddler` is a man in the middle, and a `Trick` is one of its
+ *   attacks.
+ * - `Inbound` is the replay-protection state for one sender, and `changeKey` rotates to the next
+ *   secret.
  */
 
 export { type AuthenticationBug, authenticationBugs } from '../systems/authentication/bugs.ts'

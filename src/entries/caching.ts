@@ -1,6 +1,9 @@
 /**
  * `lightcone/caching`: look-aside caches with leases in front of a replicated database, with their
  * properties and planted bugs.
+ *
+ * `noStaleSet` checks that no cache stores a value after receiving the invalidation of a later
+ * write, and `oneFillAtATime` that a cache issues one lease token per missing key at a time.
  */
 export { type CachingBug, cachingBugs } from '../systems/caching/bugs.ts'
 export { type Database, type DatabaseOptions, database } from '../systems/caching/database.ts'

@@ -2,9 +2,13 @@
  * `lightcone/capacity`: queueing formulas, and an autoscaler for the backends of
  * `lightcone/load-balancing`.
  *
- * `prediction` records a formula's latencies as a metric. `onlyDrainedServersGo` checks that a
- * removed server has no requests in flight, and `sizeDoesNotSwing` that the autoscaler does not
- * oscillate.
+ * - `prediction` records a formula's latencies as a metric. `onlyDrainedServersGo` checks that a
+ *   removed server has no requests in flight, and `sizeDoesNotSwing` that the autoscaler does not
+ *   oscillate.
+ * - `sizeStaysWithin` checks that the number of servers stays between the minimum and the maximum.
+ * - `Demand` is an arrival rate and a service time, and `Equilibrium` a queue's steady state.
+ *   `serversFor` returns the fewest servers that meet a latency target, and `twoChoicesMean` the
+ *   mean latency when a request joins the shorter of two random queues.
  */
 export {
   type Autoscaler,

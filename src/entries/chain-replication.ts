@@ -1,8 +1,10 @@
 /**
  * `lightcone/chain-replication`: chain replication, with its master, properties and planted bugs.
  *
- * `chainIsWhole` checks that every recovered server rejoins the chain. `inprocessRequests` and
- * `updatePropagation` are the paper's invariants of those names.
+ * - `chainIsWhole` checks that every recovered server rejoins the chain. `inprocessRequests` and
+ *   `updatePropagation` are the paper's invariants of those names.
+ * - `chainCompleteness` checks that a serving server has every update that a tail has applied, and
+ *   `cleanUpdatesAreCommitted` that only such updates are readable ("clean", in CRAQ).
  */
 export {
   type ChainReplicationBug,

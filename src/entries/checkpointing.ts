@@ -9,6 +9,12 @@
  *   checkpoints keep completing.
  * - `snapshotsHaveBeen` claims that a snapshot's states occurred at one moment, and is expected to
  *   fail.
+ * - `moneyIn` and `tokensIn` total a global state, and `computationHolds` checks such an invariant
+ *   across recoveries.
+ * - `nobodyIsAnOrphan` checks that no process has received a message whose send was rolled back,
+ *   and `neededMessagesAreKept` that senders retain the messages that a recovery may need.
+ * - `detectionsAreTrue` checks that a stable property found in a snapshot, such as deadlock, really
+ *   holds. A `LocalRecord` is one process's share of a snapshot.
  */
 export type { GlobalState, Process, Surroundings } from '../protocols/checkpointing/process.ts'
 export { borrowers } from '../protocols/checkpointing/processes/borrowers.ts'

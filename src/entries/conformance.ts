@@ -1,4 +1,8 @@
-/** `lightcone/conformance`: black-box test suites for your own protocols, one per problem. */
+/**
+ * `lightcone/conformance`: black-box test suites for your own protocols, one per problem.
+ *
+ * `Tolerance` lists the faults that a protocol is meant to survive.
+ */
 
 export {
   type AtomicCommitSuiteOptions,

@@ -2,9 +2,17 @@
  * `lightcone/consistent-hashing`: placements (mappings from keys to servers), and a replicated
  * key-value store on them, with their properties and planted bugs.
  *
- * `Places` is the part of a placement that looks up keys. `sameMembersPlaceAlike` checks that
- * placement depends only on the current members, and `storesGoForwards` that a node's membership
- * view and key versions never regress.
+ * - `Places` is the part of a placement that looks up keys. `sameMembersPlaceAlike` checks that
+ *   placement depends only on the current members, and `storesGoForwards` that a node's membership
+ *   view and key versions never regress.
+ * - `loadsOf` counts each node's keys, and `disruption` is the fraction of keys that move between
+ *   nodes that remain members.
+ * - `rangesOwnedBy` returns the ranges of which a node is the primary, and `rangesHeldBy` all that
+ *   it replicates.
+ * - A `View` is a version of the membership; `allReachTheLastView` checks that all nodes install
+ *   the final one.
+ * - `administrator` and `Breach` are deprecated names of `storeAdministrator` and
+ *   `PlacementViolation`.
  */
 export {
   type Administrator,

@@ -1,9 +1,13 @@
 /**
  * `lightcone/crdts`: conflict-free replicated data types, with their properties and planted bugs.
  *
- * `dataMeansItsUpdates` checks that each replica's value equals the type's specification applied to
- * the updates that the replica knows. An `Author` is the replica that makes an update, a `Stamped`
- * value has a timestamp and a writer, and a `Tally` counts the records processed from one sender.
+ * - `dataMeansItsUpdates` checks that each replica's value equals the type's specification applied
+ *   to the updates that the replica knows. An `Author` is the replica that makes an update, a
+ *   `Stamped` value has a timestamp and a writer, and a `Tally` counts the records processed from
+ *   one sender.
+ * - `additions`, `growth`, `elements` and `writes` generate client updates for counters, grow-only
+ *   counters, sets and registers. `everyAdditionCounts` checks that a counter includes every
+ *   acknowledged addition.
  */
 export { type CrdtBug, crdtBugs } from '../systems/crdts/bugs.ts'
 export {

@@ -7,6 +7,8 @@
  * - `nobodyIsGivenUp` is strong accuracy, and `everybodyKnowsWhoHasGone` is strong completeness.
  * - `witnessesDiffer` checks that repeated confirmations of a suspicion by one member count once.
  * - `detectorTrial` is a benchmark node that measures detection time.
+ * - `everybodyIsTrusted` is eventual accuracy. `standingOf` returns a member's status, and `phiOf`
+ *   its suspicion level. A `Verdict` is a detector's report of a failure.
  */
 export { type SwimBug, swimBugs } from '../protocols/failure-detection/bugs.ts'
 export {

@@ -1,6 +1,15 @@
 /**
  * `lightcone/hdfs`: the Hadoop Distributed File System, with its client, properties and planted
  * bugs.
+ *
+ * - `contentsOf` and `filesAt` let properties read a file's records and list the files under a
+ *   path.
+ * - `everyBlockRegainsItsFactor` checks that each block ends with its replication factor of
+ *   replicas, and `closedFileReadsBack` that the DataNodes have finalized a closed file's blocks.
+ * - `noReplicationBeforeTheThreshold` checks that a restarted NameNode schedules no copies until
+ *   99.9 % of the blocks are reported.
+ * - `hdfsUser` is a workload node, and an `HdfsStep` one request or pause of its script.
+ *   `HdfsTimes` holds the intervals and timeouts, and an `HdfsRefusal` is an error code.
  */
 
 export type { Block, BlockId, Packet } from '../systems/hdfs/blocks.ts'

@@ -1,6 +1,16 @@
 /**
  * `lightcone/kafka`: Kafka's brokers and controllers, with clients, properties, earlier variants
  * and planted bugs.
+ *
+ * - `isrModel` is an abstract model of the in-sync replica (ISR) protocol. `weakIsr` checks that
+ *   the replicas in a leader's ISR have all records below its high watermark, and `strongIsr` the
+ *   same of the controller's ISR.
+ * - `replicationQuorumSuperset` checks that the high watermark waits for the controller's whole
+ *   ISR, and `fetchOffsetsAreTrue` that followers have the records that their leader believes they
+ *   fetched.
+ * - `oneControllerAnEpoch` checks that no two controllers are active in one epoch.
+ * - `kafkaProcessor` runs a consume-transform-produce loop, which a `KafkaPipeline` configures. A
+ *   `PlannedRecord` is a record with its send time.
  */
 
 export type { KafkaBroker } from '../systems/kafka/broker/state.ts'

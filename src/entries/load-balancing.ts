@@ -2,9 +2,14 @@
  * `lightcone/load-balancing`: traffic generators, load balancers, backends and service meshes, with
  * their properties and planted bugs.
  *
- * A `Rotation` is the set of servers among which a balancer chooses. `errorsDoNotAttract` checks
- * that a failing server does not receive an outsized share of requests, and `breakerLetsOneTry`
- * that a half-open circuit breaker admits a single request.
+ * - A `Rotation` is the set of servers among which a balancer chooses. `errorsDoNotAttract` checks
+ *   that a failing server does not receive an outsized share of requests, and `breakerLetsOneTry`
+ *   that a half-open circuit breaker admits a single request.
+ * - `attemptsDoNotMultiply` bounds retry amplification, and `noServerIsSwamped` a backend's load.
+ *   `onlyFullServersArePassedOver` checks that bounded-load hashing skips only servers at their
+ *   bound.
+ * - A `Choice` records which server was picked, `Forwarded` is a request in progress, and a
+ *   `Refusal` is why a request was not served.
  */
 export type { Duration } from '../node/duration.ts'
 export {

@@ -1,4 +1,8 @@
-/** `lightcone/maelstrom`: runs programs written for Maelstrom against its workloads. */
+/**
+ * `lightcone/maelstrom`: runs programs written for Maelstrom against its workloads.
+ *
+ * `MaelstromParts` holds the generated fields of a scenario: all but its title, network and faults.
+ */
 export {
   type MaelstromOptions,
   type MaelstromParts,

@@ -1,4 +1,9 @@
-/** `lightcone/mapreduce`: MapReduce on HDFS, with example jobs, properties and planted bugs. */
+/**
+ * `lightcone/mapreduce`: MapReduce on HDFS, with example jobs, properties and planted bugs.
+ *
+ * `haltonPi` is a job that estimates π from Halton points, and `haltonFiles` its input.
+ * `outputAtEnd` builds a property of a job's final output.
+ */
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'
 export { rangePartition, type SortKey } from '../systems/batch/records.ts'

@@ -1,8 +1,12 @@
 /**
  * `lightcone/paxos`: Paxos and Multi-Paxos, with their properties and planted bugs.
  *
- * `Deciders` describes the acceptors' quorums. `masterUntil` returns when a replica's master lease
- * ends.
+ * - `Deciders` describes the acceptors' quorums. `masterUntil` returns when a replica's master
+ *   lease ends.
+ * - `paxosRules` and `multiPaxosRules` are the invariants that imply agreement, as separate
+ *   properties; `paxosRulesOfRoles` is for proposers, acceptors and learners on separate nodes.
+ * - The `…PromisesKept` properties check that acceptors never break or forget a promise.
+ *   `multiPaxosLeader` checks that a leader eventually emerges.
  */
 export { type Acceptor, acceptor } from '../protocols/paxos/acceptor.ts'
 export type { Deciders } from '../protocols/paxos/acceptor-quorums.ts'

@@ -1,6 +1,9 @@
 /**
  * `lightcone/primary-backup`: synchronous primary-backup replication, with its properties and
  * planted bugs.
+ *
+ * `allServersServe` checks that every recovered server becomes a backup again, and
+ * `backupCompleteness` that the primary and the backups have every acknowledged update.
  */
 export { type PrimaryBackupBug, primaryBackupBugs } from '../protocols/primary-backup/bugs.ts'
 export {

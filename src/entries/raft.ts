@@ -1,7 +1,15 @@
 /**
  * `lightcone/raft`: Raft, with its properties and planted bugs.
  *
- * `nobodyIsDeposed` checks that no leader steps down, in scenarios where it keeps its majority.
+ * - `nobodyIsDeposed` checks that no leader steps down, in scenarios where it keeps its majority.
+ * - `votesAreKept` checks that terms never decrease and votes never change within a term, and
+ *   `votesAreForCurrentLogs` that a vote goes only to a candidate whose log is up to date.
+ * - `matchIndexIsTrue` checks that followers have the entries that the leader believes, and
+ *   `majoritiesCommit` that entries are committed by the paper's majority rule.
+ * - `confirmedRoundsWereSent` checks that reads are confirmed only by heartbeats sent in the
+ *   current term.
+ * - `raftAdministrator` is a client that requests membership changes, and `everyChangeIsAnswered`
+ *   checks that each is completed or refused.
  */
 
 export { type RaftBug, raftBugs } from '../protocols/raft/bugs.ts'

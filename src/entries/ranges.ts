@@ -1,6 +1,9 @@
 /**
  * `lightcone/ranges`: a range-sharded store with one Raft group per range. Ranges split, merge and
  * move.
+ *
+ * `rangeBank` is a client that transfers money across ranges, and `rangeSession` the client library
+ * to embed in your own nodes.
  */
 export {
   bankModel,

@@ -1,4 +1,8 @@
-/** `lightcone/redlock`: the Redlock algorithm over independent servers, with its planted bugs. */
+/**
+ * `lightcone/redlock`: the Redlock algorithm over independent servers, with its planted bugs.
+ *
+ * An `Instance` is the state of one of those servers.
+ */
 export { type RedlockBug, redlockBugs } from '../systems/redlock/bugs.ts'
 export { type RedlockClusterOptions, redlockCluster } from '../systems/redlock/cluster.ts'
 export {

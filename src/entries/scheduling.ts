@@ -2,8 +2,10 @@
  * `lightcone/scheduling`: FIFO, fair and dominant-resource scheduling with delay scheduling and
  * preemption, and planted bugs.
  *
- * A `TimedJob` is a synthetic job whose tasks only take time. An `Entitlement` is a user's weight
- * and minimum share, and a `Claim` adds the user's demand.
+ * - A `TimedJob` is a synthetic job whose tasks only take time. An `Entitlement` is a user's weight
+ *   and minimum share, and a `Claim` adds the user's demand.
+ * - `sharingIncentive` checks that no user stays worse off than under a static split of the
+ *   cluster. A `Submission` holds a job's scheduling parameters.
  */
 export { type SchedulingBug, schedulingBugs } from '../protocols/scheduling/bugs.ts'
 export { schedulingInvariants } from '../protocols/scheduling/invariants.ts'

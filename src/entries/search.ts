@@ -1,6 +1,11 @@
 /**
  * `lightcone/search`: scatter-gather search with deadlines, hedged and tied requests, and planted
  * bugs.
+ *
+ * - `answeredWithin` bounds the response time once faults have ended, and `eachDocumentOnce`
+ *   forbids duplicate results.
+ * - A `Click` is a write that counts a click on a document. `ProbationOptions` configure how a slow
+ *   leaf is taken out of service until it is fast again.
  */
 
 export { type SearchBug, searchBugs } from '../systems/search/bugs.ts'

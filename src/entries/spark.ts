@@ -2,6 +2,9 @@
  * `lightcone/spark`: Spark's RDDs and their scheduler on HDFS, with PageRank and k-means, its
  * properties and planted bugs. `Widened` is a helper that widens literal types, such as `1` to
  * `number`.
+ *
+ * `eachPartitionCanBeComputed` checks that the driver relies on no cached partition of a lost
+ * executor. `resultAtEnd` builds a property of a program's final result.
  */
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'

@@ -1,4 +1,10 @@
-/** `lightcone/three-phase-commit`: three-phase commit, with its properties and planted bugs. */
+/**
+ * `lightcone/three-phase-commit`: three-phase commit, with its properties and planted bugs.
+ *
+ * - A site is a participating node. It is uncertain if it has voted yes and does not know whether
+ *   all have, and committable if it has pre-committed.
+ * - `onlyFailedSitesAreExcluded` checks that no site is presumed failed while it still takes part.
+ */
 export {
   type ThreePhaseCommitBug,
   threePhaseCommitBugs,

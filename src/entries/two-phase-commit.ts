@@ -1,4 +1,11 @@
-/** `lightcone/two-phase-commit`: two-phase commit, with its properties and planted bugs. */
+/**
+ * `lightcone/two-phase-commit`: two-phase commit, with its properties and planted bugs.
+ *
+ * - `isUncertain`: a participant has voted yes and does not know the outcome.
+ * - `abortsAreJustified` checks that such a participant aborts only if the transaction cannot
+ *   commit, and `promisesAreLogged` that yes votes and commit decisions are durable before they are
+ *   sent.
+ */
 export { type TwoPhaseCommitBug, twoPhaseCommitBugs } from '../protocols/two-phase-commit/bugs.ts'
 export {
   type Coordinator,

@@ -1,6 +1,10 @@
 /**
  * `lightcone/viewstamped-replication`: Viewstamped Replication, with its properties and planted
  * bugs. `viewsAreLeftForGood` checks that a replica's view number never decreases.
+ *
+ * `preparedOperationsAreKept` checks that a replica's log never shrinks within a view,
+ * `viewCompleteness` that a new view has every committed operation, and `viewstampedPrimary` that
+ * all replicas eventually share one view.
  */
 export {
   type ViewstampedReplicationBug,

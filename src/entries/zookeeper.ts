@@ -1,6 +1,11 @@
 /**
  * `lightcone/zookeeper`: ZooKeeper and its atomic broadcast, with clients, properties and planted
  * bugs.
+ *
+ * - `leadership` checks that each epoch has at most one leader, and `processConsistency` that a
+ *   synchronized follower's history is a prefix of its leader's.
+ * - `acknowledgedIsLogged` checks that followers have logged what their leader counts as
+ *   acknowledged. A `Prefix` is the length and last zxid of a history prefix.
  */
 
 export { type ZookeeperBug, zookeeperBugs } from '../systems/zookeeper/bugs.ts'

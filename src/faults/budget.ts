@@ -1,7 +1,7 @@
 import type { Micros } from '../kernel/time.ts'
 import { listCutPairs } from '../network/partition.ts'
 import type { Fault, TimedFault } from './fault.ts'
-import { type FaultOutlook, sortByTime } from './generator.ts'
+import { type FaultOutlook as GeneratorContext, sortByTime } from './generator.ts'
 import { defaultLocation, expandOutage, type Locate, type LocationKind } from './outage.ts'
 
 /** Limits how many nodes faults may take down at once. */
@@ -57,7 +57,7 @@ export function filterByBudget(
  */
 export function createBudgetFilter(
   budget: Partial<Budget> & LocationScope,
-): (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[] {
+): (schedule: readonly TimedFault[], context: GeneratorContext) => TimedFault[] {
   return (schedule, { nodes, locate = defaultLocation }) => {
     const { by, countPartitions = false } = budget
     const defaultMax =
@@ -108,6 +108,7 @@ class DownNodeTracker {
   /** Applies the fault and returns true, unless it would exceed the budget or have no effect. */
   tryApply(at: Micros, fault: Fault): boolean {
     this.expireBefore(at)
+    // `lasts` is the fault's duration in µs.
     const until =
       at + ('lasts' in fault && fault.lasts !== undefined ? fault.lasts : Number.POSITIVE_INFINITY)
     switch (fault.type) {

@@ -37,7 +37,7 @@ export interface Delay<Id extends string = string>
   /** The message type. */
   readonly message?: string
   /**
-   * Selects messages. A run's plan is stored as JSON, so there a number replaces the predicate: the
+   * Selects messages. When a run's inputs are saved as JSON, a number replaces the predicate: the
    * index of its fault in the scenario's `faults`.
    */
   readonly where?: MessagePredicate | number
@@ -59,9 +59,9 @@ const checkOptions = is.options<DelayOptions>(
 
 /**
  * Delays or duplicates selected messages. A delayed message counts as having crossed its link:
- * others overtake it, and it arrives even if the link is cut or its sender crashes meanwhile, at
- * `healAt` at the latest. A connection preserves order, so later messages wait behind it and
- * nothing is duplicated.
+ * others overtake it, and it arrives even if the link is cut or its sender crashes meanwhile, when
+ * all faults end (`healAt`) at the latest. A connection preserves order, so later messages wait
+ * behind it and nothing is duplicated.
  *
  * @example
  * at(ms(300), delayMessages({ type: 'appendEntries', from: ['n1'], count: 1, by: seconds(2) }))

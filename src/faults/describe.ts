@@ -41,6 +41,7 @@ export function describeFault(fault: Fault): string {
     case 'clockJump':
       return `set the clock of ${fault.node} ${formatTime(Math.abs(fault.by))} ${fault.by < 0 ? 'back' : 'forward'}`
     case 'clockDrift': {
+      // The drift is in parts per million; `runs true` means none.
       const size = `${Math.abs(fault.drift)} millionths too ${fault.drift < 0 ? 'slow' : 'fast'}`
       return `clock of ${fault.node} runs ${fault.drift === 0 ? 'true' : size}${formatDuration(fault.lasts)}`
     }
@@ -49,6 +50,7 @@ export function describeFault(fault: Fault): string {
     case 'disk':
     case 'runtime':
       return `${fault.type} of ${fault.node}: ${fault.fault}${formatDuration(fault.lasts)}`
+    // `place` is a machine, rack or site.
     case 'outage':
       return `${fault.fault} ${getKindAndName(fault.place).join(' ')}${formatDuration(fault.lasts)}`
     case 'replay': {
@@ -70,7 +72,11 @@ export function describeTimedFault({ at, fault }: TimedFault): string {
   return `at ${formatTime(at)} ${describeFault(fault)}`
 }
 
-/** Formats a delay fault, such as `delay the next 2 vote messages on n1 → all by 1 s for 50 ms`. */
+/**
+ * Formats a delay fault, such as `delay the next 2 vote messages on n1 → all by 1 s for 50 ms`.
+ * `by` is the extra delay, `lasts` the duration of the fault, and `where` a message predicate or
+ * its index in the scenario's faults.
+ */
 function describeDelay({ message, from, to, where, count, duplicate, by, lasts }: Delay): string {
   const words = [
     duplicate ? 'repeat' : 'delay',
@@ -156,7 +162,7 @@ function formatEndpoints(from: string | undefined, to: string | undefined): stri
   return from === undefined && to === undefined ? '' : ` ${from ?? 'all'} → ${to ?? 'all'}`
 }
 
-/** Formats explicit message content, or the seed that it is generated from. */
+/** Formats explicit message content, or the seed that it is generated from (`by chance 7`). */
 function formatContent(content: object | number): string {
   return typeof content === 'number' ? `by chance ${content}` : formatValue(content)
 }

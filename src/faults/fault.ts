@@ -126,6 +126,7 @@ interface DurationOptions {
   readonly lasts?: Micros
 }
 
+// Validates a duration: no default, at least 0 µs.
 const lasts = is.time({ min: 0 })
 /** The third argument maps likely misspellings to the option to suggest. */
 const checkDurationOptions = is.options<DurationOptions>({ lasts }, [], {
@@ -162,7 +163,10 @@ const createFaultFactory = (type: 'crash' | 'wipe' | 'pause'): NodeFaultFactory 
 export const crash: NodeFaultFactory = createFaultFactory('crash')
 /** Restarts a crashed node with the contents of its disk. */
 export const restart = <Id extends string>(node: Id): Fault<Id> => ({ type: 'restart', node })
-/** Starts a node that was declared with `later`, or that was removed earlier. */
+/**
+ * Starts a node that was declared with `later()` (absent at the start), or that was removed
+ * earlier.
+ */
 export const addNode = <Id extends string>(node: Id): Fault<Id> => ({ type: 'add', node })
 /**
  * Removes a node, and erases its disk unless `keepsDisk` is set. Neither `restart` nor healing
@@ -184,8 +188,8 @@ export const pause: NodeFaultFactory = createFaultFactory('pause')
 /** Ends a pause. */
 export const resume = <Id extends string>(node: Id): Fault<Id> => ({ type: 'resume', node })
 /**
- * Multiplies a node's work time and event processing time (the scenario's `handling`, or else 100
- * µs) by `factor`.
+ * Multiplies a node's work time and event processing time (the scenario's option `handling`, or
+ * else 100 µs per event) by `factor`.
  */
 export const slow = <Id extends string>(
   node: Id,
@@ -200,8 +204,8 @@ export const slow = <Id extends string>(
 /** Crashes a node and erases its disk. With `lasts`, it restarts empty after that time. */
 export const wipe: NodeFaultFactory = createFaultFactory('wipe')
 /**
- * Restarts a node as version `to` of the scenario's `versions`, after `lasts` µs of downtime (0 by
- * default).
+ * Restarts a node with the definition named `to` in the scenario's `versions`, after `lasts` µs of
+ * downtime (0 by default).
  */
 export const upgrade = <Id extends string>(
   node: Id,

@@ -43,7 +43,8 @@ export interface FaultGenerator {
   readonly within?: (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[]
   /**
    * The ranges in µs from which a fault's duration (`lasts`) and extra delay (`by`) are drawn.
-   * Shrinking keeps each value within its range, and leaves a value without a range unchanged.
+   * Minimizing a failure keeps each value within its range, and leaves a value without a range
+   * unchanged.
    */
   readonly ranges?: (
     fault: Fault,

@@ -13,6 +13,7 @@ export function faultLabel(fault: Fault): string {
     case 'disk':
     case 'runtime':
       return fault.fault
+    // An outage hits a whole machine, rack or site (its `place`).
     case 'outage':
       return outageLabel(getKindAndName(fault.place)[0], fault.fault)
     default:

@@ -10,6 +10,7 @@ export type LocationKind = keyof Location
 /** By default, each node has its own machine, and no rack or site. */
 export const defaultLocation: Locate = (node) => ({ machine: node, rack: null, site: null })
 
+/** Splits a failure domain (`Place`): `{ rack: 'r1' }` gives `['rack', 'r1']`. */
 export function getKindAndName(place: Place): readonly [kind: LocationKind, name: string] {
   return Object.entries(place)[0] as [LocationKind, string]
 }
@@ -19,7 +20,10 @@ export function listNodesAt(place: Place, nodes: readonly string[], locate: Loca
   return nodes.filter((node) => locate(node)[kind] === name)
 }
 
-/** Expands an outage into node-level faults; empty if the location has no nodes. */
+/**
+ * Expands an outage (a fault of a whole machine, rack or site) into node-level faults, each of
+ * which `lasts` as many µs as the outage; empty if the location has no nodes.
+ */
 export function expandOutage(
   { fault, place, lasts }: Outage,
   nodes: readonly string[],

@@ -23,6 +23,7 @@ export function parseLinkChange(text: string): Partial<LinkOptions> {
       case 'corruption':
         change[setting] = reader.readPercentage()
         break
+      // Whether the receiver detects corruption.
       case 'corruption is':
         change.corruptionIs = reader.expect(/(detected|silent)/, 'detected or silent') as
           | 'detected'
@@ -31,6 +32,7 @@ export function parseLinkChange(text: string): Partial<LinkOptions> {
       case 'latency':
         change.latency = readLatency(reader)
         break
+      // `free` lets messages overtake each other.
       case 'order':
         change.order = reader.expect(/(free|fifo)/, 'free or fifo') as 'free' | 'fifo'
         break

@@ -26,9 +26,13 @@ const optionalDuration = `(?: for (?<lasts>${timePattern}))?`
 
 const optionalEndpoints = `(?: (?<from>\\S+) ${arrowPattern} (?<to>\\S+))?`
 /** Message content: JSON, or `by chance N`, where N is the seed from which it is generated. */
-const contentPattern = '(?:by chance (?<chance>\\d+)|(?<json>\\{[^]*\\}))'
+const contentPattern = '(?:by chance (?<seed>\\d+)|(?<json>\\{[^]*\\}))'
 
-/** One rule for each form that `describeFault` produces. */
+/**
+ * One rule for each form that `describeFault` produces. In a fault, `lasts` is the duration, `by` a
+ * delay or clock jump, `back` the number of messages before the last, `where` the index of a
+ * message predicate, and `place` a machine, rack or site.
+ */
 const grammar: readonly GrammarRule[] = [
   defineRule(
     'delay the next 2 vote messages on n1 → n2 by 1 s',
@@ -92,11 +96,11 @@ const grammar: readonly GrammarRule[] = [
   defineRule('add n4', 'add (?<node>\\S+)', ({ node }) => ({ type: 'add', node: node! })),
   defineRule(
     'remove n4, but keep its disk',
-    'remove (?<node>\\S+?)(?<kept>, but keep its disk)?',
-    ({ node, kept }) => ({
+    'remove (?<node>\\S+?)(?<keepsDisk>, but keep its disk)?',
+    ({ node, keepsDisk }) => ({
       type: 'remove',
       node: node!,
-      ...(kept !== undefined && { keepsDisk: true }),
+      ...(keepsDisk !== undefined && { keepsDisk: true }),
     }),
   ),
   defineRule(
@@ -156,20 +160,20 @@ const grammar: readonly GrammarRule[] = [
   defineRule('heal all links', 'heal all links', () => ({ type: 'heal' })),
   defineRule(
     'set the clock of n1 5 ms forward',
-    `set the clock of (?<node>\\S+) (?<by>${timePattern}) (?<way>forward|back)`,
-    ({ node, by, way }) => ({
+    `set the clock of (?<node>\\S+) (?<by>${timePattern}) (?<direction>forward|back)`,
+    ({ node, by, direction }) => ({
       type: 'clockJump',
       node: node!,
-      by: way === 'back' ? -parseTime(by!) : parseTime(by!),
+      by: direction === 'back' ? -parseTime(by!) : parseTime(by!),
     }),
   ),
   defineRule(
     'clock of n1 runs 200 millionths too fast',
-    `clock of (?<node>\\S+) runs (?:true|(?<size>${numberPattern}) millionths too (?<way>fast|slow))${optionalDuration}`,
-    ({ node, size = '0', way }) => ({
+    `clock of (?<node>\\S+) runs (?:true|(?<size>${numberPattern}) millionths too (?<direction>fast|slow))${optionalDuration}`,
+    ({ node, size = '0', direction }) => ({
       type: 'clockDrift',
       node: node!,
-      drift: way === 'slow' ? -Number(size) : Number(size),
+      drift: direction === 'slow' ? -Number(size) : Number(size),
     }),
   ),
   defineRule(
@@ -262,8 +266,8 @@ function parseEndpoints({ from = 'all', to = 'all' }: MatchGroups): { from?: str
   return { ...(from !== 'all' && { from }), ...(to !== 'all' && { to }) }
 }
 
-function parseContent({ chance, json }: MatchGroups): unknown {
-  return chance === undefined ? parseJson(json!) : Number(chance)
+function parseContent({ seed, json }: MatchGroups): unknown {
+  return seed === undefined ? parseJson(json!) : Number(seed)
 }
 
 function parseNodes(text: string | undefined): string[] {

@@ -29,7 +29,7 @@ export interface FaultTriggerOptions<
   Value extends AnyMessage = AnyRecord,
   Message extends AnyMessage = AnyRecord,
 > {
-  /** Called for each `ctx.output` of any node. */
+  /** Called for each record that any node reports with `ctx.output`. */
   readonly onOutput?: (output: Output<Value>, context: TriggerContext) => TriggerResult
   /** Called for each message that any node sends. The message has left when the fault begins. */
   readonly onSend?: (send: Send<Message>, context: TriggerContext) => TriggerResult
@@ -81,7 +81,8 @@ const checkOptions = is.options<FaultTriggerOptions>({
 
 /**
  * A repeatable fault whose target is chosen during the run. The trigger fires whenever its callback
- * returns a fault, until `healAt`. The callback may keep data only in `memory`.
+ * returns a fault, until all faults end at the scenario's `healAt`. The callback may keep data only
+ * in `memory`.
  * @throws UsageError for invalid options.
  * @example
  * faultTrigger('crash whoever leads', {

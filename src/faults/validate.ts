@@ -43,7 +43,11 @@ const forgedMessage = is.satisfying<unknown>(
 const outage = is.oneOf(['crash', 'wipe', 'pause', 'isolate'])
 const place = is.options({ machine: is.name(), rack: is.name(), site: is.name() })
 
-/** The fields of each type of fault, and which of them are required. */
+/**
+ * The fields of each type of fault, and which of them are required. `lasts` is a duration and `by`
+ * a delay or clock jump, in µs; `back` counts messages before the last; `where` selects messages;
+ * `cut` is the shape of a partition; `place` is a machine, rack or site.
+ */
 const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   crash: is.options({ type, node, lasts }, ['node']),
   restart: is.options({ type, node }, ['node']),
@@ -94,7 +98,7 @@ const checkType = is.oneOf(Object.keys(faultChecks))
 /**
  * Validates a fault, which may come from hand-written JSON, against its scenario.
  * @param locations the location of each of the scenario's nodes
- * @throws UsageError that says what is wrong with the fault at `where`.
+ * @throws UsageError that says what is wrong with the fault; `where` names it in the message.
  */
 export function validateFault(
   fault: Fault,

@@ -8,7 +8,7 @@ export const activities = {
   internal: 0,
   /** Handling events: handlers, and the properties that are checked after each one. */
   events: 1,
-  /** Drawing the faults and operations of a run. */
+  /** Generating the faults and client operations of a run. */
   planning: 2,
   /** The checks at the end of a run, such as linearizability. */
   finalChecks: 3,
@@ -16,7 +16,7 @@ export const activities = {
 
 export type Activity = (typeof activities)[keyof typeof activities]
 
-/** Indexes into the array that {@link publishActivity} takes. */
+/** Indexes into the shared array that {@link publishActivity} takes. */
 export const activityLayout = { activityIndex: 0, progressIndex: 1, length: 2 } as const
 const { activityIndex, progressIndex } = activityLayout
 

@@ -1,7 +1,7 @@
 // Two thrown errors are the same bug if they have the same type and come from the same place in the
-// user's code, as in Hypothesis. The message does not count, because it usually contains values that
-// change as a failure shrinks. Only file names are used, so that machines with different folders
-// agree.
+// user's code, as in Hypothesis. The message does not count, because it usually contains values
+// that change as a failure is minimized. Only file names are used, so that machines with different
+// folders agree.
 
 interface StackFrame {
   readonly functionName: string
@@ -33,8 +33,8 @@ export function describeErrorOrigin(error: unknown): string {
   const frames = isOverflow ? [] : parseFrames(error).filter(isUserFrame)
   if (frames.length === 0) return `${type}: ${maskValues(String(error.message))}`
   const caller = frames.findIndex(({ functionName }) => !assertionHelper.test(functionName))
-  const places = frames.slice(0, Math.max(0, caller) + 1).map(({ position }) => position)
-  return `${type} at ${places.join(' from ')}`
+  const positions = frames.slice(0, Math.max(0, caller) + 1).map(({ position }) => position)
+  return `${type} at ${positions.join(' from ')}`
 }
 
 function parseFrames({ stack, message }: Error): StackFrame[] {

@@ -20,6 +20,6 @@ export const oneIn = (n: number): PerMillion =>
 function toPerMillion(parts: number, expression: string): PerMillion {
   const rounded = Math.round(parts)
   if (!(rounded >= 0 && rounded <= 1_000_000))
-    throw new UsageError(`Expected a probability from 0 to 1 in all, got ${expression}.`)
+    throw new UsageError(`Expected a probability from 0 % to 100 %, got ${expression}.`)
   return rounded
 }

@@ -6,13 +6,14 @@ import { mix } from './mix.ts'
  * A deterministic random stream, seeded by a string label.
  *
  * The generator is seedrandom's `alea`, whose double arithmetic is identical in every JavaScript
- * engine. Each consumer has its own stream (`<seed>/node/n1`, `<seed>/plan`, …), so an extra draw
- * in one does not shift the others; replay and the minimization of failures depend on this. Network
- * links, which may number a million, use counter-based streams instead (see `LinkDraws`).
+ * engine. Each consumer has its own stream (`<seed>/node/n1`, `<seed>/disk/n1`, …), so an extra
+ * draw in one does not shift the others; replay and the minimization of failures depend on this.
+ * Network links, which may number a million, use counter-based streams instead (see `LinkDraws`).
  */
 export class Random {
   // Alea's state, with each fraction stored as a signed 32-bit multiple of 2⁻³² to avoid doubles.
-  // The fields start as 0 because V8 never unboxes a field that started as `undefined`.
+  // `oldest`, `middle` and `latest` are its last three outputs. The fields start as 0 because V8
+  // never unboxes a field that started as `undefined`.
   private carry = 0
   private oldest = 0
   private middle = 0

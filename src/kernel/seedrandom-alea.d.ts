@@ -1,4 +1,5 @@
 declare module 'seedrandom/lib/alea.js' {
+  /** The carry `c` and the last three outputs of the Alea random number generator. */
   interface AleaState {
     c: number
     s0: number

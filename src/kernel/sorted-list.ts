@@ -10,7 +10,7 @@ const bufferSize = 64
 
 /**
  * A small priority queue ordered by time and then by insertion. It uses insertion sort from the
- * back.
+ * back. An entry is an integer id that the caller chooses.
  */
 export class SortedList {
   private readonly times = new Float64Array(bufferSize)

@@ -13,7 +13,9 @@ export interface RunCharts {
   readonly distributions: readonly Chart[]
 }
 
-/** Creates the charts of a run's metrics; `null` if there are none. Times are in µs. */
+/**
+ * Creates the charts of a run's metrics (`measures`); `null` if there are none. Times are in µs.
+ */
 export function createRunCharts(
   measures: Measures,
   endedAt: Micros,

@@ -29,14 +29,14 @@ export class Series {
     { name, unit, nodes }: Pick<Series, 'name' | 'unit' | 'nodes'>,
     times: Float64Array,
     values: Float64Array,
-    places: Int32Array,
+    nodeIndexes: Int32Array,
   ) {
     this.name = name
     this.unit = unit
     this.nodes = nodes
     this.times = times
     this.values = values
-    this.places = places
+    this.places = nodeIndexes
   }
 
   get count(): number {

@@ -9,7 +9,10 @@ export interface Distance {
   readonly latency: Latency
 }
 
-/** Derives the latency between nodes from their locations and the topology. */
+/**
+ * Derives the latency between nodes from their locations and the topology. Nodes are given by
+ * index.
+ */
 export class Distances {
   /** Whether some machine has several nodes. */
   readonly hasColocatedNodes: boolean

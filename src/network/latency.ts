@@ -15,11 +15,14 @@ export type Latency =
   | { readonly type: 'logNormal'; readonly median: Micros; readonly sigma: number }
   | {
       readonly type: 'bimodal'
+      /** The common distribution. */
       readonly usual: Latency
       readonly tail: Latency
+      /** The probability of drawing from `tail` instead. */
       readonly rarely: PerMillion
     }
 
+// Validators for the fields of a latency. The tag `type` has already selected the variant.
 const time = is.time({ min: 0 })
 const sigma = is.satisfying<number>(
   'between 0 and 5',
@@ -160,7 +163,7 @@ function createNestedSampler(latency: Latency, depth: number): LatencySampler {
       // Scales parts per million to the range of a 32-bit draw: 2³² / 10⁶.
       const threshold = latency.rarely * 4294.967296
       // Use different derived draws at each depth, because a nested mixture may receive the same
-      // bits.
+      // bits. The offset 11 is arbitrary, but recorded runs depend on it.
       const drawIndex = 11 + 2 * depth
       return (bits) =>
         deriveDraw(bits, drawIndex) >>> 0 < threshold

@@ -11,6 +11,7 @@ export const defaultLink: LinkOptions = {
   loss: 0,
   duplication: 0,
   corruption: 0,
+  // The receiver notices corruption, and messages may overtake each other.
   corruptionIs: 'detected',
   order: 'free',
   bandwidth: null,

@@ -51,6 +51,7 @@ interface Degradation {
 export class Network {
   /** Whether no link is cut and all links have the default behaviour. */
   isUniform = false
+  /** The per-link random streams. */
   readonly draws: LinkDraws
   /** Indexed by `from · nodeCount + to`; `null` until some link needs queueing state. */
   private links: (Link | null)[] | null = null
@@ -59,8 +60,8 @@ export class Network {
   private readonly clogs = new Map<number, readonly [from: number, to: number][]>()
   private readonly degradations = new Map<number, Degradation>()
   /**
-   * Indexed by `from · nodeCount + to`; `null` while nothing is cut, so that the hot path needs
-   * only one test.
+   * The partitioned links, indexed by `from · nodeCount + to`; `null` while nothing is cut, so that
+   * the hot path needs only one test.
    */
   private blocked: Uint8Array | null = null
   private clogged: Uint8Array | null = null

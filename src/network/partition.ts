@@ -68,7 +68,7 @@ export function listNamedNodes(shape: PartitionShape): string[] {
       checkDistinct(shape.ring, 'ring partition')
       if (shape.ring.length < 4)
         throw new UsageError(
-          `Expected a ring partition of at least 4 nodes (with fewer, neighbours are everyone), got ${JSON.stringify(shape.ring)}.`,
+          `Expected a ring partition of at least 4 nodes (a smaller ring cuts no link), got ${JSON.stringify(shape.ring)}.`,
         )
       return [...shape.ring]
     case 'isolate':

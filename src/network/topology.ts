@@ -25,7 +25,7 @@ export interface Topology {
   readonly within: Latency
   /**
    * Latency within a rack.
-   * @defaultValue `within`
+   * @defaultValue the latency within a region
    */
   readonly rack?: Latency
   /** The latency for each unordered pair of regions, keyed by `a~b`. */

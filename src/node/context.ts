@@ -148,8 +148,9 @@ export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = 
   /** Replies to a stored request, resuming the sender's `call` if it is waiting. */
   replyTo(caller: Caller, message: Message): void
   /**
-   * Starts a node that was declared with `later`, after `delay` (0 by default). Given a kind, picks
-   * the first node of that kind that has never run. Returns its id, or `null` if none is left.
+   * Starts a node that was declared with `later()` (absent at the start), after `delay` (0 by
+   * default). Given a kind, picks the first node of that kind that has never run. Returns its id,
+   * or `null` if none is left.
    * @throws UsageError if no such node is declared.
    */
   addNode(node: NodeId | NodeKind<unknown>, delay?: Delay): NodeId | null
@@ -163,9 +164,9 @@ export interface BaseContext<Message extends AnyMessage = AnyMessage, Options = 
    */
   note(label: string): void
   /**
-   * Reports a fact to the outside, such as `{ type: 'decided', value }`, for `traceProperty`,
+   * Emits an observable event, such as `{ type: 'decided', value }`, for `traceProperty`,
    * `faultTrigger` and the trace. Like a message, it is released once the handler's persistent
-   * fields are durable. It does not affect the run's hash.
+   * fields are durable. It does not affect the hash that identifies the run.
    * @throws UsageError unless the record has a `type`.
    */
   output<Value extends AnyMessage>(value: Value): void
@@ -210,8 +211,8 @@ export interface Context<
   reply(message: Message): void
   /**
    * Sets a timer that runs the handler `timeout` after `delay`. It follows the wall clock, or the
-   * monotonic clock if the definition lists it under `steady`. There is one timer per name and key,
-   * so setting it again reschedules it.
+   * monotonic clock if the node's definition lists it in its `steady` field. There is one timer per
+   * name and key, so setting it again reschedules it.
    *
    * Given an arrival process such as `poisson(200)`, it fires at the next arrival. If its own
    * handler sets it again, it keeps that rate even when the node has been busy or paused.
@@ -223,7 +224,7 @@ export interface Context<
    * Submits asynchronous work: `cost` µs of CPU time, a distribution such as
    * `exponential({ mean: ms(10) })`, or disk I/O such as `{ disk: megabytes(64) }`. When it
    * completes, the node handles `message`, and `ctx.reply` there goes to the current sender. Work
-   * queues if no core is free. Returns false if the `pool`'s queue is full.
+   * queues if no core is free. Returns false if the node's work queue (see `Pool`) is full.
    */
   work(cost: Cost, message: Message): boolean
   /** Cancels unfinished work whose message matches. Returns the number of items cancelled. */
@@ -260,7 +261,7 @@ export interface ProgramContext<Message extends AnyMessage = AnyMessage, Options
   fsync(file: string): Wait<boolean>
   /**
    * Waits for work to complete: `cost` µs of CPU time, a distribution of times, or disk I/O such as
-   * `{ disk: megabytes(64) }`. Returns false immediately if the `pool`'s queue is full.
+   * `{ disk: megabytes(64) }`. Returns false immediately if the node's work queue is full.
    */
   work(cost: Cost): Wait<boolean>
 }

@@ -9,7 +9,7 @@ import { checkNodeSpec, validateNodeParts, validateProgramParts } from './valida
 import { checkPool } from './work.ts'
 
 /**
- * Defines a node kind by its event handlers.
+ * Defines a node kind by its event handlers, which `fields` lists along with its initial state.
  * @throws UsageError for an unknown key, a missing `initial`, or a handler that is not a function.
  * @example
  * type Message = { type: 'ping' } | { type: 'pong' }
@@ -38,6 +38,7 @@ export function defineNode<
   const behaviour = {
     // Whether a timer follows the monotonic clock.
     steady: (timer: string) => (steady as readonly string[]).includes(timer),
+    // Wire sizes by message type.
     sizes: new Map(Object.entries(fields.sizes ?? {})),
     boot: fields.boot ?? null,
     on: new Map(Object.entries(fields.on ?? {})),
@@ -94,13 +95,17 @@ function createFactory<State, Options>(
     client: fields.client ?? false,
     initial: fields.initial,
     persistent: typeof persistent === 'function' ? persistent : () => persistent,
+    // `entries` and `logs` name persistent collections whose entries are immutable.
     entries,
     logs: logs.map((path) => path.split('.')),
+    // Removes on-disk data from the initial state after a disk wipe.
     wiped: fields.wiped,
+    // The concurrency limits of `ctx.work`.
     pool:
       typeof pool === 'function'
         ? (options: Options) => checkPool(pool(options) ?? null, `pool of the node '${kind}'`)
         : () => pool,
+    // The state fields that diagrams show as the role and term.
     lane: fields.lane ?? null,
     operations: fields.operations ?? null,
     // The nested protocols, which `composeDefinition` fills in.

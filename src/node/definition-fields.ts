@@ -1,6 +1,6 @@
 import type { Random } from '../kernel/random.ts'
 import type { AnyMessage, Context, NodeId, ProgramContext, Suspension, Synced } from './context.ts'
-import type { Outlook } from './definition.ts'
+import type { Outlook as WorkloadContext } from './definition.ts'
 import type { AnyPart } from './parts/part.ts'
 import type { Sizes } from './sizes.ts'
 import type { Pool } from './work.ts'
@@ -23,15 +23,15 @@ export interface CommonSpec<State, Options> {
     | ((options: Options) => readonly (keyof State & string)[])
   /**
    * Persistent arrays or records whose entries are added and removed but never mutated, such as a
-   * log. When durability is simulated, these entries are frozen and compared by identity, whereas
-   * other persistent fields are compared deeply after each handler.
+   * log. When disk writes take time or can fail, these entries are frozen and compared by identity,
+   * whereas other persistent fields are compared deeply after each handler.
    */
   readonly entries?: readonly (keyof State & string)[]
   /**
    * Like `entries`, for arrays and records that grow long. Paths may be nested:
-   * `['log', 'topics.*.records']`. When durability is simulated, handlers see a long one through a
-   * proxy, so an event's cost is proportional to what it writes. Copy it with `slice()` or
-   * `{ ...log }`, because `structuredClone` rejects proxies.
+   * `['log', 'topics.*.records']`. When disk writes take time or can fail, handlers see a long one
+   * through a proxy, so an event's cost is proportional to what it writes. Copy it with `slice()`
+   * or `{ ...log }`, because `structuredClone` rejects proxies.
    */
   readonly logs?: readonly ((keyof State & string) | `${keyof State & string}.${string}`)[]
   /**
@@ -52,10 +52,14 @@ export interface CommonSpec<State, Options> {
    */
   readonly lane?: readonly [role: keyof State & string, epoch?: keyof State & string]
   /**
-   * Generates the node's workload. It is stored in the run's plan (all of its inputs), so that
+   * Generates the node's workload. It is stored with the run's other inputs, so that
    * individual operations can be removed to minimize a failure.
    */
-  readonly operations?: (options: Options, random: Random, context: Outlook) => readonly unknown[]
+  readonly operations?: (
+    options: Options,
+    random: Random,
+    context: WorkloadContext,
+  ) => readonly unknown[]
 }
 
 /**

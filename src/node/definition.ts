@@ -13,7 +13,7 @@ import type {
 import type { EventDescriber } from './event-describer.ts'
 import type { Pool } from './work.ts'
 
-/** The context in which `operations` generates a client's workload. */
+/** The workload context: what a definition's `operations` function knows about the run. */
 export interface Outlook {
   readonly self: NodeId
   /** The nodes present at the start of the run. */
@@ -40,10 +40,13 @@ export interface NodeDefinition {
   readonly logs: readonly (readonly string[])[]
   /** Removes on-disk data from the initial state after a disk wipe. */
   readonly wiped?: ((state: unknown) => void) | undefined
+  /** The concurrency limits of `ctx.work`. */
   readonly pool: (options: unknown) => Pool
+  /** Wire sizes by message type. */
   readonly sizes: ReadonlyMap<string, Bytes | ((message: AnyMessage) => Bytes)>
   /** The state fields that diagrams show as the node's role and term. */
   readonly lane: readonly [role: string, epoch?: string] | null
+  /** Generates a client's workload. */
   readonly operations:
     | ((options: unknown, random: Random, context: Outlook) => readonly unknown[])
     | null
@@ -52,7 +55,9 @@ export interface NodeDefinition {
   readonly timeout: ReadonlyMap<string, (state: unknown, ctx: ErasedContext, key: string) => void>
   /** Whether the named timer follows the monotonic clock. */
   readonly steady: (timer: string) => boolean
+  /** The handlers for fsync completions. */
   readonly disk: ReadonlyMap<string, (state: unknown, synced: Synced, ctx: ErasedContext) => void>
+  /** The handler for a message whose corruption was detected. */
   readonly corrupted: ((state: unknown, ctx: ErasedContext) => void) | null
   /** The generator function of a generator node; `null` for a node with handlers. */
   readonly run:
@@ -69,13 +74,16 @@ export interface NodeDefinition {
    */
   readonly isReal?: true
   /**
-   * Set for the node that runs the body of an inline test. It injects faults, ends the run and
-   * refers to all other nodes, so shrinking removes none of them.
+   * Set for the node that runs the body of a `simulated(…)` test. It injects faults, ends the run
+   * and refers to all other nodes, so minimizing a failure removes none of them.
    */
   readonly isDriver?: true
   /** For Node.js programs: runs `handle` without passing the event on to the program. */
   readonly unheard?: <Result>(handle: () => Result) => Result
-  /** Called only by `explain`, before the node first boots, with its `NodeInstance`. */
+  /**
+   * Creates the formatter of the node's events for failure reports. It is called before the node
+   * first boots, with its `NodeInstance`.
+   */
   readonly createDescriber?: (instance: object) => EventDescriber
 }
 
@@ -95,7 +103,7 @@ export interface PartDescriptor {
   readonly definition: NodeDefinition
   /** Returns the instances of this kind in the state of the enclosing node, by id. */
   of(state: unknown): Record<string, PartInstance>
-  /** Creates the initial state of an instance. */
+  /** Creates an instance in its initial state. `given` is its creation argument. */
   unborn(id: string, given: unknown, options: unknown, self: string): PartInstance
 }
 
@@ -119,7 +127,7 @@ export interface NodeSpec<State = unknown> extends NodeKind<State> {
   readonly options: unknown
   /** Set if the node is absent at the start of the run. */
   readonly isLater?: true
-  /** For a scripted peer: the node kind whose `ctx.peers` include it. */
+  /** For a node that a test script plays: the node kind whose `ctx.peers` include it. */
   readonly peerOf?: string
 }
 

@@ -10,7 +10,10 @@ export interface AnyRecord extends AnyMessage {
 /** A record that a node emitted with `ctx.output`, with its origin. */
 export interface Output<Value extends AnyMessage = AnyRecord> {
   readonly node: NodeId
-  /** Simulation time in µs at which the output was released; not the node's own clock. */
+  /**
+   * Simulation time in µs at which the output took effect, after the handler's writes became
+   * durable; not the node's own clock.
+   */
   readonly at: Micros
   /** 0 until the node first crashes, and higher after each crash. */
   readonly incarnation: number

@@ -1,11 +1,12 @@
 /**
- * Describes the events of one node for `explain`, where the node's messages and timers are plumbing
- * that would mean nothing to its author, as with the TCP segments of a Node.js program.
+ * Describes the events of one node in failure reports (`explain`), for nodes whose raw messages and
+ * timers are low-level details that their author never sees, such as the TCP segments of a Node.js
+ * program.
  */
 export interface EventDescriber {
   /**
-   * Called once after each event at the node, in order, with the fields of its journal entry. Lost
-   * messages count as events at their recipient.
+   * Called once after each event at the node, in order, with the fields of its entry in the
+   * recorded trace. Lost messages count as events at their recipient.
    */
   describe(event: {
     readonly index: number
@@ -27,7 +28,9 @@ export interface EventDescription {
   readonly effects?: readonly string[]
   /** The location of the code that ran, such as `store.js:28`. */
   readonly source?: string
-  /** Whether the event is plumbing, such as a TCP handshake, that the timeline leaves out. */
+  /**
+   * Whether the event is a low-level detail, such as a TCP handshake, that the timeline leaves out.
+   */
   readonly isRoutine?: boolean
   /** Whether something went wrong in the event, such as a connection that broke. */
   readonly isAnomaly?: boolean
@@ -37,7 +40,7 @@ export interface EventDescription {
   readonly dependsOn?: readonly number[]
   /**
    * Whether the event began a wait that has not ended, or is the first anomaly at its node since
-   * then. Call it when the run is over.
+   * such a wait began. Call it when the run is over.
    */
   readonly isUnresolved?: () => boolean
 }

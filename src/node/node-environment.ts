@@ -50,7 +50,9 @@ export interface NodeEnvironment extends DiskEnvironment {
   readonly nodes: readonly NodeId[]
   /** Whether generator inputs are recorded for replay. */
   readonly rewindable: boolean
-  /** Whether to capture a stack trace for each wait, to locate a forgotten `yield*`. */
+  /**
+   * Whether to capture a stack trace for each blocking operation, to locate a forgotten `yield*`.
+   */
   readonly tracksWaitLocations: boolean
   readonly storage: StorageLatencies
   readonly workers: WorkScheduler
@@ -61,13 +63,14 @@ export interface NodeEnvironment extends DiskEnvironment {
   /** Reads the node's monotonic clock in µs. */
   steadyNow(instance: RunningNode): Micros
   /**
-   * Returns the recipient's node index or, for a connection, a higher single-use address.
+   * Returns the recipient's node index or, for a connection, a number above all node indexes that
+   * is valid for one `send`.
    * @throws UsageError for an unknown name.
    */
   resolveAddress(from: RunningNode, to: NodeId | Connection): number
   /**
-   * Opens a connection with the given disconnect notices. Returns its sequence number between the
-   * two nodes.
+   * Opens a connection. The notices are the messages that each side receives when it ends. Returns
+   * its sequence number between the two nodes.
    */
   connect(from: RunningNode, to: NodeId, localNotice: AnyMessage, remoteNotice: AnyMessage): number
   close(from: RunningNode, connection: Connection): void
@@ -111,6 +114,7 @@ export interface NodeEnvironment extends DiskEnvironment {
    */
   print?(instance: RunningNode, line: string): void
   measure(instance: RunningNode, name: string, value: number, unit: string): void
+  /** `invoke`, `complete` and `fail` record client operations in the history. */
   invoke(instance: RunningNode, input: unknown): number
   complete(instance: RunningNode, operation: number, output: unknown): void
   fail(instance: RunningNode, operation: number, reason: unknown): void
@@ -134,6 +138,7 @@ export type MessageHandlers = (MessageHandler | undefined)[]
 
 /** A unit of work submitted with `ctx.work`. */
 export interface WorkItem {
+  /** CPU time in µs, or bytes of disk I/O. */
   readonly cost: SettledCost
   /** The message to handle on completion; `null` for a generator node, which blocks instead. */
   readonly message: AnyMessage | null

@@ -1,8 +1,8 @@
 import type { NodeFactory } from './definition.ts'
 
 /**
- * Wraps a node factory so that it validates its options and turns them into settings, once, when
- * the node is declared.
+ * Wraps a node factory so that it validates its options and turns them into settings (options with
+ * defaults applied), once, when the node is declared.
  */
 // @__NO_SIDE_EFFECTS__
 export function withParsedOptions<State, Options, Settings>(

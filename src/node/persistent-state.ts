@@ -22,9 +22,9 @@ export function getPersistentState({ definition, options }: NodeSpec, state: Sta
 }
 
 /**
- * Restores the persistent fields from a durable snapshot. An object that cannot be copied is
- * restored as the result of its `toJSON`, or else as its public fields; accessing a lost member
- * throws a `UsageError`.
+ * Restores the persistent fields from the snapshot that has reached the disk. An object that cannot
+ * be copied is restored as the result of its `toJSON`, or else as its public fields; accessing a
+ * lost member throws a `UsageError`.
  */
 export function readDurable(durable: Snapshot, self: NodeId): State {
   const fields: State = restoreSnapshot(durable, (source, visible) => {

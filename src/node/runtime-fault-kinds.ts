@@ -5,7 +5,10 @@
 export const runtimeFaultKinds = [
   /** TCP reads ignore the boundaries of writes: waiting data is joined, and split at any byte. */
   'rechunked-tcp',
-  /** Timers count whole milliseconds, and so fire up to 1 ms early or late by the clocks. */
+  /**
+   * Timers count whole milliseconds, and so fire up to 1 ms early or late, as measured by the
+   * program's clocks.
+   */
   'early-timers',
 ] as const
 

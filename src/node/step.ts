@@ -16,7 +16,7 @@ import type { NodeDefinition, NodeSpec } from './definition.ts'
 
 type State = Record<string, unknown>
 
-/** An event that a node handles. */
+/** An event that a node handles. `corrupted` is a damaged message, `synced` a completed fsync. */
 export type NodeInput =
   | { readonly type: 'boot' }
   | { readonly type: 'message'; readonly name: string; readonly message: AnyMessage }
@@ -27,7 +27,7 @@ export type NodeInput =
 /**
  * Runs the handler for an input, which mutates `state`. An input without a handler is ignored,
  * unless it is a timer or fsync that the node requested. An exception crashes the node and violates
- * `no-crash`.
+ * the built-in property `no-crash`.
  *
  * @throws UsageError if a timer or an fsync has no handler; see also {@link checkResult}.
  */
@@ -136,7 +136,7 @@ export function recoverState(spec: NodeSpec, self: NodeId, persisted: State): St
   const state = createState(spec, self)
   for (const field of definition.persistent(options))
     if (field in persisted) state[field] = persisted[field]
-  // Reset the volatile fields of nested protocols to their initial values.
+  // `holding.revive` resets the volatile fields of nested protocols to their initial values.
   definition.holding?.revive(state, options, self)
   return state
 }

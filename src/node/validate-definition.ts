@@ -5,6 +5,7 @@ import type { NodeSpec } from './definition.ts'
 import type { NodeParts, ProgramParts } from './definition-fields.ts'
 import { checkPool } from './work.ts'
 
+// `NodeParts` and `ProgramParts` are the arguments of `defineNode` and `defineProgram`.
 type AnyNodeParts = NodeParts<Record<string, unknown>, AnyMessage, unknown, string, string>
 type AnyProgramParts = ProgramParts<Record<string, unknown>, AnyMessage, unknown>
 
@@ -19,11 +20,15 @@ const commonShape = {
   initial: is.satisfying('a function, such as () => ({ … })', isFunction),
   options: is.names([]),
   persistent: is.either(isFunction, is.anything, fields),
+  // Persistent collections whose entries are immutable.
   entries: fields,
   logs: fields,
+  // Adjusts the initial state after a disk wipe.
   wiped: is.callback(),
+  // The concurrency limits of `ctx.work`.
   pool: is.either(isFunction, is.anything, checkPool),
   client: is.boolean(),
+  // The state fields that diagrams show as the role and term.
   lane: is.list(is.optional(is.string()), { min: 1 }),
   operations: is.callback(),
   sizes: is.record(is.either(isFunction, is.anything, is.optional(is.number({ min: 0 })))),

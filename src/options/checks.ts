@@ -16,7 +16,10 @@
 import type { Micros } from '../kernel/time.ts'
 import { invalid, invalidValue, locate, typeTag, unknownOption } from './messages.ts'
 
-/** Validates a value and fills in its default. `where` names it in errors: see `locate`. */
+/**
+ * Validates a value and fills in its default. `where` names it in errors: for example `raft({
+ * heartbeat })`.
+ */
 export type Check<Value> = (input: unknown, where: string) => Value
 
 /** A check for every key of an options type, so that a key without one is a compile error. */

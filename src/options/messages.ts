@@ -1,3 +1,5 @@
+// Builds the error messages for invalid options. `where` is a phrase that names the option.
+
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 

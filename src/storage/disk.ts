@@ -114,8 +114,12 @@ class File {
 export class DiskImage {
   private readonly files = new Map<string, File>()
   readonly faults = new Set<DiskFaultKind>()
+  /** The emulated file system of a Node.js program, if the node runs one. */
   mounted: MountedFileSystem | null = null
-  /** The number of operations so far, and the last one. Guided runs aim crashes at them. */
+  /**
+   * The number of operations so far, and the last one. The search for failures uses them to crash a
+   * node right after a disk operation.
+   */
   operationCount = 0
   lastOperation = ''
   lastFile = ''
@@ -176,7 +180,7 @@ export class DiskImage {
     return (this.files.get(file)?.dirty ?? []).reduce((sum, { bytes }) => sum + bytes.length, 0)
   }
 
-  /** Completes an fsync of the file's first `covered` writes. Returns false if it failed. */
+  /** Completes an fsync of the file's first `coveredWrites` writes. Returns false if it failed. */
   completeFsync(file: string, coveredWrites: number): boolean {
     const opened = this.files.get(file)
     if (this.faults.has('fsync-fails')) {

@@ -8,8 +8,9 @@ export type Path = readonly string[]
 type Fields = Record<string, unknown>
 
 /**
- * A watched log and its path. Frozen, so that a copy of a run shares it; the copy then finds a
- * different object at the path and drops the binding.
+ * A watched log (one whose writes a proxy records) and its path in the state. Frozen, so that a
+ * copy of a run shares it; the copy then finds a different object at the path and drops the
+ * binding.
  */
 class LogBinding {
   readonly path: Path

@@ -59,7 +59,7 @@ export class Snapshot {
  * Takes a snapshot of the given fields of a record. Returns `earlier` if nothing has changed.
  *
  * @param entries The fields that hold immutable entries, which are frozen when first seen.
- * @param logs The paths of further such arrays and records.
+ * @param logs The paths of other arrays and records of immutable entries.
  */
 export function snapshotFields(
   record: Readonly<Fields>,
@@ -157,6 +157,7 @@ function restoreValue(
 type EntryPaths = 'entry' | readonly Path[]
 
 const noPaths: readonly Path[] = []
+/** The empty path: the value itself is a container of entries. */
 const entryContainer: EntryPaths = [[]]
 const noValues: readonly unknown[] = Object.freeze([])
 

@@ -20,7 +20,10 @@ export function countEntries(entries: Entries): number {
     : Object.values(entries).filter((entry) => entry !== undefined).length
 }
 
-/** A watched log as of a given number of writes. Frozen, so that copies of a run share it. */
+/**
+ * A `WatchedLog` as it was after its first `writes` writes. Frozen, so that copies of a run share
+ * it.
+ */
 export class LogVersion {
   readonly log: WatchedLog
   readonly writes: number

@@ -58,7 +58,9 @@ function format(value: unknown, length: number, depth: number): string {
   }
 }
 
-/** Formats as many of the last items as fit, because the end of a list is usually its newest part. */
+/**
+ * Formats as many of the last items as fit, because the end of a list is usually its newest part.
+ */
 function formatList(
   count: number,
   getItem: (index: number) => Member,
@@ -72,7 +74,7 @@ function formatList(
     const share = Math.max(left / (count - texts.length), Math.min(left, itemLengthMin))
     if (isObject(item) && share < lengthMin) break
     const text = prefix + format(item, texts.length === 0 ? left : share, depth + 1)
-    // The note that replaces the last item would be no shorter.
+    // The last remaining item may overrun by 8 characters, about the length of `…1 more`.
     if (texts.length > 0 && text.length > left + (texts.length === count - 1 ? 8 : 0)) break
     texts.unshift(text)
     left -= text.length + 2
@@ -95,7 +97,7 @@ function formatFields(fields: readonly Member[], length: number, depth: number):
       texts[index] = prefix + format(child, share - prefix.length, depth + 1)
     left -= texts[index]!.length
   }
-  // An inner record may also lose its last fields.
+  // A nested record that is still over 20 % too long loses its last fields.
   let count = texts.length
   while (depth > 0 && count > 1 && texts.slice(0, count).join(', ').length > length * 1.2) count--
   return [...texts.slice(0, count), ...(count < texts.length ? ['…'] : [])].join(', ')

@@ -2,7 +2,8 @@ import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 
 /**
- * The kinds of journal entry. `synced` is a completed fsync, `worked` a completed `ctx.work`,
+ * The kinds of entry in the journal, the ordered log of a run's events. `invoke` and `return`
+ * delimit a client operation. `synced` is a completed fsync, `worked` a completed `ctx.work`,
  * `held` a message that a fault delays, `note` a label from `ctx.note`, and `output` a record from
  * `ctx.output`.
  */

@@ -31,7 +31,10 @@ export function formatMessage(
   return format(part === undefined ? type : `${type} ${part}`, innerPayload)
 }
 
-/** Formats the detail of an `output` event: `decided {value: 1}`, or `raft: leads {term: 2}`. */
+/**
+ * Formats a record that a node, or a protocol nested in it (`part`), reported with `ctx.output`:
+ * `decided {value: 1}`, or `raft: leads {term: 2}`.
+ */
 export function formatOutput(detail: unknown, lengthMax?: number): string {
   const { part, value } = detail as { readonly part: string; readonly value: unknown }
   return `${part === '' ? '' : `${part}: `}${formatMessage(value, lengthMax)}`

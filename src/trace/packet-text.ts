@@ -1,5 +1,5 @@
-// Formats the bytes that Node.js programs exchange in the terms of their protocol. Each packet is
-// read by itself, so a part of a message that was split shows as plain text.
+// Formats the TCP data of simulated Node.js programs as HTTP, WebSocket or Redis messages. Each
+// packet is read by itself, so a part of a message that was split shows as plain text.
 
 const requestLine = /^([A-Z-]+ \S+) HTTP\/1\.[01]\r\n/
 const statusLine = /^HTTP\/1\.[01] (\d{3}(?: [^\r]+)?) ?\r\n/

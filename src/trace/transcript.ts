@@ -28,12 +28,14 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       const link = node === null ? '' : `${peer} ⇢ ${node}  `
       return `${link}lost (${reason})${message === null ? '' : `: ${formatMessage(message)}`}`
     }
+    // A message that a fault delays.
     case 'held':
       return `${peer} ⇢ ${node}  held: ${formatMessage(detail)}`
     case 'duplicate':
       return `${peer} ⇢ ${node}  sent twice: ${formatMessage(detail)}`
     case 'timeout':
       return `${node}  timeout ${String(detail)}`
+    // A completed fsync.
     case 'synced':
       return `${node}  ${String(detail)} is synced`
     // A completed `ctx.work`.
@@ -43,6 +45,7 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       return `${node}  ${detail === 'added' ? `is added${formatRequester(peer)}` : 'starts'}`
     case 'crash':
       if (detail === 'removed') return `${node}  is removed${formatRequester(peer)}`
+      // The detail is `true` for a crash that also erases the disk.
       return `${node}  crashes${detail === true ? ', its disk is lost' : ''}`
     case 'fault':
       return `✂ ${describeFault(detail as Fault)}`
@@ -54,6 +57,7 @@ export function describeEvent({ kind, node, peer, detail }: TraceEvent): string 
       return `${node}  note: ${String(detail)}`
     case 'output':
       return `${node}  outputs ${formatOutput(detail)}`
+    // A client starts an operation, which ends with `return`.
     case 'invoke':
       return `${node}  asks for ${shortJson(detail)}`
     case 'return':

@@ -49,7 +49,7 @@ it.each([
   [() => mean('m', 'x', { near: 0 }), 'to be near a value other than 0'],
   [
     () => percentile('p', 'x', 0, { below: 1 }),
-    "Expected percentile('p', 'x', percent, …) with one above 0",
+    "Expected percentile('p', 'x', percent, …) with percent above 0",
   ],
 ])('rejects an invalid argument: %s', (make, message) => {
   expect(make).toThrow(message)

@@ -178,7 +178,7 @@ describe('serializable under model checking', () => {
 
   it('rejects transactions that write the same value, which cannot be checked', () => {
     expect(() => modelCheck(serializable('rw-register'), 'all', alice)).toThrow(
-      /Expected transactions that 'serializable' can check when it is verified, got others: .* Make clients write unique values\./,
+      /Expected a history that can be checked for 'serializable' under model checking, got one that cannot: .* Make clients write unique values\./,
     )
   })
 

@@ -4,7 +4,8 @@ import { toJepsenEvents } from './jepsen-events.ts'
 /**
  * Serializes a history as EDN, one event per line as in Jepsen's `history.edn`. The `:client` field
  * keeps the process name.
- * @throws UsageError unless every input is `{ f, key?, value? }` and all values are JSON.
+ * @throws UsageError unless every input is `{ f, key?, value? }` (`f` names the function, such as
+ * `read`) and all values are JSON.
  */
 export function* ednLinesOf(history: History): Generator<string> {
   for (const { type, f, ...rest } of toJepsenEvents(history)) {

@@ -176,11 +176,11 @@ export class EdnReader implements FormReader {
   private close(bracket: string): void {
     const open = this.stack.pop()
     if (open === undefined || CLOSING[open.bracket] !== bracket) {
-      const opener = open === undefined ? 'nothing' : `the \`${open.bracket}\` of line ${open.line}`
-      throw createLineError(
-        this.line,
-        `expected something else than \`${bracket}\`, which closes ${opener}.`,
-      )
+      const mismatch =
+        open === undefined
+          ? 'closes nothing'
+          : `does not match the \`${open.bracket}\` of line ${open.line}`
+      throw createLineError(this.line, `unexpected \`${bracket}\`, which ${mismatch}.`)
     }
     if (open.isTopLevel) return
     if (open.bracket !== '{') {

@@ -52,8 +52,8 @@ export function formatOf(beginning: string): HistoryFormat | null {
 
 /**
  * A streaming parser for histories recorded by other tools. It pairs invocations with completions,
- * treats unmatched invocations as indeterminate, and drops nemesis events. Error messages start
- * with the line number, so that callers can prefix the file name.
+ * treats unmatched invocations as indeterminate, and drops the events of Jepsen's nemesis (fault
+ * injector). Error messages start with the line number, so that callers can prefix the file name.
  *
  * @example
  * const reader = new HistoryReader()

@@ -19,6 +19,7 @@ export interface JepsenEvent {
   /** The client's name; a lightcone extension. */
   readonly client: string
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
+  /** The function name, such as `read`. */
   readonly f: string
   /** The argument or the result; `[key, value]` if the history has keys. */
   readonly value: unknown

@@ -43,7 +43,7 @@ export class AmbiguousOrderError extends UsageError {
   }
 }
 
-/** The fields taken from an invocation event. */
+/** The fields taken from an invocation event. `f` is the function name, such as `read`. */
 interface Invocation {
   readonly f: string
   readonly key: string | number | undefined
@@ -53,7 +53,10 @@ interface Invocation {
   readonly invokedAt: number | undefined
 }
 
-/** An operation under construction. */
+/**
+ * An operation under construction. `invoked` and `returned` are positions in the order of events;
+ * `invokedAt` and `returnedAt` are times in µs.
+ */
 interface OperationDraft extends Invocation {
   readonly process: string
   readonly invoked: number
@@ -317,7 +320,7 @@ function hasIndependentKeys(drafts: readonly OperationDraft[]): boolean {
   if (read === undefined) return false
   throw createLineError(
     read.line,
-    `expected to see what ${quoteValue(read.argument)} is, a value or a key with its value, as all values here are pairs; say which with \`keys\`: single or independent.`,
+    `cannot tell whether ${quoteValue(read.argument)} is a value or [key, value], as all values here are pairs; say which with \`keys\`: single or independent.`,
   )
 }
 

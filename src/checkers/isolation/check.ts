@@ -110,7 +110,7 @@ export function checkCycles(
     level,
     checkedModels: listCheckedModels(orders),
     complete: complete && undecidedReason === null,
-    // The history could be checked.
+    // `judged` says that the history could be checked; `unknown` is why it is still undecided.
     judged: true,
     unknown: vacuousReason ?? undecidedReason,
   })

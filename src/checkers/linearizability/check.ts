@@ -26,7 +26,7 @@ export interface LinearizabilityOptions {
   /** Called as soon as a violation is found, before it is explained. */
   readonly onViolation?: () => void
   /**
-   * Whether to return the linearizations of a linearizable history.
+   * Whether to return the linearizations of a linearizable history, as proof.
    * @defaultValue false
    */
   readonly witness?: boolean

@@ -31,7 +31,7 @@ export class Configuration<State, Input, Output> {
   /** The operation in each slot. */
   readonly operationBySlot: Int32Array
   readonly slotByOperation: Int32Array
-  /** The number of reads that the last update enabled. */
+  /** The number of reads that the last update made possible. */
   readsEnabled = 0
 
   private readonly timeline: Timeline<Input, Output>
@@ -59,7 +59,9 @@ export class Configuration<State, Input, Output> {
       // Completed updates whose result depends on the state.
       strict: new Int32Array(words),
       reads: new Int32Array(words),
+      // Completed blind writes.
       overwriting: new Int32Array(words),
+      // Indeterminate updates, which need not have happened.
       optional: new Int32Array(words),
     }
     this.state = space.initial

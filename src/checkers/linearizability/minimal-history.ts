@@ -50,38 +50,38 @@ export function minimize<State, Input, Output>(
   limits: Limits,
 ): MinimalHistory<Input, Output> {
   const localLimits: Limits = { steps: Math.min(limits.steps, TOTAL_STEPS_MAX), stop: limits.stop }
-  const check = (kept: ReadonlySet<Operation<Input, Output>>) =>
-    checkSubset(operations, kept, model, localLimits)
-  const fails = (kept: readonly Operation<Input, Output>[]) =>
-    check(new Set(kept)).verdict === 'not-linearizable'
+  const check = (unweakened: ReadonlySet<Operation<Input, Output>>) =>
+    checkSubset(operations, unweakened, model, localLimits)
+  const fails = (unweakened: readonly Operation<Input, Output>[]) =>
+    check(new Set(unweakened)).verdict === 'not-linearizable'
 
   const suspected = operations.filter((operation) => suspects?.includes(operation))
   const initialFailingSet =
     suspected.length > 0 && fails(suspected) ? suspected : growFailingSet(operations, stuck, check)
-  let kept = sortReadsFirst(
+  let unweakened = sortReadsFirst(
     initialFailingSet ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'),
     model,
   )
-  for (let size = kept.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
-    for (let from = 0; from < kept.length; ) {
-      const candidate = [...kept.slice(0, from), ...kept.slice(from + size)]
-      if (fails(candidate)) kept = candidate
+  for (let size = unweakened.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
+    for (let from = 0; from < unweakened.length; ) {
+      const candidate = [...unweakened.slice(0, from), ...unweakened.slice(from + size)]
+      if (fails(candidate)) unweakened = candidate
       else from += size
     }
   }
 
   let isMinimal = true
-  const needed = new Set<Operation<Input, Output>>(kept)
-  for (const weakened of kept) {
-    const result = check(new Set(kept.filter((operation) => operation !== weakened)))
+  const needed = new Set<Operation<Input, Output>>(unweakened)
+  for (const weakened of unweakened) {
+    const result = check(new Set(unweakened.filter((operation) => operation !== weakened)))
     if (result.verdict === 'linearizable') for (const used of result.used) needed.add(used)
     else isMinimal = false
   }
-  const keptSet = new Set(kept)
+  const unweakenedSet = new Set(unweakened)
   return {
     operations: operations
       .filter((operation) => needed.has(operation))
-      .map((operation) => (keptSet.has(operation) ? operation : weaken(operation, model)!)),
+      .map((operation) => (unweakenedSet.has(operation) ? operation : weaken(operation, model)!)),
     isMinimal,
   }
 }
@@ -94,28 +94,29 @@ export function minimize<State, Input, Output>(
 function growFailingSet<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   stuck: Operation<Input, Output>,
-  check: (kept: ReadonlySet<Operation<Input, Output>>) => CheckResult<Input, Output>,
+  check: (unweakened: ReadonlySet<Operation<Input, Output>>) => CheckResult<Input, Output>,
 ): Operation<Input, Output>[] | undefined {
   const latestReturnFirst = operations
     .filter(({ returned }) => returned !== null)
     .sort((a, b) => b.returned! - a.returned!)
-  const kept = new Set([stuck])
+  const unweakened = new Set([stuck])
   let next = 0
   let batchSize = 4
   for (;;) {
-    const result = check(kept)
+    const result = check(unweakened)
     if (result.verdict === 'not-linearizable') break
     if (result.verdict === 'unknown') return undefined
     const late = findOutOfOrder(result.used)
-    const before = kept.size
-    for (const operation of late) kept.add(operation)
-    if (kept.size > before) continue
+    const before = unweakened.size
+    for (const operation of late) unweakened.add(operation)
+    if (unweakened.size > before) continue
     if (next >= latestReturnFirst.length) return undefined
-    for (const operation of latestReturnFirst.slice(next, next + batchSize)) kept.add(operation)
+    for (const operation of latestReturnFirst.slice(next, next + batchSize))
+      unweakened.add(operation)
     next += batchSize
     batchSize *= 2
   }
-  return operations.filter((operation) => kept.has(operation))
+  return operations.filter((operation) => unweakened.has(operation))
 }
 
 /**
@@ -142,23 +143,24 @@ function findOutOfOrder<Input, Output>(
   })
 }
 
+/** `used` lists the operations in the linearization that was found, in order. */
 type CheckResult<Input, Output> =
   | { readonly verdict: 'linearizable'; readonly used: readonly Operation<Input, Output>[] }
   | { readonly verdict: 'not-linearizable' }
   | { readonly verdict: 'unknown' }
 
-/** Checks the history in which all operations except `kept` are weakened. */
+/** Checks the history in which all operations except `unweakened` are weakened. */
 function checkSubset<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  kept: ReadonlySet<Operation<Input, Output>>,
+  unweakened: ReadonlySet<Operation<Input, Output>>,
   model: Model<State, Input, Output>,
   limits: Limits,
 ): CheckResult<Input, Output> {
   if (limits.steps < 0 || limits.stop?.()) return { verdict: 'unknown' }
   const originalByVariant = new Map<Operation<Input, Output>, Operation<Input, Output>>()
   for (const operation of operations) {
-    const isKept = kept.has(operation) || operation.outcome === 'indeterminate'
-    const variant = isKept ? operation : weaken(operation, model)
+    const isUnchanged = unweakened.has(operation) || operation.outcome === 'indeterminate'
+    const variant = isUnchanged ? operation : weaken(operation, model)
     if (variant !== undefined) originalByVariant.set(variant, operation)
   }
   const history = dropUnobservableWrites([...originalByVariant.keys()], model)

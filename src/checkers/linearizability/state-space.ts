@@ -19,6 +19,7 @@ export class StateSpace<State, Input, Output> {
    * intern.
    */
   private readonly transitionCache: Map<number, number> | undefined
+  /** For each operation, the cached result of `classify`, or −1. */
   private readonly classes: Int32Array
   private readonly classIds = new ValueInterner()
   private previousInClass: Int32Array | undefined

@@ -43,7 +43,7 @@ export function splitIntoTimelines<State, Input, Output>(
 ): Timeline<Input, Output>[] {
   const events = sortEvents(history)
   const kinds = new Uint8Array(history.length)
-  const kept = new Uint8Array(history.length)
+  const isIncluded = new Uint8Array(history.length)
   for (let i = 0; i < history.length; i++) {
     const { input, output, outcome } = history[i]!
     if (outcome === 'failed') {
@@ -54,9 +54,9 @@ export function splitIntoTimelines<State, Input, Output>(
       kinds[i] = OPTIONAL | (model.overwrites?.(input, undefined) ? OVERWRITES : 0)
     } else if (model.isRead?.(input, output)) kinds[i] = READ
     else if (model.overwrites?.(input, output)) kinds[i] = OVERWRITES
-    kept[i] = 1
+    isIncluded[i] = 1
   }
-  const { partitionByOperation, keys } = partitionByKey(history, model, kept)
+  const { partitionByOperation, keys } = partitionByKey(history, model, isIncluded)
   return buildTimelines(history, events, kinds, partitionByOperation, keys)
 }
 
@@ -123,12 +123,13 @@ function sortByComparison(history: History): Int32Array {
 }
 
 /**
- * Returns the partition of each kept operation (−1 for the others), and the key of each partition.
+ * Returns the partition of each included operation (−1 for the others), and the key of each
+ * partition.
  */
 function partitionByKey<State, Input, Output>(
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
-  kept: Uint8Array,
+  isIncluded: Uint8Array,
 ): { partitionByOperation: Int32Array; keys: (Key | null | undefined)[] } {
   const partitionByOperation = new Int32Array(history.length).fill(-1)
   const partitionsByKey = new Map<Key, number>()
@@ -145,7 +146,7 @@ function partitionByKey<State, Input, Output>(
     return partition
   }
   for (let i = 0; i < history.length && !accessesAllKeys; i++) {
-    if (kept[i] === 0) continue
+    if (isIncluded[i] === 0) continue
     const key = model.key?.(history[i]!.input)
     if (typeof key === 'object' && key.length > 0) {
       const merged = key.map(getPartition)
@@ -156,7 +157,7 @@ function partitionByKey<State, Input, Output>(
   }
   if (accessesAllKeys)
     return {
-      partitionByOperation: partitionByOperation.map((_, i) => kept[i]! - 1),
+      partitionByOperation: partitionByOperation.map((_, i) => isIncluded[i]! - 1),
       keys: [model.key && null],
     }
   return groups.length === 0

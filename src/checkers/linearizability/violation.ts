@@ -36,6 +36,7 @@ export function explainViolation<State, Input, Output>(
   const prefix = takePrefix(timeline, returnIndex, unkeyedModel)
   const partials = findLongestPartials(prefix, stuck, unkeyedModel, limits)
   if (partials === undefined) return undefined
+  // Operations that probably cause the violation, which minimization tries first.
   const suspects = decision.suspects?.map((index) => timeline.operations[index]!)
   const { operations: minimal, isMinimal } = minimize(prefix, stuck, suspects, unkeyedModel, limits)
   const violation = {
@@ -69,9 +70,9 @@ function takePrefix<State, Input, Output>(
 }
 
 /**
- * Finds the first return, from `reached` on, after which the history is not linearizable.
- * Linearizability is prefix-closed, so binary search works. Returns undefined if the limits are
- * reached, rather than blame a later return.
+ * Finds the first return, from the index `reached` (the furthest that the search got) on, after
+ * which the history is not linearizable. Linearizability is prefix-closed, so binary search works.
+ * Returns undefined if the limits are reached, rather than blame a later return.
  */
 function findFirstFailure<State, Input, Output>(
   timeline: Timeline<Input, Output>,
@@ -126,7 +127,10 @@ function findLongestPartials<State, Input, Output>(
   return partial && [partial]
 }
 
-/** Fallback when the search for dead ends finds none: one linearization with `stuck` weakened. */
+/**
+ * Fallback when the search for dead ends finds none: one linearization with `stuck` weakened, i.e.
+ * treated as if its response had been lost.
+ */
 function findOnePartial<State, Input, Output>(
   prefix: readonly Operation<Input, Output>[],
   stuck: Operation<Input, Output>,

@@ -86,7 +86,8 @@ function collectAccesses<State, Input, Output>(
 
 /**
  * Finds the operations that definitely took effect: those that returned and, transitively, the
- * writers of values that they read. The rest are unobserved and can be ignored.
+ * writers of values that they read. They are flagged in `happened`. The rest are unobserved and can
+ * be ignored.
  */
 function findEffectiveOperations(
   { operations, kinds }: Timeline<unknown, unknown>,

@@ -72,7 +72,7 @@ export function parseLogOperations(history: History): LogOperation[] {
         return emptyOperation
       default:
         throw new UsageError(
-          `Expected ${location} to be on logs, such as { f: 'send', value: [['send', 'orders', 1]] } or { f: 'poll', value: [['poll']] }, got ${formatValue(operation.input)}.`,
+          `Expected ${location} to be a log operation, such as { f: 'send', value: [['send', 'orders', 1]] } or { f: 'poll', value: [['poll']] }, got ${formatValue(operation.input)}.`,
         )
     }
   })

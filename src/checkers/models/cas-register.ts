@@ -50,11 +50,14 @@ export function casRegister(
       }
     },
     ...(failures === 'observed' && {
+      // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (value, input) => input.f !== 'cas' || !equal(input.value[0], value),
     }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'read' || (input.f === 'cas' && output === false),
+    // Marks blind writes, whose result does not depend on the state.
     overwrites: (input) => input.f === 'write',
+    // The value that an operation reads or writes, for the linear-time register algorithm.
     access(input, output) {
       if (input.f === 'read') return { read: output }
       if (input.f === 'write') return { write: input.value }

@@ -1,7 +1,10 @@
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
-/** Adds `value` (which may be negative) to the counter `key`, or reads it. */
+/**
+ * Adds `value` (which may be negative) to the counter `key`, or reads it. `f` names the operation,
+ * as in Jepsen.
+ */
 export type CounterInput =
   | { readonly f: 'add'; readonly key?: Key; readonly value: number }
   | { readonly f: 'read'; readonly key?: Key }

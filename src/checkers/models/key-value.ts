@@ -51,7 +51,9 @@ export function keyValue(
     },
     key: (input) => input.key ?? '',
     isRead: (input) => input.f === 'read',
+    // Marks blind writes, whose result does not depend on the state.
     overwrites: (input) => input.f === 'write',
+    // Specializes the model to one history, which speeds up the search.
     fit: (operations) => specializeForAppends(operations, initial),
     describeOperation: (input, output) =>
       input.f === 'read'

@@ -37,6 +37,7 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
       return holder === false ? (owner ?? true) : impossible
     },
     ...(options.failures === 'observed' && {
+      // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (holder, { f, owner }) =>
         f === 'acquire' ? holder !== false : !mayRelease(holder, owner),
     }),

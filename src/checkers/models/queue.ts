@@ -33,13 +33,15 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
       return output === undefined || equal(queued[0], output) ? queued.slice(1) : impossible
     },
     ...(areFailuresObserved && {
+      // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0,
     }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     // Decides most histories without a search.
     settle: decideByOrder,
-    // Otherwise the search uses a model specialized to the history.
+    // Otherwise the search uses a model specialized to the history, in which the dequeues of each
+    // drain (an operation that empties the queue) keep their order.
     fit: (operations) =>
       withDrainOrder(operations, specialize(operations, areFailuresObserved) ?? queue(options)),
     describeOperation: (input, output) =>
@@ -57,6 +59,7 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
  */
 const NEVER_DEQUEUED = '\0'
 
+/** Each value is encoded as one UTF-16 code unit. */
 const VALUES_MAX = 0xffff
 
 /**

@@ -40,7 +40,9 @@ export function register(
     },
     key: (input) => input.key ?? '',
     isRead: (input) => input.f === 'read',
+    // Marks blind writes, whose result does not depend on the state.
     overwrites: (input) => input.f === 'write',
+    // The value that an operation reads or writes, for the linear-time register algorithm.
     access: (input, output) => (input.f === 'write' ? { write: input.value } : { read: output }),
     describeOperation: (input, output) =>
       input.f === 'write'

@@ -50,6 +50,7 @@ export function set(): SetModel<SetState> {
     },
     key: (input) => (input.f === 'read' ? undefined : encodeElement(input)),
     isRead,
+    // Specializes the model to one history, which speeds up the search.
     fit: specialize,
     describeOperation(input, output) {
       const returned = output === undefined || output === null ? '' : ` → ${formatValue(output)}`

@@ -4,9 +4,9 @@ import type { History, Operation } from '../history.ts'
 import { type Identity, toIdentity } from '../isolation/transaction.ts'
 
 /**
- * The input of a store operation. `multi` atomically writes the `w` keys if the `r` keys have the
- * given values. `sync` makes the client's later reads see all earlier writes. A missing or deleted
- * key is `null`.
+ * The input of an operation on a ZooKeeper-like store; `f` is its name. `multi` atomically writes
+ * the `w` keys if the `r` keys have the given values. `sync` makes the client's later reads see all
+ * earlier writes. A missing or deleted key is `null`.
  */
 export type StoreOperation =
   | { readonly f: 'read'; readonly key: string | number; readonly value?: null }

@@ -20,7 +20,7 @@ interface Group {
   readonly views: readonly (readonly PartView[])[]
 }
 
-/** Groups the parts of the given kinds by name. Groups are created on first use. */
+/** Groups the parts of the given protocols (`kinds`) by name. Groups are created on first use. */
 export class PartGroups {
   private readonly kinds: readonly string[]
   private readonly specs: Readonly<Record<string, NodeSpec>>
@@ -85,7 +85,7 @@ export class PartGroups {
     return this.groupsByName.get(group)!.nodes
   }
 
-  /** If a property reads several kinds, parts are grouped by id alone, regardless of kind. */
+  /** `id` is `''` for a part with one instance per node. With several kinds, only the id counts. */
   private formatGroupName({ name }: PartDescriptor, id: string): string {
     if (this.kinds.length > 1) return id === '' ? 'parts' : id
     return id === '' ? name : `${name} ${id}`

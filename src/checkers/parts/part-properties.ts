@@ -93,6 +93,7 @@ class GroupsMonitor implements Monitor {
     return null
   }
 
+  /** Called once, when faults end. */
   healed(now: number): string | null {
     this.healedAt = now
     return this.checkAll((monitor) => monitor.healed?.(now) ?? null) as string | null
@@ -102,6 +103,7 @@ class GroupsMonitor implements Monitor {
     return this.checkAll((monitor) => monitor.ended?.(ending) ?? null)
   }
 
+  /** Returns the detailed message of the violation that was found. */
   explained(): string {
     const { group, monitor, message } = this.violation!
     return (
@@ -165,6 +167,7 @@ class GroupsMonitor implements Monitor {
   }
 }
 
+/** Extends the model checker's form of a property in the same way as its monitor. */
 function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
   const createGroups = (nodes: WatchedNodes) => new PartGroups(kinds, specs, nodes)
   const isStandalone = (id: string) => kinds.includes(specs[id]!.kind)
@@ -196,6 +199,7 @@ function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
       return {
         type: 'step',
         view: (state) => state,
+        // The predicate on one step. `part.of` returns a node's instances of a part, by id.
         holds(before, after, node) {
           if (isStandalone(node.id)) return rule.holds(rule.view(before), rule.view(after), node)
           for (const part of listPartKinds(specs[node.id]!, kinds))

@@ -53,6 +53,7 @@ export function convergent<State>(
 
 /** The first replica seen with a given set of updates, and its state. */
 interface FirstObservation {
+  /** The replica's node id. */
   readonly by: string
   readonly state: string
 }

@@ -1,7 +1,10 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 
-/** Returns an order-independent fingerprint of a list of update ids, or of a version vector. */
+/**
+ * Returns an order-independent fingerprint of a list of update ids, or of a version vector.
+ * `describeSource` names the value in errors.
+ */
 export function fingerprintUpdates(updates: unknown, describeSource: () => string): string {
   if (!Array.isArray(updates)) return fingerprint(updates, describeSource)
   const names = updates.map((update) => fingerprint(update, describeSource)).sort()

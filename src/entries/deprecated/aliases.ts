@@ -1,5 +1,5 @@
-// Released names that were replaced. They stay exported from their original import paths. This file
-// is in a subfolder because every file directly in entries/ is an import path.
+// Deprecated aliases of renamed exports. They stay exported from their original import paths. This
+// file is in a subfolder because every file directly in entries/ is an import path.
 import type { DistributionVerdict } from '../../checkers/property.ts'
 import { allEqual } from '../../checkers/replicas/all-equal.ts'
 import type { NodeFaultFactory } from '../../faults/fault.ts'

@@ -65,7 +65,8 @@ export interface ChaosOptions extends Targets, Partial<Budget>, LocationScope {
   /**
    * Additional faults that the protocol is meant to tolerate: `wipe`, `upgrade` (with `upgradeTo`),
    * `clockJump`, `clockDrift`, `silentCorruption`, `replay`, `alter`, `forge`, `torn-write`,
-   * `bit-rot`, `fsync-fails`, `fsync-lies`, `full`, `reordered-writes`, `lost-names`.
+   * `bit-rot`, `fsync-fails`, `fsync-lies`, `full`, `reordered-writes`, `lost-names` (unsynced
+   * directory entries).
    * @defaultValue none
    */
   readonly include?: readonly OptionalFault[]
@@ -126,15 +127,19 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
   return {
     name: 'chaos',
     kinds: [...new Set(generators.flatMap((generator) => generator.kinds))],
+    // The kinds that can occur in this cluster.
     possible: (context) => [
       ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
     ],
+    // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: (_fault, { until }) => ({ lasts: resolveTiming(options, until).lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []
       const { every, lastFor } = resolveTiming(options, context.until)
+      // Draws this seed's subset of faults and targets (swarm testing).
       const swarmRandom = deriveSubstream(random, 'swarm')
       const targetNodes = swarmRandom.chance(1, 2)
         ? nodes
@@ -190,6 +195,7 @@ function createGenerator(
     case 'crash':
       return crashes({ every, downFor, ...targetNodes, ...budget, ...scope })
     case 'wipe':
+      // A probability of 1, in parts per million.
       return crashes({ every, downFor, wipe: 1_000_000, ...targetNodes, ...budget, ...scope })
     case 'pause':
       return pauses({ ...timing, ...targetNodes, ...budget })
@@ -226,8 +232,8 @@ function createGenerator(
 }
 
 /**
- * Returns the partition shapes to use. With `by`, partitions separate machines, racks or sites,
- * which only some shapes support. If the seed selected none of those, all of them are used.
+ * Returns the partition shapes to use. With the option `by`, partitions separate machines, racks or
+ * sites, which only some shapes support. If the seed selected none of those, all of them are used.
  */
 function selectShapes(
   { partitions: shapes }: SeedProfile,
@@ -238,6 +244,7 @@ function selectShapes(
   return possible.length > 0 ? possible : locationPartitionKinds
 }
 
+/** Applies the defaults. `until` is the time in µs by which all faults must have ended. */
 function resolveTiming({ every, lastFor }: ChaosOptions, until: Micros): FaultTiming {
   const longest = Math.min(Math.floor(until / 4), seconds(10))
   return {

@@ -2,7 +2,7 @@ import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { addNode, removeNode, type TimedFault, at as timed } from '../fault.ts'
-import type { FaultGenerator, FaultOutlook } from '../generator.ts'
+import type { FaultGenerator, FaultOutlook as GeneratorContext } from '../generator.ts'
 import { checkNodeCount, resolveTargets, type Targets, targetsShape } from './options.ts'
 
 /** Options for {@link churn}. */
@@ -28,8 +28,9 @@ const checkOptions = is.options<ChurnOptions>(
  */
 export function churn(options: ChurnOptions): FaultGenerator {
   checkOptions(options, 'churn()')
-  const getInitialMembership = (context: FaultOutlook) => {
+  const getInitialMembership = (context: GeneratorContext) => {
     const nodes = resolveTargets('churn', options, context)
+    // The nodes that are absent at the start.
     const { later = [] } = context
     const pending = nodes.filter((node) => later.includes(node))
     const present = nodes.filter((node) => !later.includes(node))
@@ -38,6 +39,7 @@ export function churn(options: ChurnOptions): FaultGenerator {
   return {
     name: 'churn',
     kinds: ['add', 'remove'],
+    // The kinds that can occur in this cluster.
     possible(context) {
       const { pending, present, atLeast } = getInitialMembership(context)
       const canRemove = present.length + pending.length > atLeast
@@ -51,6 +53,7 @@ export function churn(options: ChurnOptions): FaultGenerator {
         )
       const drawn: TimedFault[] = []
       let at = random.int(0, options.every)
+      // `until` is the time in µs by which all faults must have ended.
       while (at < context.until - 1) {
         const canRemove = present.length > atLeast
         if (pending.length === 0 && !canRemove) break

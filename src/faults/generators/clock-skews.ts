@@ -59,6 +59,7 @@ export function clockSkews(options: ClockSkewOptions): FaultGenerator {
   return {
     name: 'clockSkews',
     kinds,
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('clockSkews', options, context)
@@ -83,6 +84,7 @@ function drawJumps(
   until: Micros,
   offsetMax: Micros,
 ): TimedFault[] {
+  // Each clock's current offset. Jumps are instantaneous, so their windows last only 1 µs.
   const offsets = new Map<string, Micros>()
   return drawNodeWindows(random, { every, lastFor: [1, 1] }, nodes, until).flatMap(
     ({ at, node }) => {

@@ -29,7 +29,9 @@ export function clogs(options: ClogOptions): FaultGenerator {
   return {
     name: 'clogs',
     kinds: ['clog'],
+    // The kinds that can occur in this cluster.
     possible: ({ nodes }) => ((options.nodes ?? nodes).length < 2 ? [] : ['clog']),
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('clogs', options, context)

@@ -26,7 +26,8 @@ export interface CrashOptions extends Targets, LocationScope {
   readonly downFor: Span
   /**
    * Maximum number of nodes down at once.
-   * @defaultValue a minority of the nodes or, with `by`, the nodes of a minority of the locations
+   * @defaultValue a minority of the nodes or, with `by` (machine, rack or site), the nodes of a
+   *   minority of those locations
    */
   readonly atMost?: number
   /**
@@ -69,11 +70,15 @@ export function crashes(options: CrashOptions): FaultGenerator {
   return {
     name: 'crashes',
     kinds: by === undefined ? kinds : kinds.map((kind) => outageLabel(by, kind)),
+    // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.downFor }),
     generate(random, context) {
       const nodes = resolveTargets('crashes', options, context)
       const targets = by === undefined ? nodes : listLocations('crashes', by, nodes, context)
+      // `mapPacked` is `map`, tuned for V8. With `by`, `node` is the name of a machine, rack or
+      // site.
       const drawn = mapPacked(
         drawNodeWindows(random, timing, targets, context.until),
         ({ at, node, lasts }) => {

@@ -64,6 +64,7 @@ export function degradations(options: DegradationOptions): FaultGenerator {
   return {
     name: 'degradations',
     kinds: ['degrade'],
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('degradations', options, context)

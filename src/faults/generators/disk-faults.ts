@@ -23,7 +23,8 @@ export interface DiskFaultOptions extends Targets {
   readonly kinds: readonly DiskFaultKind[]
   /**
    * If set, half of the faults that show only after a crash (`torn-write`, `fsync-lies`,
-   * `reordered-writes`, `lost-names`) also crash the node for this long, in µs.
+   * `reordered-writes`, and `lost-names`, which loses unsynced directory entries) also crash the
+   * node for this long, in µs.
    */
   readonly crashFor?: Span
   /**
@@ -59,10 +60,13 @@ export function diskFaults(options: DiskFaultOptions): FaultGenerator {
       ...(kinds.some(stopsNode) ? ['restart'] : []),
       ...(crashFor && kinds.some(needsCrashToShow) ? ['crash'] : []),
     ],
+    // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: ({ type }) => ({ lasts: type === 'crash' && crashFor ? crashFor : options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('diskFaults', options, context)
+      // The time in µs by which all faults must have ended.
       const { until } = context
       const drawn: TimedFault[] = []
       // Leave 1 µs for the restart after the fault.

@@ -19,6 +19,7 @@ export interface NodeFaultWindow extends FaultWindow {
 export interface FaultTiming {
   /** Typical interval between faults, in µs. */
   readonly every: Micros
+  /** Range of fault durations in µs. */
   readonly lastFor: Span
 }
 

@@ -41,6 +41,7 @@ export function intrusions(options: IntrusionOptions): FaultGenerator {
     generate(random, context) {
       const nodes = resolveTargets('intrusions', options, context)
       if (nodes.length === 0) return []
+      // Attacks are instantaneous, so their windows last only 1 µs.
       return drawWindows(random, { every: options.every, lastFor: [1, 1] }, context.until).map(
         ({ at }) => {
           const endpoints = options.nodes === undefined ? {} : drawEndpoint(random, nodes)
@@ -60,7 +61,8 @@ function drawIntrusion(random: Random, type: Intrusion['type']): Intrusion {
   const contentSeed = random.int(0, 999_999)
   switch (type) {
     case 'replay': {
-      // Older messages tend to do more harm, so sample ages at all scales.
+      // `back` counts messages before the most recent one. Older ones tend to do more harm, so
+      // sample ages at all scales.
       const back = drawLogUniform(random, 1, 256) - 1
       return { type, ...(back > 0 && { back }) }
     }

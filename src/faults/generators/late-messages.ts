@@ -37,6 +37,7 @@ export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {
   return {
     name: 'lateMessages',
     kinds: ['delay'],
+    // The ranges within which a fault's duration and delay stay when a failure is minimized.
     ranges: () => ({ lasts: lastFor, by }),
     generate(random, context) {
       const nodes = resolveTargets('lateMessages', options, context)

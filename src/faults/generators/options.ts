@@ -1,7 +1,7 @@
 import * as is from '../../options/checks.ts'
 import { invalid, invalidValue } from '../../options/messages.ts'
 import type { Budget } from '../budget.ts'
-import type { FaultOutlook } from '../generator.ts'
+import type { FaultOutlook as GeneratorContext } from '../generator.ts'
 import { defaultLocation, type LocationKind } from '../outage.ts'
 import type { FaultTiming } from './fault-windows.ts'
 
@@ -31,7 +31,7 @@ export function listLocations(
   generator: string,
   by: LocationKind,
   nodes: readonly string[],
-  { locate = defaultLocation }: FaultOutlook,
+  { locate = defaultLocation }: GeneratorContext,
 ): string[] {
   const names = new Set(nodes.flatMap((node) => locate(node)[by] ?? []))
   if (names.size === 0 && nodes.length > 0)
@@ -49,6 +49,7 @@ export const timingShape: is.Shape<FaultTiming> = {
   lastFor: is.range({ example: '[ms(10), seconds(2)]' }),
 }
 
+// An integer of at least 0, without a default.
 export const checkNodeCount = is.integer({ min: 0 })
 
 export const budgetShape: is.Shape<Budget> = {
@@ -58,7 +59,7 @@ export const budgetShape: is.Shape<Budget> = {
 
 export const checkLocationKind = is.oneOf<LocationKind>(['machine', 'rack', 'site'])
 
-/** One version of the scenario, or several. */
+/** One or several names from the scenario's `versions`, to which nodes can be upgraded. */
 export const checkVersions = is.either(Array.isArray, is.list(is.name(), { min: 1 }), is.name())
 
 /** A list of at least one of the given kinds. */
@@ -69,7 +70,7 @@ export const checkKinds = <const Kind>(kinds: readonly Kind[]) =>
 export function resolveTargets(
   generator: string,
   { nodes }: Targets,
-  context: FaultOutlook,
+  context: GeneratorContext,
 ): readonly string[] {
   if (nodes === undefined) return context.nodes
   const known = [...context.nodes, ...(context.clients ?? [])]

@@ -4,7 +4,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { PartitionShape } from '../../network/partition.ts'
 import * as is from '../../options/checks.ts'
 import { at as timed } from '../fault.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../generator.ts'
+import type { FaultGenerator, FaultOutlook as GeneratorContext, Span } from '../generator.ts'
 import { partitionLabel } from '../label.ts'
 import { defaultLocation, type LocationKind } from '../outage.ts'
 import { drawWindows } from './fault-windows.ts'
@@ -75,19 +75,22 @@ export function partitions(options: PartitionOptions): FaultGenerator {
   ]
   const listFeasibleShapes = (nodes: readonly string[]) =>
     shapes.filter((shape) => nodes.length >= nodesMinByShape[shape])
-  const listPartitionTargets = (nodes: readonly string[], context: FaultOutlook) =>
+  const listPartitionTargets = (nodes: readonly string[], context: GeneratorContext) =>
     by === undefined ? nodes : listLocations('partitions', by, nodes, context)
   return {
     name: 'partitions',
     kinds: toLabels(shapes),
+    // The kinds that can occur in this cluster.
     possible: (context) =>
       toLabels(listFeasibleShapes(listPartitionTargets(options.nodes ?? context.nodes, context))),
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('partitions', options, context)
       const targets = listPartitionTargets(nodes, context)
       const possible = listFeasibleShapes(targets)
       if (possible.length === 0) return []
+      // `mapPacked` is `map`, tuned for V8. A window is a fault's start time and duration.
       return mapPacked(drawWindows(random, options, context.until), ({ at, lasts }) => {
         const drawn = drawPartition(random, random.pick(possible), random.shuffle(targets))
         const cut = by === undefined ? drawn : expandToNodes(drawn, by, nodes, context)
@@ -105,7 +108,7 @@ function expandToNodes(
   cut: PartitionShape,
   by: LocationKind,
   nodes: readonly string[],
-  { locate = defaultLocation }: FaultOutlook,
+  { locate = defaultLocation }: GeneratorContext,
 ): PartitionShape {
   const nodesIn = (locations: readonly string[]) =>
     nodes.filter((node) => locations.includes(locate(node)[by] ?? ''))

@@ -39,7 +39,9 @@ export function pauses(options: PauseOptions): FaultGenerator {
   return {
     name: 'pauses',
     kinds: ['pause'],
+    // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('pauses', options, context)

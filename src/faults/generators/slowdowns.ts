@@ -30,6 +30,7 @@ export function slowdowns(options: SlowdownOptions): FaultGenerator {
   return {
     name: 'slowdowns',
     kinds: ['slow'],
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: options.lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('slowdowns', options, context)

@@ -26,11 +26,14 @@ export function together(
   return {
     name: 'together',
     kinds: [...new Set(generators.flatMap(({ kinds }) => kinds))],
+    // The kinds that can occur in this cluster.
     possible: (context) => [
       ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
     ],
+    // Filters a schedule so that it respects the limit on nodes down at once.
     within: (schedule, context) =>
       applySharedBudget(filterByGeneratorBudgets(generators, schedule, context), context),
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: (fault, context) => {
       const sources = generators.filter(({ kinds }) => kinds.includes(faultLabel(fault)))
       // With several sources, it is unknown which one drew the fault.

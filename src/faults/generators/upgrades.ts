@@ -1,4 +1,4 @@
-import type { Micros } from '../../kernel/time.ts'
+import { type Micros, ms } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { createBudgetFilter } from '../budget.ts'
 import { type TimedFault, at as timed, upgrade } from '../fault.ts'
@@ -50,17 +50,20 @@ const checkOptions = is.options<UpgradeOptions>(
  */
 export function upgrades(options: UpgradeOptions): FaultGenerator {
   checkOptions(options, 'upgrades()')
-  const lastFor = options.downFor ?? [1_000, 500_000]
+  const lastFor = options.downFor ?? [ms(1), ms(500)]
   const versions = typeof options.to === 'string' ? [options.to] : options.to
   const applyBudget = createBudgetFilter(options)
   return {
     name: 'upgrades',
     kinds: ['upgrade'],
+    // Filters a schedule so that it respects the limit on nodes down at once.
     within: applyBudget,
+    // The range within which a fault's duration stays when a failure is minimized.
     ranges: () => ({ lasts: lastFor }),
     generate(random, context) {
       const nodes = resolveTargets('upgrades', options, context)
       const drawn: TimedFault[] = []
+      // `until` is the time in µs by which all faults must have ended.
       let at = random.int(0, Math.max(0, context.until - 2))
       for (const version of versions)
         for (const node of random.shuffle(nodes)) {

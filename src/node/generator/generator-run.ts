@@ -6,7 +6,10 @@ import type { RunningNode } from '../node-environment.ts'
 import { GeneratorTape } from './generator-tape.ts'
 import { UnstartedWaits } from './unstarted-waits.ts'
 
-/** The one timer of a generator node, for sleeps and for the timeouts of other waits. */
+/**
+ * The one timer of a generator node (a node written as a generator function), for sleeps and for
+ * the timeouts of other waits.
+ */
 export const wakeUpTimer = 'wake-up'
 
 /** What a generator needs from its node. The simulator and the model checker each provide one. */
@@ -20,7 +23,7 @@ interface GeneratorNode extends Pick<RunningNode, 'spec' | 'state' | 'ctx' | 'lo
 export class GeneratorRun {
   /**
    * The inputs received so far, recorded so that a copy of the simulation can recreate the
-   * generator by replay; `null` unless the run supports checkpoints.
+   * generator by replay; `null` unless the run can be copied and resumed (`rewindable`).
    */
   readonly tape: GeneratorTape | null
   /**
@@ -72,7 +75,10 @@ export class GeneratorRun {
     this.resume(undefined)
   }
 
-  /** Returns false if the message is discarded: it is a late reply, or the generator has ended. */
+  /**
+   * Returns false if the message is discarded: it is a late reply, or the generator has ended.
+   * `call` is a request's id, its negation for the reply, or 0.
+   */
   deliver(from: NodeId, message: AnyMessage, call: number, connection: Connection): boolean {
     // Record a copy, because the generator may mutate the message.
     this.tape?.inputs.push({
@@ -125,6 +131,7 @@ export class GeneratorRun {
   }
 
   completeWork(): void {
+    // `worked` records the completion of `ctx.work`.
     this.tape?.inputs.push({ type: 'worked', now: this.instance.localNow })
     if (this.waitingFor?.type === 'work') this.finishWait(undefined)
   }

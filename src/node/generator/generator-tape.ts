@@ -18,6 +18,7 @@ export type GeneratorInput =
       readonly now: Micros
       readonly from: NodeId
       readonly message: AnyMessage
+      /** A request's id, its negation for the reply, or 0. */
       readonly call: number
       readonly connection: Connection
     }

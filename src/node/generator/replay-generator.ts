@@ -11,7 +11,8 @@ import type { GeneratorTape } from './generator-tape.ts'
 
 /**
  * Recreates a node's generator by replaying the first `count` of its recorded inputs (its tape),
- * without side effects. `numbers` are the recorded results of its `ctx` calls, in order.
+ * without side effects. `numbers` are the recorded results of its `ctx` calls, in order; `state`
+ * and `stream` are its state and random stream at boot.
  */
 export function replayGenerator(
   instance: NodeInstance,
@@ -19,34 +20,37 @@ export function replayGenerator(
   count: number,
 ): void {
   const replayEnvironment = new ReplayEnvironment(instance.environment, numbers)
-  const replica = new NodeInstance(
+  const replayed = new NodeInstance(
     replayEnvironment,
     instance.id,
     instance.index,
     instance.spec,
     instance.ctx,
   )
-  replica.state = cloneGraph(state).copy
-  replica.ctx.stream = stream && cloneGraph(stream).copy
-  replica.ctx.operations = instance.ctx.operations
+  replayed.state = cloneGraph(state).copy
+  replayed.ctx.stream = stream && cloneGraph(stream).copy
+  replayed.ctx.operations = instance.ctx.operations
   for (const input of inputs.slice(0, count)) {
     replayEnvironment.now = input.now
     try {
-      if (input.type === 'start') replica.boot()
-      else if (input.type === 'timeout') replica.generator!.fireTimer()
-      else if (input.type === 'worked') replica.generator!.completeWork()
-      else if (input.type === 'chance') replica.reseed(input.seed)
-      else replica.generator!.deliver(input.from, input.message, input.call, input.connection)
+      // `worked` is a completed `ctx.work`, and `chance` a switch to another random seed.
+      if (input.type === 'start') replayed.boot()
+      else if (input.type === 'timeout') replayed.generator!.fireTimer()
+      else if (input.type === 'worked') replayed.generator!.completeWork()
+      else if (input.type === 'chance') replayed.reseed(input.seed)
+      else replayed.generator!.deliver(input.from, input.message, input.call, input.connection)
     } catch {
       // The original run threw the same error, and reported it.
     }
   }
-  instance.adopt(replica)
+  // The node takes over the replayed state and generator.
+  instance.adopt(replayed)
 }
 
 /** The environment during a replay: it returns the recorded results and discards all effects. */
 class ReplayEnvironment implements NodeEnvironment {
   now: Micros = 0
+  /** A replay records no inputs of its own. */
   readonly rewindable = false
   readonly tracksWaitLocations = false
   readonly nodes: readonly NodeId[]
@@ -79,6 +83,7 @@ class ReplayEnvironment implements NodeEnvironment {
     return this.recordedResults.next().value!
   }
 
+  /** The monotonic clock in µs. */
   steadyNow(): Micros {
     return this.recordedResults.next().value!
   }

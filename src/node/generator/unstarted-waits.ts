@@ -47,7 +47,7 @@ export class UnstartedWaits {
   /** Registers a new wait, and returns the id to pass to `start`. */
   create(operation: number): number {
     const waitId = (this.createdCount++ << operationBits) | operation
-    this.creationStacks?.set(waitId, new Error('made'))
+    this.creationStacks?.set(waitId, new Error('wait created'))
     if (this.unstarted.push(waitId) > unstartedMax) this.fail()
     return waitId
   }

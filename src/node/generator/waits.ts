@@ -1,7 +1,8 @@
 /**
  * The blocking operations of a generator node's `ctx`, shared by the simulator and the model
- * checker. Each yields a `Suspension`, which `GeneratorRun` carries out. `waitId` comes from
- * `UnstartedWaits`.
+ * checker. Each yields a `Suspension`, which `GeneratorRun` carries out. `waitId` identifies the
+ * operation to `UnstartedWaits`, which detects a forgotten `yield*`. The suspensions `answer` and
+ * `answers` wait for one reply and for several.
  */
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
@@ -54,7 +55,9 @@ export function* gather(
   ctx.startWait(waitId)
   validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
   if (!Number.isInteger(enough))
-    throw new UsageError(`Expected enough of ctx.gather to be a number of answers, got ${enough}.`)
+    throw new UsageError(
+      `Expected the argument 'enough' of ctx.gather to be a number of replies, got ${enough}.`,
+    )
   const calls = new Set<number>()
   for (const node of to) calls.add(ctx.sendRequest(node, message))
   // Never wait for more replies than there are requests.

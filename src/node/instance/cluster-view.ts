@@ -25,6 +25,7 @@ export function isOfKind(sameKindNodes: readonly NodeId[], node: NodeId): boolea
   return memberSet.has(node)
 }
 
+/** Creates each node's view. A node with `peerOf` counts as one of that kind. */
 export function createClusterViews(
   nodes: readonly NodeId[],
   specs: Readonly<Record<NodeId, { readonly kind: string; readonly peerOf?: string }>>,

@@ -29,8 +29,8 @@ import { InstanceDisk } from './instance-disk.ts'
 
 /**
  * The simulator's implementation of `ctx`. Each node has one, reused for every event. For a node
- * written as a generator function, results are also appended to `generator.tape`, a recording from
- * which a copy of the run recreates the generator.
+ * written as a generator function, numeric results are also appended to `generator.tape.numbers`, a
+ * recording from which a copy of the run recreates the generator.
  */
 export class InstanceContext
   implements Context, ProgramContext, RoutedConnect, SameKindCheck, waits.WaitContext
@@ -58,7 +58,7 @@ export class InstanceContext
   /** The node's random stream; `null` until first used. */
   stream: Random | null = null
   /** Whether this run enables each label of `buggify`; `null` until the first call. */
-  private rarePaths: Map<string, boolean> | null = null
+  private buggifyEnabled: Map<string, boolean> | null = null
   instance!: RunningNode
   private environment: NodeEnvironment
 
@@ -133,9 +133,10 @@ export class InstanceContext
     return this.stream ?? this.createRandomStream()
   }
 
+  /** Whether to take a rare but legal code path now, as FoundationDB's `BUGGIFY` does. */
   buggify(label: string): boolean {
-    this.rarePaths ??= new Map()
-    let isEnabled = this.rarePaths.get(label)
+    this.buggifyEnabled ??= new Map()
+    let isEnabled = this.buggifyEnabled.get(label)
     if (isEnabled === undefined) {
       if (typeof label !== 'string' || label === '')
         throw new UsageError(
@@ -143,7 +144,7 @@ export class InstanceContext
         )
       // The stream depends only on the seed and the label, so all nodes agree.
       isEnabled = this.environment.random(`buggify/${label}`).chance(1, 2)
-      this.rarePaths.set(label, isEnabled)
+      this.buggifyEnabled.set(label, isEnabled)
     }
     if (!isEnabled || !this.random.chance(1, 4)) return false
     this.note(`buggify: ${label}`)
@@ -197,6 +198,7 @@ export class InstanceContext
       environment.send(instance, environment.resolveAddress(instance, node), type, message, 0)
   }
 
+  /** The notices are the messages that each side receives when the connection ends. */
   connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
     const number = this.environment.connect(this.instance, to, localNotice, remoteNotice)
     this.instance.generator?.tape?.numbers.push(number)
@@ -207,6 +209,7 @@ export class InstanceContext
     this.environment.close(this.instance, connection)
   }
 
+  /** Sets the timer named `timeout`. */
   after(delayOrRange: Delay | Arrivals, timeout: string, key = ''): void {
     if (typeof delayOrRange === 'object' && 'type' in delayOrRange) {
       this.scheduleArrival(delayOrRange, timeout, key)
@@ -217,6 +220,7 @@ export class InstanceContext
       typeof delayOrRange === 'number'
         ? delayOrRange
         : (this.stream ?? this.createRandomStream()).int(delayOrRange[0], delayOrRange[1])
+    // A replayed or minimized run may fix the delays of individual timers.
     const { timerOverrides } = environment
     const delay =
       timerOverrides === null
@@ -285,6 +289,7 @@ export class InstanceContext
     this.environment.note(this.instance, label)
   }
 
+  /** @param part the nested protocol that emitted the record; `''` for the node itself */
   output(value: AnyMessage, part = ''): void {
     checkOutput(value)
     this.environment.output(this.instance, value, part)
@@ -351,6 +356,7 @@ export class InstanceContext
     })
   }
 
+  /** Samples a cost that is given as a distribution. */
   private drawCost(cost: Cost): SettledCost {
     return typeof cost === 'object' && 'type' in cost
       ? createLatencySampler(cost)(this.random.bits())

@@ -29,6 +29,7 @@ export class InstanceDisk implements Disk {
     this.instance.environment.fsync(this.instance, file, completion)
   }
 
+  /** Blocks the node, and records that its generator, if any, can no longer be replayed. */
   private chargeLatency(latency: Micros): void {
     this.instance.occupy(latency)
     this.instance.generator?.markDiskUsed()

@@ -18,7 +18,7 @@ import type { RuntimeFaultKind } from '../runtime-fault-kinds.ts'
 import { createState, type NodeInput, recoverState, step } from '../step.ts'
 import type { NodeClock } from './clock.ts'
 import type { ClusterView } from './cluster-view.ts'
-import type { News } from './dirty-tracker.ts'
+import type { News as DirtyTracker } from './dirty-tracker.ts'
 import { InstanceContext } from './instance-context.ts'
 import { statusBits } from './status.ts'
 import { Timers } from './timers.ts'
@@ -50,10 +50,11 @@ export class NodeInstance implements RunningNode {
   /** Incremented on each crash, so that events queued by earlier incarnations can be discarded. */
   incarnation = 0
   /** Detects state changes that properties must see; `null` if no property observes this node. */
-  dirtyTracker: News | null = null
+  dirtyTracker: DirtyTracker | null = null
   clock: NodeClock | null = null
   /** The active faults of the emulated Node.js runtime; `null` if there are none. */
   runtimeFaults: readonly RuntimeFaultKind[] | null = null
+  /** The running generator of a node written as a generator function; otherwise `null`. */
   generator: GeneratorRun | null = null
   /** The index of the node it last sent a message to. */
   lastRecipient = 0
@@ -135,7 +136,10 @@ export class NodeInstance implements RunningNode {
     } else this.handle({ type: 'boot' })
   }
 
-  /** Handles a message. Returns false if there is no handler. */
+  /**
+   * Handles a message. Returns false if there is no handler. `call` is a request's id, its negation
+   * for the reply, or 0.
+   */
   deliver(from: number, type: NumberedType, message: AnyMessage, call: number): boolean {
     const { ctx } = this
     if (this.generator !== null)
@@ -209,6 +213,7 @@ export class NodeInstance implements RunningNode {
     this.stop()
     this.disk.wipe()
     this.state = createState(this.spec, this.id)
+    // Lets the definition remove on-disk data from the initial state.
     this.spec.definition.wiped?.(this.state)
     if (this.durable !== null) this.durable = this.snapshotPersistent()
   }
@@ -298,7 +303,8 @@ export class NodeInstance implements RunningNode {
   reseed(seed: string): void {
     this.ctx.stream = new Random(`${seed}/node/${this.id}`)
     this.disk.setRandom(new Random(`${seed}/disk/${this.id}`))
-    // Record the switch, so that a replay of the generator's inputs repeats it.
+    // Record the switch (`chance`) among the generator's inputs (`tape`), so that a replay repeats
+    // it.
     this.generator?.tape?.inputs.push({ type: 'chance', now: this.localNow, seed })
   }
 

@@ -111,7 +111,7 @@ export class Timers {
   release(id: number): void {
     const { key, lookupKey, deadline, queuedAt } = this.timers[id]!
     if (key === '' || deadline !== null || queuedAt !== null) return
-    // The slot may already be free, with its label now belonging to another timer.
+    // The slot may already be free, with its lookup key now belonging to another timer.
     if (this.ids.get(lookupKey) !== id) return
     this.ids.delete(lookupKey)
     this.freeIds.push(id)

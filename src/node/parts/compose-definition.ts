@@ -88,9 +88,9 @@ export function composeDefinition(
       const state = parent.initial(options, self)
       if ('parts' in state)
         throw new UsageError(
-          `Expected the state of the node '${kind}' to leave the field parts to the parts that it holds; rename the node's own field.`,
+          `Expected the state of the node '${kind}' not to have a field named 'parts', which is reserved for nested protocols; rename it.`,
         )
-      // `unborn` creates an instance in its initial state.
+      // `part.initial` lists the instances that exist from the start; `unborn` creates one.
       const createInitial = (part: PartKind) =>
         Object.fromEntries(
           part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]),
@@ -119,6 +119,7 @@ export function composeDefinition(
     // booted.
     boot: registerWrapper(boot ?? emptyBootHandler, (state, ctx) =>
       runWithTaskQueue(ctx as Context, () => {
+        // `part.of` returns the protocol's instances, by id.
         const instances = kinds.flatMap((part) =>
           Object.keys(part.of(state)).map((id) => [part, id] as const),
         )
@@ -132,7 +133,8 @@ export function composeDefinition(
         runWithTaskQueue(ctx as Context, () => corrupted(state, ctx)),
       ),
     // Crash handling for the nested protocols: `shed` drops their volatile fields, `revive` resets
-    // those to initial values, and `inUse` lists the persistent fields that have changed.
+    // those to initial values, and `inUse` lists the persistent fields that have changed. `kept`
+    // and `revived` do the first two for one instance.
     holding: {
       kinds,
       shed: (state, options) => ({
@@ -170,12 +172,15 @@ function listUnambiguousTypes(kinds: readonly PartKind[]): [type: string, part: 
   return handled.filter(([type]) => handled.filter(([other]) => other === type).length === 1)
 }
 
-/** Routes the messages that a part recognizes to it, and to other parts that do. */
+/**
+ * For message types that several parts share: delivers each message to every part whose recognizer
+ * (a predicate) accepts it.
+ */
 function addSharedHandlers(on: Map<string, Handler>, part: PartKind): void {
   for (const [type, handler] of part.definition.on) {
     const recognizes = getRecognizer(handler)
     if (recognizes === undefined) continue
-    const previous = on.get(type) as ((...given: unknown[]) => void) | undefined
+    const previous = on.get(type) as ((...args: unknown[]) => void) | undefined
     const isPreviousShared = getRecognizer(previous) !== undefined
     const route = (state: unknown, message: AnyMessage, ctx: Context) => {
       const isRecognized = recognizes(message)
@@ -217,7 +222,7 @@ function wrapHandlers(handlers: ReadonlyMap<string, Handler>): [string, Handler]
     registerWrapper(handler, (state: unknown, second: unknown, third: unknown) => {
       const ctx = (typeof third === 'object' ? third : second) as Context
       return runWithTaskQueue(ctx, () =>
-        (handler as (...given: unknown[]) => unknown)(state, second, third),
+        (handler as (...args: unknown[]) => unknown)(state, second, third),
       )
     }),
   ])
@@ -227,11 +232,11 @@ function addHandler(
   handlers: Map<string, Handler>,
   name: string,
   original: unknown,
-  handler: (...given: never[]) => void,
+  handler: (...args: never[]) => void,
 ): void {
   if (handlers.has(name))
     throw new UsageError(
-      `Expected no handler named like those of a part, got '${name}'; rename it.`,
+      `Expected handler names that differ from those of the node's parts, got '${name}'; rename it.`,
     )
   handlers.set(name, registerWrapper(original, handler as Handler))
 }

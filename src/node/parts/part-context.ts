@@ -70,7 +70,7 @@ export interface SameKindCheck {
 /** Callbacks from a nested protocol's context to its parent node. */
 export interface ParentCallbacks {
   /** Called when the protocol replies to the parent's request. */
-  onReply(reply: AnyMessage, about: unknown): void
+  onReply(reply: AnyMessage, correlation: unknown): void
   /** Called when the protocol sets a keyed timer. */
   onKeyedTimer(timeout: string, key: string): void
 }
@@ -119,6 +119,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     return this.parentContext.now
   }
 
+  /** The monotonic clock in µs. */
   get steadyNow(): Micros {
     return this.parentContext.steadyNow
   }
@@ -127,6 +128,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     return this.parentContext.random
   }
 
+  /** Whether to take a rare but legal code path now, as FoundationDB's `BUGGIFY` does. */
   buggify(label: string): boolean {
     return this.parentContext.buggify(label)
   }
@@ -175,6 +177,7 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
     else for (const node of to) this.send(node, message)
   }
 
+  /** The notices are the messages that each side receives when the connection ends. */
   connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
     const remote = this.runsSameProtocol(to) ? this.wrap(remoteNotice) : remoteNotice
     return (this.parentContext as RoutedConnect).connect(to, this.wrap(localNotice), remote)
@@ -189,6 +192,8 @@ export class PartContext implements Context, RoutedConnect, SameKindCheck {
   }
 
   replyTo(caller: Caller, message: AnyMessage): void {
+    // `asker` is where the request came from (`holder` is the parent node); `about` is the parent's
+    // correlation value.
     const { asker = 'other', about } = caller as Partial<PartCaller>
     if (asker === 'holder') this.parent.onReply(message, about)
     else this.parentContext.replyTo(caller, asker === 'part' ? this.wrap(message) : message)

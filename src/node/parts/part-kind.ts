@@ -20,8 +20,12 @@ export interface ParentState {
 
 /** The parent's type-erased callbacks for a nested protocol. */
 export interface ParentHandlers {
+  /** Computes an instance's options. `given` is the argument that it was created with. */
   readonly options: (options: unknown, id: string, given: unknown) => unknown
-  /** Called when the protocol replies to a request from the parent. */
+  /**
+   * Called when the protocol replies to a request from the parent. `about` is the correlation value
+   * that came with the request.
+   */
   readonly answered:
     | ((state: unknown, reply: AnyMessage, ctx: Context, about: unknown, id: string) => void)
     | null
@@ -77,7 +81,7 @@ export class PartKind implements PartDescriptor {
     return given === undefined ? { state } : { state, given }
   }
 
-  /** Returns the part of an instance that survives a crash. */
+  /** Returns an instance reduced to the fields that survive a crash. */
   kept(id: string, { state, given }: PartInstance, options: unknown): PartInstance {
     const fields = this.definition.persistent(this.resolveOptions(id, given, options))
     // `holding.shed` drops the volatile fields of protocols nested one level further down.
@@ -86,7 +90,7 @@ export class PartKind implements PartDescriptor {
     return { state: pickFields(withoutVolatile, fields), ...(given !== undefined && { given }) }
   }
 
-  /** Rebuilds an instance from its persisted part after a crash. */
+  /** Rebuilds an instance from its persisted fields after a crash. */
   revived(
     id: string,
     { state, given }: PartInstance,
@@ -112,7 +116,10 @@ export class PartKind implements PartDescriptor {
     this.runLocalEvent(parentState, ctx, id, { type: 'boot' })
   }
 
-  /** Delivers a message from the same protocol on another node. */
+  /**
+   * Delivers a message from the same protocol on another node. A caller's `asker` says where a
+   * request came from: that protocol (`part`), the parent node (`holder`) or any `other` node.
+   */
   deliver(
     parentState: unknown,
     { part: id = '', message, caller }: PartMessage,

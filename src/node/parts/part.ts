@@ -17,9 +17,9 @@ export interface AnyPart {
 }
 
 /**
- * A parent node's configuration and callbacks for a nested protocol (a "part"). `Answer` is the
- * type of the protocol's replies, `About` of the correlation value, and `Given` of an instance's
- * creation argument.
+ * The options of `part` and `parts`: a parent node's configuration and callbacks for a nested
+ * protocol (a "part"). `Answer` is the type of the protocol's replies, `About` of the correlation
+ * value, and `Given` of an instance's creation argument.
  */
 export interface PartParts<State, Ctx, PartState, PartOptions, Answer, About, Options, Given> {
   /**
@@ -115,6 +115,7 @@ export function part<
   const kind = createPartKind('part', name, node, [''], { ...parts })
   return {
     [partKindKey]: kind,
+    // `kind.of` returns the instances by id; a single one has the id `''`.
     at: (state) => kind.of(state)['']!.state as PartState,
     ask: (state, ctx, message, about) => sendRequest(kind, state, ctx, '', message, about),
     pass: (state, ctx, message) => forwardMessage(kind, state, ctx, '', message),
@@ -172,7 +173,7 @@ export function parts<
     remove(state, ctx, id) {
       const instances = kind.of(state)
       if (instances[id] === undefined) return
-      // Cancel its timers.
+      // `silence` cancels the instance's timers.
       kind.silence(toContext(ctx), id, instances[id])
       delete instances[id]
     },
@@ -230,7 +231,8 @@ function sendRequest(
   about: unknown,
 ): void {
   const parentCtx = toContext(ctx)
-  // `holder` routes the reply to the parent node's `answered` callback.
+  // `asker: 'holder'` marks the parent node as the requester, which routes the reply to its
+  // `answered` callback.
   const caller = { node: parentCtx.self, call: 0, asker: 'holder', about } as const
   getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
 }

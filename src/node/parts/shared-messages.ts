@@ -5,9 +5,10 @@ type Recognizer = (message: AnyMessage) => boolean
 const recognizers = new WeakMap<object, Recognizer>()
 
 /**
- * Lets several parts of a node handle one message type, such as the responses to a producer and a
- * consumer. Each of them gets every message that it recognizes, and must ignore those that answer
- * another part's request. Other messages of the type are routed as if these parts did not handle it.
+ * Lets several parts (protocols nested in one node) handle one message type, such as the responses
+ * to a producer and a consumer. Each of them gets every message that it recognizes, and must ignore
+ * those that answer another part's request. Other messages of the type are routed as if these parts
+ * did not handle it.
  */
 export function shareAmongParts<Handler extends object>(
   handler: Handler,

@@ -28,7 +28,7 @@ export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown 
 }
 
 /**
- * Returns the task queue of the current event.
+ * Returns the task queue of the current event. `part` names the nested protocol in the error.
  * @throws UsageError if the node is not handling one.
  */
 export function getTaskQueue(ctx: Context, part: string): TaskQueue {

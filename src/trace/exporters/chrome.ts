@@ -16,6 +16,9 @@ export function* chromeTrace(
   const lanes = [environmentLane, ...nodes]
   const slices: Slice[] = []
   yield '{"displayTimeUnit":"ms","traceEvents":['
+  // The format's fields: `ph` is the record type (M metadata, X slice, s and f the start and finish
+  // of a flow), `tid` the track, `ts` the time, `dur` the duration, `cat` the category, and `bp:
+  // 'e'` binds a flow to the enclosing slice.
   yield toJson({ ph: 'M', name: 'process_name', pid: 1, tid: 0, args: { name: 'lightcone' } })
   for (const [tid, name] of lanes.entries())
     yield `,${toJson({ ph: 'M', name: 'thread_name', pid: 1, tid, args: { name } })}`
@@ -89,6 +92,7 @@ function assignSlots(instant: readonly TraceEvent[], lanes: readonly string[]) {
 
 function getSliceName({ kind, detail }: TraceEvent): string {
   if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
+  // `worked` is a completed `ctx.work`, and `note` a label from `ctx.note`.
   if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
   return kind === 'timeout' || kind === 'note' ? String(detail) : kind
 }

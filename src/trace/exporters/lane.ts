@@ -6,7 +6,10 @@ import type { TraceEvent } from '../journal.ts'
  */
 export const environmentLane = '(world)'
 
-/** Returns the lane in which an event is drawn. */
+/**
+ * Returns the lane in which an event is drawn. Messages that are lost, held (delayed by a fault) or
+ * duplicated belong to the environment.
+ */
 export function getLane({ kind, node }: TraceEvent): string {
   return kind === 'lost' || kind === 'held' || kind === 'duplicate'
     ? environmentLane

@@ -16,6 +16,7 @@ export function* shivizLog(
 ): Generator<string> {
   yield shivizParser
   yield ''
+  // One ShiViz host per node, plus one for faults and network actions.
   const lanes = [environmentLane, ...nodes]
   const latest = lanes.map(() => new Int32Array(lanes.length))
   // The vector clocks of all events, concatenated, because a cause may be arbitrarily old.

@@ -61,7 +61,7 @@ describe('a value in EDN', () => {
     ['', /^line 3: expected a value, got ""\.$/],
     ['[1 2', /^line 3: expected the `\[` that is opened here to be closed\.$/],
     ['"abc', /^line 3: expected the string that begins here to end\.$/],
-    ['[1\n2}', /^line 4: expected something else than `}`, which closes the `\[` of line 3\.$/],
+    ['[1\n2}', /^line 4: unexpected `}`, which does not match the `\[` of line 3\.$/],
     [']', /which closes nothing\.$/],
     ['{:a}', /^line 3: expected a value for every key of the map that begins here\.$/],
     ['"\\q"', /^line 3: expected an escape sequence, got `\\q`\.$/],

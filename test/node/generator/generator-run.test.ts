@@ -219,7 +219,7 @@ describe('a generator node', () => {
       },
     ],
     [
-      'enough of ctx.gather to be a number',
+      "'enough' of ctx.gather to be a number",
       function* (_, ctx) {
         yield* ctx.gather(['a'], ask(1), Number.NaN, 1)
       },

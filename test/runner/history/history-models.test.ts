@@ -43,7 +43,7 @@ describe('a read whose invocation already contains its result', () => {
       ...operation('read', '[1 1]'),
     ]
     expect(() => checkHistory('register', lines)).toThrow(
-      'line 5: expected to see what [1,1] is, a value or a key with its value',
+      'line 5: cannot tell whether [1,1] is a value or [key, value]',
     )
   })
 })

@@ -44,7 +44,8 @@ export function findCycles(
   precedes: Precedes,
   budget: SearchBudget,
 ): Cycles {
-  // Edge kinds are bit flags, and so are the orders (session, real-time).
+  // Edge kinds are bit flags, and so are the orders (session, real-time). `CONTINUATION` edges lead
+  // out of the graph's auxiliary vertices.
   const kinds = orders.reduce((mask: number, order) => mask | order, WW | WR | RW | CONTINUATION)
   const cycles: NamedCycle[] = []
   let complete = true
@@ -56,9 +57,9 @@ export function findCycles(
     const found = new Map<CycleAnomaly, Cycle>()
     let implied: ReadonlySet<string> = new Set()
     /**
-     * Records the simple cycles of a walk; with `wanted`, only those that are or imply that
-     * anomaly. There may be none if the walk repeats a transaction, but then it contains an already
-     * recorded cycle that rules out the same models.
+     * Records the simple cycles of a closed walk (a cycle that may repeat vertices); with `wanted`,
+     * only those that are or imply that anomaly. There may be none if the walk repeats a
+     * transaction, but then it contains an already recorded cycle that rules out the same models.
      */
     const recordCycles = (walk: Cycle, wanted?: CycleAnomaly): void => {
       for (const cycle of splitIntoCycles(walk)) {

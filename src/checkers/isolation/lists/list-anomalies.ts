@@ -16,6 +16,7 @@ export function findListAnomalies(
   findIncompatibleOrders(transactions, versions, findings)
   findDirtyUpdates(transactions, registry, versions, findings)
   findInternalAnomalies(transactions, findings)
+  // `prefix` says that the list read is a prefix of the longest one read of that key.
   const toVersionId = ({ prefix, list }: ListRead) =>
     prefix ? `${list.length}` : String(toIdentity(list))
   findLostUpdates(transactions, 'append', findings, versions.reads.map(toVersionId))
@@ -28,6 +29,7 @@ function findInvalidReads(
   { reads, orders, indexOf }: ListVersions,
   findings: Findings,
 ): void {
+  // `orders` has the inferred order of appends per key. Its elements are ids from `registry`.
   const { keys } = transactions
   const describe = (transaction: number) => describeTransaction(transactions, transaction)
   const isAborted = (element: number) =>

@@ -62,6 +62,7 @@ export function buildListGraph(
   }
   const readersOfLast: Set<number>[] = orders.map(() => new Set())
   for (const read of reads) {
+    // `version` counts the elements up to the last one read; `null` if that is not in the order.
     const { transaction, key, version } = read
     const order = orders[key]!
     const writer = findLastWriter(registry, order.writerBefore, read)

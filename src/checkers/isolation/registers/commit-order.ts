@@ -88,11 +88,13 @@ export function checkCommitOrder(
     return true
   if (level !== 'prefix') return level === 'causal' && forcedOrders !== null
 
+  // Snapshot isolation's class of forbidden cycles (`base`), with session order added.
   const requirement = {
     base: 'G-nonadjacent',
     order: PROCESS,
     allowsConcurrentWriters: true,
   } as const
+  // The culprits are transactions whose versions alone have no valid order.
   const { status, culprits } = searchVersions(transactions.operations, keys, certain, requirement, {
     ...budget,
   })

@@ -123,7 +123,8 @@ export function checkReadWriteRegister(
   const search = (): string | null => {
     const { level } = settings
     const requirement = findSufficientRequirement(level)
-    // Any version order that is consistent with the dependencies avoids G0 and G1c.
+    // `base` is the least severe class of cycles that the level forbids. Any version order that is
+    // consistent with the dependencies avoids G0 and G1c.
     if (requirement.base === 'G0' || requirement.base === 'G1c') return null
     const keys = collectKeyVersions(history, accessesByKey, versionAccesses.writer)
     if (requirement.order !== REALTIME) {
@@ -164,6 +165,7 @@ export function checkReadWriteRegister(
       transactions,
       observations,
       keys,
+      // The dependencies that hold under every version order, and the explainer of their edges.
       certain: graph,
       reason: createExplainer(order),
     }
@@ -172,7 +174,7 @@ export function checkReadWriteRegister(
   return checkCycles(transactions, graph, createExplainer(order), settings, search, checkAxioms)
 }
 
-/** Converts the solver's version orders to steps between consecutive versions. */
+/** Converts the solver's version orders to steps: records of why one version precedes the next. */
 function toVersionSteps(
   orders: VersionOrders,
   accessesByKey: readonly (readonly KeyAccess[])[],
@@ -197,6 +199,7 @@ function toVersionSteps(
         before: versions.get(first)!,
         after: versions.get(second)!,
         source,
+        // The transactions that are the evidence for this step.
         shownBy: [first, second],
       }
     })
@@ -267,7 +270,9 @@ function addRealTimeVersions(
   versions: RealTimeVersions,
   writer: Int32Array,
 ): void {
-  // `writerCounts[n]` is the number of versions with a writer among the first n of `latestFirst`.
+  // `latestFirst` lists the versions by descending invocation time, and a version precedes the
+  // first `countAfter(version)` of them. `writerCounts[n]` is how many of the first n have a
+  // writer.
   const writerCounts = [0]
   const indexByVersion = new Map<number, number>()
   const writers: number[] = []

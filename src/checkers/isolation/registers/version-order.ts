@@ -27,7 +27,7 @@ import {
 
 /**
  * The known partial order of the versions of each key. A step is the evidence that one version
- * precedes another.
+ * precedes another: the rule that implies it (`source`) and the transactions involved (`shownBy`).
  */
 export class VersionOrder {
   readonly steps: readonly VersionStep[]
@@ -115,6 +115,7 @@ function findCyclicKeys(
     if (versions === null) continue
     // Link each version to all later ones through a segment tree of helper vertices (waypoints),
     // which takes O(log n) edges per version.
+    // A version precedes the first `countAfter(version)` entries of `latestFirst`.
     const targets = new TargetTree(graph, versions.latestFirst)
     const indexByVersion = new Map(versions.latestFirst.map((version, i) => [version, i]))
     for (const [version, ownIndex] of indexByVersion)

@@ -37,6 +37,7 @@ interface Clause {
 }
 
 export interface SolverResult {
+  /** Whether an acyclic assignment exists; `unknown` if the budget ran out. */
   readonly status: 'possible' | 'impossible' | 'unknown'
   /** If impossible: the vertices of the cycles that cannot all be avoided. */
   readonly vertices: ReadonlySet<number>

@@ -12,7 +12,8 @@ import type { VersionComparisons } from './version-comparisons.ts'
 /**
  * Creates the solver's check for G-single cycles, which have exactly one anti-dependency. Plain
  * acyclicity cannot express this constraint, because cycles with two or more anti-dependencies are
- * allowed. The check returns new constraints, or `null` if the version orders are valid.
+ * allowed. The check returns new constraints, or `null` if the version orders are valid. A literal
+ * is a solver variable with a value: "this writer precedes that one".
  */
 export function createSingleAntiDependencyCheck(
   history: History,
@@ -31,6 +32,7 @@ export function createSingleAntiDependencyCheck(
     const graph = knownGraph.copy()
     addVersionEdges(graph, keys, orders)
     budget.left -= graph.size
+    // The transaction orders (none, session, real-time) up to the one that the level requires.
     const relevantOrders = ORDERS.filter((candidate) => candidate <= order)
     const { cycles, complete } = findCycles(
       graph.build(),

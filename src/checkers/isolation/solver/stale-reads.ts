@@ -19,6 +19,7 @@ export function createStaleReadCheck(
     let isValid = true
     const addOrderChoice = (first: number, second: number) => {
       isValid = false
+      // Requesting the literal creates the solver variable for this pair.
       comparisons.getPrecedenceLiteral(first, second)
     }
     for (const [key, { readers }] of keys.entries()) {
@@ -26,6 +27,7 @@ export function createStaleReadCheck(
       for (const [index, writer] of order.entries()) {
         const next = order[index + 1]
         if (next === undefined) break
+        // `overwritePoint` is the begin of `next` or, if writers may overlap, its commit.
         if (position[points.commit(writer)]! > position[points.overwritePoint(next)]!)
           addOrderChoice(writer, next)
         for (const reader of readers.get(writer) ?? []) {

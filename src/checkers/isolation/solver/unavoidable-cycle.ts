@@ -18,7 +18,8 @@ const SEARCH_BUDGET = 10_000_000
 /**
  * Explains why no version order satisfies the requirement. It finds the most severe anomaly class
  * such that every order has a cycle at least that severe, and takes the example from an order that
- * avoids anything worse.
+ * avoids anything worse. In a requirement, `base` is the least severe class of forbidden cycles,
+ * and `order` the transaction order added to the graph: none (0), session or real-time.
  */
 export function findUnavoidableCycle(
   history: History,

@@ -1,8 +1,8 @@
 import type { Choice, Literal } from './choice-solver.ts'
 
 /**
- * Creates one solver choice per pair of writers: whose versions come first. The order is the same
- * for all keys that both wrote.
+ * Creates one solver choice (a Boolean variable) per pair of writers: whose versions come first.
+ * The order is the same for all keys that both wrote.
  */
 export class VersionComparisons {
   private readonly transactions: number

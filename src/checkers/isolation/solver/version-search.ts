@@ -10,6 +10,7 @@ import { TransactionPoints } from './transaction-points.ts'
 import { VersionComparisons } from './version-comparisons.ts'
 
 export interface VersionSearchResult {
+  /** Whether a valid order exists; `unknown` if the budget ran out. */
   readonly status: 'possible' | 'impossible' | 'unknown'
   /** The order that was found, or else the last one tried. */
   readonly orders: VersionOrders
@@ -31,6 +32,7 @@ export function searchVersions(
   requirement: Requirement,
   budget: SearchBudget,
 ): VersionSearchResult {
+  // The graph of the begin and commit points of all transactions, in topological order.
   const points = new TransactionPoints(history, keys, knownGraph, requirement)
   const orders = keys.map(({ writers }) => [...writers])
   if (!points.order.sort())
@@ -40,6 +42,7 @@ export function searchVersions(
       orders,
     }
 
+  // `base` is the least severe class of forbidden cycles. G-single has one anti-dependency.
   const isGSingle = requirement.base === 'G-single'
   const comparisons = new VersionComparisons(
     history.length,
