@@ -126,7 +126,6 @@ interface DurationOptions {
   readonly lasts?: Micros
 }
 
-// Validates a duration: no default, at least 0 µs.
 const lasts = is.time({ min: 0 })
 /** The third argument maps likely misspellings to the option to suggest. */
 const checkDurationOptions = is.options<DurationOptions>({ lasts }, [], {

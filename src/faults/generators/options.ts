@@ -49,7 +49,6 @@ export const timingShape: is.Shape<FaultTiming> = {
   lastFor: is.range({ example: '[ms(10), seconds(2)]' }),
 }
 
-// An integer of at least 0, without a default.
 export const checkNodeCount = is.integer({ min: 0 })
 
 export const budgetShape: is.Shape<Budget> = {
