@@ -2,7 +2,11 @@
 
 import { always } from '../checkers/always.ts'
 import type { NodeView, Property } from '../checkers/property.ts'
+import { clone } from '../data/clone.ts'
+import { equal } from '../data/equal.ts'
 import { fingerprint } from '../data/fingerprint.ts'
+import { isImmutable } from '../data/freeze.ts'
+import { isObject } from '../data/kind.ts'
 import type { NodeKind } from '../node/context.ts'
 
 /** The sliding window with which a receiver detects replayed messages. */
@@ -90,9 +94,10 @@ type Lists = Partial<
 >
 
 /**
- * Makes `property` incremental. Counts each message as it is appended to a list, and runs the full
- * check only when the counts indicate a violation and at the end of the run. A list is recounted if
- * its last known item has changed.
+ * Makes `property` cheaper without skipping a check. Each message is serialized and counted once,
+ * and the full check runs only when the counts indicate a violation. A handler may still change a
+ * list or its items in place, so the changed node's lists are compared with copies, and recounted
+ * from the first difference.
  */
 function withIncrementalCounts(
   property: Property,
@@ -119,21 +124,24 @@ function withIncrementalCounts(
             listName: listName as ListName,
             getList,
             keys: [] as string[],
-            last: undefined as unknown,
+            copies: [] as unknown[],
           })),
       )
       const read = ({ index, isThere, state }: NodeView) => {
-        for (const reader of readers[index]!) {
-          const { listName, getList, keys, last } = reader
+        for (const { listName, getList, keys, copies } of readers[index]!) {
           // A node that is not a cluster member (`isThere`) contributes nothing.
           const list = isThere === false ? [] : getList(state as never)
-          if (list[keys.length - 1] !== last)
-            for (const key of keys.splice(0)) adjustCount(key, listName, -1)
-          for (const key of list.slice(keys.length).map(toKey)) {
-            keys.push(key)
-            adjustCount(key, listName, 1)
+          const commonLength = Math.min(list.length, copies.length)
+          let unchanged = 0
+          while (unchanged < commonLength && equal(list[unchanged], copies[unchanged])) unchanged++
+          copies.length = unchanged
+          for (const key of keys.splice(unchanged)) adjustCount(key, listName, -1)
+          for (const message of list.slice(unchanged)) {
+            // An immutable message is its own copy, so later comparisons stop at its identity.
+            copies.push(isObject(message) && isImmutable(message) ? message : clone(message))
+            keys.push(toKey(message))
+            adjustCount(keys.at(-1)!, listName, 1)
           }
-          reader.last = list.at(-1)
         }
       }
       // Runs the full check, in a fresh monitor of the wrapped property.

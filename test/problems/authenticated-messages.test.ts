@@ -55,22 +55,35 @@ it.each<[string, (lists: Lists) => unknown, string[]]>([
     ({ sent }) => sent.pop(),
     ['3: 2 was accepted, and nobody has sent it'],
   ],
-  ['a changed item at the end', ({ accepted }) => accepted.fill(2), ['8: 2 was accepted twice']],
+  ['a changed item at once', ({ accepted }) => accepted.fill(2), ['3: 2 was accepted twice']],
   ['nothing in a list that is only reordered', ({ accepted }) => accepted.reverse(), []],
 ])('the properties find %s', (_, step, found) => {
   expect(findViolations([pass(1), pass(2), step])).toEqual(found)
 })
 
-it('the number of list reads grows linearly with the number of messages', () => {
+it('a message that is changed in place, and changed back, is found at once', () => {
+  const accepted = { amount: 1 }
+  const steps = [
+    (lists: Lists) => [lists.sent.push({ amount: 1 }), lists.accepted.push(accepted)],
+    pass(2),
+    () => accepted.amount++,
+    () => accepted.amount--,
+  ]
+  expect(findViolations(steps)).toEqual([expect.stringMatching(/^3: .* nobody has sent it/)])
+})
+
+it('each immutable message is read a constant number of times', () => {
   const reads = (length: number) => {
     let count = 0
     findViolations(
       Array.from({ length }, (_, number) =>
-        pass({
-          get number() {
-            return ++count && number
-          },
-        }),
+        pass(
+          Object.freeze({
+            get number() {
+              return ++count && number
+            },
+          }),
+        ),
       ),
     )
     return count

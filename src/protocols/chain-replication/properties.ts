@@ -13,6 +13,7 @@ import {
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
+import { hmac } from '../../node/hmac.ts'
 import { chainMaster } from './master.ts'
 import { chainServer } from './server.ts'
 import { type ChainServer, isTail, isUpToDate } from './state.ts'
@@ -21,23 +22,18 @@ import { type ChainServer, isTail, isUpToDate } from './state.ts'
 interface ObservedHistory {
   /** The server's incarnation number. */
   readonly starts: number
-  /**
-   * The state is sampled every `stride` updates. A power of two, so that the samples of different
-   * servers line up.
-   */
-  stride: number
-  readonly steps: Record<number, { readonly update: string | null; readonly state: string | null }>
+  readonly steps: Record<number, { readonly update: string | null; readonly state: string }>
 }
 
-/**
- * Every update is compared. Full states are sampled at an amortized cost of this many fingerprint
- * characters per update.
- */
-const charactersPerUpdate = 1_000
+/** Longer states are remembered by their length and hash, so that memory stays linear. */
+const stateLengthMax = 1_000
 
 function recordStep(history: ObservedHistory, { applied, replica, latest }: ChainServer) {
-  const state = applied % history.stride === 0 ? fingerprint(replica) : null
-  while ((state?.length ?? 0) > history.stride * charactersPerUpdate) history.stride *= 2
+  const text = fingerprint(replica)
+  const state =
+    text.length <= stateLengthMax
+      ? text
+      : `<${text.length} characters, hash ${hmac('state', text)}>`
   history.steps[applied] = {
     state,
     update: latest && `${fingerprint(latest.entry)} after ${latest.after}`,
@@ -58,8 +54,7 @@ export const updatePropagation: Property = createMemoryProperty(
       const servers = filterByKind(nodes, chainServer)
       return (histories, changed, { id, up }) => {
         const { applied, starts, configuration } = changed as ChainServer
-        if (histories[id]?.starts !== starts || applied === 0)
-          histories[id] = { starts, stride: 1, steps: {} }
+        if (histories[id]?.starts !== starts || applied === 0) histories[id] = { starts, steps: {} }
         if (!up || applied === 0 || histories[id].steps[applied] !== undefined) return null
         const { update, state } = recordStep(histories[id], changed as ChainServer)
         if (configuration?.starts[id] !== starts) return null
@@ -68,7 +63,7 @@ export const updatePropagation: Property = createMemoryProperty(
           if (otherStep === undefined || !configuration.chain.includes(other.id) || !other.up)
             continue
           if (histories[other.id]!.starts !== configuration.starts[other.id]) continue
-          if (state && otherStep.state && state !== otherStep.state)
+          if (state !== otherStep.state)
             return `after ${applied} updates ${id} has state ${state}, but ${other.id} has ${otherStep.state}`
           if (update && otherStep.update && update !== otherStep.update)
             return `update ${applied} of ${id} is ${update}, and that of ${other.id} ${otherStep.update}`
