@@ -11,6 +11,10 @@
 
 export { type AuthenticationBug, authenticationBugs } from '../systems/authentication/bugs.ts'
 export {
+  type AuthenticationClusterOptions,
+  authenticationCluster,
+} from '../systems/authentication/cluster.ts'
+export {
   type Correspondent,
   type CorrespondentOptions,
   correspondent,

@@ -6,6 +6,7 @@
  * write, and `oneFillAtATime` that a cache issues one lease token per missing key at a time.
  */
 export { type CachingBug, cachingBugs } from '../systems/caching/bugs.ts'
+export { type CachingClusterOptions, cachingCluster } from '../systems/caching/cluster.ts'
 export { type Database, type DatabaseOptions, database } from '../systems/caching/database.ts'
 export type { Item, Items } from '../systems/caching/lru-list.ts'
 export { type Memcached, type MemcachedOptions, memcached } from '../systems/caching/memcached.ts'

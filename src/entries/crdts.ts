@@ -3,8 +3,8 @@
  *
  * - `dataMeansItsUpdates` checks that each replica's value equals the type's specification applied
  *   to the updates that the replica knows. An `Author` is the replica that makes an update, a
- *   `Stamped` value has a timestamp and a writer, and a `Tally` counts the records processed from
- *   one sender.
+ *   `Stamped` value has a timestamp and a writer, and a `Tally` evaluates a specification
+ *   incrementally.
  * - `additions`, `growth`, `elements` and `writes` generate client updates for counters, grow-only
  *   counters, sets and registers. `everyAdditionCounts` checks that a counter includes every
  *   acknowledged addition.
@@ -20,6 +20,7 @@ export {
   growth,
   writes,
 } from '../systems/crdts/client.ts'
+export { type CrdtClusterOptions, crdtCluster } from '../systems/crdts/cluster.ts'
 export { type Addition, type Counts, gCounter, pnCounter } from '../systems/crdts/counters.ts'
 export { lwwRegister, mvRegister, type Stamped, type Write } from '../systems/crdts/registers.ts'
 export {
@@ -35,4 +36,5 @@ export type {
   ReplicatedType,
   Tally,
 } from '../systems/crdts/replicated-type.ts'
+export { type CrdtSessionOptions, crdtSession } from '../systems/crdts/session.ts'
 export { gSet, orSet, type SetUpdate } from '../systems/crdts/sets.ts'

@@ -20,6 +20,11 @@ export {
 } from '../systems/load-balancing/backend.ts'
 export { balancer } from '../systems/load-balancing/balancer.ts'
 export { type LoadBalancingBug, loadBalancingBugs } from '../systems/load-balancing/bugs.ts'
+export { type BalancerClientOptions, balancerClient } from '../systems/load-balancing/client.ts'
+export {
+  type LoadBalancingClusterOptions,
+  loadBalancingCluster,
+} from '../systems/load-balancing/cluster.ts'
 export {
   type Mesh,
   type MeshOptions,

@@ -10,7 +10,6 @@ export { rangePartition, type SortKey } from '../systems/batch/records.ts'
 export type { BatchWorker } from '../systems/batch/worker-state.ts'
 export { type MapReduceBug, mapReduceBugs } from '../systems/mapreduce/bugs.ts'
 export {
-  type MapReduceCluster,
   type MapReduceOptions,
   mapReduceCluster,
 } from '../systems/mapreduce/cluster.ts'
@@ -33,6 +32,6 @@ export {
   outputAtEnd,
   outputEqualsSequential,
 } from '../systems/mapreduce/properties.ts'
-export type { MapReduceMaster } from '../systems/mapreduce/state.ts'
+export type { MapReduceCluster, MapReduceMaster } from '../systems/mapreduce/state.ts'
 export { type TeraRow, teraGen, teraSort, teraValidate } from '../systems/mapreduce/tera-sort.ts'
 export { mapReduceWorker } from '../systems/mapreduce/worker.ts'

@@ -9,6 +9,7 @@
  */
 
 export { type SearchBug, searchBugs } from '../systems/search/bugs.ts'
+export { type SearchClientOptions, searchClient } from '../systems/search/client.ts'
 export { type SearchCluster, searchCluster } from '../systems/search/cluster.ts'
 export type { CategoryCount, Hit, SearchDocument } from '../systems/search/inverted-index.ts'
 export { type SearchLeaf, searchLeaf } from '../systems/search/leaf.ts'
@@ -18,6 +19,7 @@ export {
   answeredWithin,
   eachDocumentOnce,
   eachWriteAppliesOnce,
+  resultsAreComplete,
   type SearchProperties,
 } from '../systems/search/properties.ts'
 export { searchRoot } from '../systems/search/root.ts'

@@ -9,12 +9,13 @@
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'
 export { type SparkBug, sparkBugs } from '../systems/spark/bugs.ts'
-export { type SparkCluster, type SparkOptions, sparkCluster } from '../systems/spark/cluster.ts'
+export { type SparkOptions, sparkCluster } from '../systems/spark/cluster.ts'
 export type { Accumulator, SparkContext } from '../systems/spark/context.ts'
 export { sparkDriver } from '../systems/spark/driver.ts'
 export { kMeans, type Point, pageRank } from '../systems/spark/examples.ts'
 export { type SparkExecutor, sparkExecutor } from '../systems/spark/executor.ts'
 export type { Action } from '../systems/spark/graph.ts'
+export type { SparkCluster } from '../systems/spark/nodes.ts'
 export {
   eachPartitionCanBeComputed,
   everyApplicationSucceeds,

@@ -28,6 +28,7 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'scenarios/caching': 'writersReadTheirWrites',
   'simulation/reactions/effect-feed': 'messageLimit traceProperty',
   'systems/chubby/properties': 'leasesAreNeverShortened oneMasterAtATime',
+  'systems/cluster-properties': 'resultsAreComplete',
   'systems/hdfs/client': 'everyBlockRegainsItsFactor everyRequestIsAnswered safeModeEnds',
   'systems/hdfs/properties': 'flushedRecordsAreDurable oneLeaseHolder',
   'systems/kafka/clients': 'exactlyOnce',

@@ -1,12 +1,19 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { authenticationCluster } from '../../src/entries/authentication.ts'
+import { cachingCluster, webServer } from '../../src/entries/caching.ts'
 import { cassandraClient, cassandraCluster } from '../../src/entries/cassandra.ts'
 import { chubbyClient, chubbyCluster } from '../../src/entries/chubby.ts'
+import { crdtCluster, crdtSession, orSet } from '../../src/entries/crdts.ts'
 import { hdfsClient, hdfsCluster } from '../../src/entries/hdfs.ts'
 import { kafkaCluster, kafkaProducer } from '../../src/entries/kafka.ts'
 import { leaseLock, leaseLockCluster } from '../../src/entries/lease-lock.ts'
+import { balancerClient, loadBalancingCluster } from '../../src/entries/load-balancing.ts'
+import { mapReduceCluster, wordCount } from '../../src/entries/mapreduce.ts'
 import { rangeCluster, rangeSession } from '../../src/entries/ranges.ts'
 import { redlock, redlockCluster } from '../../src/entries/redlock.ts'
+import { sampleDocuments, searchClient, searchCluster } from '../../src/entries/search.ts'
+import { sparkCluster } from '../../src/entries/spark.ts'
 import { zookeeperClient, zookeeperCluster } from '../../src/entries/zookeeper.ts'
 import { defineNode, part, scenario, seconds, simulate } from '../../src/index.ts'
 import type { NodeFactory } from '../../src/node/definition.ts'
@@ -67,6 +74,48 @@ const systems: Record<string, System> = {
     request: { type: 'lock', name: 'a' },
     reply: 'locked',
   },
+  cachingCluster: {
+    cluster: cachingCluster(),
+    client: webServer,
+    request: { type: 'store', key: '__proto__' },
+    reply: 'stored',
+  },
+  crdtCluster: {
+    cluster: crdtCluster({ data: orSet, servers: 1 }),
+    client: crdtSession,
+    request: { type: 'update', update: { f: 'add', value: 'a' } },
+    reply: 'updated',
+  },
+  loadBalancingCluster: {
+    cluster: loadBalancingCluster({ balancer: { healthChecks: {} } }),
+    client: balancerClient,
+    request: { type: 'request', key: 'a' },
+    reply: 'response',
+  },
+  mapReduceCluster: {
+    cluster: mapReduceCluster({
+      files: { '/in': ['a b'] },
+      jobs: [wordCount({ input: '/in', output: '/out' })],
+    }),
+    client: hdfsClient,
+    request: { type: 'read', path: '/in' },
+    reply: 'records',
+  },
+  searchCluster: {
+    cluster: searchCluster({ documents: sampleDocuments(5) }),
+    client: searchClient,
+    request: { type: 'search', text: 'fox' },
+    reply: 'result',
+  },
+  sparkCluster: {
+    cluster: sparkCluster({
+      files: { '/in': ['a b'] },
+      applications: [{ name: 'count', program: (sc) => sc.textFile('/in').count() }],
+    }),
+    client: hdfsClient,
+    request: { type: 'read', path: '/in' },
+    reply: 'records',
+  },
   zookeeperCluster: {
     cluster: zookeeperCluster(),
     client: zookeeperClient,
@@ -114,4 +163,10 @@ describe.each(Object.entries(systems))('%s', (name, system) => {
   it('is in the manual', () => {
     expect(readFileSync('docs/systems/README.md', 'utf8')).toContain(`| \`${name}(`)
   })
+})
+
+it('authenticationCluster has the same shape, with the options of an endpoint as its client', () => {
+  const { nodes, servers, client } = authenticationCluster({ secrets: ['a'], servers: 2 })
+  expect([Object.keys(nodes), client]).toEqual([servers, { secrets: ['a'] }])
+  expect(() => authenticationCluster({ secrets: ['a'], servers: 1 })).toThrow('servers')
 })

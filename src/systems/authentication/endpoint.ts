@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import { hmac } from '../../node/hmac.ts'
@@ -120,8 +121,9 @@ export function sealWithRules<Content extends AnyMessage>(
   content: Content,
 ): Sealed<Content> {
   const { self: from, keyId, sent } = endpoint
-  sent[to] = (sent[to] ?? 0) + 1
-  const message = { type: 'sealed', from, to, keyId, number: sent[to], content } as const
+  const number = (getField(sent, to) ?? 0) + 1
+  setField(sent, to, number)
+  const message = { type: 'sealed', from, to, keyId, number, content } as const
   return { ...message, tag: computeTag(activeRules, endpoint, message) }
 }
 
@@ -155,8 +157,8 @@ function checkReplayWindow(
   { inbound, windowSize }: Endpoint,
   { from, keyId, number }: Sealed,
 ): SealVerdict {
-  inbound[from] ??= { ...newWindow(), firstUnderKey: {} }
-  const window = inbound[from]
+  const window: Inbound = getField(inbound, from) ?? { ...newWindow(), firstUnderKey: {} }
+  setField(inbound, from, window)
   if (
     Object.entries(window.firstUnderKey).some(
       ([laterKeyId, first]) => +laterKeyId > keyId && number >= first,

@@ -7,6 +7,7 @@ import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import type { MachineOptions } from '../../node/machine.ts'
 import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
 import {
   checkFactor,
   resolveSchedulerSettings,
@@ -78,6 +79,9 @@ export interface BatchCluster<Masters, WorkerState> {
   readonly files: Readonly<Record<string, readonly unknown[]>>
 }
 
+/** The fields that every system's cluster has. `client` reaches the cluster's HDFS. */
+export type BatchSystem = Omit<SystemCluster<HdfsClientOptions>, 'nodes'>
+
 export type BatchSettings = SchedulerSettings &
   WorkerSettings &
   Required<Pick<BatchClusterOptions, 'scale' | 'speed' | 'taskOverhead' | 'maxAttempts'>> & {
@@ -129,7 +133,8 @@ export function createBatchCluster<Name extends NodeId, Master, WorkerState>(
   jobs: readonly Submission[],
   master: Name,
   createNodes: (settings: BatchSettings) => readonly [NodeSpec<Master>, NodeSpec<WorkerState>],
-): BatchCluster<Record<Name, NodeSpec<Master>>, WorkerState> {
+): BatchCluster<Record<Name, NodeSpec<Master>>, WorkerState> &
+  Pick<BatchSystem, 'servers' | 'client'> {
   const { racks = 2, machinesPerRack = 2, cpus = 2, memory = cpus, scale = 1 } = options
   const { speed = megabytes(50), taskOverhead = ms(100), maxAttempts = 4 } = options
   const capacity = { cpus, memory }
@@ -178,8 +183,9 @@ export function createBatchCluster<Name extends NodeId, Master, WorkerState>(
     ...Object.fromEntries(workers.map((id) => [id, workerSpec])),
     ...hdfs.nodes,
   }
-  return { nodes, machines, workers, files } as BatchCluster<
+  const cluster = { nodes, machines, workers, files } as BatchCluster<
     Record<Name, NodeSpec<Master>>,
     WorkerState
   >
+  return { ...cluster, servers: Object.keys(nodes), client: hdfs.client }
 }

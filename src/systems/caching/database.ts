@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Context, NodeId } from '../../node/context.ts'
@@ -87,14 +88,14 @@ export const database: NodeFactory<Database, DatabaseOptions> = withParsedOption
     steady: ['ship'],
     pool: ({ slots }) => ({ slots }),
     boot(state, ctx) {
-      for (const [index, { key }] of state.log.entries()) state.versions[key] = index + 1
+      for (const [index, { key }] of state.log.entries()) setField(state.versions, key, index + 1)
       ship(state, ctx)
     },
     on: {
       read: (_state, { id, key }, ctx) => ctx.work(ctx.options.work, { type: 'looked', id, key }),
       // The node's own message when a read's service time has elapsed.
       looked: ({ versions }, { id, key }, ctx) =>
-        ctx.reply({ type: 'row', id, version: versions[key] ?? 0 }),
+        ctx.reply({ type: 'row', id, version: getField(versions, key) ?? 0 }),
       write(state, { id, key, marker }, ctx) {
         if (state.isReplica)
           throw new UsageError(
@@ -122,7 +123,7 @@ export const database: NodeFactory<Database, DatabaseOptions> = withParsedOption
 )
 
 function append(state: Database, write: LoggedWrite, ctx: Ctx): void {
-  state.versions[write.key] = state.log.push(write)
+  setField(state.versions, write.key, state.log.push(write))
   if (!state.isShipping) ctx.after(ctx.options.shipEvery, 'ship')
   state.isShipping = true
 }

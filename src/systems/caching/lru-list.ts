@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 
 /** A cache entry. */
@@ -35,7 +36,7 @@ export function put(
 ): void {
   const { version, expiresAt, isDeleted } = item
   remove(items, key)
-  items.byKey[key] = { version, expiresAt, isDeleted, older: items.newest, newer: null }
+  setField(items.byKey, key, { version, expiresAt, isDeleted, older: items.newest, newer: null })
   if (items.newest === null) items.oldest = key
   else items.byKey[items.newest]!.newer = key
   items.newest = key
@@ -43,7 +44,7 @@ export function put(
 }
 
 export function remove(items: Items, key: string): void {
-  const item = items.byKey[key]
+  const item = getField(items.byKey, key)
   if (item === undefined) return
   const { older, newer } = item
   if (older === null) items.oldest = newer

@@ -1,3 +1,4 @@
+import { getField, setField } from '../../data/kind.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -107,12 +108,12 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
       peek: (state, { id, key }, ctx) =>
         ctx.reply(tryHit(state, id, key, ctx) ?? { type: 'miss', id }),
       set(state, { key, version, token }, ctx) {
-        if (ctx.options.rules.acceptsSet(state.leases[key]?.token === token))
+        if (ctx.options.rules.acceptsSet(getField(state.leases, key)?.token === token))
           store(state, key, version, ctx)
         else ctx.note('a set is refused')
       },
       add(state, { id, key, version }, ctx) {
-        const isHeldOff = ctx.steadyNow < (state.heldOffUntil[key] ?? ctx.steadyNow)
+        const isHeldOff = ctx.steadyNow < (getField(state.heldOffUntil, key) ?? ctx.steadyNow)
         const isAdded =
           getUnexpiredItem(state, key, ctx)?.isDeleted !== false &&
           ctx.options.rules.acceptsAdd(isHeldOff)
@@ -125,10 +126,10 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
         ctx.reply({ type: 'done', id })
       },
       mark(state, { id, key, marker }, ctx) {
-        state.markers[key] = [
+        setField(state.markers, key, [
           ...getActiveMarkers(state, key, ctx),
           { name: marker, until: ctx.steadyNow + ctx.options.markerFor },
-        ]
+        ])
         ctx.reply({ type: 'done', id })
       },
       log(state, { after, writes }, ctx) {
@@ -136,10 +137,9 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
         // gone.
         for (const { key, marker } of writes.slice(Math.max(0, state.position - after))) {
           invalidate(state, key, ctx)
-          if (key in state.markers)
-            state.markers[key] = getActiveMarkers(state, key, ctx).filter(
-              ({ name }) => name !== marker,
-            )
+          if (!Object.hasOwn(state.markers, key)) continue
+          const others = getActiveMarkers(state, key, ctx).filter(({ name }) => name !== marker)
+          setField(state.markers, key, others)
         }
         state.position = Math.max(state.position, after + writes.length)
         ctx.reply({ type: 'caughtUp', position: state.position })
@@ -150,13 +150,13 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
 )
 
 function getUnexpiredItem({ items }: Memcached, key: string, ctx: Ctx): Item | undefined {
-  const expiresAt = items.byKey[key]?.expiresAt ?? null
+  const expiresAt = getField(items.byKey, key)?.expiresAt ?? null
   if (expiresAt !== null && expiresAt <= ctx.steadyNow) remove(items, key)
-  return items.byKey[key]
+  return getField(items.byKey, key)
 }
 
 function getActiveMarkers({ markers }: Memcached, key: string, ctx: Ctx) {
-  return markers[key]?.filter(({ until }) => until > ctx.steadyNow) ?? []
+  return getField(markers, key)?.filter(({ until }) => until > ctx.steadyNow) ?? []
 }
 
 function tryHit(state: Memcached, id: number, key: string, ctx: Ctx): CachingMessage | null {
@@ -172,13 +172,18 @@ function tryHit(state: Memcached, id: number, key: string, ctx: Ctx): CachingMes
 
 function leaseOrWait(state: Memcached, id: number, key: string, ctx: Ctx): CachingMessage {
   const at = ctx.steadyNow
-  const lease = state.leases[key]
+  const lease = getField(state.leases, key)
   const isMarked = getActiveMarkers(state, key, ctx).length > 0
   if (!ctx.options.rules.grantsLease(lease !== undefined && at - lease.at < state.leaseFor))
-    return { type: 'wait', id, stale: state.items.byKey[key]?.version ?? null, isMarked }
+    return { type: 'wait', id, stale: getField(state.items.byKey, key)?.version ?? null, isMarked }
   // Random, because a counter would restart after a crash and revalidate old tokens.
   const token = ctx.random.int(1, Number.MAX_SAFE_INTEGER)
-  state.leases[key] = { token, at, since: lease?.since ?? at, granted: (lease?.granted ?? 0) + 1 }
+  setField(state.leases, key, {
+    token,
+    at,
+    since: lease?.since ?? at,
+    granted: (lease?.granted ?? 0) + 1,
+  })
   state.lastKey = key
   return { type: 'lease', id, token, isMarked }
 }
@@ -197,7 +202,7 @@ function store(state: Memcached, key: string, version: number, ctx: Ctx): void {
 
 function invalidate(state: Memcached, key: string, ctx: Ctx): void {
   delete state.leases[key]
-  state.heldOffUntil[key] = ctx.steadyNow + ctx.options.holdOff
+  setField(state.heldOffUntil, key, ctx.steadyNow + ctx.options.holdOff)
   const item = getUnexpiredItem(state, key, ctx)
   if (item === undefined || item.isDeleted) return
   item.isDeleted = true

@@ -13,6 +13,15 @@ export interface LoggedWrite {
 
 /** Messages between web servers, caches and databases. A response carries its request's `id`. */
 export type CachingMessage =
+  /** Asks a web server to read a key through its cache. */
+  | { type: 'load'; key: string }
+  /** `isStale`: the value was recently deleted, and the server has `acceptsStale`. */
+  | { type: 'loaded'; key: string; version: number; isStale: boolean }
+  /** Asks a web server to write a key and delete it from its cache. */
+  | { type: 'store'; key: string }
+  | { type: 'stored'; key: string; version: number }
+  /** The database did not respond. A `store` may still take effect. */
+  | { type: 'timedOut'; key: string }
   | { type: 'get'; id: number; key: string }
   /** A get that takes no lease. */
   | { type: 'peek'; id: number; key: string }

@@ -1,53 +1,66 @@
-import { createMemoryProperty, type Property } from '../../checkers/property.ts'
+import {
+  type ConfiguredNodeView,
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../checkers/property.ts'
+import { getField, setField } from '../../data/kind.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { type Database, database } from './database.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import { type Database, type DatabaseOptions, database } from './database.ts'
 import { type Memcached, memcached } from './memcached.ts'
 import { type WebServer, webServer } from './web-server.ts'
 
 /** The order of writes to each key, from the longest database log seen so far. */
 interface WriteOrder {
-  length: number
+  /** The key of each write. */
+  keys: string[]
   latest: Record<string, number>
   /** The version that replaced `key@version`. */
   next: Record<string, number>
 }
 
-const createWriteOrder = (): WriteOrder => ({ length: 0, latest: {}, next: {} })
+const createWriteOrder = (): WriteOrder => ({ keys: [], latest: {}, next: {} })
 
 function recordNewWrites(writes: WriteOrder, { log }: Database): null {
-  while (writes.length < log.length) {
-    const { key } = log[writes.length++]!
-    writes.next[`${key}@${writes.latest[key] ?? 0}`] = writes.length
-    writes.latest[key] = writes.length
+  while (writes.keys.length < log.length) {
+    const { key } = log[writes.keys.length]!
+    const version = writes.keys.push(key)
+    writes.next[`${key}@${getField(writes.latest, key) ?? 0}`] = version
+    setField(writes.latest, key, version)
   }
   return null
 }
 
 /**
- * No cache stores a value after the invalidation of a later write has reached it through the log.
+ * No cache stores or keeps a value after the invalidation of a later write has reached it through the log.
  */
 export const noStaleSet: Property = createMemoryProperty(
   'no stale set',
   [database.kind, memcached.kind],
   {
-    memory: createWriteOrder,
+    memory: () => ({ writes: createWriteOrder(), checkedPositions: {} as Record<string, number> }),
     observer:
       () =>
-      (writes, rawState, { id }) => {
+      ({ writes, checkedPositions }, rawState, { id }) => {
         const state = rawState as Database | Memcached
         if ('log' in state) return recordNewWrites(writes, state)
         // `lastKey` is the key most recently stored, and `position` how much of the log the cache
         // has applied.
         const { lastKey, items, position } = state
-        const item = items.byKey[lastKey]
-        if (item === undefined || item.isDeleted || position === 0) return null
-        const next = writes.next[`${lastKey}@${item.version}`]
-        return (
-          next === undefined ||
-          next > position ||
-          `${id} has version ${item.version} of ${lastKey}, after the invalidation for version ${next}`
-        )
+        const invalidatedKeys = writes.keys.slice(checkedPositions[id] ?? 0, position)
+        checkedPositions[id] = position
+        let result: true | null = null
+        for (const key of position === 0 ? [] : [lastKey, ...invalidatedKeys]) {
+          const item = getField(items.byKey, key)
+          if (item === undefined || item.isDeleted) continue
+          const next = writes.next[`${key}@${item.version}`]
+          if (next !== undefined && next <= position)
+            return `${id} has version ${item.version} of ${key}, after the invalidation for version ${next}`
+          result = true
+        }
+        return result
       },
   },
 )
@@ -65,8 +78,9 @@ export const oneFillAtATime: Property = createMemoryProperty(
       () =>
       (_memory, state, { id }) => {
         const { leases, lastKey, leaseFor } = state as Memcached
-        if (leases[lastKey] === undefined) return null
-        const { granted, since, at } = leases[lastKey]
+        const lease = getField(leases, lastKey)
+        if (lease === undefined) return null
+        const { granted, since, at } = lease
         return (
           (granted - 1) * leaseFor <= at - since ||
           `${id} gave out ${granted} tokens for ${lastKey} in ${formatTime(at - since)}`
@@ -120,7 +134,7 @@ export function readersSeeTheLastWrite(within: Micros): Property {
         now: Micros,
       ) => {
         const startedAt = now - took
-        if (startedAt - healedAt <= within || !(key in writes.latest)) return null
+        if (startedAt - healedAt <= within || !Object.hasOwn(writes.latest, key)) return null
         checkedCount++
         const next = writes.next[`${key}@${version}`]
         const age = next === undefined ? 0 : startedAt - writtenAt[next - 1]!
@@ -148,3 +162,44 @@ export function readersSeeTheLastWrite(within: Micros): Property {
     },
   }
 }
+
+/** A read returns version 0 or a version that was written to its own key. */
+export const readsReturnWrittenVersions: Property = {
+  ...createMemoryProperty('reads return written versions', [webServer.kind], {
+    memory: () => ({}),
+    observer(nodes) {
+      const databases = filterByKind(nodes, database)
+      return (_memory, state, { id }) => {
+        const { lastRead } = state as WebServer
+        if (lastRead === null || lastRead.version === 0) return null
+        const { key, version } = lastRead
+        return (
+          databases.some(({ state: { log } }) => log[version - 1]?.key === key) ||
+          `${id} read version ${version} of ${key}, which is not a write to that key`
+        )
+      }
+    },
+  }),
+  optionalKinds: [webServer.kind],
+}
+
+/** Every write made before `healAt` is confirmed by each database's caches and replicas. */
+export const invalidationsArrive: Property = createRecoveryProperty(
+  'invalidations arrive',
+  (nodes) => {
+    const databases = filterByKind(nodes, database) as ConfiguredNodeView<
+      Database,
+      Required<DatabaseOptions>
+    >[]
+    const written = Math.max(...databases.map(({ state }) => state.log.length))
+    return () => {
+      for (const { id, state, options } of databases)
+        for (const follower of [...options.caches, ...options.replicas]) {
+          const confirmed = state.confirmed[follower] ?? 0
+          if (confirmed < written)
+            return `${follower} has confirmed ${confirmed} of ${written} writes to ${id}`
+        }
+      return true
+    }
+  },
+)

@@ -13,8 +13,11 @@ export interface WebServerOptions extends KeyOptions {
   readonly caches: readonly NodeId[]
   /** The database of its region. */
   readonly database: NodeId
-  /** The arrival process of reads and writes, such as `poisson(100)`. */
-  readonly arrivals: Arrivals
+  /**
+   * The arrival process of its own reads and writes, such as `poisson(100)`. Without it, the server
+   * handles only `load` and `store` requests.
+   */
+  readonly arrivals?: Arrivals
   /**
    * The share of writes, in parts per million.
    * @defaultValue 5%
@@ -72,7 +75,7 @@ function parseServerPool(value: unknown, where: string): (key: string) => NodeId
 const parseOptions = is.settings({
   caches: parseServerPool,
   database: is.name(),
-  arrivals: checkArrivals(),
+  arrivals: is.nullable(checkArrivals()),
   writes: is.perMillion({ default: 50_000 }),
   keys: is.integer({ default: 10 }),
   skew: is.oneOf([0, 1, 2], 0),

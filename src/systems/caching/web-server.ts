@@ -1,8 +1,10 @@
+import { getField, setField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { Context, NodeId } from '../../node/context.ts'
+import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
+import * as is from '../../options/checks.ts'
 import { startRequestIdRange } from '../../problems/request-ids.ts'
 import type { CachingMessage } from './messages.ts'
 import {
@@ -14,6 +16,8 @@ import {
 /** A read in progress. */
 export interface CachedRead {
   readonly key: string
+  /** The sender of the `load` request; absent for the server's own arrivals. */
+  readonly caller?: Caller
   /** Start time on the monotonic clock, in µs. */
   readonly since: Micros
   /** The version of this server's last write that had completed when the read began. */
@@ -29,6 +33,8 @@ export interface CachedRead {
 /** A write in progress. */
 export interface CachedWrite {
   readonly key: string
+  /** The sender of the `store` request; absent for the server's own arrivals. */
+  readonly caller?: Caller
   /**
    * The name of the remote marker that sends the key's reads to the master until the write is
    * replicated.
@@ -52,12 +58,16 @@ export interface WebServer {
   lastRead: { id: number; key: string; version: number; ownVersion: number; took: Micros } | null
 }
 
+const validateKey = is.string()
+
+type Request = Pick<CachedRead, 'key' | 'caller'>
 type Timeout = 'arrival' | 'read' | 'write'
 type Ctx = Context<CachingMessage, WebServerSettings, Timeout>
 
 /**
  * A client of a look-aside cache: it fills on a miss and deletes on a write. For each read it
  * records the metrics `latency` and `database reads` (100 if it went to a database, else 0).
+ * Embedded with `part`, it serves the `load` and `store` requests of your own node.
  */
 export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOptions(
   defineNode<WebServer, CachingMessage, WebServerSettings, Timeout>('web-server', {
@@ -73,9 +83,13 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
     steady: ['read', 'write'],
     boot(state, ctx) {
       startRequestIdRange(state)
-      ctx.after(ctx.options.arrivals, 'arrival')
+      if (ctx.options.arrivals !== null) ctx.after(ctx.options.arrivals, 'arrival')
     },
     on: {
+      load: (state, { key }, ctx) =>
+        startRead(state, { key: validateKey(key, 'load.key'), caller: ctx.caller }, ctx),
+      store: (state, { key }, ctx) =>
+        startWrite(state, { key: validateKey(key, 'store.key'), caller: ctx.caller }, ctx),
       hit: createReadHandler((state, read, { version }, ctx) => {
         if (read.step === 'get') finishRead(state, read, version, ctx)
         else
@@ -100,7 +114,7 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
       wait: createReadHandler((state, read, { stale, isMarked }, ctx) => {
         if (stale !== null && ctx.options.acceptsStale) {
           ctx.note('a stale value is served')
-          recordMetrics(read, ctx)
+          endRead(read, { type: 'loaded', key: read.key, version: stale, isStale: true }, ctx)
         } else if (read.waits++ < ctx.options.waits) {
           ctx.note('a reader waits for a fill')
           beginReadStep(state, read, 'wait', ctx)
@@ -132,33 +146,35 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
 )
 
 function onArrival(state: WebServer, ctx: Ctx): void {
-  const { arrivals, drawKey, writes, caches, master, remoteMarkers, rules } = ctx.options
+  const { arrivals, drawKey, writes } = ctx.options
   const key = drawKey(ctx.random)
-  ctx.after(arrivals, 'arrival')
-  if (ctx.random.chance(writes)) {
-    const marker = master !== null && remoteMarkers ? `${ctx.self}#${++state.lastId}` : null
-    const steps = rules.stepsOfWrite()
-    startNextWriteStep(
-      state,
-      { key, marker, steps: marker === null ? [...steps] : ['mark', ...steps], version: 0 },
-      ctx,
-    )
-  } else {
-    const ownVersion = state.ownVersions[key] ?? 0
-    sendGet(
-      state,
-      {
-        key,
-        since: ctx.steadyNow,
-        ownVersion,
-        step: 'get',
-        cache: caches(key),
-        token: null,
-        waits: 0,
-      },
-      ctx,
-    )
+  ctx.after(arrivals!, 'arrival')
+  if (ctx.random.chance(writes)) startWrite(state, { key }, ctx)
+  else startRead(state, { key }, ctx)
+}
+
+function startWrite(state: WebServer, request: Request, ctx: Ctx): void {
+  const { master, remoteMarkers, rules } = ctx.options
+  const marker = master !== null && remoteMarkers ? `${ctx.self}#${++state.lastId}` : null
+  const steps = rules.stepsOfWrite()
+  startNextWriteStep(
+    state,
+    { ...request, marker, steps: marker === null ? [...steps] : ['mark', ...steps], version: 0 },
+    ctx,
+  )
+}
+
+function startRead(state: WebServer, request: Request, ctx: Ctx): void {
+  const read: CachedRead = {
+    ...request,
+    since: ctx.steadyNow,
+    ownVersion: getField(state.ownVersions, request.key) ?? 0,
+    step: 'get',
+    cache: ctx.options.caches(request.key),
+    token: null,
+    waits: 0,
   }
+  sendGet(state, read, ctx)
 }
 
 /**
@@ -217,7 +233,7 @@ function onReadTimeout(state: WebServer, ctx: Ctx, id: string): void {
   if (read.step === 'wait') sendGet(state, read, ctx)
   else if (read.step === 'database') {
     ctx.note('a read fails')
-    recordMetrics(read, ctx)
+    endRead(read, { type: 'timedOut', key: read.key }, ctx)
   } else if (read.step === 'get' && gutterServer !== read.cache) {
     // The Gutter pool holds fallback cache servers.
     ctx.note('Gutter stands in')
@@ -229,20 +245,27 @@ function onReadTimeout(state: WebServer, ctx: Ctx, id: string): void {
 function finishRead(state: WebServer, read: CachedRead, version: number, ctx: Ctx): void {
   const { key, ownVersion, since } = read
   state.lastRead = { id: ++state.lastId, key, version, ownVersion, took: ctx.steadyNow - since }
-  recordMetrics(read, ctx)
+  endRead(read, { type: 'loaded', key, version, isStale: false }, ctx)
 }
 
-function recordMetrics({ since, step }: CachedRead, ctx: Ctx): void {
+/** Records the read's metrics, and replies to its caller if it has one. */
+function endRead({ since, step, caller }: CachedRead, reply: CachingMessage, ctx: Ctx): void {
+  if (caller !== undefined) ctx.replyTo(caller, reply)
   ctx.measure('latency', ctx.steadyNow - since, 'µs')
   ctx.measure('database reads', step === 'database' ? 100 : 0, '%')
 }
 
 function startNextWriteStep(state: WebServer, write: CachedWrite, ctx: Ctx): void {
   const { caches, master, database, cacheTimeout, databaseTimeout } = ctx.options
-  const { key, marker, version } = write
+  const { key, marker, version, caller } = write
   const type = write.steps.shift()
   if (type === undefined) {
-    state.ownVersions[key] = Math.max(state.ownVersions[key] ?? 0, version)
+    setField(state.ownVersions, key, Math.max(getField(state.ownVersions, key) ?? 0, version))
+    if (caller !== undefined)
+      ctx.replyTo(
+        caller,
+        version > 0 ? { type: 'stored', key, version } : { type: 'timedOut', key },
+      )
     return
   }
   const id = ++state.lastId

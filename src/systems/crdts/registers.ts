@@ -33,7 +33,7 @@ export function lwwRegister(
     // A write must supersede what its replica has seen, even if the clock stalls or goes back.
     delta: (own, { value }, { replica, now }) => ({
       value,
-      at: Math.max(now, (own?.at ?? -1) + 1),
+      at: own === null ? now : Math.max(now, own.at + 1),
       by: replica,
     }),
     merge: (own, other) => (supersedes(other, own) ? other : own),

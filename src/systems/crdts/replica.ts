@@ -5,6 +5,7 @@ import type { NodeView, Property } from '../../checkers/property.ts'
 import { allEqual } from '../../checkers/replicas/all-equal.ts'
 import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
+import { getField, setField } from '../../data/kind.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -67,6 +68,8 @@ export type CrdtMessage =
   /** The client chooses `id`, which deduplicates retries. */
   | { readonly type: 'update'; readonly id: string; readonly update: unknown }
   | { readonly type: 'updated'; readonly id: string }
+  | { readonly type: 'read'; readonly id: string }
+  | { readonly type: 'value'; readonly id: string; readonly value: unknown }
   | {
       readonly type: 'gossip'
       readonly data: unknown
@@ -103,7 +106,7 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
   },
   on: {
     update(state, { id, update }, ctx) {
-      if (state.known[id] === undefined) {
+      if (getField(state.known, id) === undefined) {
         const author = { replica: ctx.self, now: ctx.now }
         const type = getDataType(ctx)
         const delta = type.delta(state.data, update, author)
@@ -112,6 +115,8 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
       }
       ctx.reply({ type: 'updated', id })
     },
+    read: ({ data }, { id }, ctx) =>
+      ctx.reply({ type: 'value', id, value: getDataType(ctx).value(data) }),
     gossip(state, { data, known, knows, since, upTo }, ctx) {
       state.othersKnow[ctx.from] = knows
       const lastReceivedDelta = state.heard[ctx.from] ?? -1
@@ -125,7 +130,8 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
       const { deltas, gossipEvery } = ctx.options
       const { data, known, fresh, told } = state
       const knows = getVersionVector(state)
-      if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
+      if (ctx.peers.length === 0) state.fresh = null
+      else if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
         // With a single peer, avoid randomness so that the scenario can be model-checked.
         const peer = ctx.peers.length === 1 ? ctx.peers[0]! : ctx.randomPeer()
         ctx.send(peer, {
@@ -154,15 +160,14 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
   },
 })
 
-const checkOptions = is.options<CrdtOptions>(
-  {
-    data: is.satisfying('a type, such as orSet', (data) => typeof data === 'function'),
-    gossipEvery: is.time(),
-    deltas: is.boolean(),
-    bug: is.anything,
-  },
-  ['data'],
-)
+export const replicaShape: is.Shape<CrdtOptions> = {
+  data: is.satisfying('a type, such as orSet', (data) => typeof data === 'function'),
+  gossipEvery: is.time(),
+  deltas: is.boolean(),
+  bug: is.anything,
+}
+
+const checkOptions = is.options<CrdtOptions>(replicaShape, ['data'])
 
 /**
  * A replica of a conflict-free replicated data type. All such nodes in a scenario replicate the
@@ -205,11 +210,11 @@ function mergeUpdates(
   ctx: Ctx,
 ): void {
   const type = getDataType(ctx)
-  const newUpdates = known.filter(({ id }) => state.known[id] === undefined)
+  const newUpdates = known.filter(({ id }) => getField(state.known, id) === undefined)
   const ids = newUpdates.map(({ id }) => id)
   state.data = type.merge(state.data, data)
   for (const update of newUpdates) {
-    state.known[update.id] = update
+    setField(state.known, update.id, update)
     const authored = (state.made[update.replica] ??= [])
     authored.push(update.id)
   }

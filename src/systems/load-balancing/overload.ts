@@ -23,11 +23,13 @@ export function recordOutcome(
 function updateBreaker(state: Balancer, attempt: number, isSuccess: boolean, ctx: Ctx): void {
   const { failures, openFor } = ctx.options.breaker!
   const isProbe = state.breaker.probe === attempt
-  // Ignore attempts that were sent before the breaker opened.
-  if (state.breaker.phase !== 'closed' && !isProbe) return
+  // Ignore attempts that were sent before the breaker opened, even if it has closed again since.
+  if (state.breaker.phase === 'closed' ? attempt <= state.breakerClosedAfter : !isProbe) return
   if (isSuccess) {
     state.breaker = { phase: 'closed', failures: 0, probe: null }
-    if (isProbe) ctx.note('a breaker closes')
+    if (!isProbe) return
+    state.breakerClosedAfter = state.lastId
+    ctx.note('a breaker closes')
   } else if (isProbe || ++state.breaker.failures >= failures) {
     state.breaker = { phase: 'open', failures: 0, probe: null }
     ctx.note(isProbe ? 'a breaker opens again' : 'a breaker opens')

@@ -1,18 +1,17 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import type { NodeSpec } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import {
-  type BatchCluster,
   type BatchClusterOptions,
+  type BatchSystem,
   clusterValidators,
   createBatchCluster,
 } from '../batch/cluster.ts'
-import type { BatchWorker } from '../batch/worker-state.ts'
 import { type MapReduceBug, mapReduceBugs } from './bugs.ts'
 import { getInputPaths, type MapReduceJob, mapReduceJob } from './job.ts'
 import { masterNode } from './master.ts'
-import type { MapReduceMaster } from './state.ts'
+import { everyJobSucceeds, mapReduceSafety } from './properties.ts'
+import type { MapReduceCluster } from './state.ts'
 import { workerNode } from './worker.ts'
 
 /** Options of `mapReduceCluster`. */
@@ -27,12 +26,6 @@ export interface MapReduceOptions extends BatchClusterOptions {
   readonly bug?: MapReduceBug
 }
 
-/** The nodes and machines of MapReduce on HDFS, for a scenario. */
-export interface MapReduceCluster
-  extends BatchCluster<{ readonly master: NodeSpec<MapReduceMaster> }, BatchWorker> {
-  readonly jobs: readonly MapReduceJob[]
-}
-
 const validateShare = is.satisfying(
   'a share from 0 to 1, such as 0.8',
   (value) => typeof value === 'number' && value >= 0 && value <= 1,
@@ -42,7 +35,7 @@ const validateShare = is.satisfying(
  * Builds a master, and workers beside the DataNodes of an HDFS.
  * @throws UsageError if the options are invalid.
  */
-export function mapReduceCluster(options: MapReduceOptions): MapReduceCluster {
+export function mapReduceCluster(options: MapReduceOptions): MapReduceCluster & BatchSystem {
   const validators = {
     ...clusterValidators,
     jobs: is.list(is.anything),
@@ -62,7 +55,8 @@ export function mapReduceCluster(options: MapReduceOptions): MapReduceCluster {
     }
     return [masterNode(settings), workerNode(settings)]
   })
-  return { ...cluster, jobs }
+  const safety = mapReduceSafety({ ...cluster, jobs })
+  return { ...cluster, jobs, safety, liveness: [everyJobSucceeds] }
 }
 
 const listPathAndAncestors = (path: string): string[] =>

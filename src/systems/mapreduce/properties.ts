@@ -11,7 +11,6 @@ import {
 } from '../batch/properties.ts'
 import { createChunk, flatten } from '../batch/records.ts'
 import { describeMismatch } from '../batch/result-comparison.ts'
-import type { MapReduceCluster } from './cluster.ts'
 import { getInputPaths } from './job.ts'
 import { mapReduceMaster } from './master.ts'
 import {
@@ -21,7 +20,7 @@ import {
   runSequentially,
   shuffledRecords,
 } from './operators.ts'
-import type { MapReduceMaster } from './state.ts'
+import type { MapReduceCluster, MapReduceMaster } from './state.ts'
 import { mapReduceWorker } from './worker.ts'
 
 type Nodes = Parameters<typeof readOutputParts>[0]

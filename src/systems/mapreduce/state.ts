@@ -1,8 +1,10 @@
 import type { Context, NodeId } from '../../node/context.ts'
+import type { NodeSpec } from '../../node/definition.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
-import type { BatchSettings } from '../batch/cluster.ts'
+import type { BatchCluster, BatchSettings } from '../batch/cluster.ts'
 import type { BatchMaster, MasterTimeout } from '../batch/master-state.ts'
 import type { BatchMessage, BatchTask, Split } from '../batch/messages.ts'
+import type { BatchWorker } from '../batch/worker-state.ts'
 import type { MapReduceJob } from './job.ts'
 import type { Counters } from './operators.ts'
 
@@ -51,6 +53,12 @@ export interface MapReduceMaster extends BatchMaster<Counters> {
    * reads. `null` once one of those has failed.
    */
   readonly awaited: (number | null)[]
+}
+
+/** The nodes and machines of MapReduce on HDFS, for a scenario. */
+export interface MapReduceCluster
+  extends BatchCluster<{ readonly master: NodeSpec<MapReduceMaster> }, BatchWorker> {
+  readonly jobs: readonly MapReduceJob[]
 }
 
 export interface MapReduceSettings extends BatchSettings {

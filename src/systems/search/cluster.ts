@@ -1,14 +1,20 @@
 import type { NodeSpec } from '../../node/definition.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import type { SearchClientOptions } from './client.ts'
 import { buildIndex, computeStatistics, type SearchDocument } from './inverted-index.ts'
 import { leafNode } from './leaf.ts'
 import { getShard, resolveSearchOptions, type SearchOptions } from './options.ts'
-import { createSearchProperties, type SearchProperties } from './properties.ts'
+import {
+  createSearchProperties,
+  eachDocumentOnce,
+  eachWriteAppliesOnce,
+  everyShardResponds,
+  type SearchProperties,
+} from './properties.ts'
 import { rootNode } from './root.ts'
 
 /** The nodes of a distributed search, and its properties. */
-export interface SearchCluster extends SearchProperties {
-  readonly nodes: Readonly<Record<string, NodeSpec>>
-}
+export interface SearchCluster extends SearchProperties, SystemCluster<SearchClientOptions> {}
 
 /**
  * A search over sharded documents: the node `root`, and leaves such as `s3r2`, the second replica
@@ -34,5 +40,20 @@ export function searchCluster(
     )
     for (const leaf of leaves[shard]!) nodes[leaf] = leafNode({ shard, index, work })
   }
-  return { nodes, ...createSearchProperties(buildIndex(options.documents, statistics), settings) }
+  const properties = createSearchProperties(buildIndex(options.documents, statistics), settings)
+  return {
+    ...properties,
+    nodes,
+    servers: ['root', ...leaves.flat()],
+    client: { retryEvery: 2 * settings.deadline },
+    safety: [
+      eachDocumentOnce,
+      // Shard-local scores rank differently by design.
+      ...(scoring === 'global' ? [properties.topKOfOneIndex] : []),
+      properties.countsWithinTheirError,
+      eachWriteAppliesOnce,
+      properties.hedgesWithinBudget,
+    ],
+    liveness: [everyShardResponds],
+  }
 }

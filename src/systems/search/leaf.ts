@@ -1,3 +1,4 @@
+import { setField } from '../../data/kind.ts'
 import type { Context, NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { Duration } from '../../node/duration.ts'
@@ -78,7 +79,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
       startNextQuery(state, ctx)
     },
     click(state, click, ctx) {
-      state.clicks[click.id] = click.document
+      setField(state.clicks, click.id, click.document)
       state.lastClick = click.id
       ctx.reply({ type: 'counted', id: click.id })
     },

@@ -7,8 +7,10 @@ import {
   type Property,
   undecided,
 } from '../../checkers/property.ts'
+import { getField, setField } from '../../data/kind.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import { countCategories, type Hit, type InvertedIndex, searchIndex } from './inverted-index.ts'
 import { type SearchLeaf, searchLeaf } from './leaf.ts'
 import type { SearchRequest, SearchResult } from './messages.ts'
@@ -18,6 +20,11 @@ import { hedgeCost } from './state.ts'
 
 const filterSearches = (history: History) =>
   (history as History<SearchRequest, SearchResult>).filter(({ input }) => input?.type === 'search')
+
+const filterAnsweredSince = (history: History, start: Micros) =>
+  filterSearches(history).filter(
+    ({ invokedAt, output }) => invokedAt! >= start && output !== undefined,
+  )
 
 /** `createChecker` is called once per run; the function it returns checks one result. */
 function definePerResultProperty(
@@ -55,11 +62,9 @@ export const eachWriteAppliesOnce: Property = createMemoryProperty(
       (countedBy, state, { id }) => {
         const { lastClick } = state as SearchLeaf
         if (lastClick === null) return null
-        countedBy[lastClick] ??= id
-        return (
-          countedBy[lastClick] === id ||
-          `${lastClick} is counted by ${countedBy[lastClick]} and by ${id}`
-        )
+        const first = getField(countedBy, lastClick) ?? id
+        setField(countedBy, lastClick, first)
+        return first === id || `${lastClick} is counted by ${first} and by ${id}`
       },
   },
 )
@@ -100,13 +105,44 @@ export function answeredWithin(time: Micros): Property {
 }
 
 /**
+ * No search that starts `recovery` µs or more after all faults have ended (`healAt`) gets a result
+ * with a missing shard. It holds only if the leaves respond by the root's deadline.
+ */
+export function resultsAreComplete(recovery: Micros): Property {
+  is.time({ min: 0 })(recovery, 'resultsAreComplete(recovery)')
+  return createRecoveryProperty('results are complete', (_nodes, healedAt) => ({ history }) => {
+    const searches = filterAnsweredSince(history, healedAt + recovery)
+    const partial = searches.find(({ output }) => output!.missing.length > 0)
+    if (partial === undefined) return searches.length > 0 || null
+    return `the search at ${formatTime(partial.invokedAt!)} lacks shard ${partial.output!.missing.join(', ')}`
+  })
+}
+
+/** After `healAt`, no shard is missing from every result. It tolerates overloaded leaves. */
+export const everyShardResponds: Property = createRecoveryProperty(
+  'every shard responds',
+  (_nodes, healedAt) =>
+    ({ history }) => {
+      const results = filterAnsweredSince(history, healedAt).map(({ output }) => output!)
+      if (results.length === 0) return null
+      const dropped = results[0]!.missing.find((shard) =>
+        results.every(({ missing }) => missing.includes(shard)),
+      )
+      return dropped === undefined || `all ${results.length} results lack shard ${dropped}`
+    },
+)
+
+/**
  * Properties that depend on a cluster's documents and options. They ignore shards that a result
  * reports as missing.
  */
 export interface SearchProperties {
   /** The hits equal those of a single index over all documents. */
   readonly topKOfOneIndex: Property
-  /** No count is too high, and none too low by more than `countError`. */
+  /**
+   * No count is too high, none is too low by more than `countError`, and no omitted category is
+   * larger than a reported one by more than that.
+   */
   readonly countsWithinTheirError: Property
   /** The counts equal those of a single index. Summing truncated lists does not guarantee this. */
   readonly countsAreExact: Property
@@ -147,15 +183,20 @@ export function createSearchProperties(
     ),
     countsWithinTheirError: defineComparison(
       'counts are within their error',
-      (expected, _request, { counts, countError }) => {
+      (expected, { categories }, { counts, countError }) => {
         const exact = new Map(countCategories(expected))
         const wrong = counts.find(
           ([name, count]) => !(count <= exact.get(name)! && exact.get(name)! <= count + countError),
         )
-        return (
-          wrong === undefined ||
-          `counts ${wrong[1]} (+${countError}) for ${wrong[0]}, which has ${exact.get(wrong[0]) ?? 0}`
+        if (wrong !== undefined)
+          return `counts ${wrong[1]} (+${countError}) for ${wrong[0]}, which has ${exact.get(wrong[0]) ?? 0}`
+        if (categories === 0) return true
+        const reported = new Map(counts)
+        const cutOff = counts.length < categories ? 0 : Math.min(...reported.values())
+        const omitted = [...exact].find(
+          ([name, count]) => !reported.has(name) && count > cutOff + countError,
         )
+        return omitted === undefined || `omits ${omitted[0]}, which has ${omitted[1]}`
       },
     ),
     countsAreExact: defineComparison('counts are exact', (expected, { categories }, { counts }) => {

@@ -1,18 +1,18 @@
 import type { Bytes } from '../../kernel/bytes.ts'
-import type { NodeSpec } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { submissionOptionChecks } from '../../protocols/scheduling/options.ts'
 import {
-  type BatchCluster,
   type BatchClusterOptions,
+  type BatchSystem,
   clusterValidators,
   createBatchCluster,
 } from '../batch/cluster.ts'
 import { type SparkBug, sparkBugs } from './bugs.ts'
 import { driverNode } from './driver.ts'
-import { executorNode, type SparkExecutor } from './executor.ts'
+import { executorNode } from './executor.ts'
+import type { SparkCluster } from './nodes.ts'
+import { everyApplicationSucceeds, sparkSafety } from './properties.ts'
 import type { SparkApplication } from './session.ts'
-import type { SparkDriver } from './state.ts'
 
 /** Options of `sparkCluster`. */
 export interface SparkOptions extends BatchClusterOptions {
@@ -43,9 +43,6 @@ export interface SparkOptions extends BatchClusterOptions {
   readonly bug?: SparkBug
 }
 
-/** The nodes and machines of Spark on HDFS, for a scenario; its `workers` are the executors. */
-export type SparkCluster = BatchCluster<{ readonly driver: NodeSpec<SparkDriver> }, SparkExecutor>
-
 const validators = {
   ...clusterValidators,
   applications: is.list(is.anything),
@@ -60,7 +57,7 @@ const validators = {
  * Builds a driver, and executors beside the DataNodes of an HDFS.
  * @throws UsageError if the options are invalid.
  */
-export function sparkCluster(options: SparkOptions): SparkCluster {
+export function sparkCluster(options: SparkOptions): SparkCluster & BatchSystem {
   is.options(validators, ['applications'])(options, 'sparkCluster()')
   const {
     applications: jobs,
@@ -74,7 +71,7 @@ export function sparkCluster(options: SparkOptions): SparkCluster {
       application,
       `applications[${index}]`,
     )
-  return createBatchCluster(options, jobs, 'driver', (shared) => {
+  const cluster = createBatchCluster(options, jobs, 'driver', (shared) => {
     const { parallelism = shared.workers * shared.capacity.cpus } = options
     const settings = {
       ...shared,
@@ -87,4 +84,5 @@ export function sparkCluster(options: SparkOptions): SparkCluster {
     }
     return [driverNode(settings), executorNode(settings)]
   })
+  return { ...cluster, safety: sparkSafety(cluster), liveness: [everyApplicationSucceeds] }
 }

@@ -15,11 +15,11 @@ import {
 } from '../batch/properties.ts'
 import { compareKeys, flatten, type Records } from '../batch/records.ts'
 import { describeMismatch } from '../batch/result-comparison.ts'
-import type { SparkCluster } from './cluster.ts'
 import { sparkDriver } from './driver.ts'
 import { sparkExecutor } from './executor.ts'
 import { addSums } from './lineage.ts'
 import { LocalRun } from './local-run.ts'
+import type { SparkCluster } from './nodes.ts'
 import type { EndedAction, SparkDriver, SparkSettings } from './state.ts'
 
 const endedActions = {

@@ -117,3 +117,10 @@ it('an element that was removed wherever it was added does not come back through
   const without = merge(after(a, 'remove', 'a'), b)
   expect(value(merge(after(b, 'remove', 'b'), merge(without, c)))).toEqual([])
 })
+
+it('a last-writer-wins register orders first writes whose clocks are before the epoch', () => {
+  const { delta, merge, value } = lwwRegister()
+  const write = (replica: string, now: number) =>
+    delta(null, { f: 'write', value: replica }, { replica, now })
+  expect(value(merge(write('n1', -9), write('n2', -5)))).toBe('n2')
+})

@@ -1,0 +1,44 @@
+import {
+  type Answer,
+  type Ending,
+  type Property,
+  toViolationMessage,
+  undecided,
+  type WatchedNodes,
+} from '../checkers/property.ts'
+import type { Micros } from '../kernel/time.ts'
+
+/**
+ * Creates a liveness property that compares the end of a run with the moment at which faults end.
+ * `onHealed` records what it needs at that moment and returns the final check, which returns `null`
+ * if the run gave it nothing to check.
+ */
+export function createRecoveryProperty(
+  name: string,
+  onHealed: (nodes: WatchedNodes, healedAt: Micros) => (ending: Ending) => Answer | null,
+): Property {
+  return {
+    name,
+    type: 'eventually',
+    kinds: [],
+    monitor(nodes) {
+      let finalCheck: ReturnType<typeof onHealed> | null = null
+      let checkCount = 0
+      return {
+        healed(now) {
+          finalCheck = onHealed(nodes, now)
+          return null
+        },
+        ended(ending) {
+          if (finalCheck === null) return undecided
+          const answer = finalCheck(ending)
+          if (answer === null) return null
+          if (answer !== true && ending.isCutShort) return undecided
+          checkCount++
+          return toViolationMessage(answer)
+        },
+        exercised: () => checkCount,
+      }
+    },
+  }
+}

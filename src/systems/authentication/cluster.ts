@@ -1,0 +1,52 @@
+import { filterByKind, type Property } from '../../checkers/property.ts'
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { type CorrespondentOptions, correspondent } from './correspondent.ts'
+import type { EndpointOptions } from './endpoint.ts'
+import { authenticity, honestMessagesGetThrough, noReplay } from './properties.ts'
+
+/** Options of `authenticationCluster`: those of each correspondent, and their number. */
+export interface AuthenticationClusterOptions extends CorrespondentOptions {
+  /**
+   * The number of correspondents, at least 2.
+   * @defaultValue 3
+   */
+  readonly servers?: number
+}
+
+/** After `healAt`, every correspondent accepts a new message from each of the others. */
+const channelsRecover: Property = createRecoveryProperty('every channel recovers', (nodes) => {
+  const correspondents = filterByKind(nodes, correspondent)
+  const sentBeforeHealing = correspondents.map(({ state }) => ({ ...state.endpoint.sent }))
+  return () => {
+    for (const [index, { id: from }] of correspondents.entries())
+      for (const { id: to, state } of correspondents) {
+        const highest = state.endpoint.inbound[from]?.highest ?? 0
+        if (to !== from && highest <= (sentBeforeHealing[index]![to] ?? 0))
+          return `${to} has accepted no new message from ${from}`
+      }
+    return true
+  }
+})
+
+/**
+ * Creates the correspondents `n1`, `n2`, …. `client` holds the options for `newEndpoint`.
+ * @throws UsageError if an option is invalid.
+ */
+export function authenticationCluster(
+  options: AuthenticationClusterOptions,
+): SystemCluster<EndpointOptions> {
+  const { servers, ...member } = { ...options }
+  const count = is.integer({ default: 3, min: 2 })(servers, 'authenticationCluster().servers')
+  const nodes = cluster(count, correspondent(member))
+  const { secrets, windowSize } = member
+  return {
+    nodes,
+    servers: Object.keys(nodes),
+    client: { secrets, ...(windowSize !== undefined && { windowSize }) },
+    safety: [authenticity, noReplay, honestMessagesGetThrough],
+    liveness: [channelsRecover],
+  }
+}

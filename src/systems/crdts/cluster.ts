@@ -1,0 +1,91 @@
+import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
+import type { NodeId } from '../../node/context.ts'
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import {
+  type CrdtOptions,
+  type CrdtReplica,
+  crdtReplica,
+  dataMeansItsUpdates,
+  replicaShape,
+  replicasConverge,
+} from './replica.ts'
+import type { CrdtSessionOptions } from './session.ts'
+
+/** Options of `crdtCluster`: those of each replica, and their number. */
+export interface CrdtClusterOptions extends CrdtOptions {
+  /**
+   * The number of replicas.
+   * @defaultValue 3
+   */
+  readonly servers?: number
+}
+
+const checkOptions = is.options<CrdtClusterOptions>({ ...replicaShape, servers: is.integer() }, [
+  'data',
+])
+
+/**
+ * A replica never forgets an update, and has each one once, in its author's order and with all
+ * updates that the author had seen. `dataMeansItsUpdates` relies on these records.
+ */
+const updatesAreCausal: Property = createMemoryProperty(
+  'updates are durable and causally ordered',
+  [crdtReplica.kind],
+  {
+    /** Each replica's version vector at the previous check. */
+    memory: (): Record<NodeId, Record<NodeId, number>> => ({}),
+    observer:
+      () =>
+      (vectors, state, { id }) => {
+        const { made, known } = state as CrdtReplica
+        const checked = (vectors[id] ??= {})
+        const countUpdates = (author: NodeId) => made[author]?.length ?? 0
+        for (const author of Object.keys({ ...checked, ...made })) {
+          const start = checked[author] ?? 0
+          if (countUpdates(author) < start) return `${id} has lost updates of ${author}`
+          for (let index = start; index < countUpdates(author); index++) {
+            const { id: update, saw } = known[made[author]![index]!]!
+            if ((saw[author] ?? 0) !== index) return `${id} has ${update} out of order or twice`
+            const lacking = Object.keys(saw).find((other) => countUpdates(other) < saw[other]!)
+            if (lacking !== undefined)
+              return `${id} has ${update} without an update of ${lacking} that preceded it`
+          }
+          checked[author] = countUpdates(author)
+        }
+        return true
+      },
+  },
+)
+
+/** At the end of the run, every replica has every update that any replica has. */
+const updatesPropagate: Property = createRecoveryProperty(
+  'every update reaches every replica',
+  (nodes) => () => {
+    const replicas = filterByKind(nodes, crdtReplica).filter(({ isThere }) => isThere !== false)
+    const updates = new Set(replicas.flatMap(({ state }) => Object.keys(state.known)))
+    for (const { id, state } of replicas)
+      for (const update of updates)
+        if (!Object.hasOwn(state.known, update)) return `${id} lacks the update ${update}`
+    return true
+  },
+)
+
+/**
+ * Creates the replicas `n1`, `n2`, … of one object. `client` connects to `n1`. For `liveness`,
+ * updates must stop before the run ends.
+ * @throws UsageError if an option is invalid.
+ */
+export function crdtCluster(options: CrdtClusterOptions): SystemCluster<CrdtSessionOptions> {
+  const { servers = 3, ...replica } = checkOptions(options, 'crdtCluster()')
+  const nodes = cluster(servers, crdtReplica(replica))
+  return {
+    nodes,
+    servers: Object.keys(nodes),
+    client: { replica: 'n1' },
+    safety: [dataMeansItsUpdates(replica.data), updatesAreCausal],
+    liveness: [replicasConverge(replica.data), updatesPropagate],
+  }
+}

@@ -1,0 +1,69 @@
+import { cluster } from '../../node/define-node.ts'
+import * as is from '../../options/checks.ts'
+import type { SystemCluster } from '../../problems/system-cluster.ts'
+import { type BackendOptions, backend } from './backend.ts'
+import { balancer } from './balancer.ts'
+import type { BalancerClientOptions } from './client.ts'
+import { balancersRecover, healthFollowsChecks, requestsAreAccountedFor } from './invariants.ts'
+import type { BalancerOptions } from './options.ts'
+import {
+  breakerLetsOneTry,
+  ejectionsAreCapped,
+  loadsAreBounded,
+  onlyFullServersArePassedOver,
+  onlyUsableServersAreChosen,
+  retriesStayWithinBudget,
+  sharesFollowWeights,
+} from './properties.ts'
+
+/** Options of `loadBalancingCluster`. */
+export interface LoadBalancingClusterOptions {
+  /**
+   * The number of backends.
+   * @defaultValue 3
+   */
+  readonly servers?: number
+  /** The options of the balancer. */
+  readonly balancer?: Omit<BalancerOptions, 'servers'>
+  /** The options of each backend. */
+  readonly backend?: BackendOptions
+}
+
+const checkOptions = is.options<LoadBalancingClusterOptions>({
+  servers: is.integer(),
+  balancer: is.record(is.anything),
+  backend: is.record(is.anything),
+})
+
+/**
+ * Creates the balancer `lb` in front of the backends `n1`, `n2`, …. The properties also cover the
+ * scenario's other balancers and backends.
+ * @throws UsageError if an option is invalid.
+ */
+export function loadBalancingCluster(
+  options: LoadBalancingClusterOptions = {},
+): SystemCluster<BalancerClientOptions> {
+  const { servers = 3 } = checkOptions(options, 'loadBalancingCluster()')
+  const backends = cluster(servers, backend(options.backend ?? {}))
+  const nodes = {
+    lb: balancer({ ...options.balancer, servers: Object.keys(backends) }),
+    ...backends,
+  }
+  return {
+    nodes,
+    servers: Object.keys(nodes),
+    client: { to: ['lb'] },
+    safety: [
+      loadsAreBounded,
+      onlyFullServersArePassedOver,
+      onlyUsableServersAreChosen,
+      sharesFollowWeights,
+      ejectionsAreCapped,
+      retriesStayWithinBudget,
+      breakerLetsOneTry,
+      requestsAreAccountedFor,
+      healthFollowsChecks,
+    ],
+    liveness: [balancersRecover],
+  }
+}

@@ -1,0 +1,143 @@
+import {
+  type ConfiguredNodeView,
+  createMemoryProperty,
+  filterByKind,
+  type Property,
+} from '../../checkers/property.ts'
+import type { TraceMonitor } from '../../checkers/trace-property.ts'
+import type { NodeId } from '../../node/context.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
+import { type Backend, type BackendOptions, backend } from './backend.ts'
+import { balancer } from './balancer.ts'
+import type { ServingMessage } from './messages.ts'
+import type { BalancerSettings } from './options.ts'
+import type { Balancer } from './state.ts'
+
+/**
+ * The properties of `loadBalancingCluster` that compare a node with its options. They read a whole
+ * node per event, so their cost grows with the number of servers and requests in flight.
+ */
+
+type BalancerView = ConfiguredNodeView<Balancer, BalancerSettings>
+
+function checkCounters({ id, state, options }: BalancerView): string | true {
+  const attempts = Object.values(state.attempts)
+  if (state.inFlight !== attempts.length)
+    return `${id} counts ${state.inFlight} of its ${attempts.length} attempts in flight`
+  let ejected = 0
+  for (const [server, { inFlight, isEjected }] of Object.entries(state.upstreams)) {
+    const actual = attempts.filter((attempt) => attempt.server === server).length
+    if (inFlight !== actual)
+      return `${id} counts ${inFlight} of its ${actual} attempts at ${server}`
+    if (isEjected) ejected++
+  }
+  if (ejected !== state.ejected)
+    return `${id} counts ${state.ejected} of ${ejected} ejected servers`
+  const limit = options.retry?.attempts ?? 1
+  return (
+    attempts.every((request) => request.attempts <= limit) ||
+    `${id} makes more than ${limit} attempts for one request`
+  )
+}
+
+function checkQueue({
+  id,
+  state: { running, waiting, jobs },
+  options: { slots, queue },
+}: ConfiguredNodeView<Backend, Required<BackendOptions>>): string | true {
+  const isWithinLimits = running <= slots && waiting <= queue
+  const isWorkConserving = waiting === 0 || running === slots
+  const count = Object.keys(jobs).length
+  return (
+    (isWithinLimits && isWorkConserving && count === running + waiting) ||
+    `${id} has ${count} requests: ${running} running in ${slots} slots, and ${waiting} queued`
+  )
+}
+
+/** Counters match the requests that they count, and attempts, slots and queues keep their limits. */
+export const requestsAreAccountedFor: Property = createMemoryProperty(
+  'requests are accounted for',
+  [balancer.kind, backend.kind],
+  {
+    memory: () => ({}),
+    observer: () => (_memory, state, node) =>
+      'upstreams' in (state as object)
+        ? checkCounters(node as BalancerView)
+        : checkQueue(node as Parameters<typeof checkQueue>[0]),
+  },
+)
+
+/**
+ * A balancer considers a server unhealthy once it has left `fall` checks in a row unanswered, and
+ * healthy again only after it has answered `rise` in a row.
+ */
+export const healthFollowsChecks: Property = {
+  name: 'health follows the checks',
+  type: 'always',
+  kinds: [balancer.kind],
+  readsTrace: true,
+  monitor(): TraceMonitor {
+    interface Target {
+      readonly checks: { readonly round: number; isAnswered: boolean }[]
+      wasHealthy: boolean
+    }
+    const targetsByBalancer = new Map<NodeId, Map<NodeId, Target>>()
+    let checkCount = 0
+    return {
+      onSend({ from, to, message: sent }) {
+        const message = sent as ServingMessage
+        if (message.type === 'healthCheck') {
+          const targets = targetsByBalancer.get(from) ?? new Map<NodeId, Target>()
+          const target = targets.get(to) ?? { checks: [], wasHealthy: true }
+          target.checks.push({ round: message.round, isAnswered: false })
+          targetsByBalancer.set(from, targets.set(to, target))
+        } else if (message.type === 'healthy') {
+          const checks = targetsByBalancer.get(to)?.get(from)?.checks
+          const check = checks?.findLast(({ round }) => round === message.round)
+          if (check !== undefined) check.isAnswered = true
+        }
+        return null
+      },
+      changed(node) {
+        const { id, up, state, options } = node as BalancerView
+        if (!up) targetsByBalancer.delete(id)
+        for (const [server, target] of targetsByBalancer.get(id) ?? []) {
+          const { fall, rise } = options.healthChecks!
+          const { checks, wasHealthy } = target
+          target.wasHealthy = state.upstreams[server]!.isHealthy
+          if (!target.wasHealthy) continue
+          checkCount++
+          // The latest check is still pending, so it is not one of the `fall` that have failed.
+          if (checks.length > fall && !checks.slice(-fall - 1).some(({ isAnswered }) => isAnswered))
+            return `${id} considers ${server} healthy after ${fall} unanswered checks`
+          if (!wasHealthy && !checks.slice(-rise).every(({ isAnswered }) => isAnswered))
+            return `${id} restores ${server} before it has answered ${rise} checks in a row`
+        }
+        return null
+      },
+      exercised: () => checkCount,
+    }
+  },
+}
+
+/**
+ * At the end of the run, each balancer has ended the requests that it had at `healAt`, and
+ * considers every running server healthy.
+ */
+export const balancersRecover: Property = createRecoveryProperty('balancers recover', (nodes) => {
+  const balancers = filterByKind(nodes, balancer)
+  const lastIds = balancers.map(({ state }) => state.lastId)
+  return () => {
+    const running = new Set(nodes.filter(({ up }) => up).map(({ id }) => id))
+    for (const [index, { id, state }] of balancers.entries()) {
+      const pending = Object.keys({ ...state.attempts, ...state.backingOff })
+      if (pending.some((attempt) => Number(attempt) <= lastIds[index]!))
+        return `${id} still has a request from before healAt`
+      const unhealthy = state.servers.find(
+        (server) => running.has(server) && state.upstreams[server]?.isHealthy === false,
+      )
+      if (unhealthy !== undefined) return `${id} still considers ${unhealthy} unhealthy`
+    }
+    return true
+  }
+})
