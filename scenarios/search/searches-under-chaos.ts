@@ -1,14 +1,7 @@
 import { chaos, exponential, ms, percent, poisson, scenario, seconds, sometimes } from 'lightcone'
-import {
-  answeredWithin,
-  eachDocumentOnce,
-  eachWriteAppliesOnce,
-  sampleDocuments,
-  searchCluster,
-  searchUsers,
-} from 'lightcone/search'
+import { answeredWithin, sampleDocuments, searchCluster, searchUsers } from 'lightcone/search'
 
-const { nodes, topKOfOneIndex, countsWithinTheirError, hedgesWithinBudget } = searchCluster(
+const { nodes, safety, liveness } = searchCluster(
   {
     documents: sampleDocuments(40),
     shards: 3,
@@ -24,18 +17,11 @@ const { nodes, topKOfOneIndex, countsWithinTheirError, hedgesWithinBudget } = se
 )
 
 export default scenario({
-  title: 'Results are correct for the shards that they cover, whatever fails',
+  title: 'Results are correct for the shards that they cover, under chaos',
   nodes,
   faults: [chaos({ every: ms(100), lastFor: [ms(50), ms(600)] })],
   healAt: ms(1_500),
   until: seconds(2),
-  holds: [
-    topKOfOneIndex,
-    countsWithinTheirError,
-    eachDocumentOnce,
-    eachWriteAppliesOnce,
-    hedgesWithinBudget,
-    answeredWithin(ms(110)),
-  ],
+  holds: [...safety, ...liveness, answeredWithin(ms(110))],
   reaches: [sometimes('a hedge wins'), sometimes('a result is partial')],
 })

@@ -1,13 +1,14 @@
 import { simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { randomMapReduce, randomSpark } from '../systems/batch/random-worlds.ts'
+import mapReduce from '../../scenarios/mapreduce/swarm-test.ts'
+import spark from '../../scenarios/spark/swarm-test.ts'
 
 it.each([
-  ['MapReduce', randomMapReduce],
-  ['Spark', randomSpark],
-])('random %s jobs on random clusters give the single-machine result', (_, createScenario) => {
+  ['MapReduce', mapReduce],
+  ['Spark', spark],
+])('random %s jobs on random clusters give the single-machine result', (_, swarmTest) => {
   for (let seed = 1; seed <= 400; seed++)
-    expect(simulate(createScenario(seed), { seed }), `seed ${seed}`).toMatchObject({
+    expect(simulate(swarmTest, { seed }), `seed ${seed}`).toMatchObject({
       verdict: 'passed',
       violations: [],
     })

@@ -6,6 +6,7 @@ import { renderViewAsText } from '../viewer/render-view-text.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('caching', {
+  'swarm-test': 12,
   'lease-refuses-a-stale-set': 3,
   'herd-waits-for-one-fill': 2,
   'cold-cluster-warms-up': 3,

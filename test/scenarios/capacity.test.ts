@@ -4,7 +4,11 @@ import { mmc } from '../../src/entries/capacity.ts'
 import { ms, simulate, withParameters } from '../../src/index.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
-itPassesScenarios('capacity', { 'scaler-follows-the-day': 2, 'scaler-settles-after-chaos': 5 })
+itPassesScenarios('capacity', {
+  'swarm-test': 12,
+  'scaler-follows-the-day': 2,
+  'scaler-settles-after-chaos': 5,
+})
 
 test('a prediction has the percentiles of its formula, and is left out of an overload', () => {
   const formula = (servers: number) =>

@@ -5,6 +5,7 @@ import { renderViewAsText } from '../viewer/render-view-text.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('load-balancing', {
+  'swarm-test': 12,
   'circuit-breaker-lets-one-try': 2,
   'edge-fails-over-to-another-region': 2,
   'hot-key-spills-over': 2,

@@ -1,6 +1,7 @@
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('mapreduce', {
+  'swarm-test': 12,
   'combiner-saves-the-network': 1,
   'one-slow-disk': 1,
   'skewed-key': 1,

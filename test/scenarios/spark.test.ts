@@ -1,6 +1,7 @@
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('spark', {
+  'swarm-test': 12,
   'cached-parent-skips-a-stage': 1,
   'lineage-rebuilds-what-was-lost': 1,
   'long-lineage-wants-a-checkpoint': 1,

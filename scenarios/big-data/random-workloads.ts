@@ -1,19 +1,33 @@
-import { chaos, crashes, ms, Random, type Scenario, scenario, seconds } from 'lightcone'
+/** Random clusters, jobs and faults for the swarm tests of MapReduce and Spark. */
+import {
+  at,
+  chaos,
+  crash,
+  crashes,
+  isolate,
+  lateMessages,
+  ms,
+  type NodeSpec,
+  pauses,
+  Random,
+  type Scenario,
+  seconds,
+} from 'lightcone'
 import {
   type BatchClusterOptions,
-  everyJobSucceeds,
+  type BatchWorker,
+  type Collector,
+  type MapReduceBug,
   mapReduceCluster,
   mapReduceJob,
-  mapReduceSafety,
 } from 'lightcone/mapreduce'
 import {
   type Action,
-  everyApplicationSucceeds,
   type Pair,
   type Rdd,
+  type SparkBug,
   type SparkContext,
   sparkCluster,
-  sparkSafety,
 } from 'lightcone/spark'
 
 type Row = Pair<number, number>
@@ -33,7 +47,7 @@ function randomCluster(random: Random): BatchClusterOptions {
     speculation: random.chance(1, 2),
     localityWait: random.pick([0, ms(200)]),
     workerTimeout: random.pick([ms(600), seconds(30)]),
-    taskOverhead: random.pick([ms(30), ms(300)]),
+    taskOverhead: random.pick([ms(100), ms(400)]),
     files: { '/in/a': randomRows(random), '/in/b': randomRows(random) },
     hdfs: {
       blockSize: 100,
@@ -45,45 +59,83 @@ function randomCluster(random: Random): BatchClusterOptions {
   }
 }
 
+const sumValues = (key: number, values: number[], { emit }: Collector<number, number>) =>
+  emit(
+    key,
+    values.reduce((a, b) => a + b),
+  )
+
 const randomSubmission = (random: Random, index: number) => ({
   name: `job${index}`,
   at: ms(random.int(0, 1_000)),
   demand: { cpus: 1, memory: random.int(0, 3) },
 })
 
-/**
- * Any number of nodes except the master crash. The master is partitioned and paused like the
- * others.
- */
-function createScenario(
-  random: Random,
-  { nodes, machines }: Pick<Scenario, 'nodes' | 'machines'>,
-  holds: Scenario['holds'],
-): Scenario {
-  const [master, ...others] = Object.keys(nodes) as [string, ...string[]]
-  const exposed = { ...nodes[master]!, definition: { ...nodes[master]!.definition, client: false } }
-  const lastFor = [ms(5), seconds(3)] as const
-  return scenario({
-    title: 'Random jobs on a random cluster',
-    nodes: { ...nodes, [master]: exposed },
-    machines,
-    hardware: random.pick([{}, {}, { disk: 2_000, card: 1_000_000 }]),
-    faults: [
-      chaos({ exclude: ['crash'], every: ms(600), lastFor }),
-      crashes({
-        every: random.pick([ms(300), seconds(2)]),
-        downFor: lastFor,
-        nodes: others,
-        atMost: others.length,
-      }),
-    ],
-    healAt: seconds(8),
-    until: seconds(300),
-    holds,
-  })
+/** The values from which both swarm tests draw their parameters. */
+export const swarm = {
+  workload: Array.from({ length: 1_000 }, (_, index) => index + 1),
+  slowDisks: [false, false, true],
+  nemesis: [
+    'chaos',
+    'crashes',
+    'worker crashes',
+    'worker pauses',
+    'isolated committers',
+    'dead worker',
+  ],
 }
 
-export function randomMapReduce(seed: number): Scenario {
+/**
+ * The nodes, faults and properties of a swarm test. The master (the first node) never crashes,
+ * because its jobs would fail by design, but it is partitioned and paused like the others.
+ */
+export function createWorld(
+  cluster: Pick<
+    ReturnType<typeof sparkCluster>,
+    'machines' | 'workers' | 'servers' | 'safety' | 'liveness'
+  > & { readonly nodes: Readonly<Record<string, NodeSpec>> },
+  { slowDisks, nemesis }: { readonly slowDisks: boolean; readonly nemesis: string },
+) {
+  const { nodes, machines, workers, servers } = cluster
+  const others = servers.slice(1)
+  const lastFor = [ms(5), seconds(3)] as const
+  const workerCrashes = crashes({
+    nodes: workers,
+    atMost: workers.length,
+    every: ms(400),
+    downFor: [ms(5), ms(500)],
+  })
+  const faultsByNemesis: Record<string, Scenario['faults']> = {
+    chaos: [chaos({ nodes: servers, exclude: ['crash'], every: ms(400), lastFor }), workerCrashes],
+    crashes: [crashes({ nodes: others, atMost: others.length, every: ms(300), downFor: lastFor })],
+    'worker crashes': [workerCrashes],
+    'worker pauses': [pauses({ nodes: workers, atMost: workers.length, every: ms(200), lastFor })],
+    'isolated committers': workers.map((worker) => ({
+      when: (states: Record<string, unknown>) =>
+        Object.values((states[worker] as BatchWorker).attempts).some(
+          ({ phase }) => phase === 'committing',
+        ),
+      fault: isolate(worker, { lasts: seconds(3) }),
+    })),
+    'dead worker': workers.length > 1 ? [at(ms(900), crash('w1'))] : [],
+  }
+  // Without `healAt` the worker never restarts, so its output must be recomputed elsewhere.
+  const heals = nemesis !== 'dead worker'
+  return {
+    nodes,
+    machines,
+    hardware: slowDisks ? { disk: 2_000, card: 1_000_000 } : {},
+    faults: [
+      ...faultsByNemesis[nemesis]!,
+      ...(heals ? [lateMessages({ every: ms(500), by: [ms(50), seconds(2)] })] : []),
+    ],
+    ...(heals && { healAt: seconds(8) }),
+    until: seconds(200),
+    holds: [...cluster.safety, ...cluster.liveness],
+  }
+}
+
+export function randomMapReduce(seed: number, bug: string) {
   const random = new Random(`mapreduce/${seed}`)
   const jobs = Array.from({ length: random.int(1, 3) }, (_, index) =>
     mapReduceJob<Row, number, number>({
@@ -104,14 +156,15 @@ export function randomMapReduce(seed: number): Scenario {
             values.reduce((a, b) => (2 * a + b) % 100),
           ),
       }),
+      ...(random.chance(1, 4) && { combine: sumValues, reduce: sumValues }),
     }),
   )
-  const hadoop = mapReduceCluster({
+  return mapReduceCluster({
+    ...(bug !== '' && { bug: bug as MapReduceBug }),
     ...randomCluster(random),
     slowStart: random.pick([0, 0.5, 1]),
     jobs,
   })
-  return createScenario(random, hadoop, [...mapReduceSafety(hadoop), everyJobSucceeds])
 }
 
 function* retry<Result>(action: () => Action<Result>): Action<Result> {
@@ -141,6 +194,7 @@ function* randomProgram(sc: SparkContext, name: string): Action<unknown> {
       () => last.cogroup(other).mapValues(([a, b]) => sum(a) + 2 * sum(b)),
       () => last.union(other.partitionBy(2)),
       () => last.repartition(partitions),
+      () => last.repartition(3).cache(),
     ])()
     rdds.push(random.chance(1, 3) ? rdd.cache() : rdd)
     const choice = random.int(0, 11)
@@ -155,18 +209,18 @@ function* randomProgram(sc: SparkContext, name: string): Action<unknown> {
   return yield* retry(() => rdds.at(-1)!.collect())
 }
 
-export function randomSpark(seed: number): Scenario {
+export function randomSpark(seed: number, bug: string) {
   const random = new Random(`spark/${seed}`)
   const applications = Array.from({ length: random.int(1, 2) }, (_, index) => ({
     ...randomSubmission(random, index),
     program: (sc: SparkContext) => randomProgram(sc, `${seed}-${index}`),
   }))
-  const spark = sparkCluster({
+  return sparkCluster({
+    ...(bug !== '' && { bug: bug as SparkBug }),
     ...randomCluster(random),
     parallelism: 2,
     cacheSize: random.pick([100, 10_000]),
     shuffleService: random.chance(1, 2),
     applications,
   })
-  return createScenario(random, spark, [...sparkSafety(spark), everyApplicationSucceeds])
 }

@@ -1,0 +1,19 @@
+import { scenario, sometimes } from 'lightcone'
+import { createWorld, randomMapReduce, swarm } from '../big-data/random-workloads.ts'
+
+export default scenario(
+  {
+    /** A planted bug, to measure how soon it is found. */
+    bug: '',
+    /** The seed of the cluster's options, its data and its jobs. */
+    workload: 1,
+    slowDisks: false,
+    nemesis: 'chaos',
+  },
+  ({ bug, workload, ...faults }) => ({
+    title: 'Random jobs on random clusters match a sequential run while workers and HDFS fail',
+    swarm,
+    ...createWorld(randomMapReduce(workload, bug), faults),
+    reaches: [sometimes('a worker is lost')],
+  }),
+)

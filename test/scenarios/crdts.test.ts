@@ -1,0 +1,3 @@
+import { itPassesScenarios } from './passing-scenarios.ts'
+
+itPassesScenarios('crdts', { 'swarm-test': 12 })
