@@ -6,6 +6,8 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../kernel/errors.ts'
+import { hashText } from '../kernel/text-hash.ts'
+import { noCrash } from '../simulation/properties/property-checker.ts'
 import { writeFileAtomically } from './atomic-write.ts'
 import { formatFailureJson } from './failure-json.ts'
 import { isFile } from './project.ts'
@@ -66,6 +68,26 @@ export function corpusPath(folder: string, { scenario, property, hash }: Failure
 }
 
 /**
+ * Returns the file that holds a failure, or would hold it. This is its `corpusPath`, unless that
+ * holds another thrown error: the trace hash does not cover what a handler throws.
+ */
+export function locateFailure(folder: string, failure: FailureRecord): string {
+  const path = corpusPath(folder, failure)
+  const { property, message } = failure
+  if (property !== noCrash.name || message === undefined) return path
+  const alternative = path.replace(/\.json$/, `-${(hashText(message) >>> 0).toString(16)}.json`)
+  if (isFile(alternative)) return alternative
+  try {
+    return !isFile(path) || parseFailure(readTextFile(path), path).message === message
+      ? path
+      : alternative
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    return alternative
+  }
+}
+
+/**
  * The folder for the failures of a scenario. It is always inside the corpus and valid on Windows,
  * even if the scenario is outside the project (`../lock`) or on another drive (`D:/lock`).
  */
@@ -82,7 +104,7 @@ export function saveFailure(
   folder: string,
   failure: FailureRecord,
 ): { readonly path: string; readonly isNew: boolean } {
-  const path = corpusPath(folder, failure)
+  const path = locateFailure(folder, failure)
   if (existsSync(path)) return { path, isNew: false }
   try {
     mkdirSync(dirname(path), { recursive: true })

@@ -12,6 +12,7 @@ import {
   type LoggedFailure,
 } from '../../runner/campaign-log/log-file.ts'
 import { formatRunName } from '../../runner/distributed/failure-line.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import { formatColumns } from './columns.ts'
 import { formatCount, pluralize } from './number-format.ts'
 
@@ -84,34 +85,41 @@ function compareFailures(
 ): ScenarioSummary['failures'] {
   const [allEarlier, current] = [collectFailures(earlier), collectFailures(recent)]
   const previousRun = collectFailures(earlier.filter(({ run }) => run === earlier.at(-1)!.run))
-  const getStatus = (property: string): Status => {
-    if (!current.has(property)) return 'gone'
-    return previousRun.has(property) ? 'still' : allEarlier.has(property) ? 'back' : 'new'
+  // Older logs lack the type and place (`origin`) of a thrown error, so theirs match any.
+  const includes = (failures: readonly LoggedFailure[], { property, origin }: LoggedFailure) =>
+    failures.some(
+      (other) =>
+        other.property === property && (other.origin === origin || !other.origin || !origin),
+    )
+  const getStatus = (failure: LoggedFailure): Status => {
+    if (!includes(current, failure)) return 'gone'
+    return includes(previousRun, failure) ? 'still' : includes(allEarlier, failure) ? 'back' : 'new'
   }
-  return [...new Map([...previousRun, ...current]).values()].map((failure) => ({
-    ...failure,
-    status: getStatus(failure.property),
-  }))
+  const latest = new Map([...previousRun, ...current].map((each) => [identifyFailure(each), each]))
+  return [...latest.values()]
+    .filter((failure) => current.includes(failure) || !includes(current, failure))
+    .map((failure) => ({ ...failure, status: getStatus(failure) }))
 }
 
 /**
- * Totals failures by property. Keeps the first seed of the latest run that failed, which is the
+ * Totals each distinct failure. Keeps the first seed of the latest run that failed, which is the
  * most likely to reproduce on the current code.
  */
-function collectFailures(entries: readonly LogEntry[]): Map<string, LoggedFailure> {
+function collectFailures(entries: readonly LogEntry[]): LoggedFailure[] {
   const all = new Map<string, LoggedFailure>()
-  const latestRunByProperty = new Map<string, string>()
+  const latestRuns = new Map<string, string>()
   for (const { failures, run } of entries)
-    for (const { property, seed, count } of failures) {
-      const before = all.get(property)
-      all.set(property, {
-        property,
-        seed: latestRunByProperty.get(property) === run ? before!.seed : seed,
-        count: count + (before?.count ?? 0),
+    for (const failure of failures) {
+      const identity = identifyFailure(failure)
+      const before = all.get(identity)
+      all.set(identity, {
+        ...failure,
+        seed: latestRuns.get(identity) === run ? before!.seed : failure.seed,
+        count: failure.count + (before?.count ?? 0),
       })
-      latestRunByProperty.set(property, run)
+      latestRuns.set(identity, run)
     }
-  return all
+  return [...all.values()]
 }
 
 const headings: Readonly<Record<Status, string>> = {
@@ -169,13 +177,15 @@ export function formatLogSummary(summaries: readonly ScenarioSummary[], since: n
 
 function formatLoggedFailure(
   { scenario, seeds }: ScenarioSummary,
-  { property, seed, count, status }: ScenarioSummary['failures'][number],
+  { property, origin, seed, count, status }: ScenarioSummary['failures'][number],
 ): string[] {
+  if (status === 'gone' && origin !== undefined)
+    return [`  ${scenario}: no ${origin} in ${pluralize(seeds, 'seed')}`]
   if (status === 'gone') return [`  ${scenario}: '${property}' held in ${pluralize(seeds, 'seed')}`]
   if (seed === ALL_SEEDS)
     return [`  ${scenario}: '${property}' does not hold of all seeds together`]
   return [
-    `  ${scenario}: '${property}' does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}`,
+    `  ${scenario}: '${property}' does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}${origin === undefined ? '' : ` (${origin})`}`,
     // An adversary-guided run ("game N") has no seed. It is replayed from its saved failure file.
     ...(seed.startsWith('game')
       ? []

@@ -17,6 +17,8 @@ const recordStart = `{"format":"${format}"`
 /** A violated property, the number of runs that violated it, and the first such seed. */
 export interface LoggedFailure {
   readonly property: string
+  /** For a thrown error, its type and place. Absent in older logs. */
+  readonly origin?: string
   readonly seed: string
   readonly count: number
 }

@@ -1,5 +1,6 @@
 import { type Batch, evaluateBatch, firstFailures } from '../../explore/batch.ts'
 import { DigestSum } from '../../kernel/trace-hash.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import type { ScenarioOutcome } from '../campaign/campaign.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
 import {
@@ -68,16 +69,16 @@ export class ScenarioLog {
     pending.seeds.push(...done)
     pending.hash.merge(batch.hash)
     for (const counter of ['games', 'events', 'failed'] as const) pending[counter] += batch[counter]
-    const counted = new Set<string>()
-    for (const { property, seed } of firstFailures(batch)) {
-      // The log counts by property, and `no-crash` can have several distinct failures.
-      if (counted.has(property)) continue
-      counted.add(property)
+    for (const failure of firstFailures(batch)) {
+      const { property, origin, seed } = failure
+      const identity = identifyFailure(failure)
+      // A batch counts violations by property. Thrown errors are counted among its first failures.
       const count =
-        batch.properties[property]?.violated ??
-        batch.failures.filter((failure) => failure.property === property).length
-      const previous = pending.failures.get(property) ?? { property, seed, count: 0 }
-      pending.failures.set(property, { ...previous, count: previous.count + count })
+        (origin === undefined ? batch.properties[property]?.violated : undefined) ??
+        batch.failures.filter((other) => identifyFailure(other) === identity).length
+      const first = { property, ...(origin !== undefined && { origin }), seed, count: 0 }
+      const previous = pending.failures.get(identity) ?? first
+      pending.failures.set(identity, { ...previous, count: previous.count + count })
     }
     if (runError !== null) {
       const property = RUN_ERROR_PROPERTIES[runError.type]

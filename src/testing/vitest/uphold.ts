@@ -7,11 +7,13 @@ import { saveFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
 import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
 import { formatRunName } from '../../explore/adversary/run-name.ts'
+import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
+import { identifyFailure } from '../../simulation/properties/failure-identity.ts'
 import { isScenario, type Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
@@ -233,14 +235,30 @@ function checkDistribution(
 /** At most this many failures are shrunk; the smallest result is reported. */
 const shrinkCandidatesMax = 5
 
+/** The seeds that violate the same property or throw the same type of error in the same place. */
+interface DistinctFailure {
+  readonly count: number
+  /** The shortest of their runs, which shrink best. */
+  readonly runs: readonly Run[]
+}
+
+function compareLengths(a: Run, b: Run): number {
+  return a.events - b.events
+}
+
+function formatOtherFailure({ count, runs }: DistinctFailure): string {
+  const { plan, violations } = runs[0]!
+  const seeds = count === 1 ? `seed ${plan.seed}` : `${count} of them, such as seed ${plan.seed}`
+  return `\nA different failure occurs in ${seeds}: ${identifyFailure(violations[0]!)}`
+}
+
 function checkSeeds(
   state: MatcherState,
   { scenario, property, isDeclared, expectsNoViolations, options }: UpholdContext,
   [first, last]: readonly [first: number, last: number],
 ): Expectation {
   const seedCount = last === first ? '1 seed' : `${last - first + 1} seeds`
-  /** The failures with the shortest runs, which shrink best. */
-  let failures: Run[] = []
+  const byIdentity = new Map<string, DistinctFailure>()
   let [failed, undecided, exercised] = [0, 0, 0]
   const guidedRuns = new GuidedRunScheduler(scenario)
   for (let seed = first; seed <= last; seed++) {
@@ -252,8 +270,15 @@ function checkSeeds(
       exercised++
     if (outcome !== 'violated') continue
     failed++
-    failures = [...failures, run].sort((a, b) => a.events - b.events).slice(0, shrinkCandidatesMax)
+    const identity = identifyFailure(run.violations[0]!)
+    const { count = 0, runs = [] } = byIdentity.get(identity) ?? {}
+    const shortestRuns = [...runs, run].sort(compareLengths).slice(0, shrinkCandidatesMax)
+    byIdentity.set(identity, { count: count + 1, runs: shortestRuns })
   }
+  const [explained, ...unexplained] = [...byIdentity.values()].sort((a, b) =>
+    compareLengths(a.runs[0]!, b.runs[0]!),
+  )
+  const failures = explained?.runs ?? []
   // Whether a seed failed, as opposed to only a guided run.
   const isOfSeed = failures.length > 0
   const [
@@ -263,13 +288,10 @@ function checkSeeds(
     const { plan, violations } = shortest
     const violated = violations[0]!.property
     const others = isOfSeed
-      ? () =>
-          failures
-            .slice(1)
-            .flatMap((run) => (run.violations[0]!.property === violated ? run.plan : []))
+      ? () => failures.slice(1).map((run) => run.plan)
       : (stop: () => boolean) => findOtherFailures(scenario, plan, violated, { stop })
     const found = isOfSeed
-      ? `${failed} of ${seedCount} ${failed === 1 ? 'fails' : 'fail'}; the shortest run is that of seed ${plan.seed}.`
+      ? `${failed} of ${seedCount} ${failed === 1 ? 'fails' : 'fail'}; the shortest run is that of seed ${plan.seed}.${unexplained.map(formatOtherFailure).join('')}`
       : `None of ${seedCount} fails, but ${formatRunName(plan.seed)}, which followed them, does.`
     const failing = { scenario, plan, property: violated, found, isOfSeed, isDeclared, others }
     let cached: ExplainedFailure | null = null
@@ -279,6 +301,13 @@ function checkSeeds(
     }
     const { corpus = defaultCorpusFolder(), save = false } = options
     const saved = save && corpus !== false ? saveFailure(corpus, failure().record) : undefined
+    if (save && corpus !== false) {
+      const { engine, scenario: name } = failure().record
+      for (const { plan, violations } of unexplained.map(({ runs }) => runs[0]!)) {
+        const source = { engine, scenario: name }
+        saveFailure(corpus, createFailureRecord(scenario, plan, violations[0]!.property, source))
+      }
+    }
     return { isMet: false, text: () => failure().text(getPalette(state), saved) }
   }
   return {

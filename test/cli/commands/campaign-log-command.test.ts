@@ -61,6 +61,19 @@ it("compares with last night's run even if it ended less than a day ago", () => 
   ])
 })
 
+it('tells thrown errors apart, unless an older entry does not say where they were thrown', () => {
+  const throwing = (day: number, origins: string[]): LogEntry => ({
+    ...night(day, 'a', [], []),
+    failures: origins.map((origin) => ({ property: 'no-crash', origin, seed: '1', count: 1 })),
+  })
+  const summarize = (before: LogEntry) =>
+    summarizeLog([before, throwing(3, ['b', 'c'])], Date.parse('2020-01-03'))[0]!.failures.map(
+      ({ origin, status }) => `${origin} ${status}`,
+    )
+  expect(summarize(throwing(2, ['a', 'b']))).toEqual(['a gone', 'b still', 'c new'])
+  expect(summarize(night(2, 'a', ['no-crash'], []))).toEqual(['b still', 'c still'])
+})
+
 it('does not report a failure as gone if there was no recent run', () => {
   expect(summarizeLog(nights, Date.parse('2020-02-01T00:00:00Z'))).toMatchObject([
     { seeds: 0, failures: [] },

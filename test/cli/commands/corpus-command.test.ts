@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand
@@ -102,6 +103,30 @@ describe('the corpus', () => {
     expect(files()).toHaveLength(1)
     await command.run(['corpus', 'prune'])
     expect(files()).toHaveLength(0)
+  })
+
+  it('keeps a saved failure whose plan now throws another error', async () => {
+    const write = (error: string) =>
+      command.write(
+        'throws.ts',
+        lock(false).replace('state.holder ??= ctx.from', `throw new ${error}('oops')`),
+      )
+    write('TypeError')
+    const corpus = ['--corpus', 'thrown']
+    const { out } = await command.run(['run', 'throws.ts', '--seeds', '1', ...corpus])
+    const path = /Saved as (\S+\.json)/.exec(out)![1]!
+    write('RangeError')
+    const other = await command.run(['explain', path, ...corpus])
+    expect(other.out).toContain('threw RangeError')
+    expect(existsSync(join(command.folder, path))).toBe(true)
+    write('TypeError')
+    const same = await command.run(['explain', path, ...corpus])
+    expect(same.out).toContain(`Removed ${path}, which it replaces.`)
+    const messages = readCorpus(join(command.folder, 'thrown')).saved.map(
+      ({ failure }) => failure.message,
+    )
+    for (const error of ['TypeError', 'RangeError'])
+      expect(messages).toContainEqual(expect.stringContaining(error))
   })
 
   it('reports a corrupt or newer file and leaves it unchanged', async () => {

@@ -25,6 +25,28 @@ describe('a scenario', () => {
     await expect(withoutTokens(failure)).toMatchFileSnapshot('lock-seeds.txt')
   })
 
+  it('with two bugs has both reported and saved', () => {
+    const fragile = defineNode('fragile', {
+      initial: () => ({}),
+      boot(_state, ctx) {
+        if (ctx.random.int(0, 1) === 0) throw new TypeError('one')
+        throw new RangeError('another')
+      },
+    })
+    const holds = [always('true', fragile, () => true)]
+    const world = scenario({ title: 'Fragile', nodes: { n: fragile() }, until: ms(1), holds })
+    const corpus = mkdtempSync(join(tmpdir(), 'lightcone-'))
+    const options = { seeds: 10, corpus, save: true, file: 'fragile.ts' }
+    const text = messageOf(() => expect(world).toUphold('true', options))
+    const saved = readCorpus(corpus).saved.map(({ failure }) => failure.message)
+    rmSync(corpus, { recursive: true })
+    expect(text).toMatch(/A different failure occurs in \d of them, such as seed \d+: no-crash: /)
+    for (const error of ['TypeError', 'RangeError']) {
+      expect(text).toContain(error)
+      expect(saved).toContainEqual(expect.stringContaining(error))
+    }
+  })
+
   it('that is correct upholds its property in all seeds', () => {
     expect(persistentLock).toUphold(mutualExclusion, { seeds: 50 })
     expect(persistentLock).toUphold('mutual exclusion', { seeds: [51, 60] })
