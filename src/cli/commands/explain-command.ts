@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { corpusPath, removeFailure, saveFailure } from '../../corpus/corpus.ts'
+import { locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
@@ -33,8 +33,8 @@ export interface ExplainCommandOptions {
   readonly also?: string
   /** Explain this failure even if another seed shrinks to a smaller counterexample. */
   readonly alone: boolean
-  /** The time limit for shrinking and analysis, such as `8s`. */
-  readonly budget: string
+  /** A wall-clock time limit, such as `60s`. */
+  readonly budget?: string
   /** Print the full explanation without truncating it. */
   readonly full: boolean
   readonly report?: string
@@ -43,6 +43,8 @@ export interface ExplainCommandOptions {
   /** The corpus directory, or false to disable saving. */
   readonly corpus: string | false
 }
+
+const defaultCpuBudgetMs = 8_000
 
 /**
  * `lightcone explain`: shrinks a failing seed or saved failure and explains the result. Ctrl-C
@@ -53,7 +55,8 @@ export async function explainCommand(
   args: readonly string[],
   options: ExplainCommandOptions,
 ): Promise<ExitCode> {
-  const budgetMs = parseTime(options.budget) / 1000
+  const budgetMs =
+    options.budget === undefined ? defaultCpuBudgetMs : parseTime(options.budget) / 1000
   if (options.report !== undefined) requireReportName(options.report)
   const { scenario, file, seed, failure } = await selectRun(name, args, options)
   const interrupt = new AbortController()
@@ -67,6 +70,7 @@ export async function explainCommand(
     also: parseSeedList(options.also),
     alone: options.alone,
     budget: budgetMs,
+    isCpuBudget: options.budget === undefined,
   }
   const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation | null>(
     'explain-worker',
@@ -120,7 +124,7 @@ export async function explainCommand(
       failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, origin)
     const { path, isNew } = saveFailure(options.corpus, record)
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
-    const originalPath = corpusPath(options.corpus, original)
+    const originalPath = locateFailure(options.corpus, original)
     // After a change to the code, a saved plan may throw another error than the one it recorded.
     const isSameError = () =>
       property !== noCrash.name ||

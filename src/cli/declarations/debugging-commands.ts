@@ -71,7 +71,7 @@ export function addDebugCommands(program: Command): void {
       'other failing seeds, such as 12,40; the smallest counterexample is explained',
     )
     .option('--alone', 'explain this failure even if another seed shrinks further', false)
-    .option('--budget <time>', 'time limit for shrinking and analysis', '8s')
+    .option('--budget <time>', 'time limit for shrinking and analysis (default: 8 s of CPU time)')
     .option('--full', 'also print the whole causal trace and script', false)
     .option('--report <file>', 'write the shrunk run as an HTML report')
     .option(...STALL_OPTION)

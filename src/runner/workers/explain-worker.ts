@@ -24,8 +24,13 @@ export interface ExplainTask {
   readonly also: readonly string[]
   /** Explain this failure even if another one shrinks further. */
   readonly alone: boolean
-  /** The time limit for shrinking and analysis together, in wall-clock ms. */
+  /** The time limit for shrinking and analysis together, in ms. */
   readonly budget: number
+  /**
+   * Count only the time in which the process runs, so that a busy machine gives the same result as
+   * an idle one. By default, the budget is wall-clock time.
+   */
+  readonly isCpuBudget?: boolean
 }
 
 export interface ShrinkProgress {
@@ -48,6 +53,7 @@ const analysisShare = 0.75
 export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
   const { file, seed, failure, also, alone, budget, watchdogBuffer, port } = task
   const startTime = Date.now()
+  const getTimeSpent = startStopwatch(task.isCpuBudget === true)
   const scenario = await loadScenario(file)
   const progressCounters = new Int32Array(watchdogBuffer)
   const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
@@ -75,7 +81,7 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
   }
   const locator = new SourceLocator()
   const stop = () =>
-    Date.now() - startTime > budget * shrinkingShare ||
+    getTimeSpent() > budget * shrinkingShare ||
     Atomics.load(progressCounters, watchdogLayout.stopOffset) === 1
   const fails = (other: Plan) =>
     simulate(checkedScenario, { plan: other, vitals: progressCounters }).violations.some(
@@ -92,7 +98,7 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     stop,
     stopAnalysis: () => {
       report({ ...latest, isAnalysing: true })
-      return Date.now() - startTime > budget * analysisShare
+      return getTimeSpent() > budget * analysisShare
     },
     // `others` supplies failures that may shrink further. A plan with its own fixed `network` is
     // already shrunk, so the user wants exactly this failure.
@@ -103,3 +109,15 @@ export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Expl
     },
   })
 })
+
+/** Returns a function that gives the ms spent since this call. */
+function startStopwatch(countsCpuTime: boolean): () => number {
+  const [startTime, startUsage] = [Date.now(), process.cpuUsage()]
+  return () => {
+    const elapsed = Date.now() - startTime
+    if (!countsCpuTime) return elapsed
+    const { user, system } = process.cpuUsage(startUsage)
+    // With the compiler's and the garbage collector's threads, CPU time can exceed elapsed time.
+    return Math.min(elapsed, (user + system) / 1000)
+  }
+}
