@@ -1,13 +1,6 @@
 // Finds the user's own frames in stack traces.
 
-import { fileURLToPath } from 'node:url'
-import { findSourceLocation } from '../kernel/stack-location.ts'
-
-// This file is one folder deep in both the sources and the build. Where source maps are applied, as
-// in vitest, the frames of the build name the sources.
-const libraryPrefixes = ['..', '../../src/']
-  .map((folder) => new URL(folder, import.meta.url))
-  .flatMap((url) => [url.href, fileURLToPath(url).replaceAll('\\', '/')])
+import { findSourceLocation, findUserFrames } from '../kernel/stack-frames.ts'
 
 /** Async callers follow the engine's frames in a stack trace, beyond the default limit of 10. */
 export const deepStackLimit = 100
@@ -28,14 +21,9 @@ export function captureStack(): CapturedStack {
 
 /** Lists the frames that belong to neither lightcone nor Node.js, innermost first. */
 export function listForeignFrames({ stack = '' }: CapturedStack): string[] {
-  return stack
-    .split('\n')
-    .filter(
-      (line) =>
-        /^\s+at .*:\d+:\d+\)?$/.test(line) &&
-        !/[ (]node:|eval at /.test(line) &&
-        !libraryPrefixes.some((prefix) => line.replaceAll('\\', '/').includes(prefix)),
-    )
+  return findUserFrames(stack)
+    .filter(({ path }) => path !== '<anonymous>')
+    .map(({ text }) => text)
 }
 
 /** Returns the innermost frame of the user's own code, or else that of a package. */

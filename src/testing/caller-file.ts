@@ -1,17 +1,10 @@
-import { fileURLToPath } from 'node:url'
+import { normalize } from 'node:path'
 import { isFile } from '../corpus/project.ts'
-
-const ownFolder = fileURLToPath(new URL('..', import.meta.url))
-
-/** `at name (path:1:2)` or `at path:1:2`. The path may contain spaces and parentheses. */
-const stackFrame = /^\s*at (?:async )?(?:.*? \((.+):\d+:\d+\)|(.+):\d+:\d+)$/gm
+import { findUserFrames } from '../kernel/stack-frames.ts'
 
 /** The innermost file on the stack that belongs to the user: usually the test. */
 export function findCallerFile(stack = new Error('caller').stack ?? ''): string | undefined {
-  for (const [, named, anonymous] of stack.matchAll(stackFrame)) {
-    const location = named ?? anonymous!
-    const path = location.startsWith('file:') ? fileURLToPath(location) : location
-    if (!path.startsWith(ownFolder) && !path.includes('node_modules') && isFile(path)) return path
-  }
-  return undefined
+  return findUserFrames(stack)
+    .map(({ path }) => normalize(path))
+    .find((path) => !path.includes('node_modules') && isFile(path))
 }

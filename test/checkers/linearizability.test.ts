@@ -96,7 +96,7 @@ describe('registers', () => {
     expect(result.violation!.minimal).toEqual([history[0], history[2], history[4]])
     expect(result.violation!.explanation).toBe(
       [
-        'Not linearizable (register): no order of the operations explains "read → 1" by q, which returned at 9.',
+        'Not linearizable (register): no order of the operations explains "read → 1" by q, which returned at position 9.',
         'The operations that returned earlier are linearizable, and leave 2.',
         'The smallest part of the history that fails:',
         '  p  write 1   0–1',

@@ -1,4 +1,5 @@
 import { formatValue } from '../../data/format.ts'
+import { formatTime } from '../../kernel/time.ts'
 import type { History, Operation } from '../history.ts'
 import type { Key, Model } from './model.ts'
 
@@ -71,9 +72,12 @@ export function describeViolation<State, Input, Output>(
       ? model.name
       : `${model.name} ${formatValue(key)}`
   const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
+  const position = `position ${stuck.returned}`
+  const returnTime =
+    stuck.returnedAt === undefined ? position : `${formatTime(stuck.returnedAt)} (${position})`
   return [
     `Not linearizable (${object}): no order of the operations explains ` +
-      `"${describeOperation(stuck, model)}" by ${stuck.process}, which returned at ${stuck.returned}.`,
+      `"${describeOperation(stuck, model)}" by ${stuck.process}, which returned at ${returnTime}.`,
     `The operations that returned earlier are linearizable, and leave ${states.join(', or ')}.`,
     isMinimal
       ? 'The smallest part of the history that fails:'

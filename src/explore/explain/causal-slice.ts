@@ -59,6 +59,7 @@ export function computeCausalSlice(
     new Set(candidates.map(({ name }) => name)).size === candidates.length,
     'each event of a run has a unique name',
   )
+  // `isReal` marks a Node.js program.
   const nodeJsProgramCount = Object.values(scenario.nodes).filter(
     ({ definition }) => definition.isReal,
   ).length
@@ -106,7 +107,7 @@ export function computeCausalSlice(
  */
 function omitHistoryPositions(message: string): string {
   if (!message.startsWith('Not linearizable')) return message
-  return message.replace(/, which returned at \d+\.\n.*|#\d+| +\d+–\d*/g, '').replace(/ +/g, ' ')
+  return message.replace(/, which returned at .*\n.*|#\d+| +\d+–\d*/g, '').replace(/ +/g, ' ')
 }
 
 /** An event whose effects can be suppressed. */
@@ -156,9 +157,12 @@ export function runWithSuppression(
   }: {
     /** The names of the original run's events. */
     readonly knownNames?: ReadonlySet<string>
+    /** The rerun is abandoned after this many events. */
     readonly eventsMax?: number
     readonly replayer?: EffectReplayer
+    /** `trusted` passes messages by reference. */
     readonly messages?: 'trusted' | 'copied'
+    /** Progress counters shared with a watchdog thread. */
     readonly vitals?: Int32Array | undefined
   } = {},
 ): { readonly violationFound: Violation | undefined; readonly work: number } {

@@ -1,7 +1,9 @@
-// Reruns a plan and annotates each event with what the journal leaves out: its state changes, the
-// messages that it sent, the timers that it set, and its source location.
+// Reruns a plan (the inputs of a run) and annotates each event with what the journal (the run's
+// event log) leaves out: its state changes, the messages that it sent, the timers that it set, and
+// its source location.
 
 import { cloneGraph } from '../../data/clone.ts'
+import { findUserFrames } from '../../kernel/stack-frames.ts'
 import type { EventDescription } from '../../node/event-describer.ts'
 import { getMonotonicOrigin } from '../../node/instance/clock.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
@@ -21,7 +23,6 @@ import {
 } from './effect-recorder.ts'
 import { findHandler } from './event-handler.ts'
 import { attributeScriptEntries } from './script-attribution.ts'
-import { findUserFrames } from './stack-frames.ts'
 
 /** A trace event with its state changes and its origin. */
 export interface AnnotatedEvent {
@@ -121,6 +122,7 @@ class Annotator {
   private readonly simulation: Simulation
   private readonly effects: EffectRecorder
   private readonly instances: ReadonlyMap<string, NodeInstance>
+  /** By node. Only a Node.js program has one; it describes events as requests and file calls. */
   private readonly describers
   /** Each node's state after its latest event; absent if no snapshot was taken then. */
   private readonly snapshots: Map<string, unknown>
@@ -167,6 +169,7 @@ class Annotator {
       timers: this.effects,
       ...(options.vitals && { vitals: options.vitals }),
     })
+    // `hosts` are the running nodes.
     const { hosts, states } = this.simulation
     this.instances = new Map(hosts.map((instance) => [instance.id, instance]))
     this.describers = new Map(

@@ -8,7 +8,7 @@ import type { TraceEvent } from '../../trace/journal.ts'
 
 /** A message that an event sent. */
 export interface Send {
-  /** The journal index of the sending event. */
+  /** The index of the sending event in the journal (the run's event log). */
   readonly step: number
   readonly from: string
   /** `null` for a message over a connection. */
@@ -25,6 +25,7 @@ export interface TimerSetting {
   readonly step: number
   /** The timer's name, followed by its key if it has one. */
   readonly label: string
+  /** When it was set. */
   readonly at: Micros
   readonly delay: Micros
   /** The journal index of its timeout, if it fired. */
@@ -51,6 +52,7 @@ export class EffectRecorder implements TimerPolicy {
   private readonly timerSettings = new Map<string, TimerSetting[]>()
   /** Each node's timers after its latest event. */
   private readonly pendingTimers = new Map<string, ReadonlyMap<string, Micros>>()
+  /** The timer delays that the plan fixes. */
   private readonly pinnedTimers: PinnedTimers
   private readonly findCurrentEvent: (node: string) => TraceEvent
   private stackCount = 0
@@ -118,12 +120,14 @@ export class EffectRecorder implements TimerPolicy {
     this.pendingTimers.set(instance.id, remaining)
   }
 
+  /** Called whenever a node sets a timer. Returns the delay to use, in µs. */
   next(node: string, timer: string, key: string, delay: Micros, _range: Delay): Micros {
     const pinnedDelay = this.pinnedTimers.next(node, timer, key, delay)
     this.recordTimer(node, formatTimerLabel(timer, key), pinnedDelay)
     return pinnedDelay
   }
 
+  /** Called whenever a node starts an fsync. Returns its duration in µs, if the plan fixes it. */
   sync(node: string, file: string): Micros | null {
     const duration = this.pinnedTimers.sync(node, file)
     this.recordTimer(node, formatTimerLabel(fsyncTimer, file), duration ?? 0)

@@ -28,6 +28,7 @@ export class EffectReplayer {
     this.currentSends?.push(send)
   }
 
+  /** Runs an event's handler (`body`), and records its effects or, if suppressed, repeats them. */
   handle<Result>(
     instance: NodeInstance,
     eventName: string,

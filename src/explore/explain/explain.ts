@@ -54,8 +54,9 @@ export interface Explanation {
    * otherwise `null`.
    */
   readonly instead: string | null
-  /** The smallest plan found that fails in the same way. */
+  /** The smallest plan (faults, operations and delays) found that fails in the same way. */
   readonly plan: Plan
+  /** The trace hash of the plan's run. */
   readonly hash: string
   /** Prefix hashes of the plan's run, used to locate a divergence on replay. */
   readonly trail: Trail
@@ -98,6 +99,7 @@ export interface ExplainOptions extends ShrinkOptions {
 
 /** Tracking reads slows a run down about tenfold, so it is skipped above this many events. */
 const trackedRunLengthMax = 20_000
+/** The characters to spend on a message in the causal trace. */
 const storyPayloadLength = 200
 
 /**
@@ -121,9 +123,11 @@ export function explain(
     stopAnalysis: is.callback(),
   })(options, 'explain()')
   const { sourceOf, readLine, stopAnalysis, ...shrinkOptions } = options
+  // Progress counters shared with a watchdog thread.
   const { vitals } = options
   const shrunk = shrink(scenario, plan, property, shrinkOptions)
   const { run } = shrunk
+  // The scenario with the parameter values that the plan drew.
   const variant = selectVariant(scenario, shrunk.plan)
   const restricted = restrictToProperty(variant, property)
   const [checked] = restricted.holds.filter(({ name }) => name !== noCrash.name)
@@ -213,7 +217,8 @@ export function explain(
 
 /**
  * Selects the events of the full trace: those of the short timeline, the faults, the operations,
- * and the causal slice or, without one, every event that had an effect or delivered a message.
+ * and the causal slice (a minimal set of events that reproduces the violation) or, without one,
+ * every event that had an effect or delivered a message.
  */
 function selectCausalTrace(
   events: readonly RecordedEvent[],

@@ -29,6 +29,7 @@ export function explanationText(
 ): string {
   const { full } = is.settings({ full: is.boolean(false) })(options, 'explanationText()')
   const { violation, summary, evidence, finalStates, notes, statesRead } = explanation
+  // `story` is the whole causal trace, and `necessary` names the lines of the script to mark.
   const { script, necessary, story, diagram, omitted, brief } = explanation
   const markedScript = script.map(
     (line) => (necessary.includes(line.split(':')[0]!) ? '! ' : '  ') + line,
@@ -85,12 +86,19 @@ function describeShrinking({
   necessary,
   minimal,
   trials,
+  plan,
 }: Explanation): string {
-  const [from, to] = [formatPlanSize(before, 'messages'), formatPlanSize(after, 'pinned messages')]
+  const [from, to] = [
+    formatPlanSize(before, 'messages'),
+    // A message is pinned if the plan fixes its delivery.
+    formatPlanSize(after, plan.network ? 'pinned messages' : 'messages'),
+  ]
   const details = [
     ...(instead === null
       ? []
-      : [`from ${formatRunName(instead.replace(/^seed /, ''))}, which shrinks further`]),
+      : [
+          `from ${formatRunName(instead.replace(/^seed /, ''))}, which shrinks further than the given failure`,
+        ]),
     ...(from === to ? [] : [`shrunk from ${from} to ${to}`]),
     `${trials} ${trials === 1 ? 'plan' : 'plans'} tried`,
   ]
@@ -145,7 +153,7 @@ function formatPlanSize({ faults, operations, pins }: PlanSize, messages: string
   const phrases = counts
     .filter(([count]) => count > 0)
     .map(([count, noun]) => `${count} ${count === 1 ? noun.slice(0, -1) : noun}`)
-  return phrases.length === 0 ? 'only its nodes' : joinWithAnd(phrases)
+  return phrases.length === 0 ? 'no faults' : joinWithAnd(phrases)
 }
 
 function indent(text: string): string {

@@ -14,17 +14,19 @@ import { type Reads, ReadTracker } from './read-tracker.ts'
 
 /** What a property read: fields by node, and events. */
 export interface PropertyReads {
-  /** In the evaluation that failed. */
+  /** The fields read in the evaluation that failed. */
   readonly last: ReadonlyMap<string, Reads>
-  /** In any evaluation. */
+  /** The fields read in any evaluation. */
   readonly ever: ReadonlyMap<string, Reads>
-  /** The journal indexes of the events whose outputs or messages it checked. */
+  /** The indexes of the events whose outputs or messages it checked. */
   readonly events: readonly number[]
 }
 
 /** The options of both reruns. */
 export interface ReadOptions {
+  /** Progress counters shared with a watchdog thread. */
   readonly vitals: Int32Array | undefined
+  /** Returning true abandons the rerun. */
   readonly stop: () => boolean
 }
 
@@ -32,8 +34,8 @@ export interface ReadOptions {
 const eventsPerCheck = 64
 
 /**
- * Returns what each handler read, by journal index. Generator nodes and Node.js programs keep their
- * data in variables, and are not tracked.
+ * Returns what each handler read, by event index. Generator nodes (with a `run` coroutine) and
+ * Node.js programs (`isReal`) keep their data in variables, and are not tracked.
  */
 export function findHandlerReads(
   scenario: Scenario,
@@ -61,7 +63,10 @@ export function findHandlerReads(
   return isReproduced(simulation, run, options) ? found : new Map()
 }
 
-/** The hooks of a monitor that are called with a node whose state it may read. */
+/**
+ * The hooks in which a monitor (the evaluator of a property during a run) may read a node's state:
+ * the node changed, it joined or left, or it changed while its writes were not yet durable.
+ */
 const stateHooks = ['changed', 'regrouped', 'missed'] as const
 /** The most paths to remember of one node. */
 const pathsMax = 1_000
@@ -91,7 +96,7 @@ export function findPropertyReads(
     }
     return result
   }
-  /** Notes the current event if the monitor counts it as a check that could have failed. */
+  /** Notes the current event if it raises `exercised`, the count of checks that could fail. */
   const recordEvent = <Result>(inner: Monitor, evaluate: () => Result): Result => {
     const checks = inner.exercised()
     const result = evaluate()

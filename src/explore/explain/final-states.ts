@@ -9,6 +9,7 @@ import { type FieldRead, findOutliers } from './timeline/watched-fields.ts'
 
 const nodesMax = 5
 const fieldsReadMax = 4
+/** The characters to spend on a state, and on one of its fields. */
 const stateLength = 200
 const fieldLength = 80
 
@@ -95,6 +96,7 @@ function formatState(
 /** Lists a state's fields as `name: value`, with those of nested protocols as `raft.term: 2`. */
 function listFields(state: object, prefix: string, length = fieldLength): string[] {
   return Object.entries(state).flatMap(([name, value]) => {
+    // `parts` holds the nested protocols, by kind and id.
     if (name !== 'parts' || Array.isArray(value))
       return `${prefix}${name}: ${abbreviate(value, length)}`
     return Object.entries(value ?? {}).flatMap(([kind, instances]) =>

@@ -21,6 +21,8 @@ export function findHistoryEvidence(
   history: History,
   message: string,
 ): HistoryEvidence {
+  // `depict` gives the checker's findings as data. `stuck` is the operation that no order explains,
+  // and `place` an index in the history.
   const picture = property?.depict?.(history)
   const stuck = picture?.linearizations.find((each) => each.stuck !== null)?.stuck
   if (stuck) {
@@ -28,7 +30,7 @@ export function findHistoryEvidence(
     const states = stuck.states.join(', or ')
     return {
       operations: new Map((stuck.minimal ?? [stuck]).map(({ place, text }) => [place, text])),
-      sentence: `No order of the operations explains "${stuck.text}", which ${process} got at ${formatTime(returnedAt)}; those that returned earlier leave ${states}.`,
+      sentence: `No order of the operations explains "${stuck.text}", which ${getClient(process)} got at ${formatTime(returnedAt)}. After the operations that returned earlier, the state is ${states}.`,
     }
   }
   const indexes =
@@ -60,8 +62,7 @@ function findMentionedOperations(history: History, message: string): number[] {
 
 /** Returns the index of each client's last operation, if that one never returned. */
 export function findPendingOperations(history: History): number[] {
-  // After an indeterminate operation, the client `c1` continues as the process `c1#1`.
-  const latest = new Map(history.map(({ process }, index) => [process.split('#')[0], index]))
+  const latest = new Map(history.map(({ process }, index) => [getClient(process), index]))
   return [...latest.values()].filter((index) => history[index]!.returned === null)
 }
 
@@ -69,7 +70,7 @@ export function findPendingOperations(history: History): number[] {
 export function describePendingOperations(history: History): string | null {
   const pending = findPendingOperations(history).map((index) => {
     const { process, input, invokedAt = 0 } = history[index]!
-    return `${abbreviate(input, 60)} of ${process} (invoked at ${formatTime(invokedAt)})`
+    return `${abbreviate(input, 60)} of ${getClient(process)} (invoked at ${formatTime(invokedAt)})`
   })
   const named =
     pending.length > 3 ? [...pending.slice(0, 2), `${pending.length - 2} more`] : pending
@@ -83,7 +84,11 @@ export function describePendingOperations(history: History): string | null {
 export function renderIntervals(history: History, { operations }: HistoryEvidence): string[] {
   const rows = [...operations]
     .sort(([a], [b]) => a - b)
-    .map(([index, text]) => ({ ...history[index]!, text }))
+    .map(([index, text]) => ({
+      ...history[index]!,
+      process: getClient(history[index]!.process),
+      text,
+    }))
   const positions = rows
     .flatMap(({ invoked, returned }) => (returned === null ? [invoked] : [invoked, returned]))
     .sort((a, b) => a - b)
@@ -102,6 +107,11 @@ export function renderIntervals(history: History, { operations }: HistoryEvidenc
       return `${process.padEnd(processWidth)}  ${bar.padEnd(width + 1)}  ${text}  (${formatTime(invokedAt)}${until})`
     },
   )
+}
+
+/** After an operation with an unknown outcome, the client `c1` continues as the process `c1#1`. */
+function getClient(process: string): string {
+  return process.replace(/#\d+$/, '')
 }
 
 function describeOperation({ input, output }: Operation): string {

@@ -6,15 +6,16 @@ import type { TrialRunner } from '../shrink/trial-runner.ts'
 import { ReplayedTimers } from './replayed-timers.ts'
 import { listScriptEntries, type ScriptEntries } from './script.ts'
 
-/** The result of testing a plan's entries. */
+/** Which entries of a plan (its faults, operations and fixed delays) a failure needs. */
 export interface Necessity {
+  /** Names such as `fault#2`. */
   readonly necessary: ReadonlySet<string>
   /** Whether there was time to test every entry other than operations. */
   readonly isComplete: boolean
 }
 
 /**
- * Finds the script entries (such as `fault#2`) without which the property holds, by removing each
+ * Finds the plan's entries (such as `fault#2`) without which the property holds, by removing each
  * in turn and rerunning. A removal may hide the failure merely by shifting random timers, so a
  * passing run is repeated with the timers firing at their original times where possible.
  */

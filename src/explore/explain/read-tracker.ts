@@ -5,7 +5,9 @@ import { abbreviate } from '../../trace/abbreviate.ts'
 /** The fields of a state that some code read: each one's formatted value by its path, in order. */
 export type Reads = Map<string, string>
 
+/** The most fields to record for one node. */
 const readsMax = 200
+/** In characters. */
 const valueLength = 50
 
 /** Where a proxy was last reached. */
@@ -99,6 +101,7 @@ function isContainer(value: unknown): value is object {
   return isObject(value) && (Array.isArray(value) || classify(value) === 'record')
 }
 
+/** Returns the position of a field or element. `state.parts` holds a node's nested protocols. */
 function descend({ node, path, partNames }: Position, name: string, isIndex: boolean): Position {
   const join = (child: string) => (path === '' ? child : `${path}.${child}`)
   if (partNames === null && name === 'parts' && !isIndex) return { node, path, partNames: [] }

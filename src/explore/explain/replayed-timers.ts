@@ -21,6 +21,7 @@ export class ReplayedTimers implements TimerPolicy {
     }
   }
 
+  /** Called whenever a node sets a timer. Returns the delay to use, in µs. */
   next(
     node: NodeId,
     timer: string,

@@ -7,7 +7,7 @@ import { type EffectRecorder, getMessage } from './effect-recorder.ts'
 import { listScriptEntries } from './script.ts'
 
 /**
- * Maps journal indexes to the plan entries that caused or delayed them, such as `fault#2`, `pin#1`
+ * Maps event indexes to the plan entries that caused or delayed them, such as `fault#2`, `pin#1`
  * (a message with a fixed arrival time) or `timer#1`. A message that is still in flight at the end,
  * or a timer that never fires, is attributed to the event that sent or set it.
  */
@@ -42,6 +42,8 @@ export function attributeScriptEntries(
     )
   }
 
+  // A pin selects the `nth` message of a link, or of the connection named by `over`. With `fails`,
+  // it fixes when that connection's failure is detected instead.
   for (const [position, { from, to, nth, over, fails }] of pin.entries()) {
     const name = `pin#${position + 1}`
     const isSameLink = (other: SentMessage) =>

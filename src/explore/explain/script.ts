@@ -57,6 +57,7 @@ export function formatScript(scenario: Scenario, plan: Plan): string[] {
       `every message takes ${formatTime(network.latency)}${network.keepsLinks ? ", or the median of its link's own latency" : ''}`,
     )
   else lines.push(`the scenario's random network, with seed ${plan.seed}`)
+  // `chances` lists the times at which the random streams are reseeded.
   for (const { at, seed } of plan.chances ?? [])
     lines.push(`from ${formatTime(at)} on, random draws use seed ${seed}`)
   for (const [node, fields] of Object.entries(plan.initial ?? {}))
@@ -94,7 +95,7 @@ export function describePin({ from, to, nth, arrivals, damage, over, fails }: Pi
   const damaged =
     damage === undefined ? '' : damage === 'detected' ? ', damaged' : ', silently damaged'
   const times = arrivals.map(formatTime).join(' and ')
-  return `${message} ${arrivals.length > 1 ? 'arrives after' : 'takes'} ${times}${damaged}`
+  return `${message} ${arrivals.length > 1 ? 'is duplicated, arriving after' : 'takes'} ${times}${damaged}`
 }
 
 /** Describes a pinned timer, such as `n1: timer election #2 fires after 3 ms`. */

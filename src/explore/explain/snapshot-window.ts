@@ -14,6 +14,7 @@ const shortRunLength = 1_000
 /** The objects to compare in a run that gets all snapshots, and in one that does not. */
 const wholeRunObjectsMax = 2_000_000
 const windowObjectsMax = 200_000
+/** The fewest events at the end of a run that get a snapshot. */
 const windowLengthMin = 40
 /** The number of events that follow a fault in its window. */
 const eventsPerFault = 12
@@ -21,6 +22,7 @@ const eventsPerFault = 12
 /**
  * Chooses the events after which to take a snapshot; `undefined` if all are affordable.
  * @param important Events to include in any case.
+ * @param vitals Progress counters shared with a watchdog thread.
  */
 export function chooseSnapshots(
   scenario: Scenario,

@@ -1,6 +1,7 @@
 // The text around the timeline: the opening sentences, and the evidence for the violation.
 
 import type { Property } from '../../checkers/property.ts'
+import { findUserFrames, parseFrames } from '../../kernel/stack-frames.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { Violation } from '../../simulation/properties/violation.ts'
 import { abbreviate } from '../../trace/abbreviate.ts'
@@ -10,7 +11,6 @@ import type { FinalNode } from './causal-trace.ts'
 import { joinWithAnd, truncateLine } from './event-text.ts'
 import { describePendingOperations, type HistoryEvidence } from './history-evidence.ts'
 import type { Necessity } from './necessity.ts'
-import { findUserFrames, parseFrames } from './stack-frames.ts'
 import { type Findings, findRetries } from './timeline/required-steps.ts'
 import { formatTrigger } from './timeline/step-text.ts'
 import type { StepGraph } from './timeline/steps.ts'
@@ -69,7 +69,11 @@ export function describeOutcome(
   return `It did not hold at ${time}: ${clauses.filter(Boolean).join('; ')}.`
 }
 
-/** Says which faults were necessary. */
+/**
+ * Says which faults were necessary.
+ * @param script The plan as lines. A `pin` fixes one message's delivery, a `timer` one timer's
+ *   delay, and a `condition` is a conditional fault.
+ */
 export function describeNecessaryFaults(
   script: readonly string[],
   { necessary, isComplete }: Necessity,
@@ -100,7 +104,9 @@ export function describeNecessaryFaults(
     return `${name} (${phrase})`
   })
   if (needed.length > faultsNamedMax) phrases.push(`${needed.length - faultsNamedMax} more`)
-  return `It needs ${isComplete ? '' : 'at least '}${joinWithAnd(phrases)}.`
+  // Removing any fault changes the later draws of a random network, which may hide the failure.
+  const caveat = isRandom ? ' Some may matter only because they shift random message delays.' : ''
+  return `It needs ${isComplete ? '' : 'at least '}${joinWithAnd(phrases)}.${caveat}`
 }
 
 /**
@@ -114,7 +120,8 @@ export function formatStack(
   const userFrames = findUserFrames(stack)
   // An error in a shipped protocol has no frame of the user's.
   const frames = userFrames.length > 0 ? userFrames : parseFrames(stack).slice(0, 3)
-  return frames.slice(0, framesMax).map(({ name, path, line, location }) => {
+  return frames.slice(0, framesMax).map(({ functionName, isAsync, path, line, location }) => {
+    const name = `${isAsync ? 'async ' : ''}${functionName}`.trimEnd()
     const code = readLine?.(path, line)?.trim()
     const frame = name === '' ? `at ${location}` : `at ${name} (${location})`
     return code ? `${frame}:  ${truncateLine(code, 160)}` : frame

@@ -5,7 +5,7 @@ import { restrictToProperty } from '../shrink/trial-runner.ts'
 import { type Recording, recordRun } from './recording.ts'
 import { Rewinder } from './rewinder.ts'
 
-/** A scenario with its code, which lets the viewer run plans as well as display a recording. */
+/** A scenario with its code, so that the viewer can run other plans (faults and operations). */
 export interface LiveScenario {
   readonly scenario: Scenario
   /** Runs a plan and records it in full. */

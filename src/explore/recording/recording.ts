@@ -30,6 +30,7 @@ export interface Recording {
   readonly format: typeof recordingFormat
   readonly title: string
   readonly nodes: readonly RecordedNode[]
+  /** The run's inputs: its seed, faults and operations. */
   readonly plan: Plan
   readonly verdict: Run['verdict']
   readonly violations: readonly Violation[]

@@ -20,7 +20,7 @@ export interface FailureStep extends CausalTraceLine {
   readonly source: string | null
   /** Why the step matters, such as `fault` or `operation`; empty if it is context. */
   readonly reasons: readonly string[]
-  /** The script entries that caused or delayed it, such as `fault#2`. */
+  /** The entries of the shrunk plan that caused or delayed it, such as `fault#2`. */
   readonly entries: readonly string[]
 }
 
@@ -31,7 +31,7 @@ export interface SourceExcerpt {
   readonly lines: readonly string[]
 }
 
-/** A shrunk failure with its script and causal trace. */
+/** A shrunk failure: its plan (faults, operations and delays) and the events that lead to it. */
 export interface ExplainedFailure {
   readonly property: string
   /** The shrunk plan; `null` if its run is the report's own recording. */

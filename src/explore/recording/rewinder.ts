@@ -52,8 +52,8 @@ export class Rewinder {
   getSnapshots(steps: number): readonly NodeSnapshot[] {
     const cached = this.cache.get(steps)
     if (cached) return cached
-    const { hosts } = this.seek(steps)
-    const snapshots = hosts.map((instance) => ({
+    const { hosts: instances } = this.seek(steps)
+    const snapshots = instances.map((instance) => ({
       id: instance.id,
       up: instance.up,
       paused: instance.paused,

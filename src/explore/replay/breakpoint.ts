@@ -37,6 +37,7 @@ export function runTo(simulation: Simulation, breakpoint: Breakpoint): void {
     simulation.runUntil(breakpoint.at)
     return
   }
+  // The run's event log.
   const journal = simulation.journal!
   let scannedCount = 0
   const isReached = () => {

@@ -23,6 +23,7 @@ export function findDrift({ trail }: FailureRecord, events: Journal): Drift | nu
   const divergence = trail === undefined ? null : findDivergence(trail, events)
   if (trail === undefined || divergence === null) return null
   const { sharedEvents, rangeLength } = divergence
+  // `told` holds the descriptions of the saved run's events.
   const savedLines = trail.told ?? []
   const currentLines: string[] = []
   for (let index = sharedEvents; index < sharedEvents + rangeLength; index++) {

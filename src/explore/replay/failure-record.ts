@@ -17,6 +17,7 @@ export interface FailureRecord {
   /** The scenario's name, as `lightcone list` prints it. */
   readonly scenario: string
   readonly property: string
+  /** The run's inputs: its seed, faults, operations and fixed delays. */
   readonly plan: Plan
   /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string

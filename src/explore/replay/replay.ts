@@ -62,6 +62,7 @@ export function restrictToFailure(
   { property, plan, scenario: name }: FailureRecord,
 ): Scenario {
   scenario = selectVariant(scenario, plan)
+  // `holds` lists the required properties, and `violates` those that are expected to fail.
   const properties = [...scenario.holds, ...scenario.violates]
   const found = properties.find((other) => other.name === property)
   if (found === undefined && property !== noCrash.name) {

@@ -8,7 +8,7 @@ import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import { listScriptEntries, type ScriptEntries } from '../explain/script.ts'
 
-/** Edits to a plan. */
+/** Edits to a plan: the faults, operations and other inputs of a run. */
 export interface WhatIf {
   /**
    * Node ids and plan entries to remove, such as `fault#2`, `operation#3`, `condition#1` (a
@@ -137,6 +137,7 @@ function withoutNodes(fault: Fault, removedNodes: ReadonlySet<string>): Fault | 
           return cut satisfies never
       }
     }
+    // A clog holds back the messages on some links.
     case 'clog': {
       const [from, to] = [keepRemaining(fault.from), keepRemaining(fault.to)]
       return from.length === 0 || to.length === 0 ? null : { ...fault, from, to }

@@ -4,9 +4,9 @@ import type { PinnedNetwork } from '../../simulation/transport/pinned-network.ts
 import type { TrialRunner } from './trial-runner.ts'
 
 /**
- * Rejects shrunk plans that fail only because of what was removed: for example, a client with fewer
- * operations completes fewer, whatever the protocol does. As in a controlled experiment, each
- * candidate is also run without faults, and that run must pass.
+ * Rejects shrunk plans (the inputs of a run) that fail only because of what was removed: for
+ * example, a client with fewer operations completes fewer, whatever the protocol does. As in a
+ * controlled experiment, each candidate is also run without faults, and that run must pass.
  */
 export class ControlCheck {
   private readonly original: Plan
@@ -27,6 +27,7 @@ export class ControlCheck {
    */
   allows(plan: Plan, until?: Micros): boolean {
     const { seed, parameters } = plan
+    // `pins` are delayed or dropped messages, and `conditions` are conditional faults.
     const network = { ...(plan.network ?? this.network), pins: [] }
     const fails = (overrides: Pick<Plan, 'operations' | 'nodes' | 'until'>) =>
       this.trials.fails({

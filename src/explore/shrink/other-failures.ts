@@ -7,8 +7,9 @@ import { restrictToProperty } from './trial-runner.ts'
 
 /** The search stops after finding this many failures. */
 const failuresMax = 4
-/** The search budget and the fixed cost of a run, both in events. */
+/** The search budget, in events. */
 const costMax = 1_000_000
+/** The fixed cost of a run, in events. */
 const runOverhead = 1_000
 
 /**

@@ -1,7 +1,7 @@
 import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 
-/** The size of a plan. */
+/** The size of a plan: the faults, operations and other inputs of one run. */
 export interface PlanSize {
   /** Timed faults plus enabled conditional faults. */
   readonly faults: number

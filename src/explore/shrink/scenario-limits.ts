@@ -1,5 +1,6 @@
-// Keeps a shrunk plan within what its scenario allows. Otherwise the counterexample could rely on a
-// fault or a latency that the scenario excludes, and still fail once the real bug is fixed.
+// Keeps a shrunk plan (a run's faults, operations and delays) within what its scenario allows.
+// Otherwise the counterexample could rely on a fault or a latency that the scenario excludes, and
+// still fail once the real bug is fixed.
 // Anything may be removed. A value may change only within its declared range or, if it is already
 // outside (as in a hand-written plan), towards that range.
 
@@ -16,11 +17,13 @@ import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
 import { getFaultContext } from '../../simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { Pin, PinnedNetwork, SentMessage } from '../../simulation/transport/pinned-network.ts'
+import { findThinkTimeMin, getThinkTime } from './think-times.ts'
 
 /** Decides which simplifications of a plan its scenario could have produced. */
 export class ScenarioLimits {
   private readonly scenario: Scenario
   private readonly generators: readonly FaultGenerator[]
+  /** What the fault generators know about the scenario, such as its nodes. */
   private readonly context: FaultOutlook
   private readonly nodes: readonly string[]
   private readonly network: Network
@@ -28,6 +31,8 @@ export class ScenarioLimits {
   private readonly latencyRange: Span
   /** Whether some link has its own latency or delivers in order. */
   private readonly hasSpecialLinks: boolean
+  /** Each client's shortest pause before an operation, in µs. Filled on demand. */
+  private readonly thinkTimeMins = new Map<string, Micros>()
 
   constructor(scenario: Scenario) {
     const { network, faults } = scenario
@@ -76,6 +81,13 @@ export class ScenarioLimits {
     )
   }
 
+  /** Whether a client's workload could pause as briefly before an operation as `variant` does. */
+  allowsOperation(client: string, variant: unknown): boolean {
+    const min = this.thinkTimeMins.get(client) ?? findThinkTimeMin(this.scenario, client)
+    this.thinkTimeMins.set(client, min)
+    return (getThinkTime(variant) ?? min) >= min
+  }
+
   /** Returns a network without randomness, which keeps the scenario's special links. */
   createNetwork(latency: Micros, pins: readonly Pin[] = []): PinnedNetwork {
     return { latency, pins, ...(this.hasSpecialLinks && { keepsLinks: true }) }
@@ -108,7 +120,7 @@ export class ScenarioLimits {
     return Math.min(max, Math.max(min, latency))
   }
 
-  /** Checks a fault's duration and extra delay against the generators that can produce it. */
+  /** Checks a fault's duration (`lasts`) and added delay (`by`) against its possible generators. */
   private allowsTimes({ fault: current }: TimedFault, { fault: variant }: TimedFault): boolean {
     const sources = this.generators.filter(({ kinds }) => kinds.includes(faultLabel(current)))
     if (sources.length === 0) return true

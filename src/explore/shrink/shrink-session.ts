@@ -98,7 +98,7 @@ export class ShrinkSession {
     return this.trials.count
   }
 
-  /** Number of removable entries in the current plan. */
+  /** Number of faults, operations, and fixed message and timer delays in the current plan. */
   get scriptLength(): number {
     const { faults, operations, pins } = this.measure(this.shrinker.plan)
     return faults + operations + pins + (this.shrinker.plan.timers?.length ?? 0)

@@ -45,7 +45,7 @@ export function shrink(
   return { ...shrunk, trials: sessions.reduce((sum, { trialCount }) => sum + trialCount, 0) }
 }
 
-/** If the plan shrinks to this many entries, no other plans are tried. */
+/** If the plan shrinks to this many faults, operations and fixed delays, no other plans are tried. */
 const shortPlanLength = 3
 
 /** Each plan's shrinking budget in the first round, in events. */

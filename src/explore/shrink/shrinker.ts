@@ -1,4 +1,5 @@
-// Greedy plan shrinker. It repeats a series of passes until the plan stops changing: shorten the
+// Greedily shrinks a plan: the faults, operations and other inputs of a failing run.
+// It repeats a series of passes until the plan stops changing: shorten the
 // run, remove faults, operations, nodes and pins (fixed delays of individual messages or timers) by
 // delta debugging, and round the remaining times. It then tries further removals under other seeds,
 // and starts over if one succeeds. Invariants: `plan` always shows the original failure and stays
@@ -84,7 +85,7 @@ export class Shrinker {
     while (this.tryOtherSeeds())
   }
 
-  /** Removes `until` from the plan if the violation occurs at the same time without it. */
+  /** Removes the plan's own end time (`until`) if the violation occurs at the same time without it. */
   dropRedundantEndTime(): void {
     const { until, ...rest } = this.plan
     const getViolationTime = (plan: Plan) => this.trials.run(plan)?.violations[0]?.at
@@ -270,6 +271,7 @@ export class Shrinker {
   private removeNodes(): void {
     const { plan } = this
     const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
+    // A driver is the node that runs the body of an inline test, which refers to all the others.
     if (nodes.some((id) => this.scenario.nodes[id]!.definition.isDriver)) return
     // Keep servers for liveness failures, since any protocol fails without them.
     const isNeeded = (id: string) => this.isLiveness && !this.scenario.nodes[id]!.definition.client
@@ -338,7 +340,7 @@ export class Shrinker {
     return listSimplerPins(pin).filter((variant) => this.limits.allowsPin(pin, variant))
   }
 
-  /** Rounds the pinned timers within the ranges that their nodes asked for. */
+  /** Rounds each fixed timer delay (`after`) within the range that its node asked for. */
   private simplifyTimers(): void {
     const { timers = [], nodes = Object.keys(this.scenario.nodes) } = this.plan
     if (timers.length === 0 || this.stop()) return
@@ -369,7 +371,10 @@ export class Shrinker {
     for (const [node, operations] of Object.entries(this.plan.operations))
       for (const [index] of operations.entries())
         this.simplify(
-          () => listSimplerOperations(this.plan.operations[node]![index]),
+          () =>
+            listSimplerOperations(this.plan.operations[node]![index]).filter((variant) =>
+              this.limits.allowsOperation(node, variant),
+            ),
           (operation) => ({
             ...this.plan,
             operations: {

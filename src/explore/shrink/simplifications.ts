@@ -4,6 +4,7 @@ import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { Location } from '../../network/topology.ts'
 import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
 import type { Pin } from '../../simulation/transport/pinned-network.ts'
+import { getThinkTime } from './think-times.ts'
 
 /**
  * Returns simpler candidates for a time: zero, rounded fractions of it, then rounded values near
@@ -59,6 +60,7 @@ export function listFaultVariants(
     for (const time of listSimplerTimes(lasts))
       if (time > 0) variants.push({ at, fault: { ...fault, lasts: time } })
   }
+  // `by` is the delay that the fault adds to each message.
   if (fault.type === 'delay')
     for (const by of listSimplerTimes(fault.by))
       if (by > 0) variants.push({ at, fault: { ...fault, by } })
@@ -75,8 +77,8 @@ export function listFaultVariants(
 
 /** Returns variants of an operation with a shorter, rounder `after` delay, if it has one. */
 export function listSimplerOperations(operation: unknown): unknown[] {
-  const after = (operation as { after?: unknown } | null)?.after
-  if (typeof after !== 'number') return []
+  const after = getThinkTime(operation)
+  if (after === undefined) return []
   // Never lengthen the delay: an operation postponed to the end of the run cannot complete under
   // any protocol.
   const sooner = listSimplerTimes(after).filter((time) => time < after)
@@ -103,7 +105,7 @@ export function listSimplerPins(pin: Pin): Pin[] {
   return variants
 }
 
-/** Returns variants of a timer pin with a rounder delay. */
+/** Returns variants of a timer pin (a timer's fixed delay) with a rounder delay. */
 export function listSimplerTimers(pin: TimerPin): TimerPin[] {
   return listSimplerTimes(pin.after).map((after) => ({ ...pin, after }))
 }

@@ -3,10 +3,14 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
 import { PinnedTimers, type TimerPin } from '../../simulation/scenario/timer-pins.ts'
 
-/** Applies a plan's timer pins, and records the range of delays that each timer was set with. */
+/**
+ * Applies a plan's timer pins (fixed delays of individual timers), and records the range of delays
+ * that each timer was set with.
+ */
 export class TimerRanges extends PinnedTimers {
   private readonly rangesByTimer = new Map<string, Span[]>()
 
+  /** Called whenever a node sets a timer. Returns the delay to use, in µs. */
   override next(node: NodeId, timer: string, key: string, delay: Micros, range?: Delay): Micros {
     if (range !== undefined) {
       const label = `${node}\n${timer}\n${key}`

@@ -12,14 +12,14 @@ import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
 /** The fixed cost of a run, in events. */
 const runOverhead = 1_000
 
-/** Runs candidate plans and reports whether one given failure still occurs. */
+/** Runs candidate plans (faults, operations and delays), and reports whether a failure recurs. */
 export class TrialRunner {
   /** How many plans were run. */
   count = 0
   /** Total cost in events, including each run's overhead. */
   cost = 0
   readonly property: string
-  /** The failure's identity; `null` if any violation of the property counts. */
+  /** The property, with a thrown error's type and place; `null` if any violation of it counts. */
   private readonly identity: string | null
   private readonly scenario: Scenario
   /** Violation time in µs by plan hash; `null` if the property holds. */
@@ -98,6 +98,7 @@ export class TrialRunner {
 
 /** Returns the scenario with `property` as its only property, so that violating it ends the run. */
 export function restrictToProperty(scenario: Scenario, property: string): Scenario {
+  // `holds` lists the required properties, `violates` expected failures, `reaches` coverage goals.
   const all = [...scenario.holds, ...scenario.violates]
   return {
     ...scenario,

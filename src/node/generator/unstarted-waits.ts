@@ -1,5 +1,5 @@
 import { UsageError } from '../../kernel/errors.ts'
-import { findSourceLocation } from '../../kernel/stack-location.ts'
+import { findSourceLocation } from '../../kernel/stack-frames.ts'
 
 const operationNames = ['sleep', 'call', 'gather', 'receive', 'fsync', 'work'] as const
 export type BlockingOperation = (typeof operationNames)[number]

@@ -77,10 +77,11 @@ export class FileActivity {
         if (isSync && name.endsWith('sync'))
           this.blockingSyncs.push({ action, endsAt: this.getTime() })
         if (name === 'open') paths.set(step.value, args[0])
+        const truncates = name === 'open' && /^w/.test(String(args[1]))
         if (call.changeCount > 0 || !(isPlumbing.test(name) || isAboutProject(text)))
           report(
             formatFileResult(name, args, step.value, this.getTime()) ||
-              (isSync ? '' : ' completes'),
+              (truncates ? ' leaves the file empty' : isSync ? '' : ' completes'),
           )
         return step
       } catch (error) {

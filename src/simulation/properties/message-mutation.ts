@@ -2,7 +2,7 @@
 // another node, by repeating the run with copied and then with frozen messages.
 
 import { equal } from '../../data/equal.ts'
-import { findSourceLocation } from '../../kernel/stack-location.ts'
+import { findSourceLocation } from '../../kernel/stack-frames.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { type Violation, withLazyMessage } from './violation.ts'
 

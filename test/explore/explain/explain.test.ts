@@ -149,5 +149,7 @@ describe('a causal trace', () => {
 it('names the seed that it used instead of a longer failure', () => {
   const others = () => [failingAfter(5)]
   const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }))
-  expect(text).toContain('Counterexample (from seed 5, which shrinks further;')
+  expect(text).toContain(
+    'Counterexample (from seed 5, which shrinks further than the given failure;',
+  )
 })

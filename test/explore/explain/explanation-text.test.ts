@@ -19,6 +19,7 @@ import {
   scenario,
   seconds,
   simulate,
+  traceProperty,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { type ExplainOptions, explain } from '../../../src/explore/explain/explain.ts'
@@ -54,6 +55,28 @@ const sender = defineProgram<object, Message, { script: Script }>('sender', {
     }
   },
 })
+
+/** Sends the given messages 5 ms apart, and counts the replies. */
+const listener = defineNode<{ sent: number; replies: number }, Message, { script: Script }, 'next'>(
+  'listener',
+  {
+    initial: () => ({ sent: 0, replies: 0 }),
+    boot: (_state, ctx) => ctx.after(ms(5), 'next'),
+    on: {
+      value(state) {
+        state.replies++
+      },
+    },
+    timeout: {
+      next(state, ctx) {
+        const [, to, message] = ctx.options.script[state.sent++] ?? []
+        if (message === undefined) return
+        ctx.send(to!, message)
+        ctx.after(ms(5), 'next')
+      },
+    },
+  },
+)
 
 interface Store {
   items: Record<number, { version: number }>
@@ -121,11 +144,54 @@ describe('the short timeline', () => {
     const pins = [{ from: 'c', to: 's', nth: 1, arrivals: [ms(1), ms(20)] }]
     const world = createWorld([[1, 's', put(1)]], { holds: [once] })
     const { text, summary } = explainUnshrunk(world, { network: { latency: ms(1), pins } })
-    expect(summary[2]).toBe('It needs pin#1 (c → s put arrives after 1 ms and 20 ms).')
+    expect(summary[2]).toBe(
+      'It needs pin#1 (c → s put is duplicated, arriving after 1 ms and 20 ms).',
+    )
     expect(text).toContain('2 ms  s gets put {id: 1} from c (by pin#1): ')
     expect(text).toContain(
       '21 ms  s gets put {id: 1} from c (duplicate, first at 2 ms; by pin#1): ',
     )
+  })
+
+  it('notes equal contents for a retry, but not for the reply to another request', () => {
+    const remove = (id: number): Message => ({ type: 'remove', id })
+    const script: Script = [put(1), remove(1), put(2), remove(2), put(2)].map((message) => [
+      5,
+      's',
+      message,
+    ])
+    const replies = always('one reply', listener, ([state]) => state!.replies < 2)
+    const nodes = { s: store(), c: listener({ script }) }
+    const few = always('few puts', store, ([state]) => state!.puts < 3)
+    const retried = explainUnshrunk(createWorld(script, { holds: [few] })).text
+    expect(retried).toContain('26 ms  s gets put {id: 2} from c (same contents as at 16 ms)')
+    const { text } = explainUnshrunk(createWorld(script, { nodes, holds: [replies] }))
+    expect(text.match(/c gets value \{value: null\} from s:/g)).toHaveLength(2)
+  })
+
+  it.each(['output', 'message'])('has each %s that a trace property checked', (kind) => {
+    const ticker = defineNode<object, Message, Record<never, never>, 'tick'>('ticker', {
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.after(ms(10), 'tick'),
+      timeout: {
+        tick(_state, ctx) {
+          ctx.after(ms(10), 'tick')
+          if (ctx.now % ms(300) !== 0) return
+          ctx.output(put(ctx.now))
+          ctx.send('s', put(ctx.now))
+        },
+      },
+    })
+    const count = (memory: { seen: number }) => ++memory.seen < 3
+    const few = traceProperty('at most two', {
+      memory: () => ({ seen: 0 }),
+      ...(kind === 'output' ? { onOutput: count } : { onSend: count }),
+    })
+    const world = createWorld([], { nodes: { s: store(), t: ticker() }, holds: [few] })
+    const checked = explainUnshrunk(world).brief.steps.filter(({ reasons }) =>
+      reasons.includes('property'),
+    )
+    expect(checked.map(({ at }) => at)).toEqual([ms(300), ms(600), ms(900)])
   })
 
   it('attributes a message that is still in flight to its sender', () => {

@@ -56,7 +56,10 @@ describe('describePin', () => {
   it.each([
     [{ ...link, arrivals: [] }, 'n1 → n2 #3 dropped'],
     [{ ...link, arrivals: [ms(40)] }, 'n1 → n2 #3 takes 40 ms'],
-    [{ ...link, arrivals: [ms(1), ms(2)] }, 'n1 → n2 #3 arrives after 1 ms and 2 ms'],
+    [
+      { ...link, arrivals: [ms(1), ms(2)] },
+      'n1 → n2 #3 is duplicated, arriving after 1 ms and 2 ms',
+    ],
     [{ ...link, arrivals: [ms(1)], damage: 'detected' as const }, 'n1 → n2 #3 takes 1 ms, damaged'],
     [{ ...link, arrivals: [ms(1)], damage: 99 }, 'n1 → n2 #3 takes 1 ms, silently damaged'],
   ])('%j', (pin, text) => {

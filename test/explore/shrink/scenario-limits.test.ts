@@ -4,9 +4,10 @@ import { ScenarioLimits } from '../../../src/explore/shrink/scenario-limits.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { crashes } from '../../../src/faults/generators/crashes.ts'
+import type { Random } from '../../../src/kernel/random.ts'
 import { ms } from '../../../src/kernel/time.ts'
 import { constant, uniform } from '../../../src/network/latency.ts'
-import { defineNode } from '../../../src/node/define-node.ts'
+import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
@@ -68,6 +69,26 @@ describe('a shrunk plan', () => {
     const pin = { from: 'a', to: 'b', nth: 1, arrivals: [33] }
     const allows = (delay: number) => limits.allowsPin(pin, { ...pin, arrivals: [delay] })
     expect([0, 20, 90, 100].map(allows)).toEqual([false, true, true, false])
+  })
+
+  it.each([
+    ['a range', (random: Random) => random.int(ms(20), ms(90)), ms(20)],
+    ['a range from zero', (random: Random) => random.int(0, ms(90)), 0],
+    ['a constant', () => ms(35), ms(35)],
+  ])("keeps an operation's pause within its workload: %s", (_name, draw, after) => {
+    const client = defineProgram<{ isDone: boolean }, { type: 'none' }>('client', {
+      initial: () => ({ isDone: false }),
+      operations: (_options, random) => [{ after: draw(random) }],
+      *run(state, ctx) {
+        for (const operation of ctx.operations) {
+          yield* ctx.sleep((operation as { after: number }).after)
+          state.isDone = true
+        }
+      },
+    })
+    const idle = always('idle', client, ([node]) => !node?.isDone)
+    const world = scenario({ title: 'A', nodes: { c: client() }, until: ms(200), holds: [idle] })
+    expect(shrink(world, planOf(world, 1), idle.name).plan.operations).toEqual({ c: [{ after }] })
   })
 
   it('cannot reorder a FIFO link', () => {

@@ -38,7 +38,7 @@ export interface BriefStep {
   readonly source: string | null
   /** Why the timeline must have it; empty if it is context. */
   readonly reasons: readonly StepReason[]
-  /** The script entries that caused or delayed it, such as `fault#2`. */
+  /** The entries of the plan that caused or delayed it, such as `fault#2`. */
   readonly entries: readonly string[]
 }
 
@@ -58,15 +58,17 @@ export interface Brief {
 /** The lines to aim for, and the most that very relevant steps may extend them to. */
 const linesTarget = 25
 const linesMax = 34
+/** The relevance that a line beyond the target needs. */
 const extraLineScoreMin = 1
 /** Lines that are left for context, however many are required. */
 const contextLinesMin = 12
-/** The violation recurs without these steps, but they may explain a value that the others show. */
+/** The most lines for steps that the violation does not need, but that may explain a value. */
 const linesOutsideSliceMax = 8
 /** Each line lowers the score of further lines with its kind of trigger by this factor. */
 const repeatedTriggerFactor = 0.9
-/** The score that the best keyword adds. */
+/** The score added to a step that mentions a value from the violation, such as a key or an id. */
 const keywordBonus = 0.7
+/** The score added to the step that set a shown timer, or first delivered a shown message. */
 const sourceBonus = 0.5
 
 const keyStepLengths: Lengths = { message: 170, changes: 170, sends: 130, reads: 110 }
@@ -143,18 +145,20 @@ function foldSteps(
   // A repetition that follows a fault or a change at its node may mean something else, so it gets a
   // new line. A stuck system, however, repeats itself while counters keep changing.
   let faultCount = 0
-  // By node, and in all under `null`.
+  // The state changes so far at each node; under `null`, their total.
   const changeCounts = new Map<string | null, number>()
   const repetitions = new Map<string, Step[]>()
   for (const step of steps) {
     const { index, kind, node, peer } = step.event
     if (kind === 'fault' || kind === 'crash' || (kind === 'boot' && step.event.at > 0)) faultCount++
-    if (step.changes.length > 0 && !isLiveness)
+    // A message may change the variables of a Node.js program, which are not visible.
+    const mayChange = step.changes.length > 0 || (kind === 'deliver' && step.description)
+    if (mayChange && !isLiveness)
       for (const scope of [node, null]) changeCounts.set(scope, (changeCounts.get(scope) ?? 0) + 1)
     const isFoldable =
       ['deliver', 'timeout', 'lost', 'held'].includes(kind) &&
       !required.get(step)?.some((reason) => reason === 'operation' || reason === 'violation')
-    // What a repetition sends may find other nodes changed.
+    // A step that sends messages is folded only if no node has changed since its last occurrence.
     const changeCount = kind === 'lost' ? 0 : changeCounts.get(step.sends.length > 0 ? null : node)
     const key = [faultCount, changeCount, node, peer, getBehaviourKey(step, graph)].join('\n')
     append(repetitions, isFoldable ? key : String(index), step)
@@ -163,7 +167,11 @@ function foldSteps(
   for (const line of repetitions.values()) {
     const [step] = line as [Step]
     const { index, at } = step.event
-    const isBroadcast = line.length === 1 && step.origin !== undefined && step.children.length === 0
+    const isBroadcast =
+      line.length === 1 &&
+      step.origin !== undefined &&
+      step.children.length === 0 &&
+      !required.get(step)?.includes('violation')
     const key = isBroadcast
       ? [at, step.origin!.step, getBehaviourKey(step, graph)].join('\n')
       : String(index)
@@ -264,13 +272,21 @@ function formatLine(
     entries.length > 4 ? `${entries[0]} and ${entries.length - 1} more` : entries.join(' ')
   if (!isFault && entries.length > 0) remarks.push(`by ${entryText}`)
   if (first.source !== null) remarks.push(first.source.replace(/^.*\//, ''))
-  const effects = formatEffects(first, context, lengths)
+  const effects = formatEffects({ ...first, reads: findCommonReads(line) }, context, lengths)
   return [
     isFault ? `${entryText || 'fault'}: ` : '',
     trigger,
     remarks.length > 0 ? ` (${remarks.join('; ')})` : '',
     effects === '' ? '' : `: ${effects}`,
   ].join('')
+}
+
+/** Returns the fields that all steps of a line read with the same value. */
+function findCommonReads(line: Line): Step['reads'] {
+  const { reads } = line[0]!
+  const isCommon = ([path, value]: [string, string]) =>
+    line.every((step) => step.reads?.get(path) === value)
+  return reads && new Map([...reads].filter(isCommon))
 }
 
 function listDistinctRecipients(line: Line): Step[] {

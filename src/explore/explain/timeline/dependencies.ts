@@ -11,16 +11,19 @@ export interface Dependency {
   readonly weight: number
 }
 
+/** The weight of each kind of earlier step. */
 const weights = {
   /** The first delivery of a message that arrives again and has an effect again. */
   firstDelivery: 0.95,
   sender: 0.9,
-  /** A step that the node's describer names, such as the write of a file that is read. */
+  /** A cause that a Node.js program's runtime recorded, such as the write of a file now read. */
   described: 0.93,
   /** The previous step of a node whose reads are unknown. */
   programOrder: 0.85,
+  /** The last step that wrote a field that this one reads. */
   writerOfRead: 0.8,
   timerSetter: 0.9,
+  /** The last step that wrote a field that this one changes. */
   overwrittenWriter: 0.65,
   /** The previous tick of a periodic timer. */
   previousTick: 0.3,

@@ -3,9 +3,9 @@ import type { Findings, StepReason } from './required-steps.ts'
 import type { Step } from './steps.ts'
 import { findOutliers } from './watched-fields.ts'
 
-/** The weight of a keyword from a required step's message, against one from the violation. */
+/** The weight of a keyword from a message that the timeline must show; the violation's have 1. */
 const indirectWeight = 0.6
-/** The weight of a mention among a step's effects or inside a longer string, against a whole field. */
+/** The weight of a mention in a step's effects or in a longer string; a message field has 1. */
 const passingMentionWeight = 0.6
 /** Each line that shows a keyword lowers its weight by this factor, so that others get a turn. */
 const repetitionFactor = 0.85

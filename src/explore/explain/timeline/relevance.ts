@@ -3,7 +3,8 @@
 // steps that it depends on. Bonuses go to what a person debugging would look for: the values that
 // the violation names, steps unlike any other in the run, data that is lost or goes backwards, and
 // new behaviour after a fault. The weights were tuned by reading explanations of planted
-// bugs. They decide only what is shown besides the required steps.
+// bugs. They decide only what is shown besides the required steps (see `required-steps.ts`). The
+// causal slice is a minimal set of events that reproduces the violation.
 
 import { getChangePath } from '../../../trace/state-changes.ts'
 import { append } from '../effect-recorder.ts'
@@ -13,29 +14,37 @@ import type { Findings, StepReason } from './required-steps.ts'
 import { generalizePath, hasEffect, type Step, type StepGraph } from './steps.ts'
 import { createWatchTest } from './watched-fields.ts'
 
+/** What each trait adds to a step's score. Steps have one shape if they differ only in values. */
 const bonuses = {
   inSlice: 0.45,
   rareShape: 0.25,
+  /** It calls `ctx.note`. */
   note: 0.15,
+  /** Its node has a required step, or is named by the violation. */
   centralNode: 0.25,
+  /** It changes a field that the property reads. */
   watchedField: 0.3,
+  /** It lowers a number or shortens a list. */
   regression: 0.3,
   afterFault: 0.35,
+  /** Its shape is new or rare, and it follows the first necessary fault. */
   novelty: 0.5,
   fault: 1,
+  /** A Node.js program met an error or a timeout. */
   anomaly: 0.4,
 }
 /** The closeness that a step outside the causal slice needs to be shown at all. */
 const closenessOutsideSliceMin = 0.7
 /** The initial closeness of the steps that a liveness failure may be waiting for. */
 const stuckCloseness = 0.7
+/** The number of steps that get the `afterFault` bonus for each fault. */
 const stepsAfterFault = 3
 /** A shape that occurs at most this often in a run is not routine. */
 const rareCountMax = 4
 /** Before the first necessary fault the system still works, so closeness counts for less. */
 const beforeFaultFactor = 0.7
 
-/** Scores the steps, and their changes. */
+/** How much each step, and each detail of a step, deserves to be shown. */
 export interface Relevance {
   /** Without the bonus for keywords. Has no entry for a step that is not worth a line. */
   readonly scores: ReadonlyMap<Step, number>
@@ -68,7 +77,7 @@ export function computeRelevance(
   const isInSlice = createSliceTest(graph, slice)
   for (const step of steps.toReversed())
     for (const { step: earlier, weight } of dependencies.get(step) ?? []) {
-      // Hidden plumbing does not lengthen a chain.
+      // Routine steps of a Node.js program, such as a TCP handshake, pass on all their closeness.
       const passed =
         (closeness.get(step) ?? 0) *
         (step.description?.isRoutine ? 1 : required.has(step) ? Math.sqrt(weight) : weight)
@@ -88,17 +97,20 @@ export function computeRelevance(
   )
   const faultIndex = firstFault?.event.index ?? Number.POSITIVE_INFINITY
   const isNovel = (step: Step) => {
-    const alike = shapes.get(step.shape)!
-    const isFirst = alike[0] === step
+    const similar = shapes.get(step.shape)!
+    const isFirst = similar[0] === step
     return (
-      step.event.index > faultIndex && hasEffect(step) && (isFirst || alike.length <= rareCountMax)
+      step.event.index > faultIndex &&
+      hasEffect(step) &&
+      (isFirst || similar.length <= rareCountMax)
     )
   }
+  const hasFaults = steps.some(({ event, fault }) => event.kind === 'fault' || fault !== null)
   const scores = new Map<Step, number>()
   const outsideSlice = new Set<Step>()
   for (const step of steps) {
     const { event, changes, scriptEntries, description } = step
-    const near = closeness.get(step) ?? 0
+    const stepCloseness = closeness.get(step) ?? 0
     const isFault = ['fault', 'crash'].includes(event.kind) || isRestart(step)
     const isIdleStart = event.kind === 'boot' && !isFault && !hasEffect(step)
     const isIdleTimer = event.kind === 'timeout' && !hasEffect(step) && step.timersSet.length > 0
@@ -107,16 +119,19 @@ export function computeRelevance(
     const isCandidate =
       isCentral ||
       isNovel(step) ||
-      near >= closenessOutsideSliceMin ||
+      stepCloseness >= closenessOutsideSliceMin ||
       (keywords.scoreStep(step) >= 0.5 && (changes.length > 0 || event.kind === 'lost')) ||
       (event.kind === 'lost' && isInSlice(graph.byEvent.get(step.origin?.step ?? -1)))
-    const isPlumbing = description?.isRoutine === true && step.children.length === 0
-    if (!required.has(step) && (!isCandidate || isIdleStart || isPlumbing)) continue
+    const isRoutine = description?.isRoutine === true && step.children.length === 0
+    const healsNothing = event.kind === 'heal' && !hasFaults
+    if (!required.has(step) && (!isCandidate || isIdleStart || isRoutine || healsNothing)) continue
     if (!isCentral) outsideSlice.add(step)
     scores.set(
       step,
-      near * (isIdleTimer && !isLiveness ? 0.5 : 1) * (isBeforeFault ? beforeFaultFactor : 1) +
-        bonuses.inSlice * Number(isInSlice(step)) * (0.5 + 0.5 * Math.sqrt(near)) +
+      stepCloseness *
+        (isIdleTimer && !isLiveness ? 0.5 : 1) *
+        (isBeforeFault ? beforeFaultFactor : 1) +
+        bonuses.inSlice * Number(isInSlice(step)) * (0.5 + 0.5 * Math.sqrt(stepCloseness)) +
         bonuses.note * Number(step.children.some(({ kind }) => kind === 'note')) +
         bonuses.anomaly * Number(description?.isAnomaly === true) +
         bonuses.centralNode * Number(centralNodes.has(event.node)) +

@@ -1,3 +1,6 @@
+// Finds the steps that the short timeline of a failure must show. A step is one event together with
+// its effects.
+
 import type { History } from '../../../checkers/history.ts'
 import { append } from '../effect-recorder.ts'
 import type { PropertyReads } from '../field-reads.ts'
@@ -23,7 +26,7 @@ export interface Findings {
   readonly history: History
   /** The indexes in the history of the operations that its checker objects to. */
   readonly offendingOperations: readonly number[]
-  /** The script entries without which the property holds. */
+  /** The plan's entries, such as `fault#2`, without which the property holds. */
   readonly necessary: ReadonlySet<string>
   /** The events that suffice for the violation, if they are known. */
   readonly slice: ReadonlySet<number> | undefined
@@ -32,7 +35,9 @@ export interface Findings {
 
 /** A property may read every node's whole log. Only the latest of those writes are required. */
 const propertyWritersMax = 4
+/** The most file calls and other causes to require of a Node.js program. */
 const describedCausesMax = 14
+/** The most pending operations, and the most retries, to require for a liveness failure. */
 const stuckStepsMax = 3
 /** A step that occurs this often without progress is a retry. */
 const retriesMin = 3
@@ -101,8 +106,9 @@ export function findRequiredSteps(
 }
 
 /**
- * Properties cannot see the files and async calls of a Node.js program, so follows what its
- * describer says that the violation and the offending operations depend on, the latest first.
+ * Properties cannot see the files and async calls of a Node.js program, so this follows the
+ * dependencies that the program's runtime recorded, back from the violation and the offending
+ * operations, the latest first.
  */
 function listDescribedCauses(
   { byEvent }: StepGraph,

@@ -21,6 +21,7 @@ export interface TextContext {
   readonly isLiveness: boolean
   /** The latency that is not worth a mention, in µs. */
   readonly usualLatency: number
+  /** Ranks a change or a read, for a line that has no room for all. Higher is better. */
   scoreDetail(text: string): number
 }
 
@@ -37,6 +38,7 @@ const generatorTimer = 'wake-up'
 
 const readsListedMax = 8
 const timersListedMax = 4
+/** In characters. */
 const timersLength = 50
 const sendsListedMax = 4
 const recipientsListedMax = 6
@@ -74,18 +76,30 @@ export function listRemarks(step: Step, { usualLatency, shown, graph }: TextCont
   }
   const sender = graph.byEvent.get(origin?.step ?? -1)?.event
   const isDuplicate = origin !== undefined && firstDelivery?.origin === origin
-  if (
-    firstDelivery !== undefined &&
-    (isDuplicate || (shown.has(firstDelivery) && step.content.includes('{')))
-  )
-    remarks.push(
-      `${isDuplicate ? 'duplicate' : 'sent again'}, first at ${formatTime(firstDelivery.event.at)}`,
-    )
+  if (isDuplicate) remarks.push(`duplicate, first at ${formatTime(firstDelivery.event.at)}`)
+  else if (firstDelivery && shown.has(firstDelivery) && mayBeResent(step, firstDelivery, graph))
+    remarks.push(`same contents as at ${formatTime(firstDelivery.event.at)}`)
   else if (sender !== undefined && event.at - sender.at > 2 * usualLatency)
     remarks.push(`sent at ${formatTime(sender.at)}`)
   if (timerFired !== undefined && timerFired.label !== generatorTimer && description === undefined)
     remarks.push(`set at ${formatTime(timerFired.at)}`)
   return remarks
+}
+
+/**
+ * Whether a message may be a retransmission of an earlier one with equal contents. It is not if it
+ * starts a new operation or answers a different message. A message without fields says too little.
+ */
+function mayBeResent(step: Step, earlier: Step, { byEvent }: StepGraph): boolean {
+  const [sender, earlierSender] = [step, earlier].map(({ origin }) =>
+    byEvent.get(origin?.step ?? -1),
+  )
+  const answersOther =
+    sender?.event.kind === 'deliver' &&
+    earlierSender?.event.kind === 'deliver' &&
+    sender.content !== earlierSender.content
+  const startsOperation = sender?.children.some(({ kind }) => kind === 'invoke') === true
+  return step.content.includes('{') && !answersOther && !startsOperation
 }
 
 /** Formats what a step read, changed, reported, sent and scheduled. */

@@ -17,7 +17,7 @@ export interface Step extends RecordedEvent {
   readonly reads: Reads | undefined
   /** Its message in full, or an empty string. */
   readonly content: string
-  /** An earlier delivery of the same content from the same sender. */
+  /** The first copy of a duplicated message, or else the sender's first with equal content. */
   readonly firstDelivery: Step | undefined
   /** The kind of event, with the type of its message or the name of its timer. */
   readonly trigger: string
@@ -28,12 +28,13 @@ export interface Step extends RecordedEvent {
 /** The steps of a run, and how they are connected. */
 export interface StepGraph {
   readonly steps: readonly Step[]
-  /** The step that contains each journal entry. */
+  /** The step that contains each event, by the event's index. */
   readonly byEvent: ReadonlyMap<number, Step>
   /** The deliveries and losses of each message. */
   readonly outcomes: ReadonlyMap<Send, readonly Step[]>
 }
 
+/** The kinds of events that start a step. `held` is a message that a fault holds back. */
 const standaloneKinds: ReadonlySet<string> = new Set([
   ...handlerKinds,
   'fault',
@@ -43,9 +44,10 @@ const standaloneKinds: ReadonlySet<string> = new Set([
   'held',
   'violation',
 ])
+/** In characters. */
 const contentLength = 2_000
 
-/** Groups the journal's entries into steps. Events whose changes are unknown are mostly left out. */
+/** Groups a run's events into steps. Events whose changes are unknown are mostly left out. */
 export function buildSteps(
   events: readonly RecordedEvent[],
   reads: ReadonlyMap<number, Reads>,
@@ -72,6 +74,8 @@ export function buildSteps(
     const message = getMessage(event)
     const content = message === undefined ? '' : formatContent(message)
     const deliveryKey = `${peer} ${node} ${content}`
+    const copies = recorded.origin && outcomes.get(recorded.origin)
+    const firstCopy = copies?.find((copy) => copy.event.kind === 'deliver')
     const name = message?.type ?? (kind === 'timeout' ? event.detail : '')
     const trigger = generalizePath(recorded.description?.text?.slice(0, 24) ?? `${kind} ${name}`)
     const step: Step = {
@@ -81,7 +85,7 @@ export function buildSteps(
       fault: merged?.event ?? null,
       reads: reads.get(index),
       content,
-      firstDelivery: kind === 'deliver' ? deliveries.get(deliveryKey) : undefined,
+      firstDelivery: kind === 'deliver' ? (firstCopy ?? deliveries.get(deliveryKey)) : undefined,
       trigger,
       shape: computeShape(recorded, trigger, children),
     }

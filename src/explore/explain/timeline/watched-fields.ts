@@ -16,6 +16,7 @@ export interface FieldRead {
 const siblingsMin = 6
 const outlierShareMax = 1 / siblingsMin
 
+/** Lists the fields that a property read in its last evaluation. */
 export function listFieldsRead({ last }: PropertyReads): FieldRead[] {
   return [...last].flatMap(([node, reads]) =>
     [...reads].map(([path, value]) => ({ node, path, value })),
@@ -44,8 +45,8 @@ export function findOutliers(reads: PropertyReads): FieldRead[] {
 }
 
 /** Returns a test of whether a change concerns a field that the property reads, at any node. */
-export function createWatchTest({ ever }: PropertyReads): (change: string) => boolean {
-  const paths = [...ever.values()].flatMap((reads) => [...reads.keys()].map(generalizePath))
+export function createWatchTest({ ever: allReads }: PropertyReads): (change: string) => boolean {
+  const paths = [...allReads.values()].flatMap((reads) => [...reads.keys()].map(generalizePath))
   const enclosing = new Set(paths.flatMap((path) => listEnclosingPaths(path).slice(1)))
   const leaves = new Set(paths.filter((path) => !enclosing.has(path)))
   return (change) => {

@@ -1,0 +1,77 @@
+// Parses the stack traces of V8, Firefox and Safari.
+
+/** One line of a stack trace. */
+export interface StackFrame {
+  /** The line as it appears in the trace. */
+  readonly text: string
+  /** Empty if the function is anonymous. */
+  readonly functionName: string
+  /** Whether the frame is a caller that is suspended at an `await`. */
+  readonly isAsync: boolean
+  /** A file path with forward slashes, or a URL other than `file:`, or `<anonymous>` in `eval`. */
+  readonly path: string
+  /** From 1. */
+  readonly line: number
+  /** From 1. */
+  readonly column: number
+  /** The file name and line, such as `lock.ts:12`, which are the same on every machine. */
+  readonly location: string
+}
+
+/** `at name (place)`, `at place` or `name@place`. A place is `path:1:2`, and may contain spaces. */
+const framePattern =
+  /^(?:[ \t]*at (async )?(?:(.*?) \((.+:\d+:\d+)\)|(.+:\d+:\d+))|([^@\s]*)@(.+:\d+:\d+))$/gm
+
+/** Returns the frames that have a source position, innermost first. */
+export function parseFrames(stack: string | undefined): StackFrame[] {
+  return [...(stack ?? '').matchAll(framePattern)].map(
+    ([text, async, v8Name, namedPlace, anonymousPlace, otherName, otherPlace]) => {
+      const [, url, line, column] = /^(.+):(\d+):(\d+)$/.exec(
+        namedPlace ?? anonymousPlace ?? otherPlace!,
+      )!
+      const path = toPath(url!)
+      return {
+        text,
+        functionName: v8Name ?? otherName ?? '',
+        isAsync: async !== undefined,
+        path,
+        line: Number(line),
+        column: Number(column),
+        location: `${path.slice(path.lastIndexOf('/') + 1)}:${line}`,
+      }
+    },
+  )
+}
+
+/** Returns the frames that are neither lightcone's nor Node's, innermost first. */
+export function findUserFrames(stack: string | undefined): StackFrame[] {
+  return parseFrames(stack).filter(
+    ({ path }) =>
+      !path.startsWith('node:') && !libraryFolders.some((folder) => path.startsWith(folder)),
+  )
+}
+
+/** Returns the innermost location in a stack trace, such as `lock.ts:12`, or `null`. */
+export function findSourceLocation(stack: string | undefined): string | null {
+  return parseFrames(stack)[0]?.location ?? null
+}
+
+function toPath(url: string): string {
+  if (url.startsWith('eval at ')) return '<anonymous>'
+  if (!url.startsWith('file://')) return url.replaceAll('\\', '/')
+  // `file:///C:/a` is `C:/a`, and `file://host/a` is `//host/a`.
+  const path = url.replace(/^file:(?:\/\/\/(?=[a-z]:)|\/\/(?=\/))?/i, '')
+  try {
+    return decodeURIComponent(path)
+  } catch {
+    // A `%` that some tool did not escape.
+    return path
+  }
+}
+
+/** This file is one level deep in lightcone's code, both in `src` and in `dist`. */
+const ownFolder = parseFrames(new Error().stack)[0]?.path.replace(/[^/]*\/[^/]*$/, '') ?? ''
+/** Where source maps are applied, as in vitest, the frames of `dist` may name `src` instead. */
+const libraryFolders = ['/src/', '/dist/']
+  .map((name) => ownFolder.replace(/\/(?:src|dist)\/$/, name))
+  .filter((folder) => folder !== '')
