@@ -11,6 +11,7 @@ import { getNodeStatus } from './views/shared/node-status.ts'
  * The colours of lanes and messages: by role and message type, or by the value of a watched field.
  */
 export class Colouring {
+  /** The recorded runs, and the what-if re-run (`branch`) made from one of them. */
   private readonly runs: RunSelection
   /** The state field whose values colour the lanes. */
   readonly watchedField = signal<Field | null>(null)
@@ -21,7 +22,7 @@ export class Colouring {
   )
   /** Each node's roles over time, for the runs analysed so far. */
   readonly marks = signal<ReadonlyMap<ShownRun, readonly (readonly LaneMark[])[]>>(new Map())
-  /** Message types by descending frequency; types that occur only in the branch come last. */
+  /** Message types by descending frequency; types that occur only in the what-if run come last. */
   readonly types = computed(() => {
     const branch = this.runs.branch.value
     return [

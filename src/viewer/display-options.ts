@@ -23,8 +23,8 @@ export class DisplayOptions {
   readonly isLarge = signal(false)
   readonly arrangement = signal<LaneArrangement>({ first: [], hidden: new Set() })
   /**
-   * Per journal entry: 1 if it is folded into a group of messages, 2 if it is the first of its
-   * group.
+   * Per event of the run: 1 if it is collapsed into a group of messages, 2 if it is the first of
+   * its group.
    */
   readonly folded = signal<Uint8Array | null>(null)
   /** Whether events outside the light cones are hidden. */
@@ -32,7 +32,10 @@ export class DisplayOptions {
   /** Message types that the user has hidden. */
   readonly hiddenTypes = signal<ReadonlySet<string>>(new Set())
   readonly panel = signal<Panel>('cluster')
-  /** The selection in the History panel: a property, and one of its objects or cycles. */
+  /**
+   * The selection in the History panel: a property, and one of its objects or cycles (`part`), by
+   * index.
+   */
   readonly historySelection = signal({ property: 0, part: 0 })
   readonly helpIsOpen = signal(false)
 }

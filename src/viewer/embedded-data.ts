@@ -3,12 +3,14 @@ import type { LiveScenario } from '../explore/recording/live-scenario.ts'
 import type { Recording } from '../explore/recording/recording.ts'
 import type { ReportOrigin } from '../explore/recording/report-origin.ts'
 
+/** The data that an HTML report carries for the viewer. */
 export interface EmbeddedData {
+  /** The scenario's name, the commands that reproduce the run, and any failure's explanation. */
   readonly origin: ReportOrigin
   readonly recording: Recording
   /** The run of the shrunk failure; `null` if there is none besides `recording`. */
   readonly shrunk: Recording | null
-  /** `null` if the page does not embed the scenario's code. */
+  /** The runnable scenario; `null` if the page does not embed its code. */
   readonly live: LiveScenario | null
 }
 
@@ -26,6 +28,7 @@ declare global {
 export async function readEmbeddedData(): Promise<EmbeddedData> {
   const origin = deserialize(readElementText('lightcone-origin')) as ReportOrigin
   const recording = globalThis.lightconeRecording ?? (await readRecording('lightcone-recording'))
+  // `told` is the failure's explanation, and its `plan` the inputs of the shrunk run.
   const shrunk = origin.told?.plan ? await readRecording('lightcone-shrunk') : null
   return { origin, recording, shrunk, live: globalThis.lightconeLive ?? null }
 }

@@ -14,6 +14,7 @@ export interface KeyBinding {
   run(viewer: Viewer): unknown
 }
 
+/** Moves to the nearest event of a kind. The cursor and entries are indices into the event log. */
 const goToStop =
   (stop: StopKind, direction: 1 | -1) =>
   (viewer: Viewer): void =>
@@ -46,6 +47,7 @@ const goToFailureStep =
     viewer.showStep(stepIndex + direction)
   }
 
+/** Scrolls the diagram by a fraction of its visible width. */
 const pan =
   (fraction: number) =>
   (viewer: Viewer): void => {

@@ -6,7 +6,10 @@ export type StopKind = 'event' | 'same node' | 'fault' | 'violation'
 
 const faultKinds: ReadonlySet<EventKind> = new Set(['fault', 'fault-end', 'heal', 'crash'])
 
-/** The nearest matching journal entry in `direction`, or `cursor` if there is none. */
+/**
+ * The index of the nearest matching event in `direction`, or `cursor` if there is none.
+ * @param folded Per event, 1 if it is hidden in a collapsed group of messages.
+ */
 export function findNextStop(
   timeline: Timeline,
   cursor: number,
@@ -20,7 +23,7 @@ export function findNextStop(
     if (stop === 'fault') return faultKinds.has(kind)
     if (stop === 'violation') return kind === 'violation'
     if (stop === 'same node') return timeline.entryNodes[entry] === node && isNodeEvent(kind)
-    // A group of folded messages counts as one stop.
+    // A collapsed group of messages counts as one stop.
     return folded?.[entry] !== 1
   }
   for (let entry = cursor + direction; entry >= 0 && entry < timeline.length; entry += direction)

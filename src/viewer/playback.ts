@@ -9,7 +9,8 @@ const [stepMs, transitionMs] = [1_000, 450]
 
 /**
  * Plays events at a constant rate, regardless of the simulated time between them. Returns a
- * function that stops it.
+ * function that stops it. The cursor is the index of the selected event, and the playhead the
+ * displayed time.
  */
 export function startPlayback(viewer: Viewer): () => void {
   let frame = 0

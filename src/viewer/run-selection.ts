@@ -50,7 +50,7 @@ export class RunSelection {
     if (branch === null || !('run' in branch)) return null
     return this.run.value === branch.run ? this.baseline.value : branch.run
   })
-  /** The first entry at which the baseline and the branch differ. */
+  /** The first entry (index in the event log) at which the baseline and the branch differ. */
   readonly divergence = computed(() => {
     const otherRun = this.otherRun.value
     return otherRun === null ? null : findDivergence(this.run.value.timeline, otherRun.timeline)
@@ -59,6 +59,8 @@ export class RunSelection {
 
   constructor(embedded: EmbeddedData) {
     this.embedded = embedded
+    // `live` is the runnable scenario, and `origin.told` the failure's explanation; both may be
+    // null.
     const { recording, shrunk, live, origin } = embedded
     this.original = createShownRun('original', recording, live)
     this.shrunk =
@@ -66,7 +68,7 @@ export class RunSelection {
     this.explained = origin.told && (this.shrunk ?? this.original)
   }
 
-  /** The plan that the changes' fault indices refer to. */
+  /** The plan (the inputs of a run) that the changes' fault indices refer to. */
   get basePlan(): Plan {
     const { live, recording, origin } = this.embedded
     const originalPlan = recording.plan

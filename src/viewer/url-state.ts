@@ -4,17 +4,21 @@ import type { Change } from './model/what-if/changes.ts'
 
 /** The part of the viewer's state that is stored in the URL fragment. */
 export interface UrlState {
+  /** The index of the selected event. */
   readonly event?: number
   readonly panel?: string
   readonly axis?: AxisKind
   /** The diagram's visible range, in axis units. */
   readonly view?: readonly [from: number, to: number]
+  /** Whether the selected event's causal past and future are highlighted. */
   readonly cone?: boolean
+  /** The what-if changes with which the run is repeated as a branch. */
   readonly changes?: readonly Change[]
   /** The search query. */
   readonly find?: string
   /** Nodes whose lanes are pinned to the top. */
   readonly lanes?: readonly string[]
+  /** Nodes whose lanes are hidden. */
   readonly hidden?: readonly string[]
   /** Whether the large font for projectors is on. */
   readonly isLarge?: boolean
@@ -102,6 +106,7 @@ function isChange(value: unknown): value is Change {
     change.type === 'shrunk' ||
     (change.type === 'inject' && typeof change.timed === 'object' && change.timed !== null) ||
     (change.type === 'without' && Number.isSafeInteger(change.fault)) ||
+    // `pin` fixes one message's delays; `chances` reseeds the run from a given time.
     (change.type === 'pin' && typeof change.pin === 'object' && change.pin !== null) ||
     (change.type === 'chances' &&
       Number.isSafeInteger(change.at) &&

@@ -9,6 +9,7 @@ const debounceMs = 150
 /** How long a location must be viewed to get its own browser history entry. */
 const historyDwellMs = 1_000
 
+/** The URL fragment that restores the viewer's current state. `UrlState` describes the fields. */
 export function getCurrentFragment(viewer: Viewer): string {
   const { from, to } = viewer.viewport.view.value
   return formatUrlState({
@@ -79,8 +80,8 @@ export function syncUrl(viewer: Viewer): () => void {
       run,
       find = '',
     } = urlState
-    const isSame = equal(changes, viewer.runs.changes.value)
-    if (!isSame || (run === 'branch') !== viewer.runs.showsBranch.value)
+    const hasSameChanges = equal(changes, viewer.runs.changes.value)
+    if (!hasSameChanges || (run === 'branch') !== viewer.runs.showsBranch.value)
       viewer.setChanges(changes, run === 'branch')
     if (viewer.viewport.axisKind.value !== axis) viewer.viewport.switchAxis()
     if (view) viewer.viewport.setView(...view)

@@ -31,7 +31,7 @@ const maxOrderAxisSteps = 100
 
 /**
  * The viewer's state, as signals: the user's choices and the values derived from them. An "entry"
- * is an index into the run's event journal; a "branch" is a re-run with what-if changes.
+ * is an index into the run's event log; a "branch" is a re-run with what-if changes.
  */
 export class Viewer {
   readonly embedded: EmbeddedData
@@ -41,7 +41,7 @@ export class Viewer {
   readonly viewport: Viewport
   readonly colours: Colouring
   readonly display = new DisplayOptions()
-  /** The selected journal entry. */
+  /** The selected entry. */
   readonly cursor = signal(0)
   /** The displayed time; between events during playback. */
   readonly playhead = signal<Micros>(0)
@@ -65,9 +65,11 @@ export class Viewer {
   readonly speed = signal(1)
   /** The entry to diff states against; `null` for the previous step. */
   readonly comparedTo = signal<number | null>(null)
+  /** Each entry's causal relation to the selected one; `null` unless that is displayed. */
   readonly cone = computed(() =>
     this.display.showsCone.value ? computeCone(this.run.value.timeline, this.cursor.value) : null,
   )
+  /** The simulation step of the selected entry. */
   readonly step = computed(() => this.run.value.timeline.entrySteps[this.cursor.value] ?? 0)
   /** Node states at the cursor; `null` if the page does not embed the scenario's code. */
   readonly nodeStates = computed(() => this.runs.getStatesAfter(this.step.value))
@@ -83,6 +85,7 @@ export class Viewer {
 
   /** The linearization or cycle drawn over the diagram while the History panel is open. */
   readonly historyOverlay = computed(() => {
+    // `pictures` has a diagram per history property; `part` selects an object or cycle in it.
     const { property, part } = this.display.historySelection.value
     const { pictures } = this.run.value.recording
     const picture = this.display.panel.value === 'history' ? pictures[property]?.picture : undefined
@@ -90,7 +93,7 @@ export class Viewer {
       ? { linearization: picture.linearizations[part], cycle: picture.cycles[part] }
       : null
   })
-  /** The steps that lead to the failure, in the explained run. */
+  /** The steps that lead to the failure, in the explained run: the shrunk one, if there is one. */
   readonly steps: readonly FailureStep[]
   /** Whether the displayed run is the one that `steps` refers to. */
   readonly showsExplainedRun = computed(() => this.run.value === this.runs.explained)
@@ -108,6 +111,7 @@ export class Viewer {
     this.run = this.runs.run
     this.viewport = new Viewport(this.run, this.cursor)
     this.colours = new Colouring(this.runs)
+    // `told` is the failure's explanation.
     this.steps = embedded.origin.told?.steps ?? []
     this.showFailure()
     effect(() => {
@@ -116,6 +120,7 @@ export class Viewer {
     })
     effect(() => {
       const run = this.runs.baseline.value
+      // `live` is the runnable scenario, and `plan` the run's inputs.
       const { live, recording } = run
       if (live === null || this.replayHashes.peek().has(run)) return
       whenIdle(() => {

@@ -2,7 +2,7 @@ import { batch, computed, type ReadonlySignal, signal } from '@preact/signals'
 import { Axis, type AxisKind } from './model/axis.ts'
 import type { ShownRun } from './model/shown-run.ts'
 
-/** The diagram's visible range, in axis units. */
+/** The diagram's visible range, in axis units: µs or simulation steps. */
 export interface VisibleRange {
   readonly from: number
   readonly to: number
@@ -11,6 +11,7 @@ export interface VisibleRange {
 /** The diagram's horizontal axis and the range of it that is visible. */
 export class Viewport {
   private readonly run: ReadonlySignal<ShownRun>
+  /** The selected entry. An entry is an index into the run's event log. */
   private readonly cursor: ReadonlySignal<number>
   readonly axisKind = signal<AxisKind>('time')
   readonly view = signal<VisibleRange>({ from: 0, to: 1 })
@@ -40,6 +41,7 @@ export class Viewport {
     this.view.value = { from: start, to: start + width }
   }
 
+  /** Shows the whole run. */
   fit(): void {
     const { end } = this.axis.value
     this.setView(-end * 0.02, end * 1.02)
@@ -52,7 +54,7 @@ export class Viewport {
     this.showEntries(first, Math.min(last, first + count))
   }
 
-  /** Zooms to a range of journal entries, with a small margin. */
+  /** Zooms to a range of entries, with a small margin. */
   showEntries(first: number, last: number): void {
     const from = this.axis.value.entryPosition(first)
     const to = this.axis.value.entryPosition(last)

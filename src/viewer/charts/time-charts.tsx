@@ -7,6 +7,7 @@ import type { ShownRun } from '../model/shown-run.ts'
 import { useViewer } from '../viewer-context.ts'
 import { LineChart } from './line-chart.tsx'
 
+/** The number of time buckets in the chart of messages. */
 const messageBucketCount = 200
 
 /** Charts of the metrics and messages. They share the diagram's axis, and zoom and pan with it. */

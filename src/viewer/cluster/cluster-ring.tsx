@@ -6,19 +6,25 @@ import { findMarkAt } from '../model/lane-marks.ts'
 import { useViewer } from '../viewer-context.ts'
 import { layOutNodes, type NodePosition } from './ring-layout.ts'
 
+/** In SVG units. */
 const [width, height] = [360, 300]
 
-/** Draws the servers on a ring, the clients below it and the messages in flight. */
+/**
+ * Draws the servers on a ring, the clients below it and the messages in flight. A flight is one
+ * copy of a message, from sending to delivery or loss.
+ */
 export function ClusterRing() {
   const viewer = useViewer()
   const { recording, flightIndex, timeline, bands } = viewer.run.value
   const { nodes } = recording
   const now = viewer.playhead.value
   const states = viewer.nodeStates.value
+  // A mark is a node's role from some time on; `strong` is set for a leader or a decided node.
   const marks = viewer.colours.marks.value.get(viewer.run.value)
   const positions = layOutNodes(nodes, width, height)
   const getColour = (flight: Flight) =>
     `var(--hue-${viewer.colours.hues.value.getFlightHue(flight)})`
+  // A band is the interval of a fault; a `cut` is a partition.
   const activeBands = bands.filter(({ from, to }) => from <= now && to > now)
   const minorities = activeBands.filter(({ kind }) => kind === 'cut').map(getMinority)
   const selectedNode = timeline.entryNodes[viewer.cursor.value]
@@ -140,6 +146,7 @@ function layOutMessages(
   const drawn: DrawnMessage[] = []
   for (const flight of flights) {
     const [a, b] = [positions[flight.from]!, positions[flight.to]!]
+    // `due` is the arrival time.
     const progress = Math.min(1, (now - flight.sentAt) / Math.max(1, flight.due - flight.sentAt))
     const length = Math.hypot(b.x - a.x, b.y - a.y) || 1
     const along = (a.radius + progress * (length - a.radius - b.radius)) / length

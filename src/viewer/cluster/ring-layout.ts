@@ -1,5 +1,6 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
 
+/** A node's circle in the cluster drawing, in SVG units. */
 export interface NodePosition {
   readonly x: number
   readonly y: number
@@ -17,7 +18,7 @@ export function layOutNodes(
   const ringHeight = clients.length > 0 ? height - 62 : height
   const [centreX, centreY] = [width / 2, ringHeight / 2 - 2]
   const radius = Math.min(26, Math.max(11, 150 / Math.max(servers.length, 1)))
-  const ring = servers.length === 1 ? 0 : Math.min(centreX - 50, centreY - radius - 14)
+  const ringRadius = servers.length === 1 ? 0 : Math.min(centreX - 50, centreY - radius - 14)
   return nodes.map((node) => {
     if (node.client) {
       const index = clients.indexOf(node)
@@ -25,8 +26,8 @@ export function layOutNodes(
     }
     const angle = (2 * Math.PI * servers.indexOf(node)) / servers.length - Math.PI / 2
     return {
-      x: centreX + ring * 1.25 * Math.cos(angle),
-      y: centreY + ring * Math.sin(angle),
+      x: centreX + ringRadius * 1.25 * Math.cos(angle),
+      y: centreY + ringRadius * Math.sin(angle),
       radius,
     }
   })

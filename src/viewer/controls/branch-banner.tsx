@@ -4,12 +4,16 @@ import { describeDifference } from '../model/what-if/difference.ts'
 import { useViewer } from '../viewer-context.ts'
 import { RunSwitch } from './run-switch.tsx'
 
-/** Lists the what-if changes, summarizes their effect and switches between the two runs. */
+/**
+ * Lists the what-if changes, summarizes their effect and switches between the two runs. The branch
+ * is the baseline run repeated with those changes.
+ */
 export function BranchBanner() {
   const viewer = useViewer()
   const branch = viewer.runs.branch.value
   if (branch === null) return null
   const changes = viewer.runs.changes.value
+  // A `shrunk` change only selects the minimized failure as the baseline.
   const userChanges = changes.filter(({ type }) => type !== 'shrunk')
   const baseline = viewer.runs.baseline.value.recording
   return (
@@ -44,6 +48,7 @@ function Difference({ branch }: { branch: ShownRun }) {
   const viewer = useViewer()
   const divergence = viewer.runs.divergence.value
   if (divergence === null) return <b>It is the same run, to the last event.</b>
+  // `marks` are each node's roles over time.
   const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
   const divergedAt = times[Math.min(divergence, times.length - 1)]!

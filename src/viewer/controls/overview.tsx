@@ -54,6 +54,7 @@ export function Overview() {
     for (const time of timeline.times)
       columns[Math.min(columns.length - 1, Math.floor((time / end) * columns.length))]!++
     const maxCount = columns.reduce((a, b) => Math.max(a, b), 1)
+    // Fault intervals: partitions (`cut`) along the top, all others along the bottom.
     for (const { from, to, kind } of bands) {
       context.globalAlpha = kind === 'cut' || kind === 'down' ? 0.28 : 0.14
       context.fillStyle = colours.muted

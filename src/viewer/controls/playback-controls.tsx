@@ -11,6 +11,7 @@ import { Overview } from './overview.tsx'
 export function PlaybackControls() {
   const viewer = useViewer()
   const { timeline } = viewer.run.value
+  // The index of the selected event.
   const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
   const stepTo = (stop: StopKind, direction: 1 | -1) => () =>

@@ -1,7 +1,7 @@
 import type { ShownRun } from '../model/shown-run.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/** Switches between the baseline run and the what-if branch. */
+/** Switches between the baseline run and the branch, its re-run with what-if changes. */
 export function RunSwitch() {
   const viewer = useViewer()
   const branch = viewer.runs.branch.value
@@ -17,7 +17,7 @@ export function RunSwitch() {
 function RunOption({ run, isBranch }: { run: ShownRun; isBranch: boolean }) {
   const viewer = useViewer()
   const { recording, name } = run
-  const verdict = recording.violations[0]?.property
+  const violatedProperty = recording.violations[0]?.property
   return (
     <label class={recording.verdict}>
       <input
@@ -26,7 +26,7 @@ function RunOption({ run, isBranch }: { run: ShownRun; isBranch: boolean }) {
         checked={viewer.run.value === run}
         onChange={() => viewer.switchRun(isBranch)}
       />
-      <b>{name}</b> {verdict === undefined ? recording.verdict : `✗ ${verdict}`}
+      <b>{name}</b> {violatedProperty === undefined ? recording.verdict : `✗ ${violatedProperty}`}
     </label>
   )
 }

@@ -8,10 +8,11 @@ import { Notice } from './notice.tsx'
 export function TopBar() {
   const viewer = useViewer()
   const { recording, timeline } = viewer.run.value
+  // `live` is the scenario's runnable code; `null` if the page embeds only a recording.
   const { origin, live } = viewer.embedded
-  const [first] = recording.violations
-  const verdict = first
-    ? `✗ ${first.property}`
+  const [firstViolation] = recording.violations
+  const verdict = firstViolation
+    ? `✗ ${firstViolation.property}`
     : recording.verdict === 'passed'
       ? '✓ passed'
       : '? undecided'

@@ -2,11 +2,11 @@ import type { Viewer } from '../viewer.ts'
 
 const durationMs = 350
 
-let frame = 0
+let frameRequestId = 0
 
 /** Animates the visible range to a new one, or jumps if the user prefers reduced motion. */
 export function animateViewTo(viewer: Viewer, from: number, to: number): void {
-  cancelAnimationFrame(frame)
+  cancelAnimationFrame(frameRequestId)
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
     viewer.viewport.setView(from, to)
     return
@@ -17,13 +17,14 @@ export function animateViewTo(viewer: Viewer, from: number, to: number): void {
     const progress = Math.min(1, Math.max(0, (now - startedAt) / durationMs))
     const eased = progress * progress * (3 - 2 * progress)
     // The width changes geometrically, and the centre moves in proportion to it.
-    const [before, after] = [start.to - start.from, to - from]
-    const width = before * (after / before) ** eased
-    const moved = before === after ? eased : (before - width) / (before - after)
+    const [startWidth, endWidth] = [start.to - start.from, to - from]
+    const width = startWidth * (endWidth / startWidth) ** eased
+    const movedFraction =
+      startWidth === endWidth ? eased : (startWidth - width) / (startWidth - endWidth)
     const centre =
-      (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * moved
+      (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * movedFraction
     viewer.viewport.setView(centre - width / 2, centre + width / 2)
-    if (progress < 1) frame = requestAnimationFrame(step)
+    if (progress < 1) frameRequestId = requestAnimationFrame(step)
   }
-  frame = requestAnimationFrame(step)
+  frameRequestId = requestAnimationFrame(step)
 }

@@ -10,9 +10,9 @@ export interface Colours {
   readonly accent: string
   readonly bad: string
   readonly good: string
-  /** The fill of fault bands. */
+  /** The fill of the intervals during which a fault lasts. */
   readonly band: string
-  /** The first is neutral. */
+  /** The palette for terms and message types. The first is neutral. */
   readonly hues: readonly string[]
   /** Label size in diagram pixels, before `zoom`. */
   readonly fontSize: number

@@ -6,7 +6,9 @@ import { type Colours, readColours } from './colours.ts'
 import { Legend } from './legend.tsx'
 import { Track } from './track.tsx'
 
-/** The space-time diagram. A what-if branch is drawn below the baseline run. */
+/**
+ * The space-time diagram. A branch (a re-run with what-if changes) is drawn below the baseline run.
+ */
 export function Diagram() {
   const viewer = useViewer()
   const section = useRef<HTMLElement>(null)
@@ -18,7 +20,8 @@ export function Diagram() {
     read()
     const darkScheme = matchMedia('(prefers-color-scheme: dark)')
     darkScheme.addEventListener('change', read)
-    // Leave the space to the diagram on small screens, and if steps or charts need some too.
+    // Leave the space to the diagram on small screens, and if the failure's step list or charts
+    // need room.
     const isCrowded = viewer.steps.length > 0 || viewer.runs.original.recording.charts !== undefined
     viewer.display.showsLegend.value =
       !isCrowded && matchMedia('(min-width: 700px) and (min-height: 800px)').matches

@@ -5,7 +5,10 @@ import { computeFlightPath } from './flight-paths.ts'
 import { findFoldAt } from './paint/paint-folds.ts'
 import { entryToX, getOpacity, type Scene } from './scene.ts'
 
-/** The object under the pointer: an event, a message or a group of folded messages. */
+/**
+ * The object under the pointer: an event (`entry` is its index in the run's log), a message
+ * (`flight`), or a group of messages drawn as one box (`fold`).
+ */
 export type Hit =
   | Exclude<MenuTarget, { readonly type: 'moment' }>
   | { readonly type: 'fold'; readonly fold: Fold }
@@ -23,6 +26,7 @@ export function hitTest(scene: Scene, x: number, y: number): Hit | null {
   return flight === null ? null : { type: 'flight', flight }
 }
 
+/** The simulated time and the lane at a point, in pixels. `pitch` is the distance between lanes. */
 export function getTimeAndNodeAt(scene: Scene, x: number, y: number): MenuTarget {
   const { axis, view, width, lanes } = scene
   const at = axis.timeAt(view.from + (x / width) * (view.to - view.from))

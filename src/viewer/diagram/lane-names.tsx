@@ -18,14 +18,16 @@ export function LaneNames({
 }) {
   const viewer = useViewer()
   const list = useRef<HTMLUListElement>(null)
-  const dragged = useRef<{ id: string; from: number; hasMoved: boolean } | null>(null)
+  const dragged = useRef<{ id: string; startY: number; hasMoved: boolean } | null>(null)
   const { nodes } = run.recording
+  // Each node's roles over time.
   const marks = viewer.colours.getLaneMarks(run)
+  // In pixels: `pitch` is the distance between lanes, `headroom` the space above the first.
   const { y, height, order, pitch, headroom } = lanes.value
   const hiddenCount = nodes.length - order.length
   const onDrag = (event: PointerEvent) => {
     const dragState = dragged.current
-    if (dragState === null || Math.abs(event.clientY - dragState.from) < 6) return
+    if (dragState === null || Math.abs(event.clientY - dragState.startY) < 6) return
     dragState.hasMoved = true
     list.current!.setPointerCapture(event.pointerId)
     const offsetY =
@@ -66,7 +68,7 @@ export function LaneNames({
             class={client ? 'client' : ''}
             title={`${id} (${kind}); drag it to order the lanes`}
             onPointerDown={(event) => {
-              dragged.current = { id, from: event.clientY, hasMoved: false }
+              dragged.current = { id, startY: event.clientY, hasMoved: false }
             }}
           >
             <button type="button" onClick={(event) => viewer.openNodeMenu(node, event, run)}>

@@ -34,12 +34,14 @@ export function layOutLanes(
   { first, hidden }: LaneArrangement,
   bands: readonly Band[] = [],
 ): Lanes {
+  // Bands are fault intervals. Partitions (`cut`) and link faults get bars above the lanes.
   const hasBars = bands.some(({ kind }) => kind === 'cut' || kind === 'link')
   const headroom = headerHeights.axis + headerHeights.faults + (hasBars ? headerHeights.bars : 0)
   const rank = (node: number) => {
     const { id, client } = nodes[node]!
     return first.includes(id) ? first.indexOf(id) - first.length : client ? 1 : 0
   }
+  // `comes` is 'never' for a spare node that the run never adds.
   const order = nodes
     .map((_, node) => node)
     .filter((node) => !hidden.has(nodes[node]!.id) && nodes[node]!.comes !== 'never')

@@ -10,10 +10,10 @@ export interface LegendSymbol {
   readonly icon: JSX.Element
 }
 
-const line = { fill: 'none', stroke: 'currentColor', 'stroke-width': 1.5 } as const
+const lineStyle = { fill: 'none', stroke: 'currentColor', 'stroke-width': 1.5 } as const
 const outline = { fill: 'var(--surface)', stroke: 'var(--ink)', 'stroke-width': 1.3 } as const
-const bad = { fill: 'none', stroke: 'var(--bad)', 'stroke-width': 1.8 } as const
-const tip = <path d="M18 3.5 L25 7 L18 10.5 Z" fill="currentColor" />
+const errorStyle = { fill: 'none', stroke: 'var(--bad)', 'stroke-width': 1.8 } as const
+const arrowhead = <path d="M18 3.5 L25 7 L18 10.5 Z" fill="currentColor" />
 
 const eventSymbols: Readonly<Partial<Record<EventKind, LegendSymbol>>> = {
   deliver: { meaning: 'receives', icon: <circle cx="13" cy="7" r="2.5" fill="var(--ink)" /> },
@@ -24,7 +24,7 @@ const eventSymbols: Readonly<Partial<Record<EventKind, LegendSymbol>>> = {
   boot: { meaning: 'starts', icon: <circle cx="13" cy="7" r="5" {...outline} /> },
   crash: {
     meaning: 'crashes',
-    icon: <path d="M8 2 l10 10 m0 -10 l-10 10" {...bad} stroke-width="2.5" />,
+    icon: <path d="M8 2 l10 10 m0 -10 l-10 10" {...errorStyle} stroke-width="2.5" />,
   },
   synced: { meaning: 'is on disk', icon: <rect x="10" y="4" width="6" height="6" {...outline} /> },
   worked: {
@@ -42,7 +42,7 @@ const eventSymbols: Readonly<Partial<Record<EventKind, LegendSymbol>>> = {
   violation: {
     meaning: 'a property is violated',
     icon: (
-      <g {...bad}>
+      <g {...errorStyle}>
         <circle cx="13" cy="7" r="6" />
         <path d="M10.5 4.5 l5 5 m0 -5 l-5 5" stroke-width="2.2" />
       </g>
@@ -52,6 +52,7 @@ const eventSymbols: Readonly<Partial<Record<EventKind, LegendSymbol>>> = {
 
 /** The legend entries for the symbols that occur in this run. */
 export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymbol[] {
+  // Flights are the messages, with their arrival time in `due`; bands are fault intervals.
   const { timeline, flights, bands, operations } = run
   const kinds = new Set([...timeline.entryKinds].map((kind) => timeline.kinds[kind]!))
   const faults = listFaults(run)
@@ -79,8 +80,8 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       meaning: 'a message',
       icon: (
         <g>
-          {<path d="M1 7 H18" {...line} />}
-          {tip}
+          {<path d="M1 7 H18" {...lineStyle} />}
+          {arrowhead}
         </g>
       ),
     },
@@ -88,15 +89,15 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       meaning: 'lost',
       icon: (
         <g>
-          <path d="M1 7 H16" {...line} stroke-dasharray="4 3" />
-          <path d="M17 3.5 l7 7 m0 -7 l-7 7" {...bad} />
+          <path d="M1 7 H16" {...lineStyle} stroke-dasharray="4 3" />
+          <path d="M17 3.5 l7 7 m0 -7 l-7 7" {...errorStyle} />
         </g>
       ),
     },
     flights.some(({ duplicated }) => duplicated) && {
       meaning: 'sent twice',
       icon: (
-        <g {...line}>
+        <g {...lineStyle}>
           <path d="M1 7 H18" stroke-dasharray="7 3 2 3" />
           <circle cx="21.5" cy="7" r="3" />
         </g>
@@ -106,7 +107,7 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       meaning: 'queued at the receiver',
       icon: (
         <g>
-          <path d="M1 7 H18" {...line} stroke-dasharray="1.5 3" />
+          <path d="M1 7 H18" {...lineStyle} stroke-dasharray="1.5 3" />
           <rect x="19" y="4" width="6" height="6" fill="currentColor" />
         </g>
       ),
@@ -115,15 +116,15 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       meaning: 'damaged',
       icon: (
         <g>
-          {<path d="M1 7 l4 -3 l4 6 l4 -6 l4 4" {...line} />}
-          {tip}
+          {<path d="M1 7 l4 -3 l4 6 l4 -6 l4 4" {...lineStyle} />}
+          {arrowhead}
         </g>
       ),
     },
     hasFlight('flying') && {
       meaning: 'still in flight',
       icon: (
-        <g {...line}>
+        <g {...lineStyle}>
           <path d="M1 7 H17" stroke-dasharray="1 3" />
           <circle cx="21" cy="7" r="3" />
         </g>
@@ -139,7 +140,7 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
             width="24"
             height="12"
             rx="3"
-            {...line}
+            {...lineStyle}
             fill="var(--band)"
             stroke-width="1"
           />
@@ -159,7 +160,7 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
           y="1.5"
           width="24"
           height="11"
-          {...line}
+          {...lineStyle}
           stroke-dasharray="2 3"
           stroke-width="1"
         />
@@ -170,21 +171,23 @@ export function listLegendSymbols(run: ShownRun, hasLeader: boolean): LegendSymb
       icon: (
         <g>
           <rect width="26" height="9" fill="var(--band)" />
-          <path d="M0 9.5 H26" {...line} stroke-dasharray="5 3" />
+          <path d="M0 9.5 H26" {...lineStyle} stroke-dasharray="5 3" />
         </g>
       ),
     },
     outcomes.has('ok') && {
       meaning: 'an operation',
-      icon: <rect x="1" y="2" width="24" height="10" rx="5" {...line} />,
+      icon: <rect x="1" y="2" width="24" height="10" rx="5" {...lineStyle} />,
     },
     outcomes.has('failed') && {
       meaning: 'it fails',
-      icon: <rect x="1" y="2" width="24" height="10" rx="5" {...bad} stroke-dasharray="3 3" />,
+      icon: (
+        <rect x="1" y="2" width="24" height="10" rx="5" {...errorStyle} stroke-dasharray="3 3" />
+      ),
     },
     outcomes.has('indeterminate') && {
       meaning: 'it has no response',
-      icon: <path d="M25 2 H1 V12 H25" {...line} stroke-dasharray="3 3" />,
+      icon: <path d="M25 2 H1 V12 H25" {...lineStyle} stroke-dasharray="3 3" />,
     },
   ]
   return symbols.filter((symbol) => symbol !== false && symbol !== undefined)
@@ -197,6 +200,7 @@ function listFaults({ timeline }: ShownRun): Fault[] {
     .map((entry) => timeline.detail(entry) as Fault)
 }
 
+/** A hatched box. `slant` is the horizontal extent of each stripe, in SVG units. */
 function Hatched({ slant }: { slant: number }) {
   return (
     <g>

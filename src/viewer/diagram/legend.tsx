@@ -3,7 +3,7 @@ import { useViewer } from '../viewer-context.ts'
 import type { Colours } from './colours.ts'
 import { listLegendSymbols } from './legend-symbols.tsx'
 
-/** Number of epochs listed individually. */
+/** Number of epochs (terms, ballots or views) listed individually. */
 const maxEpochs = 12
 
 /** Explains the colours and symbols of this run, and lets the user hide message types. */
@@ -12,6 +12,7 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
   if (colours.value === null) return null
   const hues = viewer.colours.hues.value
   const run = viewer.run.value
+  // Marks are a node's roles over time; `strong` is set for a leader or a decided node.
   const hasLeader =
     viewer.colours.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ??
     false
@@ -65,6 +66,7 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
 
 function MessageTypeToggles() {
   const viewer = useViewer()
+  // `by` says what determines a message's colour.
   const { by, hueByKey } = viewer.colours.hues.value
   const hidden = viewer.display.hiddenTypes.value
   const toggle = (type: string) => {

@@ -14,7 +14,10 @@ import { locateInFlight } from './paint/paint-flights.ts'
 import { listFoldLabels } from './paint/paint-folds.ts'
 import { entryToX, positionToX, type Scene, timeToX } from './scene.ts'
 
-/** An SVG layer over the canvas for the selection and the hover highlight. */
+/**
+ * An SVG layer over the canvas for the selection and the hover highlight. An entry is an index into
+ * the run's event log. A flight is one copy of a message, from sending to delivery or loss.
+ */
 export function Overlay({
   scene: sceneSignal,
   hovered,
@@ -37,6 +40,7 @@ export function Overlay({
   const node = isBetweenEvents ? -1 : run.timeline.entryNodes[cursor]!
   const selectedFlight = isSelectedRun ? viewer.runs.flightEndingAt(cursor) : null
   const sent = isSelectedRun ? viewer.runs.flightsFrom(cursor) : []
+  // The first entry at which the what-if run differs from its baseline.
   const divergence = viewer.runs.divergence.value
   const hit = hovered.value
   return (
@@ -124,6 +128,7 @@ function Tooltip({ scene, hit }: { scene: Scene; hit: Hit }) {
         `${formatTime(event.at)}  ${describeEvent(event)}`,
       ]
     }
+    // A fold is a group of similar messages drawn as one box.
     if (hit.type === 'fold') {
       const { fold } = hit
       const [label] = listFoldLabels(fold, timeline.recording.nodes)

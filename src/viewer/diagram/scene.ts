@@ -7,7 +7,10 @@ import type { VisibleRange } from '../viewport.ts'
 import type { Colours } from './colours.ts'
 import type { Lanes } from './lanes.ts'
 
-/** Everything needed to paint one run. */
+/**
+ * Everything needed to paint one run. An entry is an index into the run's event log. A light cone
+ * is an event's causal past or future.
+ */
 export interface Scene {
   readonly run: ShownRun
   readonly axis: Axis
@@ -18,9 +21,12 @@ export interface Scene {
   readonly colours: Colours
   /** Each entry's causal relation to the selected one; `null` if light cones are off. */
   readonly cone: Uint8Array | null
+  /** Whether entries outside the light cones are hidden rather than dimmed. */
   readonly hidesOutside: boolean
   readonly hiddenTypes: ReadonlySet<string>
+  /** The colour of a message. */
   readonly getColour: (flight: Flight) => string
+  /** The groups of similar messages that are drawn as one box. */
   readonly folding: Folding
   /** Each node's roles over time; `null` until computed. */
   readonly marks: readonly (readonly LaneMark[])[] | null

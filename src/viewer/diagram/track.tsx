@@ -30,6 +30,7 @@ export function Track({
   const canvas = useRef<HTMLCanvasElement>(null)
   const size = useSignal({ width: 0, height: 0 })
   const hovered = useSignal<Hit | null>(null)
+  /** Whether this is the selected run, rather than the one that it is compared with. */
   const isMain = useComputed(() => viewer.run.value === currentRun.value)
   const axis = useComputed(() =>
     isMain.value
@@ -54,7 +55,10 @@ export function Track({
       currentRun.value.bands,
     ),
   )
-  /** Pixels per axis unit, quantized so that folds stay stable while panning. */
+  /**
+   * Pixels per axis unit, quantized so that folds (similar messages drawn as one box) stay stable
+   * while panning.
+   */
   const scale = useComputed(() => {
     const { from, to } = view.value
     return 2 ** (Math.round(4 * Math.log2(Math.max(1, width.value) / (to - from))) / 4)
@@ -137,6 +141,7 @@ export function Track({
     const { from, to } = view.value
     const position = from + (x / size.value.width) * (to - from)
     const { flights, gap, types } = fold
+    // Flights are messages, and `origin` is the index of the event that sent one.
     const nearest = flights.findLast(
       ({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= position,
     )

@@ -5,16 +5,17 @@ import { useViewer } from '../viewer-context.ts'
 export function FailureSummary() {
   const viewer = useViewer()
   const [violation] = viewer.runs.baseline.value.recording.violations
-  const [shown = violation] = viewer.showsExplainedRun.value
+  const [shownViolation = violation] = viewer.showsExplainedRun.value
     ? viewer.run.value.recording.violations
     : []
-  if (shown === undefined) return null
+  if (shownViolation === undefined) return null
+  // `told` is the failure's explanation. It describes one run, usually the shrunk one.
   const summary = viewer.showsExplainedRun.value ? viewer.embedded.origin.told!.summary : []
   return (
     <section class="failure" aria-label="What went wrong">
       <p class="headline">
-        <button type="button" title={shown.message} onClick={() => viewer.showFailure()}>
-          ✗ {shown.message.split('\n', 1)[0]}
+        <button type="button" title={shownViolation.message} onClick={() => viewer.showFailure()}>
+          ✗ {shownViolation.message.split('\n', 1)[0]}
         </button>
       </p>
       <InevitabilityPanel />

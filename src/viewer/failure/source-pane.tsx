@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks'
 import { useViewer } from '../viewer-context.ts'
 
-/** The code that ran in the selected step. */
+/** The code that ran in the selected step of the failure's explanation (`origin.told`). */
 export function SourcePane() {
   const viewer = useViewer()
   const code = useRef<HTMLPreElement>(null)

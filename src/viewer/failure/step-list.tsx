@@ -3,7 +3,7 @@ import type { FailureStep } from '../../explore/recording/report-origin.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/** In pixels. */
+/** How much of the next step stays visible below the selected one, in pixels. */
 const nextStepPeek = 56
 
 /** The steps that lead to the failure, as in the timeline of `lightcone explain`. */
@@ -47,6 +47,8 @@ export function StepList() {
 }
 
 function StepText({ step: { at, text, source, entries } }: { step: FailureStep }) {
+  // `told` is the failure's explanation. `entries` names the injected faults and delays behind this
+  // step, such as `fault#2`; `necessary` names those that the failure needs.
   const { necessary } = useViewer().embedded.origin.told!
   const location = source?.split(/[\\/]/).at(-1)
   return (

@@ -7,8 +7,10 @@ const markerSpacing = 17
 /** Numbers the failure's steps in the diagram. Where markers collide, important steps win. */
 export function StepMarkers({ scene }: { scene: Scene }) {
   const viewer = useViewer()
+  // The steps refer to one run only, usually the shrunk one.
   if (scene.run !== viewer.runs.explained) return null
   const current = viewer.currentStep.value
+  // `entry` is the step's index in the event log. It is important if it has any `reasons`.
   const candidates = viewer.steps.map(({ entry, reasons }, index) => {
     const node = scene.run.timeline.entryNodes[entry]!
     const x = entryToX(scene, entry)

@@ -21,6 +21,7 @@ export function ForecastCurve({ isByEvent = false }: { isByEvent?: boolean }) {
   const { times, end } = run.timeline
   const violationEntry = Math.max(1, findViolationEntry(run))
   const toX = (entry: number) => (isByEvent ? entry / violationEntry : times[entry]! / end) * 100
+  // Each sample has the index of the event after which it branches off, and its count of failures.
   const points = samples.map(
     ({ entry, failed }) => `${toX(entry)} ${100 - (failed / futuresPerSample) * 100}`,
   )

@@ -23,6 +23,7 @@ export class Forecaster {
   readonly forecast = signal<Forecast | null>(null)
   private worker: FuturesWorker | null = null
 
+  /** Starts estimating. `live` is the runnable scenario; each plan is the inputs of one future. */
   async start(run: ShownRun, live: LiveScenario): Promise<void> {
     this.stop()
     const { property } = run.recording.violations[0]!

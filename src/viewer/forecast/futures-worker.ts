@@ -1,12 +1,14 @@
 import type { Plan } from '../../simulation/scenario/plan.ts'
 
+/** The worker's script. The page's embedded code sets `lightconeLive` to the runnable scenario. */
 const messageHandler = `
 globalThis.onmessage = ({ data: { plans, property } }) =>
   globalThis.postMessage(plans.map((plan) => globalThis.lightconeLive.fails(plan, property)))
 `
 
 /**
- * A Web Worker that runs plans in the background. It loads the page's embedded code from a blob,
+ * A Web Worker that runs plans (the complete inputs of a run) in the background, to see how often a
+ * run fails when it is continued with other seeds. It loads the page's embedded code from a blob,
  * because a `file:` page can load nothing else.
  */
 export class FuturesWorker {

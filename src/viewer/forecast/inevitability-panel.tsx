@@ -9,10 +9,14 @@ import {
 import { useViewer } from '../viewer-context.ts'
 import { ForecastCurve } from './forecast-curve.tsx'
 
-/** Estimates, on request and in the background, when the failure became inevitable. */
+/**
+ * Estimates, on request and in the background, when the failure became inevitable. At several
+ * points it continues the run with other seeds ("futures") and counts the failures.
+ */
 export function InevitabilityPanel() {
   const viewer = useViewer()
   const run = viewer.run.value
+  // The runnable scenario, if the page embeds its code.
   const { live } = viewer.embedded
   const { forecaster } = viewer
   const forecast = forecaster.forecast.value
@@ -44,6 +48,7 @@ export function InevitabilityPanel() {
         </button>
       </p>
     )
+  // The last sample at which the failure was still avoidable.
   const { before } = findTurningPoint(samples)
   return (
     <p class="inevitable" role="status">
@@ -61,7 +66,7 @@ export function InevitabilityPanel() {
   )
 }
 
-/** Branches to an alternative future in which the property holds. */
+/** Shows a future in which the property holds: a `chances` change reseeds the run from `at`. */
 function PassingFutureButton({ at, passingSeed }: FailureSample & { passingSeed: string }) {
   const viewer = useViewer()
   return (

@@ -1,12 +1,16 @@
 import type { Micros } from '../../kernel/time.ts'
 import { firstAbove, type Timeline } from './timeline.ts'
 
-/** `time` draws time to scale; `order` spaces steps evenly. */
+/** `time` draws time to scale; `order` spaces simulation steps evenly. */
 export type AxisKind = 'time' | 'order'
 
-/** Maps times and journal entries to horizontal positions, measured in µs or in steps. */
+/**
+ * Maps times and entries (indices into the run's event log) to horizontal positions, measured in µs
+ * or in steps.
+ */
 export class Axis {
   readonly kind: AxisKind
+  /** The position of the end of the run. */
   readonly end: number
   private readonly timeline: Timeline
   private readonly stepTimes: Float64Array
@@ -14,6 +18,7 @@ export class Axis {
   constructor(timeline: Timeline, kind: AxisKind) {
     this.timeline = timeline
     this.kind = kind
+    // `steps` holds the length of the event log after each step.
     const { steps } = timeline.recording
     this.stepTimes = new Float64Array(steps.length)
     for (let step = 1; step < steps.length; step++)

@@ -1,6 +1,9 @@
 import { isNodeEvent, type Timeline } from './timeline.ts'
 
-/** An entry's happens-before relation to the selected entry (Lamport 1978). */
+/**
+ * An entry's happens-before relation to the selected entry (Lamport 1978). An entry is an index
+ * into the run's event log.
+ */
 export const ConeRelation = { outside: 0, past: 1, selected: 2, future: 3 } as const
 
 /**

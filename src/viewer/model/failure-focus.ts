@@ -1,7 +1,10 @@
+// Chooses what the viewer first shows of a failure. A step is a line of the failure's explanation:
+// its `entry` indexes the run's event log, and it is important if it has any `reasons`.
+
 import type { FailureStep } from '../../explore/recording/report-origin.ts'
 import type { Timeline } from './timeline.ts'
 
-/** With more journal entries than this in view, single events are no longer legible. */
+/** With more entries than this in view, single events are no longer legible. */
 const legibleEntriesMax = 120
 
 /**
@@ -21,7 +24,7 @@ export function findFailureStep(steps: readonly FailureStep[], timeline: Timelin
 }
 
 /**
- * Returns the first and last journal entry to show: all steps if they are legible together, and
+ * Returns the first and last entry to show: all steps if they are legible together, and
  * otherwise those from the first important one.
  */
 export function findFailureInterval(

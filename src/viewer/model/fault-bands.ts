@@ -6,13 +6,14 @@ import type { Timeline } from './timeline.ts'
 
 /** A time interval during which a fault affects some nodes. */
 export interface Band {
+  /** `cut` is a partition; `link` is a clogged, degraded or delayed link. */
   readonly kind: 'down' | 'paused' | 'cut' | 'link' | 'slow' | 'clock' | 'disk'
   readonly label: string
   readonly from: Micros
   readonly to: Micros
   /** Indices of the affected nodes. */
   readonly nodes: readonly number[]
-  /** The journal entry that started it. */
+  /** The index of the event that started it. */
   readonly entry: number
   /** For a partition, each node's side. Unaffected nodes are absent. */
   readonly sides?: ReadonlyMap<number, number>
@@ -34,6 +35,7 @@ export function computeBands(timeline: Timeline): Band[] {
         bands.push({ ...band, to })
       }
   }
+  // `comes` is set for a node that is absent at the start.
   for (const [node, { id, comes }] of timeline.recording.nodes.entries())
     if (comes)
       open.push({

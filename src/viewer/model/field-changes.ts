@@ -10,6 +10,7 @@ export interface Field {
   readonly path: readonly string[]
 }
 
+/** A field's new value, and the index of the event that set it. */
 export interface FieldChange {
   readonly entry: number
   readonly value: unknown
@@ -27,6 +28,7 @@ export function listFieldChanges(
     const step = timeline.entrySteps[entry]!
     if (step === lastStep) continue
     lastStep = step
+    // Re-executes the run up to the step, and reads the node's state there.
     rewinder.peek(step, node, (state) => {
       const value = valueAt(state, path)
       if (!equal(value, changes.at(-1)?.value)) changes.push({ entry, value: clone(value) })

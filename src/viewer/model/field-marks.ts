@@ -4,13 +4,18 @@ import { hueCount } from './hues.ts'
 import type { LaneMark } from './lane-marks.ts'
 import type { ShownRun } from './shown-run.ts'
 
-/** Lane marks for a field's values at every node that has it. Equal values get the same colour. */
+/**
+ * Labels and colours each node's lane (its line in the diagram) by the values of a state field.
+ * Equal values get the same colour.
+ */
 export function computeFieldMarks(run: ShownRun, { path }: Field): LaneMark[][] {
   const valueIndices = new Map<string, number>()
   return run.recording.nodes.map((_, node) =>
     listFieldChanges(run, { node, path })
       .filter(({ value }) => value !== undefined)
       .map(({ entry, value }) => {
+        // The value is shown where a lane otherwise shows the node's role, without emphasis
+        // (`strong`).
         const role = shortJson(value, 24)
         const index = valueIndices.get(role) ?? valueIndices.size
         valueIndices.set(role, index)

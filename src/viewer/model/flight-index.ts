@@ -1,6 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Flight } from './flights.ts'
 
+/** The number of flights (copies of messages, from sending to delivery or loss) per block. */
 const blockLength = 256
 
 /**

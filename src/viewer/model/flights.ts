@@ -1,6 +1,7 @@
 // Reconstructs each message's path from a recording. The recording lists sends with their scheduled
-// arrival times, and separately the deliveries and losses in the journal; this module matches the
-// two per link. Sends left unmatched at the end of the run are still in flight.
+// arrival times, and separately the deliveries and losses in its event log, whose indices are
+// called entries; this module matches the two per link. Sends left unmatched at the end of the run
+// are still in flight.
 
 import type { Micros } from '../../kernel/time.ts'
 import { getDisconnectReason } from '../../node/connection.ts'
@@ -17,6 +18,7 @@ export type DeliveryStatus = 'delivered' | 'late' | 'damaged' | 'lost' | 'flying
 export interface Flight {
   /** Index into the recording's sent messages; −1 if unknown. */
   readonly sent: number
+  /** The node indices of the sender and the receiver. */
   readonly from: number
   readonly to: number
   readonly sentAt: Micros
@@ -34,6 +36,7 @@ export interface Flight {
   readonly message: { readonly type: string }
 }
 
+/** One copy of the `sent`th message: sent at time `at`, and scheduled to arrive at `arrival`. */
 interface ExpectedArrival {
   readonly sent: number
   readonly at: Micros
@@ -71,7 +74,7 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
       at,
       reason === 'cut in flight',
     )
-    // Sends over a connection have no journal entry.
+    // Sends over a connection have no entry.
     const origin = reason === 'cut in flight' && match !== null ? -1 : timeline.entryCauses[entry]!
     const isDamaged = kind === 'corrupted' || (match !== null && match.message !== message)
     const status: DeliveryStatus =
@@ -150,6 +153,7 @@ function matchArrival(
   isCut: boolean,
 ): ExpectedArrival | null {
   let best: ExpectedArrival | null = null
+  // Skip the matched prefix, and drop it once it is long.
   let first = 0
   while (first < link.length && link[first]!.isMatched) first++
   if (first > 64) link.splice(0, first)

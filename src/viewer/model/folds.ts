@@ -5,6 +5,7 @@ import type { Timeline } from './timeline.ts'
 
 /** Consecutive similar messages from one node, collapsed into a single box in the diagram. */
 export interface Fold {
+  /** The sender's node index. */
   readonly from: number
   /** The recipients, in node order. */
   readonly to: readonly number[]
@@ -12,7 +13,9 @@ export interface Fold {
   readonly types: readonly (readonly [type: string, count: number])[]
   /** The message that determines the colour. */
   readonly typical: Flight
+  /** The number of lost messages. */
   readonly lost: number
+  /** The messages, one per copy. */
   readonly flights: readonly Flight[]
   /** Send positions of the first and last message, in axis units. */
   readonly start: number
@@ -21,19 +24,22 @@ export interface Fold {
   readonly gap: number
 }
 
+/** All folds of a run at one zoom level. */
 export interface Folding {
   readonly folds: readonly Fold[]
   readonly isFolded: (flight: Flight) => boolean
   /**
-   * Per journal entry: 1 if it only sends or receives folded messages, 2 if it is also the first of
-   * its fold.
+   * Per event of the run: 1 if it only sends or receives folded messages, 2 if it is also the first
+   * of its fold.
    */
   readonly entries: Uint8Array
 }
 
 /** Messages of one type that a node sends at the same instant. */
 interface Burst {
+  /** In axis units. */
   readonly at: number
+  /** The message type and epoch (term, ballot or view). */
   readonly key: string
   readonly epoch: string
   /** The most recent epoch in any of the sender's messages. */
@@ -59,14 +65,15 @@ export function foldFlights(
 ): Folding {
   const folds: Fold[] = []
   let remaining = groupIntoBursts(timeline, axis, flights)
-  for (const { gap, rounds, belong } of [
-    ...crowdingRules.map((rule) => ({ ...rule, belong: isSameEpoch })),
-    { ...repetitionRule, belong: isRepetition },
+  for (const { gap, rounds, areRelated } of [
+    ...crowdingRules.map((rule) => ({ ...rule, areRelated: isSameEpoch })),
+    { ...repetitionRule, areRelated: isRepetition },
   ]) {
-    const found = remaining.map((sequence) => findChains(sequence, gap / scale, rounds, belong))
+    const found = remaining.map((sequence) => findChains(sequence, gap / scale, rounds, areRelated))
     folds.push(...found.flatMap(({ chained }) => chained.map(createFold)))
     remaining = found.flatMap((chain) => chain.left)
   }
+  // `origin` and `end` index the events that sent and ended a message; -1 if there is none.
   const folded = new Set(folds.flatMap(({ flights }) => flights))
   const entries = new Uint8Array(timeline.length)
   for (const { origin, end } of folded) {
@@ -113,7 +120,7 @@ function findChains(
   bursts: readonly Burst[],
   gap: number,
   minLength: number,
-  belong: (a: Burst, b: Burst) => boolean,
+  areRelated: (a: Burst, b: Burst) => boolean,
 ): { chained: Burst[][]; left: Burst[][] } {
   const chained: Burst[][] = []
   const left: Burst[][] = []
@@ -129,7 +136,7 @@ function findChains(
   }
   for (const burst of bursts) {
     const last = chain.at(-1)
-    if (last && (burst.at - last.at > gap || !belong(last, burst))) close()
+    if (last && (burst.at - last.at > gap || !areRelated(last, burst))) close()
     chain.push(burst)
   }
   close()

@@ -6,11 +6,13 @@ export const hueCount = 7
 
 /** A run's colour coding: by term, ballot or view if it has them, otherwise by message type. */
 export interface Hues {
+  /** What determines the colour; `value` is that of a state field that the user watches. */
   readonly by: 'epoch' | 'type' | 'value'
   /** The legend's caption, such as `term`. */
   readonly name: string
   /** The hue of each epoch or message type. */
   readonly hueByKey: ReadonlyMap<string, number>
+  /** The hue of a message. */
   readonly getFlightHue: (flight: Flight) => number
 }
 

@@ -5,9 +5,10 @@ import { shortJson } from '../../trace/short-json.ts'
 import { getEpoch } from './epochs.ts'
 import type { ShownRun } from './shown-run.ts'
 
-/** A node's role from a given time on, as shown on its lane. */
+/** A node's role from a given time on, as shown on its lane (its line in the diagram). */
 export interface LaneMark {
   readonly from: Micros
+  /** The index of the event at which the node took the role. */
   readonly entry: number
   /** Such as `leader`. */
   readonly role: string
@@ -35,6 +36,7 @@ export function computeLaneMarks(
     const key = timeline.entrySteps[entry]! * recording.nodes.length + node
     if (node < 0 || key === lastKey) continue
     lastKey = key
+    // Re-executes the run up to the step, and reads the node's state there.
     const status = rewinder.peek(timeline.entrySteps[entry]!, node, (state) =>
       getStatus(recording.nodes[node]!, state),
     )
@@ -86,12 +88,15 @@ export function inferStatus(state: unknown, id?: string): NodeStatus | null {
     fields.view ??
     fields.epoch ??
     fields.ballot
+  // `parts` holds the states of the protocols nested in the node.
   if (role === null) return getStatusFromNestedProtocols(fields.parts)
   const epochText = typeof epoch === 'string' ? epoch : getEpoch({ epoch })
   return { role, epoch: epochText, strong: isLeaderRole(role) }
 }
 
-/** Reads a role from a tag such as `role: 'leader'`, a flag such as `isLeader`, or `leader: 'n1'`. */
+/**
+ * Reads a role from a tag such as `role: 'leader'`, a flag such as `isLeader`, or `leader: 'n1'`.
+ */
 function getRoleName(
   fields: Readonly<Record<string, unknown>>,
   id: string | undefined,

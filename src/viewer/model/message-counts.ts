@@ -13,6 +13,7 @@ export interface MessageCounts {
   readonly inFlight: readonly number[]
 }
 
+/** Counts a run's flights: each copy of a message, from sending to delivery or loss. */
 export function countMessages({ flights, timeline }: ShownRun, bucketCount: number): MessageCounts {
   const bucketWidth = timeline.end / bucketCount
   const [sent, lost, inFlight] = [0, 1, 2].map(() =>

@@ -13,7 +13,7 @@ export interface ShownOperation {
    * it may take effect even later.
    */
   readonly to: Micros
-  /** The journal entry of its invocation. */
+  /** The entry (index in the run's event log) of its invocation. */
   readonly invoked: number
   /** The entry of its return; −1 without one. */
   readonly returned: number
@@ -77,6 +77,7 @@ function formatValue(value: unknown): string {
   if (steps !== null) return steps
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return shortJson(value, 60)
+  // `f` is the operation's name, as in Jepsen's histories.
   const { f, type, ...rest } = value as Readonly<Record<string, unknown>>
   const name = f ?? type
   if (typeof name !== 'string') return shortJson(value, 60)

@@ -1,8 +1,9 @@
 import type { Timeline } from './timeline.ts'
 
 /**
- * The last entry of the next instant that has an unfolded event or starts a fold. Returns `cursor`
- * at the end of the run.
+ * Returns the index of the event at which playback stops next: the last visible one of the next
+ * instant that has any. Returns `cursor`, the current index, at the end of the run.
+ * @param folded Per event, 1 if it is hidden in a collapsed group of messages.
  */
 export function findNextPlaybackStep(
   { times, length }: Timeline,

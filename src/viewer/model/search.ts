@@ -1,10 +1,13 @@
 import { describeEvent } from '../../trace/transcript.ts'
 import type { Timeline } from './timeline.ts'
 
-/** The lowercase description of each entry, per searched run. */
+/** The lowercase description of each event, per searched run. */
 const searchTextCache = new WeakMap<Timeline, readonly string[]>()
 
-/** Entries that contain all words of the query, in any order. Quoted phrases match as a whole. */
+/**
+ * Returns the indices of the events whose description contains all words of the query, in any
+ * order. Quoted phrases match as a whole.
+ */
 export function searchEntries(timeline: Timeline, query: string): number[] {
   const words = parseQuery(query)
   const matches: number[] = []

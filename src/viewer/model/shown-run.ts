@@ -11,10 +11,12 @@ import { Timeline } from './timeline.ts'
 export interface ShownRun {
   readonly name: string
   readonly recording: Recording
+  /** The recording's events, indexed for look-up. */
   readonly timeline: Timeline
   /** Each copy of a message, from sending to delivery or loss. */
   readonly flights: readonly Flight[]
   readonly flightIndex: FlightIndex
+  /** The intervals during which faults last. */
   readonly bands: readonly Band[]
   readonly operations: readonly ShownOperation[]
   /** The scenario that reruns it; `null` if the page does not embed the code. */

@@ -2,7 +2,7 @@ import type { Recording } from '../../explore/recording/recording.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { EventKind, TraceEvent } from '../../trace/journal.ts'
 
-/** A recording indexed for fast look-up. An "entry" is an index into its event journal. */
+/** A recording indexed for fast look-up. An "entry" is an index into its event log (`journal`). */
 export class Timeline {
   readonly recording: Recording
   readonly length: number
@@ -37,6 +37,7 @@ export class Timeline {
     this.entryCauses = Int32Array.from(journal.cause)
     this.entrySteps = new Int32Array(this.length)
     const entriesByNode: number[][] = nodes.map(() => [])
+    // `steps` holds the length of the journal after each simulation step.
     let step = 0
     for (let entry = 0; entry < this.length; entry++) {
       while (step < steps.length - 1 && entry >= steps[step]!) step++
@@ -51,6 +52,7 @@ export class Timeline {
     return this.kinds[this.entryKinds[entry]!]!
   }
 
+  /** An entry's payload, such as its message, timer name or fault. */
   detail(entry: number): unknown {
     return this.recording.details[this.recording.journal.detail[entry]!]
   }

@@ -5,7 +5,10 @@ import { formatCount } from '../format-count.ts'
 import { describeChange } from '../model/what-if/changes.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/** Lists the what-if changes, the branch's verdict and the first divergence. */
+/**
+ * Lists the what-if changes, the verdict of the run with them (the branch) and its first divergence
+ * from the baseline.
+ */
 export function BranchSummary() {
   const viewer = useViewer()
   const changes = viewer.runs.changes.value
@@ -48,6 +51,7 @@ function BranchOutcome() {
   if (branch === null || !('run' in branch)) return null
   const { recording, timeline } = branch.run
   const divergence = viewer.runs.divergence.value
+  // A plan is all inputs of a run: seed, faults and workload.
   const copyPlan = () => copy(viewer, serialize(recording.plan), 'The plan is copied, as JSON.')
   return (
     <>

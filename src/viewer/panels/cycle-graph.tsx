@@ -2,6 +2,7 @@ import type { DrawnCycle } from '../../checkers/history-diagram.ts'
 import { describeOperation } from '../model/operations.ts'
 import { useViewer } from '../viewer-context.ts'
 
+/** In SVG units. */
 const [width, height, radius] = [360, 230, 80]
 
 /** Draws a dependency cycle of transactions, with each edge labelled by its kind. */
@@ -64,6 +65,7 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
       </svg>
       <ol class="story">
         {cycle.operations.map((operationIndex, index) => {
+          // Its `invoked` is the index of the invocation event.
           const shown = operations[operationIndex]
           return (
             shown && (

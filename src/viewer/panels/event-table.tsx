@@ -17,6 +17,7 @@ export function EventTable() {
   const viewport = useSignal({ top: 0, height: 600 })
   const rows = useComputed(() => {
     const { timeline } = viewer.run.value
+    // Per entry (index in the event log): 0 if it is causally unrelated to the selected event.
     const cone = viewer.display.hidesOutside.value ? viewer.cone.value : null
     const entries =
       viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)

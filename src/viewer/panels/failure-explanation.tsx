@@ -2,7 +2,12 @@ import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
 import { formatTime } from '../../kernel/time.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/** The shrunk failure: its fault script and causal trace, with each line linking to its event. */
+/**
+ * The shrunk failure: its fault script and causal trace, with each line linking to its event.
+ * `script` lists the run's inputs, and `necessary` the ids of those that the failure needs. `story`
+ * is the causal trace. `plan` is `null` if there is no separate shrunk run, and `minimal` says
+ * whether shrinking finished.
+ */
 export function FailureExplanation({
   told: { plan, script, minimal, necessary, story },
 }: {

@@ -14,6 +14,7 @@ import { CycleGraph } from './cycle-graph.tsx'
 export function HistoryPanel() {
   const viewer = useViewer()
   const { recording, operations } = viewer.run.value
+  // One diagram per history property. `part` is the index of the selected object or cycle in it.
   const { pictures } = recording
   const { property, part } = viewer.display.historySelection.value
   const shown = pictures[property]?.picture
@@ -89,6 +90,10 @@ function PartSelector({ picture }: { picture: HistoryPicture }) {
   )
 }
 
+/**
+ * Lists a linearization. `stuck` is the operation that cannot be linearized, if any, and `place` an
+ * operation's index in the history.
+ */
 function LinearizationOrder({
   linearization: { operations, stuck, object },
 }: {

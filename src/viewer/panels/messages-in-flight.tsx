@@ -8,6 +8,8 @@ export function MessagesInFlight() {
   const viewer = useViewer()
   const { flightIndex, recording } = viewer.run.value
   const now = viewer.playhead.value
+  // A flight is one copy of a message; its `end` is the index of the event that delivers or drops
+  // it.
   const inFlight = flightIndex.at(now)
   if (inFlight.length === 0)
     return <p class="empty">No message is in flight at {formatTime(now)}.</p>
@@ -31,6 +33,7 @@ export function MessagesInFlight() {
   )
 }
 
+/** `due` is the arrival at the receiver, and `endedAt` the delivery or loss, both in µs. */
 function describeDelivery({ status, sentAt, endedAt, due }: Flight, now: number): string {
   const sent = `sent ${formatTime(now - sentAt)} ago`
   if (status === 'flying') return `${sent}; still in flight when the run ends`

@@ -1,7 +1,9 @@
 import { describeTimedFault } from '../../faults/describe.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/** Lists the plan's faults, each linking to its injection. */
+/**
+ * Lists the seed and faults of the run's plan (its inputs), each fault linking to its injection.
+ */
 export function PlanScript() {
   const viewer = useViewer()
   const { recording, timeline } = viewer.run.value

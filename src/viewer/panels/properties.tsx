@@ -2,11 +2,15 @@ import { formatTime } from '../../kernel/time.ts'
 import { formatQuantity } from '../../metrics/format-quantity.ts'
 import { useViewer } from '../viewer-context.ts'
 
-/** Lists each property's result, with links to the violations. */
+/**
+ * Lists each property's result, with links to the violations. `exercised` counts the checks in
+ * which a property could have failed or, for `sometimes`, was true. `measured` is a statistical
+ * property's value.
+ */
 export function Properties() {
   const viewer = useViewer()
   const { recording, timeline } = viewer.run.value
-  const findViolationEntry = (property: string) => {
+  const findViolationEventIndex = (property: string) => {
     for (let entry = 0; entry < timeline.length; entry++)
       if (
         timeline.kind(entry) === 'violation' &&
@@ -19,7 +23,7 @@ export function Properties() {
     <ul class="properties" aria-label="Properties">
       {recording.violations.map(({ property, node, at, message, stack }) => (
         <li key={property} class="violated">
-          <button type="button" onClick={() => viewer.select(findViolationEntry(property))}>
+          <button type="button" onClick={() => viewer.select(findViolationEventIndex(property))}>
             <b>✗ {property}</b>
             <small>
               violated{node === null ? '' : ` at ${node}`} after {formatTime(at)}

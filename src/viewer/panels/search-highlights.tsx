@@ -4,7 +4,7 @@ import { useViewer } from '../viewer-context.ts'
 /** More highlights than this would be indistinguishable. */
 const maxHighlights = 400
 
-/** Circles the search matches in the diagram. */
+/** Circles the search matches in the diagram. An entry is an index into the run's event log. */
 export function SearchHighlights({ scene }: { scene: Scene }) {
   const viewer = useViewer()
   const matches = viewer.matches.value

@@ -4,7 +4,10 @@ import { useViewer } from '../viewer-context.ts'
 import { StateTree } from './state-tree.tsx'
 import { WatchedField } from './watched-field.tsx'
 
-/** Each node's state at the cursor, with differences from the comparison point highlighted. */
+/**
+ * Each node's state at the selected event (the cursor), with differences from the comparison point
+ * highlighted.
+ */
 export function StatePanel() {
   const viewer = useViewer()
   const { timeline } = viewer.run.value
@@ -12,14 +15,14 @@ export function StatePanel() {
   const event = timeline.event(cursor)
   const states = viewer.nodeStates.value
   const comparisonStates = viewer.comparisonStates.value
-  const compared = viewer.comparedTo.value
+  const comparedEventIndex = viewer.comparedTo.value
   return (
     <>
       <p class="event-line">
         <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
       </p>
       <p class="compare">
-        {compared === null ? (
+        {comparedEventIndex === null ? (
           <>
             Marked: what this event changed.{' '}
             <button
@@ -34,8 +37,8 @@ export function StatePanel() {
         ) : (
           <>
             Marked: the difference from{' '}
-            <button type="button" class="link" onClick={() => viewer.select(compared)}>
-              {formatTime(timeline.times[compared]!)}
+            <button type="button" class="link" onClick={() => viewer.select(comparedEventIndex)}>
+              {formatTime(timeline.times[comparedEventIndex]!)}
             </button>{' '}
             <button
               type="button"

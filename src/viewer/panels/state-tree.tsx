@@ -38,10 +38,10 @@ interface FieldsProps {
 
 function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
   const showsAll = useSignal(false)
-  const previousParts = listNamedChildren(before) ?? new Map<string, unknown>()
-  const parts = listNamedChildren(value)!
-  const entries = [...parts]
-  const removedKeys = [...previousParts.keys()].filter((key) => !parts.has(key))
+  const previousChildren = listNamedChildren(before) ?? new Map<string, unknown>()
+  const children = listNamedChildren(value)!
+  const entries = [...children]
+  const removedKeys = [...previousChildren.keys()].filter((key) => !children.has(key))
   const skipped = showsAll.value || entries.length <= maxItems + 2 ? 0 : entries.length - maxItems
   return (
     <>
@@ -62,7 +62,7 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
         <Field
           key={key}
           value={part}
-          before={previousParts.get(key)}
+          before={previousChildren.get(key)}
           path={[...path, key]}
           ancestors={[...ancestors, value]}
           watch={watch}
@@ -70,7 +70,7 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
       ))}
       {removedKeys.map((key) => (
         <li key={key} class="gone">
-          <span class="key">{key}</span> <del>{shortJson(previousParts.get(key), 60)}</del>
+          <span class="key">{key}</span> <del>{shortJson(previousChildren.get(key), 60)}</del>
         </li>
       ))}
     </>

@@ -21,7 +21,10 @@ export function openMenuAtCursor(viewer: Viewer): void {
   viewer.menuAnchor.value = { target, x: right, y: bottom, isFromKeyboard: true }
 }
 
-/** A context menu with the what-if changes for the clicked event, message or node. */
+/**
+ * A context menu that offers to re-run with a change ("what if") to the clicked event, message
+ * (flight) or node.
+ */
 export function WhatIfMenu() {
   const viewer = useViewer()
   const menu = useRef<HTMLDivElement>(null)
@@ -39,6 +42,7 @@ export function WhatIfMenu() {
   const { target, x, y } = anchor
   const run = viewer.run.value
   const at = getTargetTime(run, target)
+  // Changes need the scenario's code, which the page may lack.
   const isLive = viewer.embedded.live !== null
   const optionGroups = isLive ? listChangeOptions(run, target, viewer.runs.basePlan) : []
   const close = () => {

@@ -16,7 +16,10 @@ const durations: readonly (readonly [label: string, lasts: Micros | null])[] = [
   ['for 5 s', 5_000_000],
 ]
 
-/** The form for injecting what-if changes at the current time. */
+/**
+ * The form for re-running with a change ("what if") at the current time. It needs the runnable
+ * scenario (`live`); `notLive` says why a page lacks that.
+ */
 export function WhatIf() {
   const viewer = useViewer()
   const { recording } = viewer.run.value
@@ -34,6 +37,7 @@ export function WhatIf() {
   const inject = (fault: Fault) =>
     viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = duration.value === null ? {} : { lasts: duration.value }
+  // Indices into the faults of the run's plan (its inputs).
   const removedFaults = new Set(
     viewer.runs.changes.value.flatMap((change) =>
       change.type === 'without' ? [change.fault] : [],
@@ -178,11 +182,13 @@ function MessageChanges() {
   const viewer = useViewer()
   const { flightIndex, recording } = viewer.run.value
   const now = viewer.playhead.value
+  // `sent` is the index among the recorded sends, or -1 if it is unknown.
   const inFlight = flightIndex.at(now).filter(({ sent, status }) => sent >= 0 && status !== 'lost')
   if (inFlight.length === 0) return <p class="empty">None is in flight at this moment.</p>
   return (
     <ul class="plain">
       {inFlight.map((flight) => {
+        // A pin fixes the delays of one message.
         const pin = pinSentMessage(recording, flight.sent)
         return (
           <li key={`${flight.sent} ${flight.due}`}>

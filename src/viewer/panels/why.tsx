@@ -7,17 +7,19 @@ import { PlanScript } from './plan-script.tsx'
 import { Properties } from './properties.tsx'
 
 /**
- * Explains the run: properties, the shrunk failure, the plan and the causes of the selected event.
+ * Explains the run: properties, the shrunk failure, the plan (seed and faults) and the causes of
+ * the selected event.
  */
 export function Why() {
   const viewer = useViewer()
   const { timeline } = viewer.run.value
-  const { told, commands } = viewer.embedded.origin
+  const { told: explanation, commands } = viewer.embedded.origin
+  // Each event's causal relation to the selected one: past, future or concurrent.
   const cone = viewer.cone.value
   return (
     <>
       <Properties />
-      {told && <FailureExplanation told={told} />}
+      {explanation && <FailureExplanation told={explanation} />}
       <PlanScript />
       <section>
         <h3>Its causes</h3>
@@ -82,7 +84,7 @@ function describeCone(cone: Uint8Array): string {
   return `${past} events may have led to it, ${future} may follow from it, ${outside} are concurrent with it.`
 }
 
-/** The chain of direct causes of an entry, earliest first. */
+/** The chain of direct causes of an event, as indices into the event log, earliest first. */
 function listCausalChain(entry: number, causes: Int32Array): number[] {
   const chain: number[] = []
   for (let current = entry; current >= 0 && chain.length < 12; current = causes[current]!)

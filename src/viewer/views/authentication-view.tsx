@@ -5,7 +5,7 @@ const numbersShown = 8
 
 /**
  * Authenticated messages: the newest sequence numbers of each replay window, and the last
- * rejection.
+ * rejection. The style `open` marks a cell as pending.
  */
 export default {
   title: 'Replay windows',
@@ -22,6 +22,8 @@ function ReplayWindows({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = nodes.flatMap(({ id, up, state }) => {
     const { endpoint, log } = state as Correspondent
     return Object.entries(endpoint.inbound).map(([from, { highest, seen }]) => {
+      // `sealed` is the authenticated message, and `fate` is 'sent', 'accepted' or why it was
+      // rejected.
       const refused = log.findLast(
         ({ fate, sealed }) => sealed.from === from && fate !== 'sent' && fate !== 'accepted',
       )

@@ -5,7 +5,10 @@ import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 const keysMax = 20
 
-/** Caching: the version of each key in every database and cache. */
+/**
+ * Caching: the version of each key in every database and cache. `strong` emphasizes the node in the
+ * diagram. The style `open` marks a cell as pending.
+ */
 export default {
   title: 'Versions in databases and caches',
   kinds: ['cached-database', 'memcached'],
@@ -68,6 +71,7 @@ function getCachedVersion(key: string, node: ViewedNode): number | string {
   if ('log' in state) return state.versions[key] ?? 0
   if (key in state.leases) return 'lease'
   const item = state.items.byKey[key]
+  // `steadyNow` is the node's monotonic clock.
   if (item === undefined || (item.expiresAt !== null && item.expiresAt <= node.steadyNow)) return ''
   return item.isDeleted ? 'gone' : item.version
 }

@@ -13,6 +13,7 @@ export default {
     return {
       role: getRole(node, id),
       epoch: String(node.ring?.epoch ?? ''),
+      // Emphasize the node that is joining or leaving the ring (`moving`).
       strong: node.ring?.moving?.node === id,
     }
   },

@@ -5,7 +5,10 @@ import { shortJson } from '../../trace/short-json.ts'
 import { type LogBox, LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
-/** Chain replication: the chain from head to tail, with the updates in flight. */
+/**
+ * Chain replication: the chain from head to tail, with the updates in flight. `strong` emphasizes
+ * the node in the diagram.
+ */
 export default {
   title: 'The chain, from head to tail',
   kinds: ['chain-server', 'chain-master'],
@@ -31,6 +34,7 @@ function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
   const { chain, joining, number } = latest
   const getSortKey = (id: string) =>
     chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001
+  // `applied` counts a server's updates; `sent` lists those that the tail has not acknowledged.
   const acknowledged = Math.min(
     ...servers
       .filter(({ id }) => chain.includes(id))
@@ -78,6 +82,7 @@ function getRole(id: string, { chain, joining }: Configuration): string {
   return id === chain.at(-1) ? 'tail' : 'middle'
 }
 
+/** Only the master records the heartbeats that it has received (`heard`). */
 function isMaster(state: unknown): state is ChainMaster {
   return 'heard' in (state as ChainMaster)
 }

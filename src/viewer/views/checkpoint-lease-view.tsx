@@ -16,16 +16,18 @@ export default {
 } satisfies ProtocolView
 
 function CheckpointLeases({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const busy = nodes.filter(({ state }) => (state as CheckpointingReplica).isTaking).length
+  const checkpointingCount = nodes.filter(
+    ({ state }) => (state as CheckpointingReplica).isTaking,
+  ).length
   const rows = nodes.map(({ id, up, state }): GridRow => {
-    const { isTaking, executed, checkpointed } = state as CheckpointingReplica
+    const { isTaking: isCheckpointing, executed, checkpointed } = state as CheckpointingReplica
     const lease = (getNestedRaftServers(state, 'log')[0]!.replica.machine as Lease[]).at(-1)
     return {
       id,
       up,
       cells: [
         lease ? `${lease.number}, of ${lease.holder}` : '',
-        isTaking ? [executed, busy > 1 ? 'bad' : 'good'] : '',
+        isCheckpointing ? [executed, checkpointingCount > 1 ? 'bad' : 'good'] : '',
         checkpointed || '',
       ],
     }

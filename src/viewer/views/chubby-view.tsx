@@ -7,6 +7,7 @@ import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 /**
  * A Chubby cell: its files according to the latest master, with lock holders and caching clients.
+ * `strong` emphasizes the node in the diagram. The style `open` marks a cell as pending.
  */
 export default {
   title: 'Files of the Chubby cell',
@@ -14,6 +15,7 @@ export default {
   getStatus(state): NodeStatus {
     const { master } = state as ChubbyReplica
     if (master === null) return { role: 'replica', epoch: '', strong: false }
+    // `unawareCount` counts the sessions that have not acknowledged the failover.
     const isTakingOver = master.unawareCount > 0
     return {
       role: isTakingOver ? 'taking over' : 'master',
@@ -46,6 +48,7 @@ function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
       <tbody>
         {Object.entries(files).map(([path, file]) => {
           const usage = master.files[path]
+          // `underWay` counts the changes that are proposed but not yet committed.
           const isChanging = usage !== undefined && usage.changes.length + usage.underWay > 0
           return (
             <tr key={path}>
@@ -77,6 +80,7 @@ function getMaster({ state }: ViewedNode): Master {
   return (state as ChubbyReplica).master!
 }
 
+/** The state machine of the replica's nested Multi-Paxos log, whose only instance has the id ''. */
 function getDatabase(state: unknown): Database {
   const { parts } = state as { parts: { log: { '': { state: MultiPaxosNode } } } }
   return parts.log[''].state.replica.machine as Database

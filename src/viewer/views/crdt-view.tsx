@@ -3,7 +3,10 @@ import { shortJson } from '../../trace/short-json.ts'
 import type { NodeStatus } from '../model/lane-marks.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
-/** CRDTs: each replica's data and the number of updates it has seen. */
+/**
+ * CRDTs: each replica's data and the number of updates it has seen. The style `open` marks a cell
+ * as pending.
+ */
 export default {
   title: 'Replicas of the data',
   kinds: ['crdt-replica'],
@@ -41,6 +44,7 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
+/** `known` holds all updates merged into the replica's data. */
 function countUpdates(state: unknown): number {
   return Object.keys((state as CrdtReplica).known ?? {}).length
 }

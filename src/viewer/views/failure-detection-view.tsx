@@ -1,7 +1,10 @@
 import type { Opinions } from '../../protocols/failure-detection/state.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
-/** Failure detection: which members are suspected or declared dead, and by whom. */
+/**
+ * Failure detection: which members are suspected or declared dead, and by whom. A node's `opinions`
+ * hold the status (`standing`) that it assigns to each member.
+ */
 export default {
   title: 'Failure suspicions',
   kinds: ['swim', 'heartbeats'],

@@ -11,6 +11,8 @@ export default {
   title: 'Hash ring of the store',
   kinds: ['store-node'],
   getStatus(state): NodeStatus | null {
+    // A view is a membership; it is `complete` once all members have transferred their data.
+    // `strong` emphasizes the node in the diagram.
     const { view, admitted, transferred } = state as StoreNode
     if (view === null || !admitted) return { role: 'outside', epoch: '', strong: false }
     const role = view.complete ? 'member' : transferred ? 'has its data' : 'hands over'
@@ -33,6 +35,7 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
   if (latest === null) return <p class="empty">No view has been installed.</p>
   const { settings } = states[0]!
   const placement = placementOf(settings, latest.members)
+  // `cells` is a node's stored data, by key.
   const keys = [...new Set(states.flatMap(({ cells }) => Object.keys(cells)))].sort()
   const shown = selected ?? latest.members[0]?.id
   const colour = (id: string) => (id === shown ? 'var(--accent)' : 'var(--line)')

@@ -8,7 +8,10 @@ import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 const rowsMax = 100
 
-/** HDFS: the blocks known to the NameNode, and the replicas actually on each DataNode's disk. */
+/**
+ * HDFS: the blocks known to the NameNode, and the replicas actually on each DataNode's disk.
+ * `strong` emphasizes the node in the diagram. The style `open` marks a cell as pending.
+ */
 export default {
   title: 'Blocks of HDFS',
   kinds: ['hdfs-name-node', 'hdfs-journal-node', 'hdfs-data-node'],
@@ -97,6 +100,7 @@ function createReplicaCell(
   if (replica.isCorrupt) return ['corrupt', 'bad']
   if (replica.generationStamp < generationStamp) return ['stale', 'bad']
   const length = countRecords(replica.packets)
+  // RUR is HDFS's "replica under recovery".
   const state = replica.recoveryId > 0 ? 'RUR' : replica.state
   return state === 'FINALIZED' ? [`${length}`, 'good'] : [`${length} ${state}`, 'open']
 }

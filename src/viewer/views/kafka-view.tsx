@@ -11,7 +11,10 @@ import { StateGrid } from './shared/state-grid.tsx'
 
 const consumerKinds = ['kafka-consumer', 'kafka-processor']
 
-/** Kafka: each partition's replicas, its in-sync set and the consumer assignments. */
+/**
+ * Kafka: each partition's replicas, its in-sync set and the consumer assignments. `strong`
+ * emphasizes the node in the diagram. The style `open` marks a cell as pending.
+ */
 export default {
   title: 'Partitions of Kafka',
   kinds: ['kafka-broker', 'kafka-controller', ...consumerKinds],
@@ -46,6 +49,8 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
   const [latest] = brokers
     .map(({ state }) => state as KafkaBroker)
     .sort((a, b) => b.metadataOffset - a.metadataOffset)
+  // `image` is a broker's copy of the metadata; `isr` and `elr` are the in-sync and the eligible
+  // leader replicas.
   const partitions = Object.entries(latest?.image.partitions ?? {})
   const consumers = nodes.filter(({ kind }) => consumerKinds.includes(kind))
   return (
@@ -79,7 +84,7 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
           ],
         }))}
       />
-      {consumers.length > 0 && <Owners consumers={consumers} />}
+      {consumers.length > 0 && <ConsumerAssignments consumers={consumers} />}
     </>
   )
 }
@@ -118,7 +123,7 @@ function createLogRow(
 }
 
 /** The assignments as each consumer sees them. */
-function Owners({ consumers }: { consumers: readonly ViewedNode[] }) {
+function ConsumerAssignments({ consumers }: { consumers: readonly ViewedNode[] }) {
   return (
     <StateGrid
       headings={['Consumer', 'Group', 'Generation', 'Owns', 'At']}

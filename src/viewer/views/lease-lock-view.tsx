@@ -14,6 +14,7 @@ export default {
 } satisfies ProtocolView
 
 function Owners({ nodes }: { nodes: readonly ViewedNode[] }) {
+  // `reign` is the state that only a leader has: its term and the leases' expiry times.
   const getLeaderState = ({ state }: ViewedNode) => (state as LeaseServer).reign
   const [leader] = nodes
     .filter(getLeaderState)
@@ -23,6 +24,7 @@ function Owners({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = Object.entries(queues).flatMap(([name, { owners, token }]) =>
     owners.map((id, position): GridRow => {
       const until = getLeaderState(leader)!.leases[id]
+      // `steadyNow` is the monotonic clock, in µs.
       const remaining =
         until === undefined
           ? ''

@@ -4,7 +4,10 @@ import type { Balancer } from '../../systems/load-balancing/state.ts'
 import { Heading } from './shared/grid-heading.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
-/** Load balancing: each balancer's view of its servers, beside their actual load. */
+/**
+ * Load balancing: each balancer's view of its servers, beside their actual load. The style `open`
+ * marks a cell as pending.
+ */
 export default {
   title: 'Balancers and their servers',
   kinds: ['balancer', 'backend', 'autoscaler'],
@@ -16,6 +19,7 @@ export default {
   Panel: Servers,
 } satisfies ProtocolView
 
+/** `promised` holds a balancer's configured options; `rotation.isPanic` is Envoy's panic mode. */
 function getRole(state: Balancer | Backend | Autoscaler): string {
   if ('fleet' in state) return `${state.size} servers`
   if ('service' in state) return state.waiting >= 10 ? 'backlog' : state.service
@@ -55,6 +59,7 @@ function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
 }
 
 function UpstreamTable({ id, state }: { id: string; state: Balancer }) {
+  // `tokens` is the remaining retry budget, in millionths of a token.
   const { servers, upstreams, retries, tokens, promised } = state
   return (
     <table class="grid">

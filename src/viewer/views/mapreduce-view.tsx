@@ -16,6 +16,7 @@ export default {
   Panel: Jobs,
 } satisfies ProtocolView
 
+/** The scheduler's `sets` are its task sets; `Outcomes` lists the finished jobs. */
 function Jobs({ nodes }: { nodes: readonly ViewedNode[] }) {
   const master = nodes.find(({ kind }) => kind === 'mapreduce-master')?.state as
     | MapReduceMaster

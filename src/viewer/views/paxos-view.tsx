@@ -8,7 +8,10 @@ import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 type AnyRole = Partial<Proposer & Acceptor & Learner>
 
-/** Single-decree Paxos: what each node proposes, has promised, accepted and learned. */
+/**
+ * Single-decree Paxos: what each node proposes, has promised, accepted and learned. `strong`
+ * emphasizes the node in the diagram.
+ */
 export default {
   title: 'Ballots of Paxos',
   kinds: ['paxos', 'proposer', 'acceptor', 'learner'],
@@ -16,6 +19,7 @@ export default {
     const { attempt, promised, accepted, decided } = state as AnyRole
     if (decided !== undefined && decided !== null)
       return { role: `decided ${decided}`, epoch: '', strong: true }
+    // `attempt` is the proposer's current ballot; its `promises` are `null` in phase 2.
     if (attempt)
       return {
         role: attempt.promises === null ? 'proposes' : 'prepares',

@@ -4,7 +4,11 @@ import { getNestedRaftServers } from './shared/nested-raft.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 
-/** Key ranges in order, with each store's version of them. */
+/**
+ * Key ranges in order, with each store's version of them. Each range is a Raft group. It `isOver`
+ * once it has been merged into another, which lists it as `absorbed`. The style `open` marks a cell
+ * as pending.
+ */
 export default {
   title: 'Ranges of keys',
   kinds: ['range-store'],

@@ -2,7 +2,10 @@ import type { Recoverable } from '../../protocols/checkpointing/recovery/state.t
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
-/** Rollback recovery: each process's progress and checkpoints. */
+/**
+ * Rollback recovery: each process's progress and checkpoints. The style `open` marks a cell as
+ * pending.
+ */
 export default {
   title: 'Checkpoints and logs',
   kinds: ['recoverable'],
@@ -15,14 +18,14 @@ export default {
 
 function RecoveryPoints({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = nodes.map(({ id, up, state }): GridRow => {
-    const { status, now, checkpoints, log, rollbacks } = state as Recoverable
+    const { status, now: current, checkpoints, log, rollbacks } = state as Recoverable
     const points = checkpoints.map(({ events }) => events)
     const shown = points.length > 8 ? [points[0], '…', ...points.slice(-6)] : points
     return {
       id,
       up,
       cells: [
-        [now.events, status === 'running' ? 'good' : 'open'],
+        [current.events, status === 'running' ? 'good' : 'open'],
         shown.join(' '),
         log.length,
         rollbacks,

@@ -2,7 +2,10 @@ import { formatTime, type Micros, ms } from '../../kernel/time.ts'
 import type { Instance } from '../../systems/redlock/instance.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
-/** Redlock: each instance's value for a key, and the client that holds a majority. */
+/**
+ * Redlock: each instance's value for a key, and the client that holds a majority. The style `open`
+ * marks a cell as pending.
+ */
 export default {
   title: 'Keys of Redlock',
   kinds: ['redlock-instance'],
@@ -73,8 +76,11 @@ function readKey(
 ): [value: string, remaining: Micros] {
   const key = (state as Instance).keys[name]
   if (key === undefined) return ['', 0]
-  const [bySteadyClock, byWallClock] = [key.until - steadyNow, key.until - now]
+  const [byMonotonicClock, byWallClock] = [key.until - steadyNow, key.until - now]
   // The expiry is on the monotonic clock or, with a planted bug, the wall clock. The clocks are
   // minutes apart and keys live for seconds, so the nearer one is the right one.
-  return [key.value, Math.abs(bySteadyClock) < Math.abs(byWallClock) ? bySteadyClock : byWallClock]
+  return [
+    key.value,
+    Math.abs(byMonotonicClock) < Math.abs(byWallClock) ? byMonotonicClock : byWallClock,
+  ]
 }

@@ -5,7 +5,10 @@ import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 const searchesMax = 8
 
-/** Distributed search: the leaves that the oldest searches wait for, and each leaf's activity. */
+/**
+ * Distributed search: the leaves that the oldest searches wait for, and each leaf's activity.
+ * `strong` emphasizes the node in the diagram.
+ */
 export default {
   title: 'Searches and leaves',
   kinds: ['search-root', 'search-leaf'],
@@ -19,6 +22,8 @@ export default {
 
 function Searches({ nodes }: { nodes: readonly ViewedNode[] }) {
   const root = nodes.find(({ kind }) => kind === 'search-root')!
+  // `gatherings` are the searches in flight, each begun at `since` on the monotonic clock
+  // (`steadyNow`). `probation` holds the leaves that the root avoids.
   const { gatherings, probation, hedges, requests } = root.state as SearchRoot
   const searches = Object.values(gatherings)
   return (

@@ -3,7 +3,10 @@ import { shortJson } from '../../trace/short-json.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
-/** Chandy–Lamport: each process's recorded state and channels, and the markers it still awaits. */
+/**
+ * Chandy–Lamport: each process's recorded state and channels, and the markers it still awaits.
+ * `open` lists the channels that await a marker. `strong` emphasizes the node in the diagram.
+ */
 export default {
   title: 'Snapshots',
   kinds: ['chandy-lamport'],

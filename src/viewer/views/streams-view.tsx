@@ -2,7 +2,10 @@ import type { StreamTask } from '../../protocols/checkpointing/streams/state.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridRow, StateGrid } from './shared/state-grid.tsx'
 
-/** Streams: the records queued at each task, and the inputs blocked by barrier alignment. */
+/**
+ * Streams: the records queued at each task, and the inputs blocked by barrier alignment. `strong`
+ * emphasizes the node in the diagram. The style `open` marks a cell as pending.
+ */
 export default {
   title: 'Tasks of the stream',
   kinds: ['stream-task'],

@@ -6,7 +6,11 @@ import {
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { TransactionTable } from './shared/transaction-table.tsx'
 
-/** Three-phase commit: each transaction's status at each site. */
+/**
+ * Three-phase commit: each transaction's status at each site. A transaction is open until it is
+ * decided, and has a `round` at the site that coordinates it. `strong` emphasizes the node in the
+ * diagram.
+ */
 export default {
   title: 'Transactions of three-phase commit',
   kinds: ['three-phase-commit'],

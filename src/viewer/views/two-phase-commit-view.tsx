@@ -4,7 +4,10 @@ import type { NodeStatus } from '../model/lane-marks.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { TransactionTable } from './shared/transaction-table.tsx'
 
-/** Two-phase commit: each transaction's status at each site. */
+/**
+ * Two-phase commit: each transaction's status at each site. `strong` emphasizes the node in the
+ * diagram. The style `open` marks a cell as pending.
+ */
 export default {
   title: 'Transactions of two-phase commit',
   kinds: ['coordinator', 'participant'],
@@ -41,6 +44,7 @@ function isCoordinator(state: unknown): state is Coordinator {
 
 function listTransactions(state: unknown): string[] {
   if (!isCoordinator(state)) return Object.keys((state as Participant).transactions)
+  // `tail` holds the coordinator's log records that are not yet durable.
   const logged = [...state.log, ...state.tail].map(({ transaction }) => transaction)
   return [...logged, ...Object.keys(state.voting), ...Object.keys(state.committed)]
 }
@@ -50,8 +54,8 @@ function describeStatus(state: unknown, transaction: string): [tone: string, tex
   if (isCoordinator(state)) {
     const voting = state.voting[transaction]
     if (voting) return ['open', `${voting.yes.length} of ${voting.participants.length} voted yes`]
-    const missing = state.committed[transaction]
-    if (missing) return ['good', `commit; waits for ${missing.join(' ')}`]
+    const unacknowledged = state.committed[transaction]
+    if (unacknowledged) return ['good', `commit; waits for ${unacknowledged.join(' ')}`]
     const last = [...state.log, ...state.tail].findLast(
       (record) => record.transaction === transaction,
     )

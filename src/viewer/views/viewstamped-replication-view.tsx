@@ -5,7 +5,7 @@ import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
 /**
  * Viewstamped replication: each replica's log, coloured by its last normal view and filled where
- * committed.
+ * committed. `strong` emphasizes the node in the diagram.
  */
 export default {
   title: 'Logs of viewstamped replication',

@@ -5,7 +5,10 @@ import { shortJson } from '../../trace/short-json.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
-/** ZooKeeper: each server's history by epoch, and the resulting znodes and sessions. */
+/**
+ * ZooKeeper: each server's history by epoch, and the resulting znodes and sessions. `strong`
+ * emphasizes the node in the diagram.
+ */
 export default {
   title: 'Servers of ZooKeeper',
   kinds: ['zookeeper', 'zab'],
@@ -28,6 +31,7 @@ function Ensemble({ nodes }: { nodes: readonly ViewedNode[] }) {
       <LogBoxes
         rows={nodes.map(({ id, up, state }) => {
           const { history, purged, lastCommitted, role, currentEpoch } = getZabState(state)
+          // `purged.length` transactions have been compacted out of `history`.
           const committed = lastCommitted - purged.length
           return {
             id,
@@ -115,7 +119,7 @@ function getServer({ state }: ViewedNode): ZookeeperServer {
   return state as ZookeeperServer
 }
 
-/** Zab runs either standalone or nested in ZooKeeper. */
+/** Zab runs either standalone or nested in ZooKeeper, under `parts` with the instance id ''. */
 function getZabState(state: unknown): ZabServer {
   const { parts } = state as {
     readonly parts?: { readonly zab: { '': { readonly state: ZabServer } } }

@@ -1,6 +1,7 @@
 import type { EventKind } from '../../../trace/journal.ts'
 import type { Scene } from '../scene.ts'
 
+/** Of a marker, in pixels. */
 const radius = 3
 
 /** Events that stay visible at every zoom level. */
@@ -46,6 +47,7 @@ export function paintMark(
       context.fill()
       context.stroke()
       break
+    // An fsync or a unit of simulated CPU work completes.
     case 'synced':
     case 'worked':
       context.rect(x - radius, y - radius, 2 * radius, 2 * radius)
@@ -69,6 +71,7 @@ export function paintMark(
   }
 }
 
+/** Adds an × to the current path, without stroking it. */
 export function traceCross(
   context: CanvasRenderingContext2D,
   x: number,

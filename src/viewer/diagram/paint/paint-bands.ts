@@ -6,8 +6,8 @@ import type { Labels } from './labels.ts'
 const [barTop, barHeight, barRows] = [17, 14, 2]
 
 /**
- * Paints faults with a duration: blocks on node lanes, and bars above them for links and
- * partitions.
+ * Paints bands, the intervals during which faults last: blocks on node lanes, and bars above them
+ * for link faults and partitions (kind `cut`).
  */
 export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
   const bars: Bar[] = []
@@ -99,6 +99,7 @@ function paintPartition(
   context.setLineDash([])
 }
 
+/** A bar above the lanes for one or more faults. `from` and `to` are x coordinates in pixels. */
 interface Bar {
   from: number
   to: number

@@ -8,13 +8,16 @@ const minMarkGap = 5
 /** The same threshold for timer events, in pixels. */
 const minTimerGap = 15
 
-/** Paints node events as markers, or as ticks where they are folded or crowded. */
+/**
+ * Paints node events as markers, or as ticks where they are crowded or belong to a collapsed group
+ * of messages (`folding`). An entry is an index into the run's event log.
+ */
 export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
   const { run, lanes, folding, colours } = scene
   const { timeline } = run
-  const lastMark = lanes.y.map(() => Number.NEGATIVE_INFINITY)
-  const lastTick = lanes.y.map(() => Number.NEGATIVE_INFINITY)
-  const lastTimer = lanes.y.map(() => Number.NEGATIVE_INFINITY)
+  const lastMarkX = lanes.y.map(() => Number.NEGATIVE_INFINITY)
+  const lastTickX = lanes.y.map(() => Number.NEGATIVE_INFINITY)
+  const lastTimerX = lanes.y.map(() => Number.NEGATIVE_INFINITY)
   const ticks = new Path2D()
   for (const entry of entriesInView(scene)) {
     const kind = timeline.kind(entry)
@@ -24,15 +27,15 @@ export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, lab
     if (alpha === 0) continue
     const x = entryToX(scene, entry)
     const y = lanes.y[node]!
-    const isFrequentTimer = kind === 'timeout' && x - lastTimer[node]! < minTimerGap
-    if (kind === 'timeout') lastTimer[node] = x
-    if (folding.entries[entry] !== 0 || isFrequentTimer || x - lastMark[node]! < minMarkGap) {
-      if (x - lastTick[node]! < 1.5) continue
-      lastTick[node] = x
+    const isFrequentTimer = kind === 'timeout' && x - lastTimerX[node]! < minTimerGap
+    if (kind === 'timeout') lastTimerX[node] = x
+    if (folding.entries[entry] !== 0 || isFrequentTimer || x - lastMarkX[node]! < minMarkGap) {
+      if (x - lastTickX[node]! < 1.5) continue
+      lastTickX[node] = x
       ticks.rect(x - 0.5, y - 3, 1, 6)
       continue
     }
-    lastMark[node] = x
+    lastMarkX[node] = x
     context.globalAlpha = alpha
     paintMark(context, scene, kind, x, y)
     if (kind === 'note') labels.reserve(x - 1, y - 14, 9, 12)

@@ -17,7 +17,8 @@ const maxLabelled = 400
 const minLabelGap = 150
 
 /**
- * Paints unfolded messages as slanted lines, styled by delivery status.
+ * Paints flights (messages, from sending to delivery or loss) as slanted lines, styled by delivery
+ * status. Those collapsed into a group (folded) are left out.
  * @returns a callback that labels them; call it after all other labels are placed
  */
 export function paintFlights(
@@ -27,6 +28,7 @@ export function paintFlights(
   const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
   const lines: { flight: Flight; path: FlightPath }[] = []
   for (const flight of listVisibleFlights(scene)) {
+    // `cone` is set while only the selected event's causal past and future are highlighted.
     const alpha = scene.cone === null ? 1 : getFlightOpacity(scene, flight)
     if (alpha === 0) continue
     const path = computeFlightPath(scene, flight)
@@ -81,6 +83,7 @@ function listVisibleFlights({ run, hiddenTypes, folding, lanes, view, axis }: Sc
     )
 }
 
+/** The lesser opacity of the events that sent the message (`origin`) and ended it (`end`). */
 function getFlightOpacity(scene: Scene, { origin, end }: Flight): number {
   return Math.min(getOpacity(scene, origin), end < 0 ? 1 : getOpacity(scene, end))
 }
@@ -107,6 +110,7 @@ function paintBatch(
     }
   }
   context.stroke()
+  // A message arrives at `x1` and waits in the receiver's queue until `x2`.
   const queued = paths.filter(({ x1, x2 }) => x2 - x1 > 1)
   if (queued.length > 0) {
     context.setLineDash([1.5, 3])

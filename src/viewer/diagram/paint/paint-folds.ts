@@ -3,7 +3,10 @@ import { formatCount } from '../../format-count.ts'
 import type { Fold } from '../../model/folds.ts'
 import { getOpacity, positionToX, type Scene } from '../scene.ts'
 
-/** The box, in pixels, that represents a group of folded messages below the sender's lane. */
+/**
+ * The box, in pixels, that stands for a fold: a group of similar messages (`flights`) from one
+ * node. It is drawn below that node's lane.
+ */
 export interface FoldBox {
   readonly fold: Fold
   readonly left: number
@@ -17,6 +20,7 @@ const [maxHeight, minWidth] = [16, 4]
 
 /** The boxes of the visible folds, from left to right on each lane. */
 export function layOutFolds(scene: Scene): FoldBox[] {
+  // `pitch` is the distance between lanes.
   const height = Math.max(4, Math.min(maxHeight, scene.lanes.pitch - 22))
   return scene.folding.folds.flatMap((fold) => {
     const left = positionToX(scene, fold.start) - 2
@@ -36,6 +40,7 @@ export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): voi
   for (const { fold, left, top, width, height } of layOutFolds(scene)) {
     const isLost = fold.lost === fold.flights.length
     const colour = isLost ? colours.bad : scene.getColour(fold.typical)
+    // `cone` is set while only the selected event's causal past and future are highlighted.
     const alpha =
       scene.cone === null ? 1 : Math.max(...fold.flights.map(({ end }) => getOpacity(scene, end)))
     if (alpha === 0) continue

@@ -8,6 +8,7 @@ import type { Labels } from './labels.ts'
 /** Markers closer than this many pixels are merged. */
 const minGap = 13
 
+/** Events that are drawn as one marker. An entry is an index into the run's event log. */
 interface Group {
   /** The x coordinates of the first and last entry. */
   readonly from: number
@@ -16,7 +17,8 @@ interface Group {
 }
 
 /**
- * Paints crashes, boots, faults and violations. Adjacent ones merge into one marker with a count.
+ * Paints landmarks: crashes, boots, faults and violations. Adjacent ones merge into one marker with
+ * a count.
  */
 export function paintLandmarks(
   context: CanvasRenderingContext2D,

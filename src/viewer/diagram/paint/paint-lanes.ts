@@ -19,6 +19,7 @@ export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): voi
     context.lineTo(end, y)
     context.stroke()
     for (const { mark, from, to } of listRoleSegments(scene, node)) {
+      // `strong` marks a leader or a decided node; `epoch` is the role's term, ballot or view.
       context.globalAlpha = mark.strong
         ? 0.95
         : mark.epoch === '' && mark.colour === undefined
@@ -47,6 +48,7 @@ export function labelLanes(scene: Scene, labels: Labels): void {
     }
 }
 
+/** A stretch of a lane, in pixels, during which the node has one role (`mark`). */
 interface RoleSegment {
   readonly mark: LaneMark
   readonly from: number

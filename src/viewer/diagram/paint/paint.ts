@@ -20,11 +20,13 @@ export function paint(context: CanvasRenderingContext2D, scene: Scene): void {
   context.font = `${scene.colours.fontSize}px system-ui, sans-serif`
   context.textBaseline = 'middle'
   const labels = new Labels(context, scene.colours)
+  // Keep labels off the folds, the boxes that stand for groups of similar messages.
   for (const { left, top, width, height } of layOutFolds(scene))
     labels.reserve(left, top, width, height)
   paintAxis(context, scene)
   paintBands(context, scene, labels)
   paintLanes(context, scene)
+  // Flights are the message lines.
   const labelFlights = paintFlights(context, scene)
   paintFolds(context, scene)
   paintOperations(context, scene, labels)

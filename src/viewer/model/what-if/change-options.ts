@@ -1,3 +1,6 @@
+// Lists the changes with which the user can re-run a run ("what if"). A flight is one copy of a
+// message, from sending to delivery or loss. An entry is an index into the run's event log.
+
 import { equal } from '../../../data/equal.ts'
 import type { Recording } from '../../../explore/recording/recording.ts'
 import { describeFault } from '../../../faults/describe.ts'
@@ -30,7 +33,7 @@ export interface ChangeOptionGroup {
   readonly options: readonly ChangeOption[]
 }
 
-/** In µs. */
+/** The simulated time of a target, in µs. */
 export function getTargetTime({ timeline }: ShownRun, target: MenuTarget): Micros {
   if (target.type === 'event') return timeline.times[target.entry]!
   return target.type === 'flight' ? target.flight.sentAt : target.at
@@ -38,7 +41,7 @@ export function getTargetTime({ timeline }: ShownRun, target: MenuTarget): Micro
 
 /**
  * All what-if changes that apply to a target.
- * @param basePlan the plan that fault indices refer to
+ * @param basePlan the run's inputs, into whose fault list a `without` change indexes
  */
 export function listChangeOptions(
   run: ShownRun,
@@ -109,6 +112,7 @@ const extraDelay = ms(100)
 function listDeliveryOptions({ recording, timeline }: ShownRun, flight: Flight): ChangeOption[] {
   const { sent, status, end } = flight
   if (sent < 0) return []
+  // A pin fixes the delays of one message (`arrivals`, in µs; empty to drop it).
   const pin = pinSentMessage(recording, sent)
   if (status === 'lost') {
     // A pin cannot deliver a message across a partition.
@@ -137,6 +141,7 @@ function listNodeFaultOptions(
   inject: (label: string, fault: Fault) => ChangeOption,
 ): ChangeOption[] {
   const node = recording.nodes[index]!.id
+  // A band is the interval of a fault.
   const activeBands = bands.filter(
     ({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to,
   )

@@ -13,6 +13,7 @@ export type Change =
   | { readonly type: 'inject'; readonly timed: TimedFault }
   /** Removes the fault at this index of the base plan. */
   | { readonly type: 'without'; readonly fault: number }
+  /** Fixes the delays of the `nth` message on a link (`arrivals`, in µs; empty to drop it). */
   | { readonly type: 'pin'; readonly pin: Pin }
   /** Reseeds all random choices from time `at` (µs) on. */
   | { readonly type: 'chances'; readonly at: Micros; readonly seed: string }
@@ -21,7 +22,8 @@ export type Change =
   | { readonly type: 'shrunk' }
 
 /**
- * Applies changes to a plan. A `seed` change first replaces the plan with a newly generated one.
+ * Applies changes to a plan (all inputs of a run), using the runnable scenario `live`. A `seed`
+ * change first replaces the plan with a newly generated one.
  */
 export function applyChanges(
   original: Plan,
@@ -62,6 +64,7 @@ export function selectBasePlan(
 /** Later pins of a message replace earlier ones. */
 function mergePins(pins: readonly Pin[], newPins: readonly Pin[]): Pin[] {
   const byMessage = new Map<string, Pin>()
+  // `over` is the message's connection; `fails` marks a pin for that connection's failure.
   for (const pin of [...pins, ...newPins])
     byMessage.set(`${pin.from}>${pin.to}#${pin.nth} ${pin.over} ${pin.fails}`, pin)
   return [...byMessage.values()]
@@ -116,6 +119,7 @@ export function delayPin(pin: Pin, delay: number): Pin {
   return { ...pin, arrivals: pin.arrivals.map((after) => after + delay) }
 }
 
+/** Returns a pin that drops the message. */
 export function dropPin({ damage: _, ...pin }: Pin): Pin {
   return { ...pin, arrivals: [] }
 }

@@ -10,7 +10,8 @@ export interface MarkedRun {
 }
 
 /**
- * Describes how a branch differs from its baseline: violations, leaders and client responses.
+ * Describes how a branch (a re-run with what-if changes) differs from its baseline: violations,
+ * leaders and client responses.
  * @param divergedAt time of the first divergence, in µs
  */
 export function describeDifference(
@@ -75,6 +76,7 @@ interface Leadership {
 function findFirstLeader({ run, marks }: MarkedRun, after: Micros): Leadership | null {
   let first: { readonly mark: LaneMark; readonly node: number } | null = null
   for (const [node, all] of marks!.entries()) {
+    // `strong` is set for a leader or a node that has decided.
     const mark = all.find(({ from, strong }) => strong && from >= after)
     if (mark && (first === null || mark.entry < first.mark.entry)) first = { mark, node }
   }
@@ -96,7 +98,9 @@ function formatEpoch(
   { entry, epoch }: LaneMark,
 ): string {
   if (epoch === '') return ''
+  // `lane` names the state fields that hold the node's role and epoch.
   const declaredField = recording.nodes[node]!.lane?.[1]
+  // Re-executes the run up to the mark, and reads the node's state there.
   const field = rewinder?.peek(timeline.entrySteps[entry]!, node, (state) =>
     [declaredField ?? '', ...epochFields].find((name) => name in (state as object)),
   )

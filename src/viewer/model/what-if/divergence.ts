@@ -1,7 +1,7 @@
 import { equal } from '../../../data/equal.ts'
 import type { Timeline } from '../timeline.ts'
 
-/** The index of the first entry at which two runs differ; `null` if they are identical. */
+/** The index of the first event at which two runs differ; `null` if they are identical. */
 export function findDivergence(a: Timeline, b: Timeline): number | null {
   const commonLength = Math.min(a.length, b.length)
   for (let entry = 0; entry < commonLength; entry++)

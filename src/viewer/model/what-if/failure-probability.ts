@@ -13,7 +13,7 @@ import { createFuturePlan } from './future.ts'
 
 /** The number of failing futures that branch off at one point of a run. */
 export interface FailureSample {
-  /** The last entry before the branch. */
+  /** The last entry (index in the run's event log) before the futures branch off. */
   readonly entry: number
   /** In µs. */
   readonly at: Micros
@@ -32,7 +32,9 @@ const initialSamples = 16
 /** Extra samples used to locate the steepest rise. */
 const maxRefinements = 12
 
-/** Returns, for each plan, whether it violates the same property as the run. */
+/**
+ * Returns, for each plan (the inputs of a run), whether it violates the same property as the run.
+ */
 export type PlanChecker = (plans: readonly Plan[]) => Promise<readonly boolean[]>
 
 /** The entry of the first violation; −1 if there is none. */
@@ -189,6 +191,7 @@ function describeDecisiveEvent(run: ShownRun, first: number): string {
     timeline.entryNodes[chosen]!,
     timeline.entrySteps[chosen]!,
   ]
+  // The rewinder re-executes the run to recover node states.
   const stateAfter = (steps: number) => rewinder?.getSnapshots(steps)[node]?.state
   const changes =
     node < 0 || step === 0 ? [] : describeStateChanges(stateAfter(step - 1), stateAfter(step))

@@ -1,3 +1,6 @@
+// A pin scripts the delivery of the `nth` message on a link: `arrivals` has the delay of each copy
+// in µs, and `damage` any corruption in transit.
+
 import type { Recording } from '../../../explore/recording/recording.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { Pin } from '../../../simulation/transport/pinned-network.ts'

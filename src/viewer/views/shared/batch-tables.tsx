@@ -4,7 +4,7 @@ import type { BatchWorker } from '../../../systems/batch/worker-state.ts'
 import type { ViewedNode } from './protocol-view.ts'
 import { type Row, Table } from './task-tables.tsx'
 
-/** Finished jobs or applications, most recent first. */
+/** Finished jobs or applications, most recent first. `took` is the duration in µs. */
 export function Outcomes({ master }: { master: BatchMaster }) {
   const rows = master.outcomes.toReversed().map(
     ({ name, took, error }): Row => ({
@@ -16,7 +16,10 @@ export function Outcomes({ master }: { master: BatchMaster }) {
   return <Table columns={['ended', 'how']} rows={rows} />
 }
 
-/** A worker's running tasks and its number of map outputs. */
+/**
+ * A worker's running tasks and its number of map outputs. A reading task has `slots` inputs, of
+ * which `missing` are still to be fetched.
+ */
 export function createWorkerRow({ id, up, state }: ViewedNode): Row {
   const { attempts, mapOutputs } = state as BatchWorker
   const activities = Object.values(attempts).map(

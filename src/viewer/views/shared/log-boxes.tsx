@@ -4,16 +4,18 @@ import { getEpochHue } from '../../model/hues.ts'
 /** One log entry. */
 export interface LogBox {
   readonly text: string
-  /** Determines the colour. */
+  /** The entry's term, ballot or view, which determines the colour. */
   readonly epoch: string
   /** Committed, or chosen. */
   readonly isCommitted: boolean
   readonly title: string
 }
 
+/** One node's log. */
 export interface LogRow {
   readonly id: string
   readonly up: boolean
+  /** The caption below the node's name. */
   readonly note: string
   /** The index of the first box. */
   readonly first: number

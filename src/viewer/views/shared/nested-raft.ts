@@ -1,13 +1,19 @@
 import type { Server } from '../../../protocols/raft/state.ts'
 import type { NodeStatus } from '../../model/lane-marks.ts'
 
-/** The Raft servers nested in a node's state under `name`. */
+/**
+ * The Raft servers nested in a node's state under `name`. `parts` holds a node's nested protocols,
+ * by name and then by instance id.
+ */
 export function getNestedRaftServers(state: unknown, name: string): Server[] {
   const { parts } = state as { parts: Record<string, Record<string, { state: Server }>> }
   return Object.values(parts[name]!).map((part) => part.state)
 }
 
-/** The status of a node whose only Raft server is nested under `log`. */
+/**
+ * The status of a node whose only Raft server is nested under `log`. `strong` emphasizes the node
+ * in the diagram.
+ */
 export function getNestedRaftStatus(state: unknown): NodeStatus {
   const { role, currentTerm } = getNestedRaftServers(state, 'log')[0]!
   return { role: role.type, epoch: String(currentTerm), strong: role.type === 'leader' }

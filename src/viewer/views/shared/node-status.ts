@@ -3,8 +3,8 @@ import { getStatusFromFields, inferStatus, type NodeStatus } from '../../model/l
 import { embeddedViews } from './embedded-views.ts'
 
 /**
- * A node's role and epoch: from its declared `lane` fields, else its protocol view, else
- * conventional field names.
+ * A node's role and epoch: from the state fields that its definition names for the diagram
+ * (`lane`), else its protocol view, else conventional field names.
  */
 export function getNodeStatus({ id, kind, lane }: RecordedNode, state: unknown): NodeStatus | null {
   if (lane) return getStatusFromFields(lane, state)

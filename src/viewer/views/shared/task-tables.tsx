@@ -8,7 +8,7 @@ const maxRows = 40
 export interface Row {
   readonly name: string
   readonly cells: readonly (string | number)[]
-  /** The colour of its first cell. */
+  /** The colour of its first cell; `open` means pending. */
   readonly tone?: 'good' | 'open' | 'bad' | ''
   readonly isDown?: boolean
 }
@@ -59,7 +59,7 @@ export function createProgressRow({
   return { name, tone, cells: [`${completed}/${tasks.length}`, inProgress, idle] }
 }
 
-/** A worker's number of running tasks, in any framework; `null` for a master. */
+/** A worker's number of running tasks, in any framework. A master is emphasized (`strong`). */
 export function getWorkerStatus(state: unknown): NodeStatus | null {
   const node = state as { readonly scheduler: Scheduler } | TaskRunner
   if ('scheduler' in node) return { role: 'master', epoch: '', strong: true }
