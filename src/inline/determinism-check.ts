@@ -5,7 +5,8 @@ import type { Run } from '../simulation/simulation.ts'
 import { shortJson } from '../trace/short-json.ts'
 
 /**
- * Compares two runs of one plan. If both were recorded, the error shows where they diverge.
+ * Compares two runs of one plan (the same seed, faults and workload). If both were recorded, the
+ * error shows where they diverge.
  * @throws UsageError if they differ.
  */
 export function requireSameRun(first: Run, second: Run): void {

@@ -1,6 +1,6 @@
-// The files of an inline test: its saved failures and its HTML report. Saved failures live beside
-// the test file, like snapshots, because the command line cannot load a test's closure and would
-// prune them from the project's corpus.
+// The files of an inline test (a `simulated()` call): its saved failures and its HTML report. Saved
+// failures live beside the test file, like snapshots, because the command line cannot load a test's
+// closure and would prune them from the project's corpus.
 
 import { createHash } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ const slugLengthMax = 60
 export class FailureFiles {
   /** The test's name in saved failures: its file and a slug of its title. */
   readonly name: string
-  /** `null` if failures are neither replayed nor saved. */
+  /** The folder of saved failures; `null` if failures are neither replayed nor saved. */
   private readonly corpus: string | null
   readonly testFile: string
 

@@ -1,5 +1,5 @@
-// Shrinks, explains and saves the failure of an inline test, and builds the error that it rejects
-// with.
+// Shrinks, explains and saves the failure of an inline test (a `simulated()` call), and builds the
+// error that it rejects with.
 
 import { pathToFileURL } from 'node:url'
 import { format, types } from 'node:util'
@@ -57,6 +57,7 @@ export function reportFailure(
 ): Error {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = deepStackLimit
+  // From now on, runs capture stack traces and summarize each node's value in its state.
   inline.isDiagnostic = true
   inline.exposesValues = true
   const report = () => createError(inline, files, found)
@@ -72,6 +73,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
   const { property } = run.violations[0]!
   const scenario = restrictToProperty(inline.scenario, property)
   if (property === terminationName) {
+    // The test hangs. Repeat the run from its inputs (`plan`) to see where it waits.
     simulate(scenario, { plan: run.plan })
     if (isWaitingForImport(inline.latestRun.state))
       return new UsageError(
@@ -91,6 +93,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
   inline.keepsOutput = true
   const recording = recordRun(scenario, explanation.plan)
   const { state } = inline.latestRun
+  // A refusal is a usage error, such as real I/O. It takes precedence over the failure.
   if (state.refusal !== null) return state.refusal
   printOutput(state.output)
 
@@ -106,6 +109,7 @@ function createError(inline: InlineScenario, files: FailureFiles, found: FoundFa
         {
           ...source,
           commands: [],
+          // Why the report lacks the scenario's code; `told` is the failure's explanation.
           notLive: 'an inline test runs only in its test runner',
           told: toViewerExplanation(explanation, recording, [files.testFile]),
         },

@@ -25,8 +25,9 @@ interface PendingTimer {
 }
 
 /**
- * An async node from one start until its next crash. A crash cancels the node's timers and makes
- * its pending calls unreachable, so nothing ever settles the promises that its code is awaiting.
+ * An async node (ordinary async code inside `simulated()`) from one start until its next crash. A
+ * crash cancels the node's timers and makes its pending calls unreachable, so nothing ever settles
+ * the promises that its code is awaiting.
  */
 export class Incarnation implements Owner {
   readonly run: RunState
@@ -117,6 +118,9 @@ export class Incarnation implements Owner {
     return this.run.refuse(error)
   }
 
+  /**
+   * Called when the node creates a real timer or starts real I/O; `type` is its async resource's.
+   */
   onLeak(type: string): void {
     if (type === 'Timeout' || type === 'Immediate')
       this.refuse(
@@ -126,6 +130,7 @@ export class Incarnation implements Owner {
     else this.refuse(`started real asynchronous work (${type})`, realWorldAdvice)
   }
 
+  /** Called before this node's code runs during an event of `active`. */
   onResume(active: Incarnation): void {
     if (this.run !== active.run)
       active.refuse(
@@ -145,6 +150,7 @@ export class Incarnation implements Owner {
  * @throws UsageError if a node has woken code that belongs to no node.
  */
 export function findCurrentNode(): Incarnation | null {
+  // `current` owns the running code; `active` is the node whose event is being handled.
   const current = getCurrentOwner() as Incarnation | null
   const active = getActiveOwner() as Incarnation | null
   if (current !== null || active === null) return current

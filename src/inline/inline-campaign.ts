@@ -1,6 +1,7 @@
-// Runs an inline test: saved failures first, then the seeds, then the guided search. The first
-// failure ends it. Nodes share their modules with all other runs, so the first run is repeated
-// before and after the others, and a failing run before it is reported.
+// Runs an inline test (a `simulated()` call): saved failures first, then the seeds, then guided
+// runs, which choose faults by observing the nodes. The first failure ends it. Nodes share their
+// modules with all other runs, so the first run is repeated before and after the others, and a
+// failing run before it is reported. A plan is all inputs of a run: seed, faults and workload.
 
 import { hasAimableFaults } from '../explore/adversary/allowed-faults.ts'
 import { GuidedRunScheduler } from '../explore/adversary/guided-run-budget.ts'
@@ -70,6 +71,7 @@ export class InlineCampaign {
     const { inline, options } = this
     const deepHash = options.deepHash === false ? false : 'exact'
     const run = new Simulation(inline.scenario, { plan, record, deepHash }).run()
+    // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal, failure } = inline.latestRun.state
     if (refusal !== null) throw refusal
     // The run may have ended before an event could report the error.
@@ -135,6 +137,8 @@ export class InlineCampaign {
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
   private requireMeaningfulPass(runs: readonly Run[]): void {
     const { scenario } = this.inline
+    // A batch aggregates property results over runs. `open` properties are undecided, and a
+    // judgement's `sentence` explains the result.
     const batches = runs.map((run) => batchFromRun(scenario, run))
     const verdict = evaluateBatch(scenario, mergeBatches(emptyBatch(scenario), ...batches))
     const seeds = runs.length === 1 ? '1 seed' : `${runs.length} seeds`

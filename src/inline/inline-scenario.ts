@@ -1,6 +1,7 @@
-// Turns a test body into an ordinary scenario. The body is first run until it waits, to discover
-// the nodes that it declares. Each async node then becomes a node definition whose handlers pass
-// the event to the user's code and drain the microtask queue.
+// Turns the body of a `simulated()` test into an ordinary scenario. The body is first run until it
+// waits, to discover the nodes that it declares. Each async node (one written as ordinary async
+// code) then becomes a node definition whose handlers pass the event to the user's code and drain
+// the microtask queue.
 
 import type { Property } from '../checkers/property.ts'
 import { equal } from '../data/equal.ts'
@@ -153,7 +154,10 @@ export class InlineScenario {
     this.finishEvent(run, instance)
   }
 
-  /** @throws the run's error, if it has one. The engine reports that as a violation. */
+  /**
+   * @throws the run's usage error (`refusal`) or test failure, if any. The engine reports that as a
+   *   violation.
+   */
   private finishEvent({ state, incarnations }: TestRun, instance: NodeInstance): void {
     if (this.exposesValues)
       for (const [key, field] of Object.entries(
@@ -165,7 +169,10 @@ export class InlineScenario {
     if (state.failure !== null) throw state.failure.error
   }
 
-  /** A hang is a liveness failure, so the shrinker will not cause one by prolonging a fault. */
+  /**
+   * A hang is a liveness failure, so the shrinker will not cause one by prolonging a fault.
+   * `exercised` counts the checks, and `ended` returns the violation message, if any.
+   */
   private createTermination(): Property {
     return {
       name: terminationName,

@@ -1,5 +1,5 @@
-// Converts between the values that async nodes exchange and the engine's messages, which are
-// objects with a `type`.
+// Converts between the values that the nodes of a `simulated()` test exchange and the engine's
+// messages, which are objects with a `type`.
 
 import { clone } from '../data/clone.ts'
 import { describeUnreadable, findUnsupported } from '../data/validate.ts'

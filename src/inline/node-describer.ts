@@ -5,6 +5,7 @@ interface DraftDescription {
   text?: string
   source?: string
   readonly effects: string[]
+  /** Whether the event only resumes waiting code. Without effects, it counts as routine. */
   isWakeUp: boolean
 }
 
@@ -14,7 +15,10 @@ const describers = new WeakMap<object, NodeDescriber>()
 export const getDescriber = (instance: object): NodeDescriber | undefined =>
   describers.get(instance)
 
-/** Describes an async node's events by the lines of the user's code that ran in them. */
+/**
+ * For failure explanations: describes the events of a node in a `simulated()` test by the lines of
+ * the user's code that ran in them.
+ */
 export class NodeDescriber implements EventDescriber {
   /** The events that have been handled but not yet described, oldest first. */
   private readonly drafts: DraftDescription[] = []

@@ -14,65 +14,66 @@ export interface Owner {
   fail(error: unknown): void
   /** Reports a real timer or real I/O of the owner. `type` is that of its async resource. */
   onLeak(type: string): void
-  /** Called before one of the owner's callbacks runs during an event of `active`. */
-  onResume(active: this): void
+  /** Called before one of the owner's callbacks runs during an event of `activeOwner`. */
+  onResume(activeOwner: this): void
 }
 
 const ownerKey = Symbol('lightcone.owner')
 type Resource = { [ownerKey]?: Owner }
 
-let current: Owner | null = null
+/** The owner of the code that is running now. */
+let currentOwner: Owner | null = null
 /** The owner whose event is being handled, which may wake the code of others. */
-let active: Owner | null = null
+let activeOwner: Owner | null = null
 let areLeaksIgnored = false
 const outerOwners: (Owner | null)[] = []
 /** Cancels the real timers that nodes have leaked. */
 const cleanups: (() => void)[] = []
 
-export const getCurrentOwner = (): Owner | null => current
+export const getCurrentOwner = (): Owner | null => currentOwner
 
-export const getActiveOwner = (): Owner | null => active
+export const getActiveOwner = (): Owner | null => activeOwner
 
 /** Returns the creator of a promise; `undefined` if it was created outside all nodes. */
 export const getOwner = (promise: object): Owner | undefined => (promise as Resource)[ownerKey]
 
 const hook = createHook({
   init(_id, type, _triggerId, resource) {
-    if (current === null) return
-    ;(resource as Resource)[ownerKey] = current
+    if (currentOwner === null) return
+    ;(resource as Resource)[ownerKey] = currentOwner
     if (type === 'PROMISE' || type === 'TickObject' || resource instanceof AsyncResource) return
     if (areLeaksIgnored) return
     if (type === 'Timeout') cleanups.push(() => clearTimeout(resource as NodeJS.Timeout))
     if (type === 'Immediate') cleanups.push(() => clearImmediate(resource as NodeJS.Immediate))
-    current.onLeak(type)
+    currentOwner.onLeak(type)
   },
   before() {
-    outerOwners.push(current)
+    outerOwners.push(currentOwner)
     const owner = getOwner(executionAsyncResource())
-    if (owner === undefined || active === null) return
-    current = owner
-    if (owner !== active) owner.onResume(active)
+    if (owner === undefined || activeOwner === null) return
+    currentOwner = owner
+    if (owner !== activeOwner) owner.onResume(activeOwner)
   },
   after() {
-    current = outerOwners.pop() ?? null
+    currentOwner = outerOwners.pop() ?? null
   },
 })
 
 /** Runs `callback` as `owner`, and then all the promise callbacks that it made ready. */
 export function runAsOwner(owner: Owner, callback: () => void): void {
-  active = owner
-  current = owner
+  activeOwner = owner
+  currentOwner = owner
   try {
     callback()
   } catch (error) {
     owner.fail(error)
   }
-  current = null
+  currentOwner = null
   try {
     drainMicrotasks()
   } finally {
-    active = null
-    current = null
+    activeOwner = null
+    currentOwner = null
   }
 }
 
@@ -91,7 +92,7 @@ export function ignoreLeaks<Result>(work: () => Result): Result {
 export function trackOwners<Result>(work: () => Result): Result {
   const listeners = process.listeners('unhandledRejection')
   const onUnhandled = (error: unknown, promise: object) =>
-    (getOwner(promise) ?? active)?.fail(error)
+    (getOwner(promise) ?? activeOwner)?.fail(error)
   // Without a listener, Node.js prints a warning for each rejection that is handled too late.
   const onHandledLate = () => {}
   process.removeAllListeners('unhandledRejection')

@@ -21,7 +21,9 @@ export interface PendingAwait {
 }
 
 interface TrackedAwait extends Pick<PendingAwait, 'since' | 'isExternal'> {
+  /** The incarnation of the node that awaits. */
   readonly owner: Incarnation
+  /** The stack trace of the `await`. */
   readonly origin: CapturedStack
 }
 

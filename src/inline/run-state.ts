@@ -10,11 +10,17 @@ export interface OutputLine {
   readonly text: string
 }
 
-/** The state that all async nodes of one run share, and that survives their crashes. */
+/**
+ * The state that all nodes in one run of a `simulated()` test share, and that survives their
+ * crashes.
+ */
 export class RunState {
   /** The first error that a node's code threw and did not catch. */
   failure: { readonly error: unknown } | null = null
-  /** The first misuse or leak. It takes precedence over any failure, which it may have caused. */
+  /**
+   * The first API misuse, or use of real timers or I/O. It takes precedence over any failure, which
+   * it may have caused.
+   */
   refusal: UsageError | null = null
   /** Whether the test body has returned. */
   isFinished = false

@@ -1,3 +1,6 @@
+// The API of a `simulated()` test. A node is either ordinary async code or a "handler node": a
+// state machine made with `defineNode`.
+
 import type { Fault } from '../faults/fault.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { NodeSpec } from '../node/definition.ts'
@@ -26,7 +29,7 @@ export interface SimNode {
   readonly onMessage: <Message = unknown>(
     handler: (message: Message, from: string) => unknown,
   ) => void
-  /** Stores a copy of a value that survives a crash, but not a `wipe`. */
+  /** Stores a copy of a value that survives a crash, but not a `wipe` (the loss of the disk). */
   readonly save: (key: string, value: unknown) => void
   /** Returns a copy of a saved value; `undefined` if there is none. */
   readonly load: <Value = unknown>(key: string) => Value | undefined
@@ -82,7 +85,7 @@ export interface Sim extends SimNode {
   readonly always: (check: () => unknown) => void
   /**
    * Injects a fault, such as `crash('n1')` or `heal()`, and resolves once it has taken effect.
-   * @throws UsageError if the fault is invalid, or comes after `healAt`.
+   * @throws UsageError if the fault is invalid, or comes after `healAt`, when all faults end.
    */
   readonly inject: (fault: Fault) => Promise<void>
 }

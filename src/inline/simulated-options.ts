@@ -26,13 +26,13 @@ export interface SimulatedOptions
    * @defaultValue 100
    */
   readonly seeds?: number | readonly [first: number, last: number]
-  /** Runs only this seed: no saved failures, and no guided search. */
+  /** Runs only this seed: no saved failures, and no runs with adversarially chosen faults. */
   readonly seed?: Seed
-  /** Runs only this plan, such as the `plan` of a run or of a saved failure. */
+  /** Runs only these inputs (seed and faults), such as the `plan` of a run or a saved failure. */
   readonly plan?: Plan
   /**
    * The virtual time in µs by which the body must have returned. Fault generators spread their
-   * faults up to this time, or up to `healAt`.
+   * faults up to this time, or up to `healAt`, when all faults end.
    * @defaultValue 60 s
    */
   readonly until?: Micros
@@ -95,6 +95,7 @@ const checkFields = is.options<SimulatedOptions>(
     deepHash: is.boolean(),
   },
   [],
+  // Names from other libraries, and the options that the error suggests for them.
   { runs: 'seeds', numRuns: 'seeds', timeout: 'until', invariants: 'holds', name: 'title' },
 )
 

@@ -51,7 +51,7 @@ export function simulated(
   )
   const caller = findCurrentNode()
   if (caller !== null) throw caller.run.refuse(new UsageError('simulated() cannot be nested.'))
-  const { seeds, seed, plan, corpus, save, budget, deepHash, ...parts } = options
+  const { seeds, seed, plan, corpus, save, budget, deepHash, ...scenarioOptions } = options
   const call = nameCurrentCall()
   const knownTitle = options.title ?? call?.title
   const file = call?.file ?? findCallerFile()
@@ -62,8 +62,12 @@ export function simulated(
   )
   const title = knownTitle ?? 'An inline test'
   const files = new FailureFiles(file ?? 'test', title, canSave ? corpus : false)
-  const runCampaign = () => {
-    const inline = new InlineScenario(body, { ...parts, title, until: parts.until ?? seconds(60) })
+  const runAllSeeds = () => {
+    const inline = new InlineScenario(body, {
+      ...scenarioOptions,
+      title,
+      until: scenarioOptions.until ?? seconds(60),
+    })
     return new InlineCampaign(inline, files, options).run()
   }
   // Microtasks cannot be drained from within one, so start a new macrotask.
@@ -72,7 +76,7 @@ export function simulated(
       try {
         checkMicrotaskDrain()
         installGlobals()
-        resolve(forgetAsyncAssertions(() => keepWrappers(() => trackOwners(runCampaign))))
+        resolve(forgetAsyncAssertions(() => keepWrappers(() => trackOwners(runAllSeeds))))
       } catch (error) {
         reject(error)
       }

@@ -1,7 +1,7 @@
-// One run of an inline test. The test body is itself a node, named `test`, so a run is still a
-// function of a scenario and a plan, and search, shrinking and replay work on it unchanged.
-// Invariant: a promise of the API is settled only in an event of the node that asked for it, so the
-// code of a crashed or paused node is never resumed.
+// One run of a `simulated()` test. The test body is itself a node, named `test`, so a run is still
+// a function of a scenario and a plan (its seed and faults), and search, shrinking and replay work
+// on it unchanged. Invariant: a promise of the API is settled only in an event of the node that
+// asked for it, so the code of a crashed or paused node is never resumed.
 
 import { describeFault } from '../faults/describe.ts'
 import type { Fault } from '../faults/fault.ts'
@@ -29,7 +29,7 @@ export const testNodeName = 'test'
 
 export type TestBody = (sim: Sim) => unknown
 
-/** The function that starts an async node, or a handler node. */
+/** The function that starts an async node, or a handler node (one made with `defineNode`). */
 export type NodeDeclaration = ((node: SimNode) => unknown) | NodeSpec
 
 /** A function that is evaluated after every event, until it returns true. */
@@ -294,6 +294,7 @@ export class TestRun {
   private evaluateWatchers(): void {
     const { state, watchers } = this
     for (const watcher of watchers) {
+      // `refusal` is a usage error, and `failure` an error that the test threw.
       if (state.failure !== null || state.refusal !== null) return
       const { owner, check } = watcher
       if (!owner.isAlive) watchers.delete(watcher)

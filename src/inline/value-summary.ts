@@ -4,9 +4,10 @@ import { types } from 'node:util'
 const itemsMax = 12
 
 /**
- * Summarizes a node's value as plain data: its public fields that are primitives or short lists of
- * them, and the sizes of its collections. The guided search watches this summary for changes, and
- * explanations print them. Getters and proxies are skipped, because reading them runs user code.
+ * Summarizes a node's value (what its start function returned) as plain data: its public fields
+ * that are primitives or short lists of them, and the sizes of its collections. The adversary that
+ * chooses faults watches this summary for changes, and explanations print them. Getters and proxies
+ * are skipped, because reading them runs user code.
  */
 export function summarizeValue(value: unknown): Record<string, unknown> {
   const summary: Record<string, unknown> = {}

@@ -1,3 +1,7 @@
+// Virtual clocks for code that runs inside `simulated()`. An `Incarnation` is a simulated node from
+// one start until its next crash. Its `localNow` is its wall clock and `steadyNow` its monotonic
+// clock, both in µs.
+
 import { type Micros, seconds } from '../../kernel/time.ts'
 import { enforceDeterminismGuard, selfGuardingGlobals } from '../../simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
@@ -5,7 +9,7 @@ import { getCurrentOwner } from '../ownership.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** The Unix time at which every run starts, in ms. Programs (`lightcone/host`) see the same. */
-const epoch = Date.UTC(2025, 0, 1)
+const startUnixMs = Date.UTC(2025, 0, 1)
 
 /** A node's uptime when it starts. It is above 0, which libraries take to mean "no timestamp". */
 const initialUptime = seconds(1)
@@ -24,7 +28,7 @@ function countRead(node: Incarnation): void {
 /** Reads the node's wall clock, in Unix ms. */
 function readWallClock(node: Incarnation): number {
   countRead(node)
-  return epoch + Math.floor(node.instance.localNow / 1_000)
+  return startUnixMs + Math.floor(node.instance.localNow / 1_000)
 }
 
 function readUptime(node: Incarnation): Micros {
@@ -66,7 +70,7 @@ function wrapTimeOrigin(): void {
       const node = getCurrentOwner() as Incarnation | null
       return node === null
         ? timeOrigin
-        : epoch + (node.instance.localNow - readUptime(node)) / 1_000
+        : startUnixMs + (node.instance.localNow - readUptime(node)) / 1_000
     },
   })
 }

@@ -5,7 +5,10 @@ import { wrapRandomness } from './randomness.ts'
 import { wrapRealIo } from './real-io.ts'
 import { wrapTimers } from './timers.ts'
 
-/** Wraps every global that an async node must not reach. Calling it again is harmless. */
+/**
+ * Wraps the globals for timers, clocks, randomness, I/O and output, so that code inside
+ * `simulated()` cannot reach the real ones. Calling it again is harmless.
+ */
 export function installGlobals(): void {
   wrapTimers()
   wrapClocks()

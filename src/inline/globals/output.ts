@@ -1,12 +1,13 @@
-// Captures what async nodes print. A test body runs hundreds of times, so only the output of the
-// run that is reported reaches the terminal.
+// Captures what the nodes of a `simulated()` test print. A test body runs hundreds of times, so
+// only the output of the run that is reported reaches the terminal.
 
 import { format } from 'node:util'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 function capture({ run, instance, name }: Incarnation, formatText: () => string): void {
-  // Not added to the journal, whose indexes must be the same in runs that discard their output.
+  // Not added to the run's event log, whose indexes must be the same in runs that discard their
+  // output.
   run.output?.push({ at: instance.environment.now, node: name, text: formatText() })
 }
 

@@ -1,3 +1,6 @@
+// Seeded replacements for `Math.random` and `crypto`'s random functions inside `simulated()`. An
+// `Incarnation` is a simulated node from one start until its next crash.
+
 import nodeCrypto from 'node:crypto'
 import type { Incarnation } from '../incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'

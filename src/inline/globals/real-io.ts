@@ -1,5 +1,6 @@
-// Refuses real I/O from async nodes before it happens. The hook in `ownership.ts` catches whatever
-// asynchronous work is not listed here, but only after it has started.
+// Refuses real I/O from the nodes of a `simulated()` test before it happens. The hook in
+// `ownership.ts` catches whatever asynchronous work is not listed here, but only after it has
+// started.
 
 import childProcess from 'node:child_process'
 import crypto from 'node:crypto'

@@ -30,6 +30,10 @@ const originals: Readonly<Record<string, unknown>> = {
 /** The global through which the debugger's expressions reach this module. */
 const bridgeName = '__lightconeSavedReferences'
 
+/**
+ * Fails the test if a simulated node (the owner of the running code) made the call. Returns false,
+ * so that the breakpoint does not pause.
+ */
 function reportCall(name: string, argumentCount: number): false {
   // `new Date(time)` reads no clock.
   if (name !== 'Date' || argumentCount === 0)
@@ -71,7 +75,7 @@ function watchOriginal(name: string): string {
 }
 
 /**
- * Runs `work`, refusing any node that calls an original function. Setting the breakpoints
+ * Runs `work`, failing the test if a node calls an original function. Setting the breakpoints
  * takes tens of milliseconds and deoptimizes running code, so this is used for single runs only.
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {

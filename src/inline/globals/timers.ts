@@ -1,3 +1,6 @@
+// Virtual timers for code that runs inside `simulated()`. An `Incarnation` is a simulated node from
+// one start until its next crash.
+
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
 import { type Micros, ms } from '../../kernel/time.ts'
@@ -19,7 +22,10 @@ const firstTimerId = 2 ** 40
 /** The timers that each node has converted to numeric ids. */
 const numberedTimers = new WeakMap<Incarnation, VirtualTimer[]>()
 
-/** A `Timeout` or `Immediate` on a node's virtual clock. Private, because programs log timers. */
+/**
+ * A `Timeout` or `Immediate` on a node's virtual clock. Its fields are `#private`, so that logging
+ * a timer does not print them.
+ */
 class VirtualTimer {
   readonly #node: Incarnation
   readonly #kind: TimerKind

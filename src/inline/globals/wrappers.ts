@@ -1,6 +1,6 @@
-// Wraps global functions so that they are virtual inside an async node, and unchanged elsewhere.
-// The wrappers stay installed for the life of the process, because libraries keep references to
-// functions such as `Date.now` when they are loaded.
+// Wraps global functions so that they are virtual inside a node of a `simulated()` test, and
+// unchanged elsewhere. The wrappers stay installed for the life of the process, because libraries
+// keep references to functions such as `Date.now` when they are loaded.
 
 import { enforceDeterminismGuard, selfGuardingGlobals } from '../../simulation/determinism-guard.ts'
 import { findCurrentNode, type Incarnation } from '../incarnation.ts'
@@ -46,7 +46,11 @@ export function wrap(owner: object, name: string, handler: ProxyHandler<AnyFunct
   if (Reflect.set(owner, name, wrapper)) wrappers.add(wrapper)
 }
 
-/** Runs `work` with the wrappers in place of the determinism guard's traps. */
+/**
+ * Runs `work` with the wrappers in place of the traps of the determinism guard, which otherwise
+ * makes real clocks and random sources throw during a run. `selfGuardingGlobals` lists the
+ * functions that the guard leaves in place.
+ */
 export function keepWrappers<Result>(work: () => Result): Result {
   for (const wrapper of wrappers) selfGuardingGlobals.add(wrapper)
   try {

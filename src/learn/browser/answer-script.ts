@@ -2,7 +2,7 @@ import { transform } from 'sucrase'
 
 /**
  * Compiles a student's answer to a script that sets the global `answer`, or `problem` if evaluating
- * it throws.
+ * it throws. The global `lightconeModules` holds the modules that it may import.
  * @throws Error if the source has a syntax error.
  */
 export function compileAnswer(text: string): string {

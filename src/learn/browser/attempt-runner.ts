@@ -5,7 +5,10 @@ import { loadChunk } from './chunk-loader.ts'
 /** Wall-clock time limit of an attempt. */
 const timeoutMs = 20_000
 
-/** Runs each attempt in a fresh worker, so that an infinite loop can be terminated. */
+/**
+ * Runs each attempt (one grading of a student's answer) in a fresh worker, so that an infinite loop
+ * can be terminated.
+ */
 export class AttemptRunner {
   /** Started ahead of time, so that the engine is loaded before the next attempt. */
   private nextWorker: Promise<Worker> = this.startWorker()
@@ -46,6 +49,7 @@ export class AttemptRunner {
   }
 
   private async startWorker(): Promise<Worker> {
+    // The bundled source of lightcone itself.
     const engine = await loadChunk<string>('engine')
     const worker = new AttemptWorker()
     worker.postMessage(engine)

@@ -1,3 +1,5 @@
+// The Web Worker that grades a student's answer to a course exercise.
+
 import type { Answer, Verdict } from '../exercises/exercise.ts'
 import { compileAnswer, formatParseError } from './answer-script.ts'
 import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
@@ -20,15 +22,16 @@ addEventListener('message', ({ data }: MessageEvent<string | AttemptRequest>) =>
   else postMessage(runAttempt(data))
 })
 
-function runAttempt({ judge, answer }: AttemptRequest): Attempt {
+function runAttempt({ judge: graderScript, answer }: AttemptRequest): Attempt {
   let script: string
   try {
     script = compileAnswer(answer)
-    runScript(judge)
+    runScript(graderScript)
     runScript(script)
   } catch (error) {
     return createFailedAttempt(formatParseError(error))
   }
+  // `found` is the feedback for the student, and `run` an example run to show with it.
   const verdict =
     globalThis.problem === null
       ? judged(globalThis.answer)

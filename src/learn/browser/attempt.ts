@@ -1,6 +1,6 @@
 import type { Verdict } from '../exercises/exercise.ts'
 
-/** The result of grading an answer once. */
+/** The result of grading a student's answer once. */
 export interface Attempt {
   readonly verdict: Verdict
   /** Console output of the answer. */
@@ -15,6 +15,7 @@ export interface AttemptRequest {
   readonly answer: string
 }
 
+/** `found` is the feedback for the student. */
 export function createFailedAttempt(found: string): Attempt {
   return { verdict: { passed: false, found, run: null }, printed: [], script: null }
 }

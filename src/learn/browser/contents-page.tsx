@@ -5,7 +5,7 @@ import { Markdown } from './markdown.tsx'
 /** The table of contents: exercises by topic, with the solved ones marked. */
 export function ContentsPage({ classroom }: { classroom: Classroom }) {
   const { contents, exercises, store, doneCount } = classroom
-  const next = classroom.findNextUnsolved(-1)
+  const nextExercise = classroom.findNextUnsolved(-1)
   const hasStarted =
     doneCount.value > 0 || exercises.some(({ name }) => store.getAnswer(name) !== null)
   return (
@@ -14,9 +14,9 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
         <h1>{contents.title}</h1>
         <Markdown text={contents.about} />
         <div class="standing">
-          {next && (
-            <a class="primary" href={`#${next.name}`}>
-              {hasStarted ? 'Continue' : 'Begin'}: {next.title}
+          {nextExercise && (
+            <a class="primary" href={`#${nextExercise.name}`}>
+              {hasStarted ? 'Continue' : 'Begin'}: {nextExercise.title}
             </a>
           )}
           <p>
@@ -25,7 +25,7 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
               max={exercises.length}
               aria-label="Exercises that are done"
             />
-            {next === null
+            {nextExercise === null
               ? 'All exercises are done.'
               : `${doneCount.value} of ${exercises.length} done`}
           </p>

@@ -5,7 +5,10 @@ import type { Lesson } from './lesson.ts'
 import { Markdown } from './markdown.tsx'
 import { Outcome } from './outcome.tsx'
 
-/** An exercise: the task, the editor and the latest result. */
+/**
+ * An exercise: the task, the editor and the latest result. `classroom` is the state of the course
+ * site, `lesson` that of this exercise, and `exercise.start` its starter code.
+ */
 export function LessonPage({ classroom, lesson }: { classroom: Classroom; lesson: Lesson }) {
   const { exercises } = classroom
   const index = exercises.findIndex(({ name }) => name === lesson.name)

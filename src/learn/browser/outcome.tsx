@@ -12,7 +12,10 @@ interface OutcomeProps {
   readonly exerciseIndex: number
 }
 
-/** The result of the latest attempt and, once the exercise is solved, its discussion. */
+/**
+ * The result of the latest attempt and, once the exercise is solved, its discussion (`afterwards`).
+ * `judge` is the exercise's grader script.
+ */
 export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
   const attempt = lesson.attempt.value
   const element = useRef<HTMLDivElement>(null)
@@ -65,6 +68,7 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
   )
 }
 
+/** `found` is the feedback text, and `run.story` an example run's trace, one line per event. */
 function VerdictReport({ verdict: { passed, found, run } }: { verdict: Verdict }) {
   const [first, ...rest] = found.split('\n')
   return (

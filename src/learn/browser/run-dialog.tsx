@@ -3,7 +3,10 @@ import { useEffect, useRef } from 'preact/hooks'
 import type { SiteContents } from '../exercises/site-parts.ts'
 import { createRunPage, type RunPage, type RunPageInput } from './run-page.ts'
 
-/** A button that opens a run in the viewer, in a modal dialog. */
+/**
+ * A button that opens a run in the viewer, in a modal dialog. `parts` has everything needed to
+ * reproduce the run.
+ */
 export function RunDialog({ contents, parts }: { contents: SiteContents; parts: RunPageInput }) {
   const openPage = useSignal<RunPage | null>(null)
   const dialog = useRef<HTMLDialogElement>(null)

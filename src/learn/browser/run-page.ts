@@ -30,11 +30,15 @@ export async function createRunPage(
 ): Promise<RunPage> {
   const [engine, viewer] = await Promise.all([
     loadChunk<string>('engine'),
+    // The chunk with the trace viewer.
     loadChunk<SiteViewer>('studio'),
   ])
+  // The report's metadata: the page has the code (no `notLive` reason), but no explanation
+  // (`told`).
   const origin = { engine: version, scenario, commands: [], notLive: null, told: null }
+  // `world` names the scenario among the exercise's `worlds`; `plan` holds the run's inputs.
   const { world, property, plan } = run
-  const live = [
+  const rerunScript = [
     `lightconeLive = liveScenario(worlds(answer)[${JSON.stringify(world)}], ${JSON.stringify(property)})`,
     `lightconeRecording = lightconeLive.record(${JSON.stringify(plan)})`,
   ].join('\n')
@@ -61,7 +65,7 @@ export async function createRunPage(
   return {
     url: URL.createObjectURL(new Blob([page], { type: 'text/html' })),
     scripts: [
-      ...[engine, judge, answer, live].map((text) => ({ type: 'text/javascript', text })),
+      ...[engine, judge, answer, rerunScript].map((text) => ({ type: 'text/javascript', text })),
       ...viewer.views.map(({ kinds, script: text }) => ({ type: 'text/javascript', text, kinds })),
       { type: 'module', text: viewer.script },
     ],

@@ -7,12 +7,14 @@ const maxLines = 40
 
 /**
  * The start of the run with seed 1, as a demonstration; it need not fail. Of a long run, only
- * significant events are shown.
+ * significant events are shown. `world` is the scenario's name in the exercise.
  */
 export function createDemoRun(world: string, scenario: Scenario): ShownRun {
+  // A plan is all inputs of a run: seed, faults and workload.
   const { plan } = simulate(scenario, { seed: 1 })
   const all = listEvents(scenario, plan)
   const events = all.length <= maxLines ? all : all.filter(isSignificant)
+  // `story` is the trace as text, one line per event.
   const { story, diagram } = formatTrace(events.slice(0, maxLines), scenario)
   if (events.length > maxLines) for (const lines of [story, diagram]) lines.push('…')
   return { world, plan, property: null, story, diagram }

@@ -37,6 +37,7 @@ export interface Verdict {
 export interface ShownRun {
   /** The scenario's key in `Exercise.worlds`. */
   readonly world: string
+  /** The run's inputs: seed, faults and workload. */
   readonly plan: Plan
   /** The violated property; `null` if the run is only a demonstration. */
   readonly property: string | null

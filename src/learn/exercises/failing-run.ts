@@ -23,7 +23,11 @@ const maxShownEvents = 16
  */
 const minCausalTraceLines = 5
 
-/** Shrinks a failing run, formats it to fit on a screen and describes the violation. */
+/**
+ * Shrinks a failing run, formats it to fit on a screen and describes the violation. `world` is the
+ * scenario's name, `plan` the run's inputs, and `effort` the shrinking budget in events. In the
+ * result, `story` is the trace as lines of text.
+ */
 export function explainFailure(
   [world, scenario]: readonly [string, Scenario],
   plan: Plan,
@@ -38,13 +42,15 @@ export function explainFailure(
       reason: describeViolation(violation!),
     }
   }
-  // Element 0 is the event count of the current run.
+  // Progress counters that `explain` updates (its `vitals`); element 0 is the current run's event
+  // count.
   const counters = new Int32Array(2)
   let spent = 0
   const stop = () => {
     spent += counters[0]!
     return spent > effort
   }
+  // `brief` is the condensed causal trace.
   const { violation, brief, ...shrunk } = explain(scenario, plan, property, {
     stop,
     vitals: counters,

@@ -36,10 +36,12 @@ export function findTheBug(options: FindTheBugOptions): Exercise {
   const buildBuggyScenarios = (property: Property) =>
     Object.entries(bugs).map(([name, world]) => [name, world(property)] as const)
   return {
+    // The scenarios that the answer runs in, by name.
     worlds: ({ default: exported }) =>
       isProperty(exported)
         ? { correct: correct(exported), ...Object.fromEntries(buildBuggyScenarios(exported)) }
         : {},
+    // In a verdict, `found` is the feedback for the student and `run` an example run.
     grade({ default: exported }, grading) {
       if (!isProperty(exported))
         return {
@@ -84,7 +86,7 @@ export function findTheBug(options: FindTheBugOptions): Exercise {
   }
 }
 
-/** A detected bug and a run that exposes it. */
+/** A detected bug, its scenario (`world`), and the inputs (`plan`) of a run that exposes it. */
 interface Detection {
   readonly name: string
   readonly world: Scenario

@@ -1,6 +1,9 @@
 import type { Answer, Exercise, Grading, Verdict } from './exercise.ts'
 
-/** Grades an answer. An exception becomes a failing verdict with the error's message. */
+/**
+ * Grades a student's answer. An exception becomes a failing verdict whose feedback (`found`) is the
+ * error's message.
+ */
 export function graded(exercise: Exercise, answer: Answer, grading: Grading): Verdict {
   try {
     return exercise.grade(answer, grading)

@@ -21,7 +21,7 @@ interface RepairOptions<A> {
 
 /**
  * An exercise in which the student completes or fixes code. It passes if the scenario's properties
- * hold and all its coverage goals are reached.
+ * hold and all its coverage goals are reached. Exported as `repair` and `fillIn`.
  */
 export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
   const { world, seeds = 200 } = is.options<RepairOptions<A>>(
@@ -30,8 +30,11 @@ export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
   )(options, 'fillIn()')
   return {
     worlds: (answer) => ({ world: world(answer) }),
+    // In a verdict, `found` is the feedback for the student and `run` an example run.
     grade(answer, grading) {
       const scenario = world(answer)
+      // `failing` is the shortest failing run, with its inputs in `plan`. `missed` names the
+      // properties never exercised and the goals never reached.
       const { runs, failing, failures, missed } = runTrials(scenario, seeds, grading)
       if (failing !== null) {
         const { run, reason } = explainFailure(
@@ -83,6 +86,7 @@ function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict
     }
   }
   const summary = `${runs} runs pass, but model checking finds a counterexample`
+  // The simulator cannot reproduce this counterexample, so there is no run to show.
   if (!violation.replays)
     return {
       passed: false,

@@ -16,7 +16,9 @@ export interface TraceText {
   readonly diagram: string[]
 }
 
-/** The events of a run, without initial boots that have no effect. */
+/**
+ * The events of the run with the given inputs (`plan`), without initial boots that have no effect.
+ */
 export function listEvents(scenario: Scenario, plan: Plan): AnnotatedEvent[] {
   const { events } = annotateRun(scenario, plan)
   const causes = new Set(events.map(({ event }) => event.cause))
@@ -25,9 +27,12 @@ export function listEvents(scenario: Scenario, plan: Plan): AnnotatedEvent[] {
   // The crash event that follows already names the node.
   const isCrashFault = ({ event: { kind, detail } }: AnnotatedEvent) =>
     (kind === 'fault' || kind === 'fault-end') && ['crash', 'wipe'].includes((detail as Fault).type)
-  return events
-    .filter((annotated) => !isIdleStart(annotated) && !isCrashFault(annotated))
-    .map((annotated) => ({ ...annotated, scriptEntry: null }))
+  return (
+    events
+      .filter((annotated) => !isIdleStart(annotated) && !isCrashFault(annotated))
+      // `scriptEntry` refers to the fault script, such as `fault#2`, which students do not see.
+      .map((annotated) => ({ ...annotated, scriptEntry: null }))
+  )
 }
 
 /** Whether an event changed node state, or is a fault or violation. */

@@ -9,7 +9,7 @@ import type { Grading } from './exercise.ts'
 /** Aggregate results of running a scenario with many seeds. */
 export interface TrialResults {
   readonly runs: number
-  /** The shortest failing run. */
+  /** The shortest failing run: its inputs (`plan`), violated property and number of events. */
   readonly failing: {
     readonly plan: Plan
     readonly property: string
@@ -28,7 +28,10 @@ const maxEvents = 100_000
 /** Stop after this many failures; one of them is usually short enough to show. */
 const maxFailures = 10
 
-/** Runs a scenario with many seeds and, if none fails, with adversarial guided runs. */
+/**
+ * Runs a scenario with many seeds and, if none fails, with guided runs, in which an adversary
+ * watches the nodes and chooses the faults.
+ */
 export function runTrials(scenario: Scenario, seeds: number, { salt }: Grading): TrialResults {
   const limited: Scenario = { ...scenario, events: Math.min(scenario.events, maxEvents) }
   const exercisedNames = new Set<string>()
@@ -61,6 +64,7 @@ export function runTrials(scenario: Scenario, seeds: number, { salt }: Grading):
       }
     }
   }
+  // `holds` lists the properties that must hold, and `reaches` the coverage goals.
   const required = [...scenario.holds, ...scenario.reaches].map(({ name }: Property) => name)
   return { runs, failing, failures, missed: required.filter((name) => !exercisedNames.has(name)) }
 }

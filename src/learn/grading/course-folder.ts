@@ -5,6 +5,7 @@ import { didYouMean } from '../../kernel/nearest.ts'
 import { type ExerciseText, parseExerciseText } from './exercise-text.ts'
 import { replaceRegions, stripRegionMarkers } from './regions.ts'
 
+/** A course of exercises, as read from its folder. */
 export interface CourseFolder {
   readonly path: string
   readonly title: string

@@ -45,6 +45,7 @@ export async function writeSite(
     writeFileSync(join(folder, 'index.html'), renderIndexHtml(course))
     for (const name of ['page.js', 'page.css', 'page-licences.md'])
       cpSync(findViewerAsset(`classroom/${name}`), join(assetFolder, name))
+    // Writes a chunk: a script that passes its value to the page's callback `lightconePart`.
     const write = (name: string, value: unknown) =>
       writeFileSync(
         join(assetFolder, `${name}.js`),
@@ -59,6 +60,7 @@ export async function writeSite(
     }
     const readViewerAsset = (name: string) =>
       readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
+    // The chunk with the trace viewer.
     write('studio', {
       script: readViewerAsset('page.js'),
       style: readViewerAsset('page.css'),
@@ -70,7 +72,10 @@ export async function writeSite(
       { name, text, start, solution, checkerPath },
     ] of course.exercises.entries()) {
       onExercise(index)
+      // `afterwards` is the discussion shown once the exercise is solved; `start` is the starter
+      // code.
       const { task, hints, afterwards } = text
+      // The grader (`judge`), with unsalted seeds and a budget (`effort`) for shrinking failures.
       const checkerScript = await bundleChecker(checkerPath, {
         salt: null,
         effort: EXPLAIN_EVENT_BUDGET,

@@ -13,12 +13,14 @@ export async function* validateCourse(
 }
 
 async function validateExercise(
-  { name, checkerPath, start, solution, wrong }: ExerciseFolder,
+  { name, checkerPath, start: starterCode, solution, wrong }: ExerciseFolder,
   sandboxes: SandboxPool,
 ): Promise<readonly string[]> {
+  // A verdict's `found` is its feedback; a wrong answer's is the text that the feedback must
+  // contain.
   const problems: string[] = []
   const grade = async (answer: string) => (await sandboxes.grade(checkerPath, answer)).verdict
-  const starterVerdict = await grade(start)
+  const starterVerdict = await grade(starterCode)
   if (starterVerdict.passed)
     problems.push(`${name} passes without any work: the code under '## Start' is a solution.`)
   const solutionVerdict = await grade(solution)

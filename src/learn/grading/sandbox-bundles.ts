@@ -1,3 +1,6 @@
+// Builds the scripts that grade a student's answer in a sandbox. In them, `graded` grades an
+// answer, `printed` collects its console output, and a verdict's `found` is the feedback.
+
 import { realpathSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { type RolldownPluginOption, rolldown } from 'rolldown'
@@ -10,7 +13,7 @@ const globals = Object.fromEntries(
   Object.keys(browserModules).map((id) => [id, `lightconeModules[${JSON.stringify(id)}]`]),
 )
 
-/** Bundles the engine and the course API as a script that sets globals. */
+/** Bundles the engine and the course API as a script that sets globals. `isSmall` minifies it. */
 export async function bundleEngine({ isSmall = false } = {}): Promise<string> {
   const modules = Object.entries(browserModules)
   const code = [
@@ -31,8 +34,8 @@ export async function bundleEngine({ isSmall = false } = {}): Promise<string> {
 }
 
 /**
- * Bundles an exercise's checker, without an answer, as a script that sets the globals `judged` and
- * `worlds`.
+ * Bundles an exercise's checker, without an answer, as a script that sets the globals `judged`
+ * (grades an answer) and `worlds` (builds the exercise's scenarios from an answer).
  */
 export async function bundleChecker(checkerPath: string, grading: Grading): Promise<string> {
   const code = [

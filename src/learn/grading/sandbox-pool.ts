@@ -38,6 +38,10 @@ export class SandboxPool {
     this.limits = limits
   }
 
+  /**
+   * Grades a student's source code. `salt` is mixed into the seeds, so that students cannot predict
+   * them. The verdict's `found` is the feedback.
+   */
   async grade(checkerPath: string, answer: string, salt: string | null = null): Promise<Attempt> {
     let script: string
     try {

@@ -1,3 +1,6 @@
+// Collects what the course site's editor needs for type checking and completion. A `SiteName` is a
+// completion item, with its documentation in `about`.
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, join, relative } from 'node:path'
