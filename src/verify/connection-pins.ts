@@ -33,6 +33,7 @@ export class ConnectionPins {
       ({ openedAt, sendTimes, arrivalTimes, failure, ...endpoints }) => [
         ...sendTimes.map((at, index) => ({
           ...endpoints,
+          // The segment's position in the stream, and its delay in µs.
           nth: index + 1,
           arrivals: index < arrivalTimes.length ? [arrivalTimes[index]! - at] : [],
         })),
@@ -46,13 +47,14 @@ export class ConnectionPins {
     )
   }
 
+  /** Records a segment sent on the connection `over`. */
   send(from: NodeId, to: NodeId, over: Connection, now: Micros): void {
     // Both directions are created together.
     this.getStream(from, over, now)
     this.getStream(to, over, now).sendTimes.push(now)
   }
 
-  /** Records a step at one end of a connection. */
+  /** Records a step at one end of a connection. `isLost` means that the receiver was down. */
   add({ type, node, over, message, isLost }: Step, now: Micros): void {
     if (isLost) return
     const stream = this.getStream(node, over!, now)

@@ -24,8 +24,8 @@ export interface Counterexample {
   readonly depth: number
   readonly steps: readonly Step[]
   /**
-   * A plan that reproduces the trace in the simulator. It can be shrunk, replayed and explained
-   * like any other.
+   * A plan (the inputs of a run) that reproduces the trace in the simulator. It can be shrunk,
+   * replayed and explained like any other.
    */
   readonly plan: Plan
   /**
@@ -35,9 +35,9 @@ export interface Counterexample {
   readonly cycle?: number | null
   /**
    * Whether running the plan also violates the property. It does not for `deadlock`, which
-   * simulations do not check; for a liveness property that the scenario's healing satisfies; or,
-   * with a clock, if a handler distinguishes whole ticks from times a few microseconds off. Any
-   * other failure to replay is an error.
+   * simulations do not check; for a liveness property that holds once the scenario ends its faults
+   * at `healAt`; or, with a clock, if a handler distinguishes whole ticks from times a few
+   * microseconds off. Any other failure to replay is an error.
    */
   readonly replays: boolean
   /** The stack trace, if a handler threw. */
@@ -108,6 +108,7 @@ export function isConfirmed(
 
 /** Returns the scenario with all properties expected to fail, so that no violation ends a run. */
 function expectAllViolations(scenario: Scenario): Scenario {
+  // `holds` lists the properties that must hold, and `violates` those expected to fail.
   const properties = [...scenario.holds, ...scenario.violates].filter(
     ({ name }) => name !== noCrash.name,
   )

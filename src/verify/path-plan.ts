@@ -13,9 +13,9 @@ import { ConnectionPins } from './connection-pins.ts'
 import type { Step } from './step.ts'
 
 /**
- * Builds a plan that reproduces the steps, and tests whether its run has the same outcome. With a
- * clock, ticks come out a few microseconds too long; if that changes the outcome, slightly short
- * ticks are tried.
+ * Builds a plan (the inputs of a simulator run) that reproduces a model checker's steps, and tests
+ * whether its run has the same outcome. With a clock, ticks come out a few microseconds too long;
+ * if that changes the outcome, slightly short ticks are tried.
  */
 export function createReplay(
   scenario: Scenario,
@@ -46,6 +46,7 @@ export function createPlanForPath(
 ): Plan {
   const clock = scenario.verify?.clock ?? null
   const stepCount = steps.filter(({ type }) => type !== 'begin').length
+  // In µs. `healAt` is when faults end, and `until` when the run does.
   const timePerStep = (scenario.healAt ?? scenario.until) / (stepCount + 2)
   const stepInterval = clock === null ? Math.max(1, Math.min(ms(1), Math.floor(timePerStep))) : 1
   const script = new PinScript()
@@ -79,6 +80,7 @@ export function createPlanForPath(
 interface SentMessage {
   readonly messageKey: string
   readonly at: Micros
+  /** The message's scripted delivery: `arrivals` has the delay of each copy, in µs. */
   readonly pin: Pin & { readonly arrivals: Micros[] }
   isConsumed: boolean
 }
@@ -88,6 +90,7 @@ interface TimerSetting {
   readonly node: NodeId
   /** The timer's name, then a newline and its key if it has one. */
   readonly label: string
+  /** How many times the node has set this timer, including this time. */
   readonly nth: number
   readonly at: Micros
   firesAt: Micros | null
@@ -103,6 +106,7 @@ class PinScript {
 
   add(step: Step, now: Micros): void {
     const { type, node } = step
+    // `over` is the connection that the step concerns.
     if (step.over !== undefined) this.connections.add(step, now)
     else if (type === 'crash') this.faults.push({ at: now, fault: crash(node) })
     else if (type === 'restart') this.faults.push({ at: now, fault: restart(node) })

@@ -210,6 +210,10 @@ class PathFinder implements SuccessorVisitor {
     return true
   }
 
+  /**
+   * `before` is the id of the node's state. A message's `over` is its connection, and `call` its
+   * request id.
+   */
   private addStep(event: Happening, before: number, transition: number): void {
     const { local } = this.system
     const after = transition < 0 ? before : local.transitions.next(transition)

@@ -1,3 +1,7 @@
+// Checks that a scenario can be model-checked. Its properties are listed in `holds` (must hold),
+// `violates` (expected to fail) and `reaches` (coverage goals). A definition with `run` is a
+// generator node: a coroutine instead of handlers.
+
 import type { Property } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
@@ -43,6 +47,7 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
     throw new UsageError(
       `Expected each node of '${title}' to have a machine of its own when it is verified, because the model checker explores faults for each node separately, but ${sharedMachine[1].nodes.join(' and ')} share '${sharedMachine[0]}'; leave that machine out.`,
     )
+  // Disk latencies, the time that a handler takes (`handling`), and clock skew.
   for (const [name, isSet] of [
     ['storage', Object.values(storage).some((time) => time > 0)],
     ['handling', handling > 0],
@@ -110,6 +115,7 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
     throw new UsageError(
       `Expected no ${subject} where '${title}' is verified with a clock, because the clock cuts runs short; leave one of them out.`,
     )
+  // `healAt` is when faults end, and `until` when the run does.
   const end = healAt ?? until
   if (clock.until + clock.tick > end)
     throw new UsageError(

@@ -63,7 +63,7 @@ export class Search implements SuccessorVisitor {
   private readonly expected: ReadonlySet<string>
   private readonly violatedNames = new Set<string>()
   private readonly unreachedTargets: StateProperty[]
-  /** The `ctx.note` labels in `reaches` that have not been reached yet. */
+  /** The outstanding coverage goals that a handler reaches by calling `ctx.note`. */
   private readonly unreachedLabels: Set<string>
   /** The id of the state being expanded, or -1 while initial states are generated. */
   private parent = -1
@@ -82,6 +82,7 @@ export class Search implements SuccessorVisitor {
     this.bounds = bounds
     this.model = new CheckedModel(scenario, bounds, operations, reductions)
     this.system = this.model.system
+    // The liveness properties.
     const { goals } = this.model
     this.graph =
       goals.length > 0 ? new StepGraph(this.system, goals, bounds.synchronous ?? false) : null
@@ -130,6 +131,7 @@ export class Search implements SuccessorVisitor {
         this.isOver = true
         return
       }
+      // The encoded state is in `chunk` at `start`; `high` and `low` are the halves of its hash.
       const { chunk, start, index, high, low } = order.current
       this.parent = index
       this.successorCount = 0

@@ -45,7 +45,7 @@ export interface Happening {
   /** For a message: its sender. */
   readonly from?: NodeId
   readonly message?: AnyMessage
-  /** For a generator's request: its id. The reply has the negated id. */
+  /** For a request from a generator (coroutine) node: its id. The reply has the negated id. */
   readonly call?: number
   /** For a timeout: the timer's name, then a newline and its key if it has one. */
   readonly timer?: string

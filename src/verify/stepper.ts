@@ -38,8 +38,10 @@ export class Stepper implements SuccessorVisitor {
   constructor(scenario: Scenario, seed: Seed = 1) {
     const bounds = requireBounds(scenario)
     requireSearchable(scenario, bounds)
+    // The properties that must hold, and those expected to fail.
     const properties = [...scenario.holds, ...scenario.violates]
-    // `swarm: {}` turns off the per-seed variation of parameters.
+    // Draw the clients' operations from the seed. `swarm: {}` turns off the per-seed variation of
+    // parameters.
     const { operations } = planOf({ ...scenario, swarm: {} }, seed)
     // `layout: false` keeps states apart that differ only in key order or aliasing.
     this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })

@@ -1,6 +1,9 @@
 import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
 
-/** Why a search ended before it had explored all states. */
+/**
+ * Why a search ended before it had explored all states. `walks` is the limit on random walks;
+ * `stopped` is the caller's request.
+ */
 export type ExhaustedBound = 'depth' | 'walks' | 'states' | 'memory' | 'time' | 'stopped'
 
 const defaultMemoryMegabytes = 1_000

@@ -8,7 +8,10 @@ import type { Reductions } from './states/transition-system.ts'
 import type { ExhaustedBound } from './termination.ts'
 import type { Witness } from './witness.ts'
 
-/** The result of model checking a scenario. */
+/**
+ * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
+ * `violates` (expected to fail) and `reaches` (coverage goals).
+ */
 export interface Verification extends VerifyProgress {
   /**
    * - `verified`: all states within the bounds were explored, and no property is violated.

@@ -58,6 +58,7 @@ export function runSearch(scenario: Scenario, options: SearchOptions): Verificat
 
 /**
  * Whether the scenario has a liveness property, which needs the whole state graph in one thread.
+ * `holds` lists the properties that must hold, and `violates` those expected to fail.
  */
 export function hasLivenessProperty({ holds, violates }: Scenario): boolean {
   return [...holds, ...violates].some(({ type }) => type === 'eventually')
@@ -107,6 +108,7 @@ export function createShardedSearch(original: Scenario, options: SearchOptions):
   )
   shard.visit = attachObservers(shard.system, options)
   const conclude = () => {
+    // `unsound` is a state-space reduction that turned out to be invalid for this scenario.
     if (levels.unsound !== null) return repeatWithout(levels.unsound, scenario, options)
     const violations = levels
       .listViolations()
@@ -265,12 +267,16 @@ function confirmCounterexamples(
 function prepareSearch(scenario: Scenario, options: VerifyOptions) {
   const bounds = { ...requireBounds(scenario), ...options.bounds }
   requireSearchable(scenario, bounds)
-  // An empty `swarm` keeps the seed from drawing scenario parameters.
+  // Draw the clients' operations from the seed. An empty `swarm` keeps the seed from drawing
+  // scenario parameters.
   const { seed, operations } = planOf({ ...scenario, swarm: {} }, options.seed ?? 1)
   return { scenario: { ...scenario, verify: bounds }, bounds, seed, operations }
 }
 
-/** Attaches the progress counters, and returns an adapter for the `visit` callback. */
+/**
+ * Attaches the watchdog's progress counters (`vitals`), and returns an adapter for the `visit`
+ * callback.
+ */
 function attachObservers(
   system: TransitionSystem,
   { visit, vitals }: VerifyOptions,

@@ -15,10 +15,12 @@ export interface VisitedState {
 }
 
 /**
- * Decodes a state vector. Each node's entry is a configuration id, which stands for the node's
- * local state plus the messages in flight to it.
+ * Decodes a state vector, the model checker's encoding of a global state as integers. Each node's
+ * entry is a configuration id, which stands for the node's local state plus the messages in flight
+ * to it.
  */
 export function decodeState(system: TransitionSystem, vector: Int32Array): VisitedState {
+  // The interned node states (`locals`) and messages (`envelopes`).
   const { local } = system
   const messages = listInFlight(system, vector).map((envelope) => {
     const { from, to, message } = local.envelopes.values[envelope]!

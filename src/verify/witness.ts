@@ -8,14 +8,14 @@ import type { CheckedModel } from './states/checked-model.ts'
 import type { Step } from './step.ts'
 
 /**
- * A trace to a target in the scenario's `reaches` list. It is shortest if the search order is
- * `breadth` or `deepening`.
+ * A trace to a target in the scenario's `reaches` list (its coverage goals). It is shortest if the
+ * search order is `breadth` or `deepening`.
  */
 export interface Witness {
   /** The name of the `sometimes` property. */
   readonly situation: string
   readonly steps: readonly Step[]
-  /** A plan that reproduces the trace in the simulator. */
+  /** A plan (the inputs of a run) that reproduces the trace in the simulator. */
   readonly plan: Plan
   /** Whether running the plan also reaches the target. */
   readonly replays: boolean

@@ -1,16 +1,17 @@
 /**
- * Checks the assumptions under which a search merged states, before its verdict is accepted.
+ * Checks the assumptions under which the model checker's search merged states, before its verdict
+ * is accepted.
  *
  * 1. Handlers are pure, because each ran only once per state and input. A sample is run again, and
- *    a different result is an error.
+ * a different result is an error.
  *
  * 2. Layout (key order, `undefined` fields and aliasing; see `layouts.ts`) does not matter. Every
- *    transition is repeated from every layout of its state and message, and must give an equal
- *    result. That can produce new layouts, so it iterates to a fixed point. By induction, every
- *    execution then passes only through known layouts and behaves as the search did. Properties
- *    must also agree on all combinations of layouts. Key orders are numerous, so at first only one
- *    order per shape (layout without key order) is tried. That suffices if no handler or property
- *    enumerates a record's keys (see `order-probe.ts`).
+ * transition is repeated from every layout of its state and message, and must give an equal result.
+ * That can produce new layouts, so it iterates to a fixed point. By induction, every execution then
+ * passes only through known layouts and behaves as the search did. Properties must also agree on
+ * all combinations of layouts. Key orders are numerous, so at first only one order per shape
+ * (layout without key order) is tried. That suffices if no handler or property enumerates a
+ * record's keys (see `order-probe.ts`).
  *
  * 3. Properties and bounds treat symmetric nodes equally.
  *
@@ -77,6 +78,7 @@ const identityRenaming = <Value>(value: Value) => value
 
 export class Audit {
   private readonly model: CheckedModel
+  /** The interned per-node states (`locals`), messages (`envelopes`) and memoized transitions. */
   private readonly local: LocalStates
   /** Whether transitions are taken from all layouts, or from one of each shape. */
   private variants: 'layouts' | 'shapes' = 'shapes'
@@ -110,6 +112,7 @@ export class Audit {
     // This search merges no layouts, and the search before it already sampled the handlers.
     if (this.local.rules.keepsLayouts) return null
     const { runner } = this.local
+    // The audit's handler executions must not count towards the search's.
     const { runs } = runner
     const unsound = withDeterminismGuard(() => {
       this.sampleHandlers()
@@ -125,6 +128,7 @@ export class Audit {
 
   /** The cases that the search or the audit did not cover. */
   get gaps(): Gap[] {
+    // `memories` are the properties' history variables.
     const { configurations, memories } = this.model.system
     const envelopeLayouts = this.local.envelopes.layouts
     const localLayouts = this.local.locals.layouts
@@ -223,7 +227,9 @@ export class Audit {
     )
   }
 
-  /** Checks the not yet covered pairs of a state variant and a message variant for a transition. */
+  /**
+   * Checks the not yet covered pairs of a state variant and an input (stimulus) for a transition.
+   */
   private checkPairs(
     transition: number,
     coverage: Coverage,

@@ -1,3 +1,6 @@
+// The model checker caches the results of properties. These types let its audit repeat the
+// evaluations, to check that the results do not depend on key order or node names.
+
 import type { LocalState } from '../states/nodes/local-state.ts'
 
 /** Permutes the node names in a value. */

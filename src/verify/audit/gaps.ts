@@ -1,6 +1,6 @@
 /**
- * For each way in which a search or its audit can be incomplete (a `Gap`), what the verdict then
- * assumes.
+ * For each way in which a model-checking search or its audit (the check that merging states was
+ * valid) can be incomplete (a `Gap`), what the verdict then assumes.
  */
 export const assumptions = {
   layouts: 'nothing depends on the order of keys: there are too many orders to try them all',

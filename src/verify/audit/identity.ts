@@ -20,6 +20,8 @@ const sampleInterval = 32
 const callsMax = 256
 
 /**
+ * `local` holds the interned node states (`locals`), messages (`envelopes`) and transitions;
+ * `callLogs` the recorded property evaluations.
  * @param isSameOutcome Whether an outcome equals that of a transition.
  * @throws UsageError if a handler or a property behaves differently on merged objects.
  */
@@ -71,7 +73,7 @@ function findIdentityDependentHandler(
     counts.set(handler, count + 1)
     if (count >= sampleInterval && count % sampleInterval !== 0) continue
     const merged = new Map([
-      // A generator matches the objects of all its inputs itself, as it replays them.
+      // A generator (coroutine) node matches the objects of its inputs itself, as it replays them.
       ...(isGenerator ? external.map((object) => [object, object] as const) : []),
       ...matchEqualObjects(stateObjects, external),
       ...matchEqualObjects(messageObjects, [...external, ...stateObjects]),
@@ -127,6 +129,7 @@ function listShared({ shared = [] }: Pick<LocalState, 'shared'>): readonly objec
   return shared
 }
 
+/** The shared objects in the message, if the node's input (`stimulus`) is one. */
 function listReceived(stimulus: Stimulus): readonly object[] {
   return stimulus.type === 'deliver' ? listShared(stimulus.envelope) : []
 }

@@ -149,6 +149,7 @@ export class Layouts<Value extends Sharing> {
   }
 }
 
+/** The layouts of one value. `structures` and `shapes` cache `getStructures` and `getShapes`. */
 interface Entry<Value> {
   readonly values: Value[]
   // The remaining fields are computed lazily.

@@ -38,7 +38,7 @@ export class FairComponents {
   /** Per action, the `blockedBy` code in some state of the current component; 0 if none. */
   private readonly blockedCodes: Int8Array
 
-  /** @param heartbeat called periodically */
+  /** @param heartbeat called periodically, to tell the watchdog that the search is alive */
   constructor(graph: StepGraph, stems: StemPaths, heartbeat: () => void) {
     this.graph = graph
     this.stems = stems
@@ -132,6 +132,7 @@ export class FairComponents {
       (action) => enabledCounts[action] === members.length && isTaken[action] === 0,
     )
     const canLeave = starved.some((action) => isUnblocked[action] === 1)
+    // The user's state constraint (`within`), the timeout limit, or a timer that is not yet due.
     const bound = (['within', 'timeouts', 'synchronous'] as const).find((name) =>
       starved.some((action) => blockedCodes[action] === blockedBy[name]),
     )!

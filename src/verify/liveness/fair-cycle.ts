@@ -3,7 +3,7 @@ import type { StepGraph } from './step-graph.ts'
 
 /**
  * Greedily builds a weakly fair cycle through a strongly connected component, starting and ending
- * at the state `entry`.
+ * at the state `entry`. States, steps (edges) and actions (edge labels) are integer ids.
  */
 export class FairCycleBuilder {
   private readonly graph: StepGraph
@@ -19,6 +19,7 @@ export class FairCycleBuilder {
     this.components = components
     this.entry = entry
     this.current = entry
+    // `stems`, the paths that lead to cycles, also defines which actions fairness applies to.
     this.starved = components.stems.listFairActions(entry)
   }
 

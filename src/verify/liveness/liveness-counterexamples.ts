@@ -9,8 +9,8 @@ import type { BlockingBound } from './fair-components.ts'
 import { checkLiveness } from './liveness.ts'
 
 /**
- * Returns the liveness counterexamples of a finished search, and the properties left undecided.
- * `heartbeat` is called periodically.
+ * Returns the liveness counterexamples of a finished search, and the properties left undecided
+ * (`unsettled`), each with the limit that caused that. `heartbeat` is called periodically.
  */
 export function findLivenessViolations(
   scenario: Scenario,
@@ -22,6 +22,7 @@ export function findLivenessViolations(
   counterexamples: Counterexample[]
   unsettled: Record<string, ExhaustedBound | BlockingBound>
 } {
+  // `exhausted` is the limit that ended the search early, if any.
   const { graph, exhausted, model } = search
   const counterexamples: Counterexample[] = []
   const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
@@ -43,6 +44,7 @@ export function findLivenessViolations(
       lasso.stem.map(getAction),
       lasso.cycle.map(getAction),
     )
+    // `check` takes an encoded state (a vector) and returns `null` if the goal holds in it.
     const reason = property.check(path.vector, -1) ?? ''
     const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
     // A `stay` goal must hold forever from some moment on, and a `progress` goal infinitely often.
@@ -79,6 +81,7 @@ function createLassoCounterexample(
   operations: Plan['operations'],
 ): Counterexample {
   const cycleSteps = cycle === null ? [] : steps.slice(cycle)
+  // The inputs of a simulator run that follows the path, and goes round the cycle three times.
   const plan = createPlanForPath(
     scenario,
     seed,

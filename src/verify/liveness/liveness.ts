@@ -33,6 +33,7 @@ export function checkLiveness(
     stay: 'stable',
     progress: 'progress',
   } as const
+  // `holds` is the set of states that satisfy the goal; stems are the paths to candidate cycles.
   return graph.goals.map(({ property, type, holds }) => {
     const stems = new StemPaths(graph, holds, requirements[type])
     const components = new FairComponents(graph, stems, heartbeat)

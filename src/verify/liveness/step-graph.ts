@@ -13,7 +13,10 @@ import type { TransitionSystem } from '../states/transition-system.ts'
  */
 export const blockedBy = { within: -1, timeouts: -2, synchronous: -3 } as const
 
-/** The explored state graph, recorded for liveness checking. */
+/**
+ * The explored state graph, recorded for liveness checking. A step is an edge, and its action says
+ * what happens: a type, a node, and a message or timer id (`detail`).
+ */
 export class StepGraph {
   /** The liveness properties, each with the set of states in which it holds. */
   readonly goals: readonly (Goal & { readonly holds: BitSet })[]
@@ -72,6 +75,7 @@ export class StepGraph {
 
   /** Finishes a state by adding a blocked step for each timer that is set but may not fire. */
   endState(state: number, vector: Int32Array, start: number): void {
+    // `local.locals` holds the interned node states; `budgets` the limits on timeouts and faults.
     const { local, configurations, budgets } = this.system
     for (let node = 0; node < this.nodeCount; node++) {
       // A node's vector entry is a configuration id: its local state plus the messages in flight to

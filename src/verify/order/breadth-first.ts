@@ -2,7 +2,10 @@ import type { NextState } from '../states/next-state.ts'
 import { Frontier, type FrontierReader } from './frontier.ts'
 import type { Order } from './order.ts'
 
-/** Expands states by distance from the initial state, so that every trace is shortest. */
+/**
+ * The model checker's breadth-first order (see `Order` for the members). Expands states by distance
+ * from the initial state, so that every trace is shortest.
+ */
 export class BreadthFirst implements Order {
   depth = -1
   exhaustedBound: 'depth' | null = null

@@ -14,7 +14,8 @@ interface StateIndex {
  * Iterative deepening (Korf 1985) with a visited set. Each round goes depth-first from the initial
  * states to those that the previous round found, and expands only those. The stack holds only the
  * branches of one path, at the cost of repeating the steps in each round. State ids increase with
- * distance, so longer paths to a state are pruned, and every counterexample is shortest.
+ * distance, so longer paths to a state are pruned, and every counterexample is shortest. See
+ * `Order` for the members; `current.chunk` is the encoded state being expanded.
  */
 export class Deepening implements Order, SuccessorVisitor {
   depth = -1

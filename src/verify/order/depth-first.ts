@@ -5,9 +5,10 @@ import type { Order } from './order.ts'
 import { StateStack } from './stack.ts'
 
 /**
- * Expands the most recently found state first. It reaches deep states quickly and queues few, but
- * its traces may be longer than necessary. With a depth bound, a state is expanded again if it is
- * reached by a shorter path, because more of its successors may then be within the bound.
+ * The model checker's depth-first order (see `Order` for the members). Expands the most recently
+ * found state first. It reaches deep states quickly and queues few, but its traces may be longer
+ * than necessary. With a depth bound, a state is expanded again if it is reached by a shorter path,
+ * because more of its successors may then be within the bound.
  */
 export class DepthFirst implements Order {
   depth = -1

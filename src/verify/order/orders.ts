@@ -6,6 +6,7 @@ import type { Order } from './order.ts'
 import type { OrderName } from './order-names.ts'
 import { RandomWalk } from './random-walk.ts'
 
+/** The seed and number of random walks, for the model checker's `random` order. */
 export interface WalkOptions {
   readonly seed: string
   readonly count: number

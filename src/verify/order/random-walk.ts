@@ -7,6 +7,7 @@ import type { Order } from './order.ts'
 /**
  * Random walks from an initial state, choosing each step uniformly (West 1986). For state spaces
  * too large to explore exhaustively. It needs no queue, and proves nothing about unvisited states.
+ * See `Order` for the members.
  */
 export class RandomWalk implements Order {
   depth = -1
@@ -46,6 +47,7 @@ export class RandomWalk implements Order {
       return
     }
     const initialState = new CopiedState()
+    // `vector` is the encoded state, `index` its id, and `high` and `low` the halves of its hash.
     initialState.copyFrom(next.vector, 0, next.length, index, next.high, next.low)
     this.initialStates.push(initialState)
   }

@@ -1,6 +1,7 @@
 /**
  * Symmetry reduction is sound only if renaming nodes commutes with every step (equivariance): the
- * renamed node, given the renamed input, must reach the renamed state and send the renamed messages.
+ * renamed node, given the renamed input, must reach the renamed state and send the renamed
+ * messages.
  */
 import { UsageError } from '../../kernel/errors.ts'
 import {
@@ -23,6 +24,7 @@ export function renameLocal(renaming: Renaming, local: LocalState): LocalState {
   }
 }
 
+/** Renames a message together with its sender and receiver. `renaming.to` maps node indices. */
 export function renameEnvelope(
   renaming: Renaming,
   { from, to, message, shared }: Envelope,
@@ -32,9 +34,10 @@ export function renameEnvelope(
 }
 
 /**
- * Checks that renaming commutes with one transition.
+ * Checks that renaming commutes with one transition. `transition`, `before` and `input` are ids in
+ * `local`, the tables of node states (`locals`), messages and transitions.
  * @returns The renamed transition, or `null` if the memoized one differs only because it started
- *   from an equal state with another order of keys.
+ * from an equal state with another order of keys.
  * @throws UsageError if the renamed node behaves differently.
  */
 export function requireEquivariance(
@@ -82,6 +85,7 @@ export function requireEquivariance(
   )
 }
 
+/** Renames a node's decoded input. */
 function renameStimulus(renaming: Renaming, stimulus: Stimulus): Stimulus {
   if (stimulus.type === 'deliver')
     return { type: 'deliver', envelope: renameEnvelope(renaming, stimulus.envelope) }

@@ -63,7 +63,10 @@ export class Independence {
     this.scratchState = { vector: new Int32Array(local.ids.length) }
   }
 
-  /** Starts on the state whose vector is in `vector` at `start`. */
+  /**
+   * Starts on the state whose vector is in `vector` at `start`. A vector is a global state encoded
+   * as integers.
+   */
   reset(vector: Int32Array, start: number): void {
     this.vector = vector
     this.start = start
@@ -87,6 +90,7 @@ export class Independence {
 
   /** Adds a step from the sleep set, with its `encodeCache` value (0 if there is none). */
   addSleeping({ type, node, detail }: Action, cache: number): void {
+    // The inverse of `encodeCache`.
     const transition = cache === 0 ? transitionUnknown : (cache >> 1) - 3
     this.add(
       type,
@@ -105,6 +109,7 @@ export class Independence {
     const areMemoriesUnchanged =
       this.effects.items[step] === memoryUnchanged && this.effects.items[other] === memoryUnchanged
     const transition = isRenamed ? transitionUnknown : this.transitions.items[step]!
+    // Adding 3 makes the least value, `transitionUnknown`, positive.
     return 2 * (transition + 3) + (areMemoriesUnchanged ? 1 : 0)
   }
 
@@ -235,7 +240,10 @@ export class Independence {
     return next === this.getLocal(node) ? memoryDependsOnOthers : memoryChanged
   }
 
-  /** Returns a node's local state in the current state. */
+  /**
+   * Returns a node's local state in the current state. It is an id in `system.local`, the tables of
+   * per-node states and transitions.
+   */
   private getLocal(node: number): number {
     return this.system.configurations.getLocal(this.vector[this.start + node]!)
   }

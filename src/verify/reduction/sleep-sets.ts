@@ -55,10 +55,11 @@ class LevelSleepSets {
  * Z(x) and is taken after t, so it is not in P(x, t): a contradiction. Hence the claim holds for w'
  * and for w. Nothing sleeps in an initial state, so all states are visited at their depths.
  *
- * A sleeping step has already shown its violations and notes where it was taken, because its node's
- * state was the same there; `Independence` accounts for property memories. Self-loops never sleep,
- * so a state with a sleeping step is not terminal. Under symmetry, sets are stored under the names
- * of the canonical representative, and the paths in the proof are renamed with them.
+ * A sleeping step has already shown its violations and `ctx.note` labels where it was taken,
+ * because its node's state was the same there; `Independence` accounts for the properties' history
+ * variables. Self-loops never sleep, so a state with a sleeping step is not terminal. Under
+ * symmetry, sets are stored under the names of the canonical representative, and the paths in the
+ * proof are renamed with them.
  */
 export class SleepSets implements SleepSet {
   private readonly nodeCount: number
@@ -153,7 +154,9 @@ export class SleepSets implements SleepSet {
     }
   }
 
-  /** Starts expanding the state with this id. */
+  /**
+   * Starts expanding the state with this id. Its encoding as integers is in `vector` at `start`.
+   */
   enter(id: number, vector: Int32Array, start: number): void {
     this.expansionId++
     this.steps.length = 0

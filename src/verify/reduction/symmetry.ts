@@ -77,7 +77,10 @@ export class Symmetry {
     this.asymmetry = findAsymmetricBound(groups, bounds)
   }
 
-  /** Whether a property's result is the same, up to renaming, under every permutation. */
+  /**
+   * Whether a property's result is the same, up to renaming, under every permutation. `locals` are
+   * the ids of the node states that it read, and `repeat` evaluates it again on others.
+   */
   isInvariant({ locals, repeat }: Call): boolean {
     const { values } = this.local.locals
     const result = repeat(
@@ -101,7 +104,10 @@ export class Symmetry {
     return this.permutations.length * (this.permutations[0]?.bytes ?? 0)
   }
 
-  /** Sets `high` and `low` to a state's canonical fingerprint. */
+  /**
+   * Sets `high` and `low` to a state's canonical fingerprint. A vector is a global state encoded as
+   * integers.
+   */
   fingerprint(vector: Int32Array, high: number, low: number): void {
     this.high = high
     this.low = low
@@ -141,6 +147,7 @@ class RenamedHashes {
   low = 0
   private readonly to: readonly number[]
   private readonly system: TransitionSystem
+  /** For node states, and for messages with their sender and receiver. */
   private readonly locals: RenamedHashTable
   private readonly envelopes: RenamedHashTable
   /** A configuration is a node's local state plus its pending messages. */

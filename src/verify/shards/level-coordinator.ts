@@ -75,6 +75,7 @@ export class LevelCoordinator {
   ends = 0
   bytes = 0
   handlerRuns = 0
+  /** The limit that ended the search early, if any. */
   exhausted: ExhaustedBound | null = null
   /** A reduction that the audit at the end of the search found invalid. */
   unsound: UnsoundReduction | null = null
@@ -217,6 +218,7 @@ export class LevelCoordinator {
       level,
       isLevelDone,
       levels,
+      // Of node states, and of messages.
       layouts: {
         locals: [...local.locals.layouts.all],
         envelopes: [...local.envelopes.layouts.all],
@@ -225,7 +227,10 @@ export class LevelCoordinator {
     }
   }
 
-  /** Resumes from a checkpoint. The first shard counts from zero. */
+  /**
+   * Resumes from a checkpoint. The first shard counts from zero. `parts` holds the saved states, as
+   * one snapshot or one per thread.
+   */
   restore(saved: SavedLevels, parts: readonly SearchSnapshot[]): void {
     this.violations.splice(0, this.violations.length, ...saved.violations)
     this.reached.splice(0, this.reached.length, ...saved.reached)
@@ -268,6 +273,7 @@ export class LevelCoordinator {
         ? null
         : restoredCounts.unchanged + sum(({ unchanged }) => unchanged)
     this.states = sum(({ states }) => states)
+    // `waiting` and `next` count a shard's queued states at this depth and at the next.
     this.queued = sum(({ waiting, next }) => waiting + next)
     this.ends = restoredCounts.ends + sum(({ ends }) => ends)
     this.bytes = this.firstShard.visited.bytes + sum(({ bytes }) => bytes)

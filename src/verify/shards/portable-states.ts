@@ -1,6 +1,6 @@
-// Translates state vectors between searches. Each thread interns values in its own order, so a
-// vector's ids mean nothing elsewhere. The sender attaches each id's value once, and the receiver
-// interns it and maps the id.
+// Translates state vectors (model-checker states encoded as lists of ids) between searches. Each
+// thread interns values in its own order, so a vector's ids mean nothing elsewhere. The sender
+// attaches each id's value once, and the receiver interns it and maps the id.
 
 import { findUnsupported, isBuffer } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'

@@ -1,4 +1,5 @@
-// The messages between the coordinator of a sharded breadth-first search and its shards.
+// The messages between the coordinator of a sharded breadth-first search and its shards. A shard is
+// one thread's part of the model checker's search, and a level is all states of one depth.
 
 import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
@@ -14,7 +15,10 @@ import type { WorkBatch } from './work-sharing.ts'
 export interface CandidateFinding extends Fingerprint {
   readonly property: string
   readonly message: string
-  /** The id and fingerprint of the state before the step; -1 for an initial state. */
+  /**
+   * The id and 64-bit fingerprint (in two halves) of the state before the step; -1 for an initial
+   * state.
+   */
   readonly parent: number
   readonly parentHigh: number
   readonly parentLow: number

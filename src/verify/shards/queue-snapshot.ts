@@ -4,9 +4,12 @@ import type { TransitionSystem } from '../states/transition-system.ts'
 import { type Definitions, IdExporter, IdImporter } from './portable-states.ts'
 import type { VisitedSet } from './visited.ts'
 
-/** A shard's queued states as plain data, in `Frontier`'s record format. */
+/**
+ * The queued states of a shard (one thread of the model checker's search) as plain data, in
+ * `Frontier`'s record format.
+ */
 export interface QueueSnapshot {
-  /** The values of the ids in the vectors. */
+  /** States are encoded as thread-local ids; these are the values that the ids stand for. */
   readonly definitions: Definitions
   /** The remaining states of the current level, in order, and those of the next level. */
   readonly current: Int32Array
@@ -27,6 +30,7 @@ export function exportQueue(
   { levelStart }: VisitedSet,
   sleepSets: SleepSets | null,
 ): QueueSnapshot {
+  // `levelStart` is the lowest state id of the next level (breadth-first depth).
   const oldestId = findLeastId(current, frontierHeaderLength, levelStart)
   return {
     definitions: new IdExporter(system).exportDefinitions([current, next]),

@@ -14,6 +14,10 @@ import type { VisitedSet } from './visited.ts'
 /** Smaller batches are faster to expand than to hand over. */
 const batchSizeMin = 128
 
+/**
+ * Does nothing. `give` and `take` move queued states between shards; `part` requests a copy of a
+ * shard's queue, for a checkpoint.
+ */
 const idleCommand: ShardCommand = {
   rehashInto: null,
   level: null,
@@ -69,6 +73,7 @@ export class RoundScheduler {
    *   checkpoint needs all orders, even if no step has read them so far.
    */
   *audit(mayResume: boolean): Coordination<AuditResult> {
+    // No layouts of node states (`locals`) or messages (`envelopes`): it only carries the flag.
     const request: LayoutBatch = { locals: [], envelopes: [], needsOrders: mayResume }
     for (let batches: readonly LayoutBatch[] = []; ; ) {
       const replies = yield* this.broadcast((shard) => ({
@@ -104,6 +109,7 @@ export class RoundScheduler {
         : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
     // The number of state ids that each shard may allocate in this round.
     const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
+    // `signals` holds the flags and counters that the threads share.
     visited.table.signals![roundEndedIndex] = 0
     return yield* this.broadcast((shard) => {
       const take =

@@ -17,9 +17,10 @@ export interface SearchSnapshot {
   /** The parent's fingerprint for each next-level state. Those states come last. */
   readonly parentHigh: Int32Array
   readonly parentLow: Int32Array
-  /** The queued states of each shard. */
+  /** The queued states of each thread, with their sleep sets (`currentAsleep`, `nextAsleep`). */
   readonly waiting: readonly QueueSnapshot[]
   readonly violations: readonly CandidateFinding[]
+  /** The `sometimes` targets reached at the current depth. */
   readonly reached: readonly CandidateFinding[]
 }
 

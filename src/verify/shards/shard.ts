@@ -32,12 +32,13 @@ import { type WorkBatch, WorkSharing } from './work-sharing.ts'
 
 /**
  * One thread's share of a breadth-first search. It expands the states that it was the first to
- * insert into the shared table. Vectors hold thread-local ids, so they stay on their thread unless
- * another shard runs out of work.
+ * insert into the shared table. Vectors (encoded states) hold thread-local ids, so they stay on
+ * their thread unless another shard runs out of work.
  */
 export class Shard implements SuccessorVisitor {
   readonly model: CheckedModel
   readonly system: TransitionSystem
+  /** Checks afterwards that merging states was valid. */
   readonly audit: Audit
   readonly visited = new VisitedSet()
   /** Called for every new state. The vector is reused after the call. */
@@ -52,10 +53,11 @@ export class Shard implements SuccessorVisitor {
    * bound.
    */
   private readonly keepsOrder: boolean
+  /** Predicts the hashes of successors without building them. */
   private readonly lookahead: Lookahead
   /** Whether states can be expanded in batches, in any order. */
   private readonly canBatch: boolean
-  /** The `ctx.note` labels in `reaches` that have not been reached yet. */
+  /** The outstanding coverage goals that a handler reaches by calling `ctx.note`. */
   private unreachedLabels: readonly string[]
   private readonly workSharing: WorkSharing
   private readonly findings = new LevelFindings()
@@ -311,7 +313,9 @@ export class Shard implements SuccessorVisitor {
    */
   private expand(count: number): void {
     const { system, visited } = this
+    // For the watchdog: `[work done, running node or -1]`.
     const { progressCounters } = system.local.runner
+    // The flags that the threads share; `null` with one thread.
     const { signals } = visited.table
     const isBatched = this.canBatch && this.unreachedLabels.length === 0
     for (let remaining = Math.min(count, this.waiting); remaining > 0; ) {

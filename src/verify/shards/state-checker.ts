@@ -13,6 +13,7 @@ import type { SearchPosition } from './position.ts'
 export class StateChecker {
   private readonly model: CheckedModel
   private readonly findings: LevelFindings
+  /** The state being checked and its parent, with which a finding is recorded. */
   private readonly position: SearchPosition
 
   constructor(model: CheckedModel, findings: LevelFindings, position: SearchPosition) {

@@ -11,6 +11,7 @@ export interface VisitedTable {
    */
   readonly slots: Int32Array
   readonly mask: number
+  /** Per state id, `recordLength` integers: its fingerprint and its parent. */
   readonly records: Int32Array
   /** Flags and counters shared between threads; `null` if the table is not shared. */
   readonly signals: Int32Array | null

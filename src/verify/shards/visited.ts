@@ -41,7 +41,7 @@ export class VisitedSet {
   memory: SharedMemory | null = null
   /** The number of states that this thread has added. */
   size = 0
-  /** The lowest id of the next level. Earlier states keep their parents. */
+  /** The lowest id of the next level (breadth-first depth). Earlier states keep their parents. */
   levelStart = 0
   /** How many more ids this thread may allocate in a shared table. */
   allowance = 0
@@ -52,7 +52,10 @@ export class VisitedSet {
   private blockEnd = -1
   private sizeAtLevelStart = 0
 
-  /** All ids in use are below this. */
+  /**
+   * All ids in use are below this. A shared table keeps that count in `signals`, which is otherwise
+   * `null`.
+   */
   get allocated(): number {
     return this.table.signals?.[allocatedCountIndex] ?? this.nextId
   }
@@ -169,8 +172,8 @@ export class VisitedSet {
   }
 
   /**
-   * Adds a batch of successors, whose parents' frontier records are in `vectors`. Compacts the
-   * batch to the new states, and fills in their ids.
+   * Adds a batch of successors, whose parents' queue records (id, hash and encoded state) are in
+   * `vectors`. Compacts the batch to the new states, and fills in their ids.
    */
   addAll(batch: SuccessorBatch, vectors: Int32Array): void {
     const { items, end } = batch

@@ -36,7 +36,7 @@ export interface Action {
   detail: number
 }
 
-/** The steps that need not be taken from the state being expanded. */
+/** For partial-order reduction: the steps that need not be taken from the state being expanded. */
 export interface SleepSet {
   has(type: number, node: number, detail: number): boolean
 }

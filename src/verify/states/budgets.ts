@@ -76,7 +76,7 @@ export class Budgets {
     )
   }
 
-  /** Whether a node may take one more step of a type. */
+  /** Whether a node may take one more step of a type. The state is in `vector` at `start`. */
   allows(type: number, node: number, vector: Int32Array, start: number): boolean {
     const budget = type * this.nodeCount + node
     const slot = this.slots[budget]!

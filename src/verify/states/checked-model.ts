@@ -43,6 +43,7 @@ export class CheckedModel {
     operations: Readonly<Record<string, readonly unknown[]>>,
     reductions: SearchReductions,
   ) {
+    // The properties that must hold, and those expected to fail.
     const checked: readonly Property[] = [...scenario.holds, ...scenario.violates]
     this.system = new TransitionSystem(scenario, bounds, operations, checked, reductions)
     const { symmetry } = bounds
@@ -52,6 +53,7 @@ export class CheckedModel {
     const isSymmetric = symmetry !== undefined && symmetry.length > 0 && canUseSymmetry
     this.symmetry = isSymmetric ? new Symmetry(symmetry, bounds, this.system) : null
     this.reductions = [...(isSymmetric ? ['symmetry' as const] : []), ...this.system.reductions]
+    // Resolves the ids in an encoded state (a vector) to node states and pending messages.
     const { configurations } = this.system
     this.invariants = compileStateProperties(checked, configurations)
     // A run checks invariants after each boot, when later nodes have not started yet.
@@ -112,6 +114,7 @@ export class CheckedModel {
       mayEnd,
       symmetry,
     } = this
+    // The properties' history variables, and the client histories.
     const { memories, histories } = system
     const parts = [
       system,

@@ -37,7 +37,7 @@ export const none = -1
  * Interns node configurations. A configuration is a node's local state plus its pending messages,
  * in canonical order. A global state is little more than one configuration id per node. Hashes are
  * additive: a state's is the sum of its configurations', and a configuration's is the sum of its
- * local state's and its messages'.
+ * local state's and its messages'. They have 64 bits, kept as `high` and `low` halves.
  */
 export class Configurations {
   /** Whether a message from a node to itself was left out, because enough copies were queued. */
@@ -152,8 +152,8 @@ export class Configurations {
   }
 
   /**
-   * Adds a transition's messages to the other nodes' configurations, which are in `vector` at
-   * `start`. Adds the fingerprint change to `sum`, unless that is `null`.
+   * Adds a transition's messages to the other nodes' configurations, whose ids are in the encoded
+   * global state `vector` at `start`. Adds the fingerprint change to `sum`, unless that is `null`.
    */
   send(
     node: number,

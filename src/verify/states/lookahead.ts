@@ -51,7 +51,10 @@ export class Lookahead {
   private low = 0
   /** Steps whose rows alone do not determine the fingerprint. */
   private readonly deferred = new GrowingInts(64)
-  /** The effect flags that cause a step to be deferred. */
+  /**
+   * The effect flags that cause a step to be deferred. Messages are additive if their hashes do not
+   * depend on the receiver's other pending messages.
+   */
   private readonly deferMask: number
 
   constructor(system: TransitionSystem) {
@@ -62,11 +65,12 @@ export class Lookahead {
   }
 
   /**
-   * Predicts the successors of `count` frontier records in `chunk`. Their vectors start at `first`,
+   * Predicts the successors of `count` queued states in `chunk`. Their vectors start at `first`,
    * `stride` integers apart.
    */
   predict(chunk: Int32Array, first: number, stride: number, count: number): void {
     const { system, batch, deferred, successorCounts, deferMask } = this
+    // `budgets` limits the numbers of faults and timeouts.
     const { steps, budgets } = system
     steps.refresh()
     const nodeCount = system.local.ids.length

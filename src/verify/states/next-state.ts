@@ -2,9 +2,10 @@ import type { Configurations } from './configurations.ts'
 import { effects, type NodeSteps, stepEffectsOffset, stepNextOffset } from './node-steps.ts'
 
 /**
- * The successor being generated. A state is a vector of integers, whose entries are called slots.
- * This class records only the changes from the parent and updates the fingerprint incrementally.
- * The vector is built on demand, because most successors have been visited already.
+ * The successor state that the model checker is generating. A state is a vector of integers, whose
+ * entries are called slots. This class records only the changes from the parent and updates the
+ * fingerprint incrementally. The vector is built on demand, because most successors have been
+ * visited already.
  */
 export class NextState {
   /** The halves of the 64-bit fingerprint, before symmetry reduction. */

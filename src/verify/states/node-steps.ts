@@ -99,6 +99,7 @@ export class NodeSteps {
   /** The interned per-node states, messages and transitions. */
   private readonly local: LocalStates
   private readonly configurations: Configurations
+  /** The limits on the numbers of faults and timeouts. */
   private readonly budgets: Budgets
   private readonly rules: StepRules
   /** Per step; see `stepLength`. */
@@ -245,6 +246,7 @@ export class NodeSteps {
     spans.items[offset + spanNoOpCountOffset] = 0
     const messages = configurations.getMessages(configuration)
     for (let index = 0; index < messages.length; index++) {
+      // The id of a message with its sender and receiver.
       const envelope = messages[index]!
       if (index > 0 && configurations.areCopiesOrSameQueue(messages[index - 1]!, envelope)) continue
       const isReady = local.isReadyFor(before, envelope)

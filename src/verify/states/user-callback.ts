@@ -1,7 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 
 /**
- * Calls a property or a condition.
+ * Calls a user's property or condition during model checking.
  * @throws UsageError, naming it, if it throws.
  */
 export function callPredicate<Result>(name: string, predicate: () => Result): Result {

@@ -9,8 +9,9 @@ import { RecordingContext } from '../nodes/recording-context.ts'
 export type ContextResult = Connection | Uint8Array
 
 /**
- * The context of a generator node under model checking. While earlier inputs are replayed, it has
- * no connections or files, and returns the results that they gave originally.
+ * The context of a generator node (a coroutine instead of handlers) under model checking. While
+ * earlier inputs are replayed, it has no connections or files, and returns the results that they
+ * gave originally.
  */
 export class GeneratorContext extends RecordingContext implements waits.WaitContext {
   /** The number of requests that the node has sent, in all its incarnations. */
@@ -19,6 +20,7 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
   results: ContextResult[] = []
   /** The results that remain to be replayed; `null` outside a replay. */
   replayed: Iterator<ContextResult> | null = null
+  /** Tracks the waits that were created but not yet started, to detect a missing `yield*`. */
   unstartedWaits!: UnstartedWaits
 
   /** One object for all steps, because a generator may keep it in a variable. */
@@ -39,6 +41,7 @@ export class GeneratorContext extends RecordingContext implements waits.WaitCont
     return this.record(() => super.connect(to))
   }
 
+  /** Sends a message. `call` is a request's id, its negation for the reply, or 0. */
   protected override post(to: NodeId, message: AnyMessage, call: number): void {
     if (this.replayed === null) super.post(to, message, call)
     else this.effects.sent.push({ to, message })

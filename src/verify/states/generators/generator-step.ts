@@ -45,6 +45,7 @@ export class GeneratorStep {
     before: LocalState,
     externalObjects?: readonly object[],
   ) {
+    // `invoked` and `calls` count the node's client operations and requests so far.
     const { state, shared, invoked, calls = 0 } = before
     this.log = before.generator ?? {
       boot: { state, shared, invoked, calls },
@@ -133,7 +134,7 @@ export class GeneratorStep {
     assert(input.type !== 'corrupted', 'the model checker corrupts no messages')
     if (input.type !== 'message') return { type: input.type }
     const { from, connection, callId: call } = this.ctx
-    // The notice that a connection has ended is created locally.
+    // The notice that a connection has ended is created locally. `brings` is the segment type.
     const isSent = envelope !== undefined && (envelope.brings ?? 'message') === 'message'
     const { message, shared } = isSent ? envelope : { ...input, shared: undefined }
     return { type: 'deliver', from, message, shared, call, connection }

@@ -2,7 +2,7 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { AnyMessage, Connection, NodeId } from '../../../node/context.ts'
 import type { Sharing } from '../nodes/sharing.ts'
 
-/** A message for a generator node. */
+/** A message for a generator node, which is written as a coroutine instead of handlers. */
 export interface LoggedDelivery extends Sharing {
   readonly type: 'deliver'
   readonly from: NodeId
@@ -12,6 +12,7 @@ export interface LoggedDelivery extends Sharing {
   readonly connection: Connection
 }
 
+/** An input that resumes a generator. `synced` is the completion of an fsync. */
 export type LoggedInput = LoggedDelivery | { readonly type: 'boot' | 'timeout' | 'synced' }
 
 /** A suspended generator as plain data: everything from which a replay recreates it. */

@@ -1,3 +1,6 @@
+// Discrete time for the model checker: all clocks advance together by `tick` µs, up to `until`. A
+// `LocalState` is one node's state, including its pending timers.
+
 import { UsageError } from '../../../kernel/errors.ts'
 import { formatTime } from '../../../kernel/time.ts'
 import type { VerifyClock } from '../../../simulation/scenario/verify-bounds.ts'

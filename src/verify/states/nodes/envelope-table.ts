@@ -22,6 +22,7 @@ export class EnvelopeTable extends Interned<Envelope> {
   private lastMessage: { readonly message: object; readonly text: string } | null = null
   private readonly nodeIds: readonly NodeId[]
   private readonly rules: LocalRules
+  /** Tracks the objects that several nodes can reach. */
   private readonly sharing: SharingAnalysis
 
   constructor(nodeIds: readonly NodeId[], rules: LocalRules, sharing: SharingAnalysis) {
@@ -33,7 +34,7 @@ export class EnvelopeTable extends Interned<Envelope> {
 
   /**
    * Interns a message.
-   * @param isReachable See `LocalStateTable.intern`.
+   * @param isReachable False for a message renamed by symmetry, which need not occur in any run.
    */
   intern(envelope: Envelope, isReachable = true): number {
     const id = this.getOrAdd(this.toText(envelope), () => envelope)
@@ -60,6 +61,7 @@ export class EnvelopeTable extends Interned<Envelope> {
       this.lastMessage = { message, text: stateFingerprint(message, describeSource) }
     }
     const { text } = this.lastMessage
+    // With `keepsLayouts`, key order and aliasing distinguish messages. `call` is a request id.
     const layout = this.rules.keepsLayouts ? describeLayout(message, envelope) : ''
     const connection = over === undefined ? '' : ` ${brings} ${over}`
     return `${from}>${to} ${text}${connection}${layout}${call === undefined ? '' : ` #${call}`}`

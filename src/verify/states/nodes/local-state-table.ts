@@ -44,6 +44,7 @@ export class LocalStateTable extends Interned<LocalState> {
   readonly layouts = new Layouts<LocalState>(({ state }) => state)
   private readonly nodeIds: readonly NodeId[]
   private readonly rules: LocalRules
+  /** Tracks the objects that several nodes can reach. */
   private readonly sharing: SharingAnalysis
   private readonly timers: TimerTable
 
@@ -85,6 +86,7 @@ export class LocalStateTable extends Interned<LocalState> {
 
   /** Returns the interning key of a local state. */
   toText(local: LocalState): string {
+    // `invoked` counts the node's client operations; `ends` holds its connection endpoints.
     const { node, up, state, timers, invoked, now, files, ends } = local
     const text = stateFingerprint(state, () => `the state of ${this.nodeIds[node]}`)
     const time = now === undefined ? '' : `${now} `
@@ -99,7 +101,11 @@ export class LocalStateTable extends Interned<LocalState> {
     return `${time}${node} ${up} ${invoked} ${labels} ${text}${disk}${connections}${layout}${this.describeGenerator(local)}`
   }
 
-  /** The layout is always included: the audit cannot see a generator's local variables. */
+  /**
+   * The part of the key for a generator node (a coroutine): its request count and input log. Key
+   * order and aliasing are always included, since its local variables cannot be inspected to check
+   * that they do not matter.
+   */
   private describeGenerator({ node, calls, generator }: LocalState): string {
     if (calls === undefined) return ''
     const text = stateFingerprint([generator], () => `the inputs of ${this.nodeIds[node]}`)

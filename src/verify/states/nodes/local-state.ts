@@ -6,7 +6,7 @@ import type { Files } from './files.ts'
 import type { Endpoints, Packet } from './segments.ts'
 import type { Sharing } from './sharing.ts'
 
-/** The state of one node. */
+/** The state of one node in the model checker. */
 export interface LocalState extends Sharing {
   readonly node: number
   readonly up: boolean
@@ -21,7 +21,10 @@ export interface LocalState extends Sharing {
   readonly files?: Files
   /** Its connection endpoints; absent if connections are not modelled. */
   readonly ends?: Endpoints
-  /** For a generator node: the number of requests that it has sent. It survives crashes. */
+  /**
+   * For a generator node (a coroutine): the number of requests that it has sent. It survives
+   * crashes.
+   */
   readonly calls?: number
   /** For a generator node that is suspended: the inputs that recreate the generator. */
   readonly generator?: InputLog | undefined

@@ -52,6 +52,7 @@ const emptyEffects: TransitionEffects = {
  */
 export class LocalStates {
   readonly ids: readonly NodeId[]
+  /** The states of single nodes, and the messages with their senders and receivers. */
   readonly locals: LocalStateTable
   readonly envelopes: EnvelopeTable
   readonly timers = new TimerTable()
@@ -70,6 +71,7 @@ export class LocalStates {
   readonly sources = new GrowingInts()
   readonly inputs = new GrowingInts()
   readonly runner: NodeRunner
+  /** The user's conditions for when a node is ready to receive a message. */
   readonly guards: ReceiveGuards
   readonly rules: LocalRules
 
@@ -216,6 +218,7 @@ export class LocalStates {
   private isHandled(envelope: number): boolean {
     if (!this.rules.dropsUnhandled || this.envelopes.isOnConnection(envelope)) return true
     const { to, message } = this.envelopes.values[envelope]!
+    // A node has either a coroutine (`run`), which may read any message, or handlers (`on`).
     const { run, on } = this.specs[to]!.definition
     return run !== null || (on.get(message.type) ?? ignore) !== ignore
   }

@@ -26,7 +26,7 @@ interface Connect {
   readonly accepted: number
 }
 
-/** A node's connections during one of its steps. */
+/** A node's connections during one of its steps in the model checker. */
 export class ModelConnections {
   /**
    * The connection state after the step so far. `made` and `accepted` hold each peer's latest
@@ -62,6 +62,7 @@ export class ModelConnections {
     return connection
   }
 
+  /** `call` is a request's id, its negation for the reply, or 0. */
   send(connection: Connection, message: AnyMessage, call: number): void {
     if (!this.isOpen(connection)) return
     this.sendSegment(connection, 'message', message)

@@ -58,6 +58,7 @@ export interface StepOutcome {
 interface Copies {
   readonly state: Record<string, unknown>
   readonly message: AnyMessage | undefined
+  /** Replacements for some shared objects; see `NodeRunner.run`. */
   readonly merged?: ReadonlyMap<object, object> | undefined
 }
 
@@ -69,7 +70,10 @@ interface Execution extends Pick<StepOutcome, 'next' | 'violations'> {
   readonly inherited?: readonly object[]
 }
 
-/** Computes one step of one node. It changes neither the state nor the message that it is given. */
+/**
+ * Computes one step of one node. It changes neither the state nor the message that it is given. A
+ * node has either handlers or a generator (a coroutine).
+ */
 export class NodeRunner {
   readonly sharing = new SharingAnalysis()
   /** The number of handler executions. */
@@ -243,6 +247,7 @@ export class NodeRunner {
         : null
     const { state } = generator ?? copies
     ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))
+    // `settings` lists the timers that the step sets; an fsync counts as one.
     if (this.rules.hasDisks)
       ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
     const input = this.prepareInput(stimulus, copies.message, ctx, files)
@@ -413,6 +418,7 @@ export class NodeRunner {
         up: after.up,
         state: after.state,
       }
+      // `rule.view` selects what the property reads; `rule.holds` compares before and after.
       const message = toViolationMessage(
         rule.holds(rule.view(before.state), rule.view(after.state), view),
       )

@@ -43,6 +43,7 @@ export class ReceiveGuards implements CallLog {
     return isReady
   }
 
+  /** Yields each evaluation so far, so that the symmetry and key-order checks can repeat it. */
   *calls(): Iterable<Call> {
     for (const [local, envelope] of this.log) {
       const { message } = this.envelopes.values[envelope]!

@@ -179,6 +179,7 @@ export class RecordingContext implements Context, SameKindCheck {
     throw this.reportUnsupportedWork('ctx.cancelWork')
   }
 
+  /** The address for a later `replyTo`: the sender or its connection, and the request's id. */
   get caller(): Caller {
     return { node: this.connection || this.from, call: this.callId }
   }
@@ -191,6 +192,7 @@ export class RecordingContext implements Context, SameKindCheck {
     this.post(to, message, 0)
   }
 
+  /** Sends a message. `call` is a request's id, its negation for the reply, or 0. */
   protected post(to: NodeId, message: AnyMessage, call: number): void {
     const isOnConnection = this.connections !== null && isConnection(to)
     if (!isOnConnection) this.indexOf(to, 'send(to, …)')
@@ -251,6 +253,7 @@ export class RecordingContext implements Context, SameKindCheck {
     this.effects.timers.delete(key === '' ? timeout : `${timeout}\n${key}`)
   }
 
+  /** Records a label, which a `sometimes` property may wait for. */
   note(label: string): void {
     this.effects.notes.push(label)
   }

@@ -50,7 +50,10 @@ export function getQueueId(packet: Packet, sender: NodeId): number {
   return 10 * number + (initiator === sender ? 0 : 5) + (isFailure(packet) ? failure : 0)
 }
 
-/** Whether a pending segment can never be delivered, so that it need not distinguish states. */
+/**
+ * Whether a pending segment can never be delivered, so that it need not distinguish states. `ends`
+ * is the connection state of the receiver, `self`.
+ */
 export function isLost(
   pending: readonly Packet[],
   index: number,

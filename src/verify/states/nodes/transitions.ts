@@ -9,15 +9,18 @@ const historyOffset = 3
 
 /** The effect of one input at one node on the global state. */
 export interface Transition {
-  /** The node's next state. */
+  /** The id of the node's next state. */
   readonly next: number
-  /** The messages that are sent. */
+  /** The ids of the messages that are sent. */
   readonly sends: readonly number[]
   /** The id of the client's invocations and returns; 0 for none. */
   readonly history: number
 }
 
-/** The memoized local transitions, stored as integer rows because they are on the hot path. */
+/**
+ * The model checker's memoized single-node transitions, stored as integer rows because they are on
+ * the hot path.
+ */
 export class Transitions {
   size = 0
   /** The sent messages of all transitions, concatenated. */

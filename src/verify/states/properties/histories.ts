@@ -96,6 +96,7 @@ export class Histories {
     if (id === this.violations.length)
       this.violations.push(
         this.properties.flatMap(({ name, rule }) => {
+          // `judge` checks a history, and returns a violation message, `null` or `undecided`.
           const message =
             rule?.type === 'history' ? rule.judge(toHistory(clients, this.localStates.ids)) : null
           if (message === undecided)

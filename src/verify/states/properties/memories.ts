@@ -55,6 +55,7 @@ export class PropertyMemory implements CallLog {
    * For each observation: the memory, a count, and that many local states, the observed one first.
    */
   private readonly log = new GrowingInts()
+  /** Resolves a vector's entry for a node to that node's state. */
   private readonly configurations: Configurations
   private readonly allNodes: Int32Array
   private readonly sum = { high: 0, low: 0 }
@@ -63,6 +64,7 @@ export class PropertyMemory implements CallLog {
    * refers to entry -3 - r of this list.
    */
   private readonly violations: { readonly next: number; readonly message: string }[] = []
+  /** The interned per-node states (`locals`). */
   private readonly local: LocalStates
   /** Mutable copies of recently used memories: most observations change nothing. */
   private readonly scratch = new Map<number, object>()
@@ -114,6 +116,7 @@ export class PropertyMemory implements CallLog {
     return next
   }
 
+  /** Yields each observation so far, so that the symmetry and key-order checks can repeat it. */
   *calls(): Iterable<Call> {
     const { log, views } = this
     for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!) {

@@ -86,6 +86,7 @@ export class StateProperty implements CallLog {
     return message
   }
 
+  /** Yields each evaluation so far, so that the symmetry and key-order checks can repeat it. */
   *calls(): Iterable<Call> {
     const { log, nodes, views } = this
     const repeat: Call['repeat'] = (states) => {
@@ -120,6 +121,7 @@ export function compileGoals(
     if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
     // A node may be waiting for nodes of any kind.
     const readKinds = rule.type === 'progress' ? null : kinds
+    // `rule` is the property's declarative form; `begin` binds its predicate to the node views.
     const property = new StateProperty(name, readKinds, configurations, ({ nodes }) =>
       rule.begin(nodes),
     )

@@ -5,7 +5,10 @@ import type { LocalState } from '../nodes/local-state.ts'
 /** Reusable node views that present one global state at a time to properties. */
 export class StateViews {
   readonly nodes: WatchedNodes
-  /** The node states by name, as the user's `within` and `mayEnd` conditions receive them. */
+  /**
+   * The node states by name, as the user's state constraint (`within`) and valid-end condition
+   * (`mayEnd`) receive them.
+   */
   readonly states: Readonly<Record<string, unknown>>
   /** The node being observed, and whether the property has read any other node. */
   observedNode = -1
