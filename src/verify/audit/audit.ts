@@ -3,15 +3,15 @@
  * is accepted.
  *
  * 1. Handlers are pure, because each ran only once per state and input. A sample is run again, and
- * a different result is an error.
+ *    a different result is an error.
  *
  * 2. Layout (key order, `undefined` fields and aliasing; see `layouts.ts`) does not matter. Every
- * transition is repeated from every layout of its state and message, and must give an equal result.
- * That can produce new layouts, so it iterates to a fixed point. By induction, every execution then
- * passes only through known layouts and behaves as the search did. Properties must also agree on
- * all combinations of layouts. Key orders are numerous, so at first only one order per shape
- * (layout without key order) is tried. That suffices if no handler or property enumerates a
- * record's keys (see `order-probe.ts`).
+ *    transition is repeated from every layout of its state and message, and must give an equal
+ *    result. That can produce new layouts, so it iterates to a fixed point. By induction, every
+ *    execution then passes only through known layouts and behaves as the search did. Properties
+ *    must also agree on all combinations of layouts. Key orders are numerous, so at first only one
+ *    order per shape (layout without key order) is tried. That suffices if no handler or property
+ *    enumerates a record's keys (see `order-probe.ts`).
  *
  * 3. Properties and bounds treat symmetric nodes equally.
  *
