@@ -2,6 +2,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { Estimate } from '../metrics/estimate.ts'
 import type { Measures } from '../metrics/series.ts'
 import type { NodeKind } from '../node/context.ts'
+import type { Output } from '../node/effects.ts'
 import type { News } from '../node/instance/dirty-tracker.ts'
 import { formatValue, invalid } from '../options/messages.ts'
 import type { History } from './history.ts'
@@ -109,6 +110,8 @@ export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
  * - `memory`: an observer of the changed node and a history variable. It returns `null` for a
  *   vacuous check.
  * - `history`: a check (`judge`) of the client history.
+ * - `outputs`: an observer of outputs with a memory, and a check that must pass wherever a run
+ *   ends. Each returns a violation message, or `null`.
  * - `note`: some handler must call `ctx.note` with the property's name.
  * - `progress`: a predicate on all nodes that says whether anything is pending. Nothing may stay
  *   pending forever, even if crashed nodes never restart.
@@ -122,6 +125,12 @@ export type Rule =
     }
   | ({ readonly type: 'memory' } & MemoryRule)
   | { readonly type: 'history'; judge(history: History): string | null | typeof undecided }
+  | {
+      readonly type: 'outputs'
+      memory(): unknown
+      onOutput?(memory: unknown, output: Output): string | null
+      atEnd?(memory: unknown, ending: Ending): string | null
+    }
   | { readonly type: 'note' }
   | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => Answer }
 

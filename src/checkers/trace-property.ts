@@ -8,6 +8,7 @@ import {
   type Ending,
   type Monitor,
   type Property,
+  type Rule,
   requireAnswer,
   toViolationMessage,
 } from './property.ts'
@@ -57,7 +58,8 @@ const checkOptions = is.options<TracePropertyOptions<unknown>>(
 
 /**
  * A black-box property: it reads the nodes' outputs, their messages and the client history, but no
- * state. The model checker does not support it.
+ * state. `verify` checks it if its memory is plain data, unless it has `onSend` or `liveness`, or
+ * reads a time or an incarnation. It calls `atEnd` in every state, since a run may end anywhere.
  * @throws UsageError for invalid options.
  * @example
  * traceProperty('one leader per term', {
@@ -80,33 +82,44 @@ export function traceProperty<
     (onOutput ?? onSend ?? atEnd) !== undefined,
     `Expected traceProperty('${name}', …) to have onOutput, onSend or atEnd, got none.`,
   )
+  const toMessage = (answer: Answer | null) =>
+    answer === null ? null : toViolationMessage(requireAnswer(answer, name))
+  const toOutputMessage = (answer: Answer | null, { node, value }: Output) => {
+    const message = toMessage(answer)
+    return message === '' ? `${node} output ${formatMessage(value)}` : message
+  }
+  const rule: Rule = {
+    type: 'outputs',
+    memory: options.memory,
+    ...(onOutput && {
+      onOutput: (memory, output) => toOutputMessage(onOutput(memory, output), output),
+    }),
+    ...(atEnd && { atEnd: (memory, ending) => toMessage(atEnd(memory, ending)) }),
+  }
   return {
     name,
     type: liveness ? 'eventually' : 'always',
     kinds: [],
     readsTrace: true,
+    ...(onSend === undefined && !liveness && { rule }),
     monitor(): TraceMonitor {
       const memory = options.memory()
       let checkCount = 0
-      const toMessage = (answer: Answer | null) => {
-        if (answer === null) return null
-        checkCount++
-        return toViolationMessage(requireAnswer(answer, name))
+      const count = (answer: Answer | null) => {
+        if (answer !== null) checkCount++
+        return answer
       }
       return {
         ...(onOutput && {
-          onOutput(output) {
-            const message = toMessage(onOutput(memory, output))
-            return message === '' ? `${output.node} output ${formatMessage(output.value)}` : message
-          },
+          onOutput: (output) => toOutputMessage(count(onOutput(memory, output)), output),
         }),
         ...(onSend && {
           onSend(send) {
-            const message = toMessage(onSend(memory, send))
+            const message = toMessage(count(onSend(memory, send)))
             return message === '' ? describeSend(send) : message
           },
         }),
-        ended: (ending) => (atEnd ? toMessage(atEnd(memory, ending)) : null),
+        ended: (ending) => (atEnd ? toMessage(count(atEnd(memory, ending))) : null),
         // The number of checks that could have failed.
         exercised: () => checkCount,
       }

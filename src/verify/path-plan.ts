@@ -59,8 +59,10 @@ export function createPlanForPath(
   const initial = steps.flatMap(({ node, initial: fields }) =>
     fields === undefined ? [] : [[node, fields]],
   )
+  const parameters = scenario.verify?.parameters
   return {
     seed,
+    ...(parameters && { parameters }),
     ...(initial.length > 0 && {
       initial: Object.fromEntries(initial) as NonNullable<Plan['initial']>,
     }),

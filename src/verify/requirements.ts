@@ -9,7 +9,13 @@ import { formatTime } from '../kernel/time.ts'
 import { wakeUpTimer } from '../node/generator/generator-run.ts'
 import { noCrash } from '../simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
+import { selectVariant } from '../simulation/scenario/swarm.ts'
 import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
+
+/** Returns the scenario that is model-checked: the one built with `verify.parameters`, if any. */
+export function selectCheckedVariant(scenario: Scenario): Scenario {
+  return selectVariant(scenario, scenario.verify ?? {})
+}
 
 /** @throws UsageError for a scenario without bounds. */
 export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds {
@@ -128,12 +134,12 @@ function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds
  */
 function requireRule({ name, rule, readsTrace }: Property, title: string): void {
   if (name === noCrash.name) return
-  if (readsTrace)
+  if (readsTrace && rule === undefined)
     throw new UsageError(
-      `Expected no property over outputs or messages where '${title}' is verified, because the model checker keeps only states and client histories, got '${name}'; check it with run, or write it over states with alwaysWithMemory.`,
+      `Expected no property over messages, and no liveness property over outputs, where '${title}' is verified, got '${name}'; check it with run, or write it with onOutput, alwaysWithMemory or eventually.`,
     )
   if (rule === undefined)
     throw new UsageError(
-      `Expected the properties of '${title}' to be made by always, alwaysStep, alwaysWithMemory, eventually, sometimes, linearizable or serializable when it is verified, but '${name}' keeps private state that the model checker cannot track; leave it out, or write it with alwaysWithMemory.`,
+      `Expected the properties of '${title}' to be made by always, alwaysStep, alwaysWithMemory, eventually, sometimes, traceProperty, linearizable or serializable when it is verified, but '${name}' keeps private state that the model checker cannot track; leave it out, or write it with alwaysWithMemory.`,
     )
 }

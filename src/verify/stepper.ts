@@ -1,7 +1,7 @@
 import { planOf, type Seed } from '../simulation/scenario/plan.ts'
 import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { describeStateChanges } from '../trace/state-changes.ts'
-import { requireBounds, requireSearchable } from './requirements.ts'
+import { requireBounds, requireSearchable, selectCheckedVariant } from './requirements.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
 import type { StepViolation } from './states/nodes/local-state.ts'
 import { compileStateProperties, type StateProperty } from './states/properties/state-properties.ts'
@@ -35,7 +35,8 @@ export class Stepper implements SuccessorVisitor {
   private successors: { readonly choice: Choice; readonly snapshot: StateSnapshot }[] = []
 
   /** @throws UsageError if the scenario cannot be model-checked. */
-  constructor(scenario: Scenario, seed: Seed = 1) {
+  constructor(original: Scenario, seed: Seed = 1) {
+    const scenario = selectCheckedVariant(original)
     const bounds = requireBounds(scenario)
     requireSearchable(scenario, bounds)
     // The properties that must hold, and those expected to fail.

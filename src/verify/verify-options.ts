@@ -5,6 +5,7 @@ import { isScenario, type Scenario } from '../simulation/scenario/scenario.ts'
 import { type VerifyBounds, validateVerifyBounds } from '../simulation/scenario/verify-bounds.ts'
 import { type OrderName, orderNames } from './order/order-names.ts'
 import type { VerifyProgress } from './progress.ts'
+import { selectCheckedVariant } from './requirements.ts'
 import type { Reductions } from './states/transition-system.ts'
 import type { VisitedState } from './visited-state.ts'
 
@@ -67,10 +68,14 @@ export function checkVerifyOptions(options: VerifyOptions, scenario: Scenario): 
   if (!isScenario(scenario))
     throw invalidValue('the first argument of verify(…)', 'made by scenario({ … })', scenario)
   const { bounds } = checkFields(options, 'verify()')
+  is.ensure(
+    bounds?.parameters === undefined,
+    'Expected no parameters in verify({ bounds }); pass withParameters(scenario, …) instead.',
+  )
   if (bounds !== undefined)
     validateVerifyBounds(
       { ...scenario.verify, ...bounds },
-      Object.keys(scenario.nodes),
+      Object.keys(selectCheckedVariant(scenario).nodes),
       'verify({ bounds })',
     )
   return options

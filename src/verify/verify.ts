@@ -8,7 +8,7 @@ import { findLivenessViolations } from './liveness/liveness-counterexamples.ts'
 import type { OrderName } from './order/order-names.ts'
 import { createOrder } from './order/orders.ts'
 import type { VerifyProgress } from './progress.ts'
-import { requireBounds, requireSearchable } from './requirements.ts'
+import { requireBounds, requireSearchable, selectCheckedVariant } from './requirements.ts'
 import { Search } from './search.ts'
 import { LevelCoordinator } from './shards/level-coordinator.ts'
 import { Shard } from './shards/shard.ts'
@@ -60,7 +60,8 @@ export function runSearch(scenario: Scenario, options: SearchOptions): Verificat
  * Whether the scenario has a liveness property, which needs the whole state graph in one thread.
  * `holds` lists the properties that must hold, and `violates` those expected to fail.
  */
-export function hasLivenessProperty({ holds, violates }: Scenario): boolean {
+export function hasLivenessProperty(scenario: Scenario): boolean {
+  const { holds, violates } = selectCheckedVariant(scenario)
   return [...holds, ...violates].some(({ type }) => type === 'eventually')
 }
 
@@ -264,7 +265,8 @@ function confirmCounterexamples(
 }
 
 /** Resolves the bounds, seed and operations. The returned scenario has the effective bounds. */
-function prepareSearch(scenario: Scenario, options: VerifyOptions) {
+function prepareSearch(original: Scenario, options: VerifyOptions) {
+  const scenario = selectCheckedVariant(original)
   const bounds = { ...requireBounds(scenario), ...options.bounds }
   requireSearchable(scenario, bounds)
   // Draw the clients' operations from the seed. An empty `swarm` keeps the seed from drawing

@@ -15,6 +15,7 @@ import { runModelChecker } from '../../runner/verify/verify-threads.ts'
 import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type OrderName, parseOrder } from '../../verify/order/order-names.ts'
+import { selectCheckedVariant } from '../../verify/requirements.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
 import type { Verification } from '../../verify/verification.ts'
 import { hasLivenessProperty } from '../../verify/verify.ts'
@@ -75,8 +76,9 @@ export async function verifyCommand(
   const interrupted = createInterruptSignal()
   const progressLine = new ProgressLine(process.stderr)
   const verifications: Verification[] = []
-  for (const { file, scenario } of scenarios) {
+  for (const { file, scenario: loaded } of scenarios) {
     if (interrupted.aborted) break
+    const scenario = selectCheckedVariant(loaded)
     const seed = options.seed ?? checkpointHeader?.seed ?? '1'
     const identity = await createSearchIdentity(
       file,

@@ -28,6 +28,12 @@ export interface VerifyClock {
  */
 export interface VerifyBounds<Id extends string = string, S = States> {
   /**
+   * Values for some of the scenario's parameters, with which it is rebuilt to be model-checked:
+   * `{ servers: 2 }`. They must not depend on the parameters.
+   * @defaultValue the parameters' own defaults
+   */
+  readonly parameters?: Readonly<Record<string, number | string | boolean>>
+  /**
    * The initial states, each as overrides of the nodes' `initial` states:
    * `[{}, { n1: { vote: 'no' } }]`. A restarting node uses `initial` plus its persistent fields.
    * @defaultValue `[{}]`
@@ -146,6 +152,7 @@ export function validateVerifyBounds(
   const node = is.node(nodes)
   const fields = is.satisfying("fields of the node's state, such as { vote: 'no' }", is.isObject)
   is.options<VerifyBounds>({
+    parameters: is.record(is.anything),
     initial: is.list(is.record(fields, node), { min: 1 }),
     network: is.oneOf(['unordered', 'ordered', 'set', 'duplicating']),
     crashes: count,

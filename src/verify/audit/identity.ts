@@ -10,7 +10,8 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { CheckedModel } from '../states/checked-model.ts'
 import type { LocalState } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
-import type { StepOutcome, Stimulus } from '../states/nodes/node-runner.ts'
+import type { StepOutcome } from '../states/nodes/node-runner.ts'
+import type { Stimulus } from '../states/nodes/stimulus.ts'
 import type { CallLog } from './calls.ts'
 
 /** Each handler's first 32 steps are repeated, and then one in 32. */

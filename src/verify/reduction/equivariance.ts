@@ -11,7 +11,7 @@ import {
   type LocalState,
 } from '../states/nodes/local-state.ts'
 import type { LocalStates } from '../states/nodes/local-states.ts'
-import type { Stimulus } from '../states/nodes/node-runner.ts'
+import type { Stimulus } from '../states/nodes/stimulus.ts'
 import type { Renaming } from './renaming.ts'
 
 // A value and the list of its shared objects are renamed together, so that the list refers into it.

@@ -49,7 +49,7 @@ export class Symmetry {
     const { local, histories } = system
     if (histories !== null)
       throw new UsageError(
-        'Expected no symmetry with a history property, because it distinguishes the clients; leave symmetry out.',
+        'Expected no symmetry with a history property or a property over outputs, because it distinguishes the nodes; leave symmetry out.',
       )
     const mappings = listPermutations(groups, local.ids)
     if (mappings.length >= permutationLimit)

@@ -8,7 +8,7 @@ import { type Frontier, frontierHeaderLength } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from '../states/configurations.ts'
 import type { Envelope, LocalState } from '../states/nodes/local-state.ts'
-import type { ClientHistories } from '../states/properties/histories.ts'
+import type { HistoryState } from '../states/properties/histories.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
@@ -88,11 +88,7 @@ function listTables({
     ),
     ...(histories === null
       ? []
-      : [
-          createIdTable(histories.values.values, (value: ClientHistories) =>
-            histories.intern(value),
-          ),
-        ]),
+      : [createIdTable(histories.values.values, (value: HistoryState) => histories.intern(value))]),
     createIdTable(local.timers.values, (value: string) => local.timers.intern(value)),
   ]
 }

@@ -87,7 +87,7 @@ export class TransitionSystem {
   readonly length: number
   /** The slot of the first property memory. */
   readonly firstMemorySlot: number
-  /** The slot of the client history; -1 if there is no history property. */
+  /** The slot of the client history and the outputs' monitors; -1 if no property reads either. */
   readonly historySlot: number
   /** Whether delivery removes a message from the network. */
   readonly consumes: boolean
@@ -183,7 +183,9 @@ export class TransitionSystem {
         : [],
     )
     nextSlot += this.memories.length
-    const historyProperties = properties.filter(({ rule }) => rule?.type === 'history')
+    const historyProperties = properties.filter(
+      ({ rule }) => rule?.type === 'history' || rule?.type === 'outputs',
+    )
     this.historySlot = historyProperties.length > 0 ? nextSlot++ : -1
     this.histories =
       historyProperties.length > 0 ? new Histories(this.local, historyProperties) : null
@@ -273,6 +275,10 @@ export class TransitionSystem {
       this.observe(node, boot)
       if (node < this.nodeCount - 1) this.onBoot?.(node, next.vector)
     }
+    // A final check may fail before anything has happened.
+    if (histories !== null && next.vector[historySlot] === histories.initial)
+      for (const violation of histories.getViolations(histories.initial))
+        this.violations.push({ ...violation, node: 0 })
     visitor.found(next)
   }
 

@@ -112,11 +112,11 @@ test('the final check of a liveness property is skipped in a run that was cut sh
   expect(simulate(world, { seed: 1, until: ms(5) }).verdict).toBe('undecided')
 })
 
-test('verify accepts outputs, and refuses properties that read them', () => {
+test('verify accepts outputs, and refuses properties over messages', () => {
   const bounded = { ...base, verify: { timeouts: 1 } }
   expect(verify(scenario(bounded)).verdict).toBe('verified')
   const holds = [messageLimit('limit', { count: 0 })]
-  expect(() => verify(scenario({ ...bounded, holds }))).toThrow(/outputs or messages/)
+  expect(() => verify(scenario({ ...bounded, holds }))).toThrow(/no property over messages/)
 })
 
 test('properties that could check nothing are refused', () => {

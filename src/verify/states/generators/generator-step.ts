@@ -102,6 +102,9 @@ export class GeneratorStep {
   take(nodeInput: NodeInput, envelope: Envelope | undefined): boolean {
     const { ctx, log } = this
     const input = this.toLoggedInput(nodeInput, envelope)
+    // As in a run and in a replay, a generator learns the sender only from `ctx.receive`.
+    ctx.from = ctx.self
+    ctx.callId = 0
     const live = this.copyInput(input)
     const snapshots = clone(this.shared)
     try {

@@ -5,6 +5,7 @@ import { mapPacked } from '../../../kernel/map-packed.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { NodeSpec } from '../../../node/definition.ts'
 import { ignore } from '../../../node/ignore.ts'
+import { describeLayout } from '../../audit/layouts.ts'
 import { GrowingInts } from '../../order/growing-ints.ts'
 import { Interned } from '../interned.ts'
 import { PairTable } from '../pair-table.ts'
@@ -19,10 +20,11 @@ import {
   tickInput,
 } from './local-state.ts'
 import { LocalStateTable, TimerTable } from './local-state-table.ts'
-import { NodeRunner, type Stimulus } from './node-runner.ts'
+import { NodeRunner } from './node-runner.ts'
 import { ReceiveGuards } from './receive-guards.ts'
 import type { HistoryStep } from './recording-context.ts'
 import { isFailure, isLost } from './segments.ts'
+import type { Stimulus } from './stimulus.ts'
 import { Transitions } from './transitions.ts'
 
 /** The effects of a transition, other than the next state. */
@@ -56,7 +58,7 @@ export class LocalStates {
   readonly locals: LocalStateTable
   readonly envelopes: EnvelopeTable
   readonly timers = new TimerTable()
-  /** The invocations and returns of one step. Id 0 is the empty list. */
+  /** The outputs, invocations and returns of one step. Id 0 is the empty list. */
   readonly histories = new Interned<readonly HistoryStep[]>()
   /** Called for every new transition. */
   onTransition: ((transition: number, before: number, input: number) => void) | null = null
@@ -243,10 +245,13 @@ export class LocalStates {
     return `${formatValue(message)} from ${this.ids[from]}`
   }
 
-  /** Interns the invocations and returns of one step. */
+  /** Interns the outputs, invocations and returns of one step. */
   internHistorySteps(node: number, steps: readonly HistoryStep[]): number {
     if (steps.length === 0) return 0
-    const text = stateFingerprint(steps, () => `an operation of ${this.ids[node]}`)
-    return this.histories.getOrAdd(`${node} ${text}`, () => steps)
+    const text = stateFingerprint(steps, () => `an operation or output of ${this.ids[node]}`)
+    // A property may read an output's key order, so the audit must notice if that varies.
+    const outputs = steps.filter(({ type }) => type === 'output')
+    const layout = outputs.length === 0 ? '' : describeLayout(outputs)
+    return this.histories.getOrAdd(`${node} ${text}${layout}`, () => steps)
   }
 }

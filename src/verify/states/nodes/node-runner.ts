@@ -1,48 +1,28 @@
-import { type Property, toViolationMessage } from '../../../checkers/property.ts'
-import { clone, cloneGraph } from '../../../data/clone.ts'
-import { identical } from '../../../data/equal.ts'
-import { findUnsupported, validate } from '../../../data/validate.ts'
+import type { Property } from '../../../checkers/property.ts'
+import { clone } from '../../../data/clone.ts'
+import { validate } from '../../../data/validate.ts'
 import { UsageError } from '../../../kernel/errors.ts'
 import { mapPacked } from '../../../kernel/map-packed.ts'
 import { didYouMean } from '../../../kernel/nearest.ts'
-import { type Disconnected, getPeer } from '../../../node/connection.ts'
 import type { AnyMessage, NodeId } from '../../../node/context.ts'
 import type { NodeSpec } from '../../../node/definition.ts'
 import { getPersistentState } from '../../../node/persistent-state.ts'
-import {
-  createState,
-  describeCrash,
-  type NodeInput,
-  recoverState,
-  step,
-} from '../../../node/step.ts'
+import { createState, describeCrash, recoverState, step } from '../../../node/step.ts'
 import { withDeterminismGuard } from '../../../simulation/determinism-guard.ts'
 import { noCrash } from '../../../simulation/properties/property-checker.ts'
 import { GeneratorContext } from '../generators/generator-context.ts'
 import { GeneratorStep } from '../generators/generator-step.ts'
-import { advanceOneTick, roundToTicks } from './clock.ts'
-import {
-  completeFsync,
-  dropUnsynced,
-  type Files,
-  isDiskTimer,
-  listDiskTimers,
-  ModelDisk,
-  writeBack,
-  writeBackTimer,
-} from './files.ts'
+import { checkStepProperties } from '../properties/step-properties.ts'
+import { advanceOneTick } from './clock.ts'
+import { dropUnsynced, type Files, isDiskTimer, listDiskTimers, ModelDisk } from './files.ts'
 import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from './local-state.ts'
-import { breakTimer, ModelConnections, type Outgoing } from './model-connections.ts'
+import { ModelConnections, type Outgoing } from './model-connections.ts'
+import { checkSharedObjects, copyWithShared } from './private-copies.ts'
 import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
 import { type Sharing, SharingAnalysis } from './sharing.ts'
-import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
-
-/** The input to a node in one step. */
-export type Stimulus =
-  | { readonly type: 'boot' | 'crash' | 'tick' }
-  | { readonly type: 'deliver'; readonly envelope: Envelope }
-  /** A timeout, or a pseudo-timer for a disk event or a connection break. */
-  | { readonly type: 'timer'; readonly label: string }
+import { prepareInput, type Stimulus } from './stimulus.ts'
+import { encodeSetTimer } from './timer-durations.ts'
+import { decodeTimer } from './timer-encoding.ts'
 
 /** The result of a step, as values. */
 export interface StepOutcome {
@@ -99,7 +79,9 @@ export class NodeRunner {
     this.stepProperties = properties.filter(({ rule }) => rule?.type === 'step')
     this.contexts = this.ids.map((id, node) => {
       const ContextClass = this.isGenerator(node) ? GeneratorContext : RecordingContext
-      return new ContextClass(id, nodes, operations[id] ?? [], rules.locations)
+      const ctx = new ContextClass(id, nodes, operations[id] ?? [], rules.locations)
+      ctx.recordsOutputs = properties.some(({ rule }) => rule?.type === 'outputs')
+      return ctx
     })
     withDeterminismGuard(() => {
       for (const [node, ctx] of this.contexts.entries()) {
@@ -131,8 +113,7 @@ export class NodeRunner {
   }
 
   /**
-   * Runs one step. An object is "shared" if other nodes, the options or a constant can reach it
-   * too.
+   * Runs one step, on private copies (see `private-copies.ts`).
    * @param merged Replacements for some shared objects, which the handler receives uncopied.
    * @throws UsageError if the handler uses a feature that the model checker does not support.
    */
@@ -153,7 +134,13 @@ export class NodeRunner {
       effects,
     )
     if (isDiscarded) return this.runUnobserved(before, stimulus, effects)
-    this.checkShared(before, envelope, shared)
+    checkSharedObjects(
+      this.ids[before.node]!,
+      this.specs[before.node]!.kind,
+      before,
+      envelope,
+      shared,
+    )
     return this.completeOutcome(before, next, effects, inherited ?? shared, violations)
   }
 
@@ -250,7 +237,7 @@ export class NodeRunner {
     // `settings` lists the timers that the step sets; an fsync counts as one.
     if (this.rules.hasDisks)
       ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
-    const input = this.prepareInput(stimulus, copies.message, ctx, files)
+    const input = prepareInput(stimulus, copies.message, ctx, files)
     this.runs++
     if (this.progressCounters !== null) {
       this.progressCounters[0]!++
@@ -285,50 +272,12 @@ export class NodeRunner {
     if (violations.length > 0) return { next: this.crash(after, effects), violations }
     const timers = listDiskTimers(files)
     for (const [label, duration] of effects.timers)
-      if (!isDiskTimer(label)) timers.push(this.encodeTimerFor(kind, label, duration))
+      if (!isDiskTimer(label)) timers.push(encodeSetTimer(this.rules, kind, label, duration))
     return {
       next: { ...after, timers },
       violations,
       ...(generator && { inherited: generator.shared }),
     }
-  }
-
-  /**
-   * Updates connections, timers and files for an input. Returns `null` if no handler should run.
-   */
-  private prepareInput(
-    stimulus: Stimulus,
-    copy: AnyMessage | undefined,
-    ctx: RecordingContext,
-    files: Files,
-  ): NodeInput | null {
-    const receive = (from: NodeId, message: AnyMessage, over = ''): NodeInput => {
-      ctx.from = from
-      ctx.connection = over
-      return { type: 'message', name: message.type, message }
-    }
-    if (stimulus.type === 'deliver') {
-      const { from, call = 0, over, brings = 'message' } = stimulus.envelope
-      ctx.callId = call
-      const message =
-        brings === 'message' ? copy! : ctx.connections!.end(over!, (copy as Disconnected).reason)
-      return receive(this.ids[from]!, message, over)
-    }
-    if (stimulus.type !== 'timer') return { type: 'boot' }
-    const { label } = stimulus
-    const [name, key = ''] = label.split('\n') as [string, string?]
-    if (name === breakTimer)
-      return receive(getPeer(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
-    ctx.effects.timers.delete(label)
-    if (!isDiskTimer(label)) return { type: 'timeout', name, key }
-    if (name !== writeBackTimer)
-      return {
-        type: 'synced',
-        completion: completeFsync(files[key]!),
-        synced: { file: key, ok: true },
-      }
-    writeBack(files[key]!)
-    return null
   }
 
   /** Drops volatile state, timers and connections, leaving the state that a restart begins with. */
@@ -388,72 +337,20 @@ export class NodeRunner {
     return over === undefined ? envelope : { ...envelope, over, ...(brings && { brings }) }
   }
 
-  /**
-   * @param shared The copies of the shared objects of the state, then those of the message.
-   * @throws UsageError if the handler has mutated an object that the node does not own.
-   */
-  private checkShared(
-    before: LocalState,
-    envelope: Envelope | undefined,
-    shared: readonly object[],
-  ): void {
-    if (shared.length === 0) return
-    const originals = [...(before.shared ?? []), ...(envelope?.shared ?? [])]
-    const mutated = originals.findLast((original, index) => !identical(original, shared[index]))
-    if (mutated === undefined) return
-    const roots = { state: before.state, message: envelope?.message }
-    const found = findUnsupported(roots, (part) => (part === mutated ? 'shared' : null))
-    throw new UsageError(
-      `Expected the handlers of '${this.specs[before.node]!.kind}' to mutate only objects that the node owns when they are verified, but ${this.ids[before.node]} mutated ${found?.path}, which is shared: it is part of a message that the sender or other recipients can reach too, or of the options, or a constant. In a run, others would see that change. Send or store a copy, such as [...list] or { ...entry }.`,
-    )
-  }
-
   private checkStep(before: LocalState, after: LocalState): StepViolation[] {
-    const { kind } = this.specs[after.node]!
-    return this.stepProperties.flatMap(({ name, kinds, rule }) => {
-      if (rule?.type !== 'step' || !kinds.includes(kind)) return []
-      const view = {
-        id: this.ids[after.node]!,
-        index: after.node,
-        up: after.up,
-        state: after.state,
-      }
-      // `rule.view` selects what the property reads; `rule.holds` compares before and after.
-      const message = toViolationMessage(
-        rule.holds(rule.view(before.state), rule.view(after.state), view),
-      )
-      return message === null ? [] : [{ property: name, message }]
-    })
+    const { node } = after
+    return checkStepProperties(
+      this.stepProperties,
+      this.ids[node]!,
+      this.specs[node]!.kind,
+      before,
+      after,
+    )
   }
 
   private openConnections({ node, ends }: LocalState, sent: Outgoing[]): ModelConnections | null {
     return this.rules.hasConnections ? new ModelConnections(this.ids[node]!, ends, sent) : null
   }
-
-  private encodeTimerFor(kind: string, label: string, duration: DurationRange): string {
-    const { keepsDurations, clock } = this.rules
-    if (clock === undefined && !keepsDurations) return encodeTimer(label, null)
-    const [name] = label.split('\n')
-    if (clock !== undefined) return encodeTimer(label, roundToTicks(duration, clock, name!, kind))
-    if (duration[0] === duration[1]) return encodeTimer(label, duration)
-    throw new UsageError(
-      `Expected the timers of '${kind}' to be set for a fixed time when they are verified as synchronous, as the shorter fires before the longer, but that of '${name}' is drawn; give it one time.`,
-    )
-  }
-}
-
-/** Copies a state or a message, and appends the copies of its shared objects to a list. */
-function copyWithShared<Value extends object>(
-  value: Value,
-  { shared }: Sharing,
-  copies: object[],
-  merged?: ReadonlyMap<object, object>,
-): Value {
-  if (shared === undefined) return clone(value)
-  const originals = [value, ...shared]
-  const all = merged === undefined ? clone(originals) : cloneGraph(originals, merged).copy
-  for (let index = 1; index < all.length; index++) copies.push(all[index]!)
-  return all[0] as Value
 }
 
 /** Omits the `files` field if there are no files. */

@@ -29,8 +29,12 @@ import type { Load } from '../../../node/work.ts'
 import type { ModelConnections, Outgoing } from './model-connections.ts'
 import type { DurationRange } from './timer-encoding.ts'
 
-/** An invocation or a return of a client operation. Operations are numbered from 0 per node. */
+/**
+ * An output, or an invocation or a return of a client operation. Operations are numbered from 0 per
+ * node.
+ */
 export type HistoryStep =
+  | { readonly type: 'output'; readonly value: AnyMessage; readonly part: string }
   | { readonly type: 'invoke'; readonly operation: number; readonly input: unknown }
   | {
       readonly type: 'return'
@@ -75,6 +79,8 @@ export class RecordingContext implements Context, SameKindCheck {
   files: Disk | null = null
   /** The node's connections; `null` if they are not modelled. */
   connections: ModelConnections | null = null
+  /** Whether outputs are effects. If no property reads them, they would only add steps. */
+  recordsOutputs = false
   private readonly spec: NodeSpec
   private readonly specs: readonly NodeSpec[]
   private readonly locations: readonly Location[]
@@ -258,9 +264,10 @@ export class RecordingContext implements Context, SameKindCheck {
     this.effects.notes.push(label)
   }
 
-  /** Outputs are not part of the state, and properties that read them are refused. */
-  output(value: AnyMessage): void {
+  output(value: AnyMessage, part = ''): void {
     checkOutput(value)
+    if (this.recordsOutputs)
+      this.effects.history.push({ type: 'output', value: clone(value), part })
   }
 
   /** Measurements are not part of the state. */

@@ -13,7 +13,7 @@ export interface Transition {
   readonly next: number
   /** The ids of the messages that are sent. */
   readonly sends: readonly number[]
-  /** The id of the client's invocations and returns; 0 for none. */
+  /** The id of its outputs, invocations and returns; 0 for none. */
   readonly history: number
 }
 
@@ -60,7 +60,7 @@ export class Transitions {
     return this.rows.items[rowLength * transition + sendsEndOffset]!
   }
 
-  /** Returns the id of the client's invocations and returns; 0 for none. */
+  /** Returns the id of a transition's outputs, invocations and returns; 0 for none. */
   history(transition: number): number {
     return this.rows.items[rowLength * transition + historyOffset]!
   }

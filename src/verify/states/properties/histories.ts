@@ -5,7 +5,9 @@ import { UsageError } from '../../../kernel/errors.ts'
 import { Interned } from '../interned.ts'
 import type { StepViolation } from '../nodes/local-state.ts'
 import type { LocalStates } from '../nodes/local-states.ts'
+import type { HistoryStep } from '../nodes/recording-context.ts'
 import { PairTable } from '../pair-table.ts'
+import { type MonitorState, OutputMonitors } from './output-monitors.ts'
 
 /** An operation, with its real-time predecessors in place of timestamps. */
 interface Entry {
@@ -17,24 +19,42 @@ interface Entry {
 }
 
 /** The operations of each node, in the order in which it invoked them. */
-export type ClientHistories = readonly (readonly Entry[])[]
+type ClientHistories = readonly (readonly Entry[])[]
+
+/** Without properties over outputs it is only the operations, as checkpoints store them. */
+export type HistoryState =
+  | ClientHistories
+  | { readonly clients: ClientHistories; readonly monitors: MonitorState }
 
 /**
  * Interns client histories. Event orders with the same real-time precedence between operations are
- * one history, because linearizability depends on nothing else (Herlihy & Wing 1990).
+ * one history, because linearizability depends on nothing else (Herlihy & Wing 1990). The state of
+ * properties over outputs is interned with them.
  */
 export class Histories {
-  readonly values = new Interned<ClientHistories>()
+  readonly values = new Interned<HistoryState>()
   readonly initial: number
   private readonly localStates: LocalStates
   private readonly properties: readonly Property[]
+  private readonly monitors: OutputMonitors
+  /** False if the properties read only outputs. */
+  private readonly tracksOperations: boolean
   private readonly transitionCache = new PairTable()
   private readonly violations: (readonly StepViolation[])[] = []
 
   constructor(localStates: LocalStates, properties: readonly Property[]) {
     this.localStates = localStates
     this.properties = properties
-    this.initial = this.intern(localStates.ids.map(() => []))
+    this.monitors = new OutputMonitors(properties)
+    const readsOutputs = properties.some(({ rule }) => rule?.type === 'outputs')
+    this.tracksOperations =
+      !readsOutputs ||
+      this.monitors.readsHistory ||
+      properties.some(({ rule }) => rule?.type === 'history')
+    const clients = localStates.ids.map(() => [])
+    this.initial = this.intern(
+      readsOutputs ? { clients, monitors: this.monitors.createInitial() } : clients,
+    )
   }
 
   /** Memory use in bytes, partly estimated. */
@@ -43,8 +63,8 @@ export class Histories {
   }
 
   /**
-   * Returns the id of the history after one step of a node. `stepListId` identifies the invocations
-   * and returns of that step.
+   * Returns the id of the history after one step of a node. `stepListId` identifies the outputs,
+   * invocations and returns of that step.
    */
   next(historyId: number, node: number, stepListId: number): number {
     const cached = this.transitionCache.get(historyId, stepListId)
@@ -59,15 +79,26 @@ export class Histories {
   }
 
   private extend(historyId: number, node: number, stepListId: number): number {
-    const clients = this.values.values[historyId]!.map((entries) => [...entries])
+    const before = this.values.values[historyId]!
+    const steps = this.localStates.histories.values[stepListId]!
+    if (!('monitors' in before)) return this.intern(this.addOperations(before, node, steps))
+    return this.intern({
+      clients: this.addOperations(before.clients, node, steps),
+      monitors: this.monitors.advance(before.monitors, this.localStates.ids[node]!, steps),
+    })
+  }
+
+  private addOperations(before: ClientHistories, node: number, steps: readonly HistoryStep[]) {
+    if (!this.tracksOperations) return before
+    const clients = before.map((entries) => [...entries])
     const clientOperations = clients[node]!
-    for (const step of this.localStates.histories.values[stepListId]!)
+    for (const step of steps)
       if (step.type === 'invoke') {
         const after = clients.map(
           (entries) => entries.findLastIndex(({ outcome }) => outcome !== 'indeterminate') + 1,
         )
         clientOperations.push({ input: step.input, after, outcome: 'indeterminate' })
-      } else {
+      } else if (step.type === 'return') {
         const entry = clientOperations[step.operation]
         if (entry === undefined || entry.outcome !== 'indeterminate')
           throw new UsageError(
@@ -84,31 +115,38 @@ export class Histories {
           ...(output !== undefined && { output }),
         }
       }
-    return this.intern(clients)
+    return clients
   }
 
   /** Interns a history, and checks it if it is new. */
-  intern(clients: ClientHistories): number {
+  intern(state: HistoryState): number {
+    const { clients, monitors } = 'monitors' in state ? state : { clients: state, monitors: null }
+    const key = `history ${stateFingerprint(clients, () => 'an operation')}`
     const id = this.values.getOrAdd(
-      `history ${stateFingerprint(clients, () => 'an operation')}`,
-      () => clients,
+      monitors === null ? key : `${key} ${this.monitors.toKey(monitors)}`,
+      () => state,
     )
     if (id === this.violations.length)
-      this.violations.push(
-        this.properties.flatMap(({ name, rule }) => {
-          // `judge` checks a history, and returns a violation message, `null` or `undecided`.
-          const message =
-            rule?.type === 'history' ? rule.judge(toHistory(clients, this.localStates.ids)) : null
-          if (message === undecided)
-            throw new UsageError(
-              `Expected '${name}' to be decided within its budget, but a history needs more; give it a larger one.`,
-            )
-          return message === null
-            ? []
-            : [{ property: name, message: message || `${name} does not hold` }]
-        }),
-      )
+      this.violations.push([
+        ...this.checkOperations(clients),
+        ...(monitors === null ? [] : this.monitors.check(monitors)),
+      ])
     return id
+  }
+
+  private checkOperations(clients: ClientHistories): StepViolation[] {
+    return this.properties.flatMap(({ name, rule }) => {
+      // `judge` checks a history, and returns a violation message, `null` or `undecided`.
+      const message =
+        rule?.type === 'history' ? rule.judge(toHistory(clients, this.localStates.ids)) : null
+      if (message === undecided)
+        throw new UsageError(
+          `Expected '${name}' to be decided within its budget, but a history needs more; give it a larger one.`,
+        )
+      return message === null
+        ? []
+        : [{ property: name, message: message || `${name} does not hold` }]
+    })
   }
 }
 

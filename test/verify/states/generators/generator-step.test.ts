@@ -98,6 +98,14 @@ it('keeps apart states that differ only in a local variable', () => {
   expect(result.violations).toMatchObject([{ property: 'allowed', replays: true }])
 })
 
+it('shows a generator the same ctx.from as a run does', () => {
+  const result = verifyGenerator(function* (state, ctx) {
+    const reply = yield* ctx.call('s', { type: 'add' }, ms(1))
+    if (reply !== null && ctx.from === 'g') state.seen = 'bad'
+  })
+  expect(result.violations).toMatchObject([{ property: 'allowed', replays: true }])
+})
+
 it('discards the reply to a request from before a crash', () => {
   function* run(state, ctx) {
     const job = state.seen.length
