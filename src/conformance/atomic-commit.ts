@@ -11,7 +11,7 @@ import {
   outcomesMatchOutputs,
   preparedNodesDecide,
 } from './commit-properties.ts'
-import { appendResource, auditor, worker } from './commit-workload.ts'
+import { appendResource, auditor, boundedWorker, worker } from './commit-workload.ts'
 import { defineSuite, getProtocolKind, type SuiteOptions, suiteShape } from './suite.ts'
 
 /** The roles of a commit protocol. They may be the same node kind. */
@@ -94,6 +94,15 @@ export function atomicCommitSuite(
           ],
         }
       },
+      buildBounded: (participants) => ({
+        nodes: {
+          coordinator: coordinator(),
+          ...cluster(participants.length, createParticipant()),
+          c1: boundedWorker({ participants }),
+        },
+        holds: [commitAgreement(), commitNeedsAllVotes(), outcomesMatchOutputs()],
+        initial: [{}, { c1: { refuser: participants.at(-1) } }],
+      }),
     },
     options,
   )

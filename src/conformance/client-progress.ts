@@ -6,7 +6,8 @@ import type { Variant } from './suite.ts'
 
 /**
  * Once faults have stopped, no client with operations left goes longer than the deadline without
- * finishing one. It reads the suite's own clients, never the protocol.
+ * finishing one, and no operation ends without a result. It reads the suite's own clients, never
+ * the protocol.
  */
 export function clientsMakeProgress(
   client: NodeKind<Pick<ClientProgress, 'over' | 'planned'>>,
@@ -28,8 +29,14 @@ export function clientsMakeProgress(
           finished[index] = over
           return null
         },
-        ended({ at }) {
+        ended({ at, history }) {
           for (const { id, index, state } of clients) {
+            // A client continues as `c1#1` after an operation without a result.
+            const resultCount = history.filter(
+              ({ process, outcome }) => outcome === 'ok' && process.split('#')[0] === id,
+            ).length
+            if (resultCount < state.over)
+              return `${id} got a response other than a result to ${state.over - resultCount} of its ${state.over} operations`
             const since = Math.max(stableAt, finishedAt[index] ?? 0)
             if (state.over < state.planned && at - since > deadline)
               return `${id} finished ${state.over} of ${state.planned} operations, and none in the last ${formatTime(at - since)}, although no fault began in that time`

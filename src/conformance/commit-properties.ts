@@ -27,48 +27,49 @@ type CommitHistory = History<
 >
 
 /** What the nodes have output in one run. */
-class Claims {
-  readonly transactions = new Map<string, TransactionClaims>()
+interface Claims {
+  readonly transactions: Map<string, TransactionClaims>
   /** The work that participants have committed, in order. */
-  readonly commits: { readonly node: NodeId; readonly work: AppendWork }[] = []
+  readonly commits: { readonly node: NodeId; readonly work: AppendWork }[]
+}
 
-  get(transaction: unknown): TransactionClaims {
-    const id = String(transaction)
-    if (!this.transactions.has(id))
-      this.transactions.set(id, { id, prepared: new Map(), decided: new Map() })
-    return this.transactions.get(id)!
-  }
+const createClaims = (): Claims => ({ transactions: new Map(), commits: [] })
 
-  /** Records an output, and returns whether it is well-formed and agrees with all earlier ones. */
-  record({ node, value }: Output): Answer | null {
-    if (value.type !== 'prepared' && value.type !== 'decided') return null
-    const { transaction, work, decision } = value
-    const isNamed = typeof transaction === 'string' || typeof transaction === 'number'
-    if (value.type === 'prepared') {
-      if (!isNamed || !Array.isArray((work as AppendWork | null | undefined)?.keys))
-        return `${node} output ${formatValue(value)}; expected { type: 'prepared', transaction, work } with its own share of the request's work`
-      const { prepared } = this.get(transaction)
-      const [earlier = work as AppendWork] = prepared.values()
-      prepared.set(node, work as AppendWork)
-      return (
-        earlier.id === (work as AppendWork).id ||
-        `${node} prepared the request ${(work as AppendWork).id} as ${transaction}, which already names ${earlier.id}`
-      )
-    }
-    if (!isNamed || (decision !== 'commit' && decision !== 'abort'))
-      return `${node} output ${formatValue(value)}; expected { type: 'decided', transaction, decision: 'commit' or 'abort' }`
-    const { prepared, decided } = this.get(transaction)
-    const conflict = [...decided].find(([, earlier]) => earlier !== decision)
-    if (!decided.has(node)) {
-      decided.set(node, decision)
-      if (decision === 'commit' && prepared.has(node))
-        this.commits.push({ node, work: prepared.get(node)! })
-    }
+function getTransaction({ transactions }: Claims, transaction: unknown): TransactionClaims {
+  const id = String(transaction)
+  if (!transactions.has(id)) transactions.set(id, { id, prepared: new Map(), decided: new Map() })
+  return transactions.get(id)!
+}
+
+/** Records an output, and returns whether it is well-formed and agrees with all earlier ones. */
+function recordClaim(claims: Claims, { node, value }: Output): Answer | null {
+  if (value.type !== 'prepared' && value.type !== 'decided') return null
+  const { transaction, work, decision } = value
+  const isNamed = typeof transaction === 'string' || typeof transaction === 'number'
+  if (value.type === 'prepared') {
+    if (!isNamed || !Array.isArray((work as AppendWork | null | undefined)?.keys))
+      return `${node} output ${formatValue(value)}; expected { type: 'prepared', transaction, work } with its own share of the request's work`
+    const { prepared } = getTransaction(claims, transaction)
+    const [earlier = work as AppendWork] = prepared.values()
+    prepared.set(node, work as AppendWork)
     return (
-      conflict === undefined ||
-      `${node} decided to ${decision} ${transaction}, but ${conflict[0]} had decided to ${conflict[1]} it`
+      earlier.id === (work as AppendWork).id ||
+      `${node} prepared the request ${(work as AppendWork).id} as ${transaction}, which already names ${earlier.id}`
     )
   }
+  if (!isNamed || (decision !== 'commit' && decision !== 'abort'))
+    return `${node} output ${formatValue(value)}; expected { type: 'decided', transaction, decision: 'commit' or 'abort' }`
+  const { prepared, decided } = getTransaction(claims, transaction)
+  const conflict = [...decided].find(([, earlier]) => earlier !== decision)
+  if (!decided.has(node)) {
+    decided.set(node, decision)
+    if (decision === 'commit' && prepared.has(node))
+      claims.commits.push({ node, work: prepared.get(node)! })
+  }
+  return (
+    conflict === undefined ||
+    `${node} decided to ${decision} ${transaction}, but ${conflict[0]} had decided to ${conflict[1]} it`
+  )
 }
 
 /** Creates a property that compares the claims with the history when the run ends. */
@@ -77,10 +78,10 @@ function checkAtEnd(
   check: (claims: Claims, history: CommitHistory) => string | null,
 ): Property {
   return traceProperty(name, {
-    memory: () => new Claims(),
+    memory: createClaims,
     onOutput(claims, output) {
       // A contradiction is reported by `commitAgreement`.
-      claims.record(output)
+      recordClaim(claims, output)
       return null
     },
     atEnd: (claims, { history }) =>
@@ -95,8 +96,8 @@ function getRequestId(transaction: Transaction): string {
 /** AC1 and AC2: all nodes reach the same decision, and none reverses it. */
 export function commitAgreement(): Property {
   return traceProperty('agreement', {
-    memory: () => new Claims(),
-    onOutput: (claims, output) => claims.record(output),
+    memory: createClaims,
+    onOutput: recordClaim,
   })
 }
 
@@ -152,7 +153,7 @@ export function outcomesMatchOutputs(): Property {
         if (commit === undefined) continue
         return `${process} was told that ${id} aborted, but ${commit.node} committed it`
       }
-      const { prepared, decided } = claims.get(output!.transaction)
+      const { prepared, decided } = getTransaction(claims, output!.transaction)
       const told = `${process} was told that ${id} committed as ${output!.transaction}`
       for (const [node, decision] of decided)
         if (decision === 'abort') return `${told}, but ${node} aborted it`
@@ -191,13 +192,13 @@ export function preparedNodesDecide(graceTime: number): Property {
     kinds: [],
     readsTrace: true,
     monitor(nodes): TraceMonitor {
-      const claims = new Claims()
+      const claims = createClaims()
       const firstSeenAt = new Map<string, number>()
       return {
         onOutput(output) {
           const id = String(output.value.transaction)
           if (!firstSeenAt.has(id)) firstSeenAt.set(id, output.at)
-          claims.record(output)
+          recordClaim(claims, output)
           return null
         },
         ended({ at }) {

@@ -1,7 +1,7 @@
 /** The clients and the data of the atomic commit suite. */
 import type { Micros } from '../kernel/time.ts'
 import type { NodeId, ProgramContext, Wait } from '../node/context.ts'
-import { defineProgram } from '../node/define-node.ts'
+import { defineNode, defineProgram } from '../node/define-node.ts'
 import type { CommitRequest, CommitResponse } from '../problems/atomic-commit.ts'
 import type { TransactionalResource } from '../problems/transactional-resource.ts'
 
@@ -88,6 +88,31 @@ export const worker = defineProgram<
       if (ctx.now >= ctx.options.stableAt) return
       yield* transact(ctx, index + 1, input)
     }
+  },
+})
+
+/** Begins one transaction, which `refuser` cannot do, if that names a participant. */
+export const boundedWorker = defineNode<
+  { refuser: NodeId | null; pending: number | null },
+  Message,
+  Pick<ClientOptions, 'participants'>
+>('commit-bounded-client', {
+  client: true,
+  initial: () => ({ refuser: null, pending: null }),
+  boot(state, ctx) {
+    const work: Record<NodeId, AppendWork> = {}
+    for (const id of ctx.options.participants)
+      work[id] = { id: `${ctx.self}.1`, keys: ['x'], vote: id === state.refuser ? 'no' : 'yes' }
+    state.pending = ctx.invoke(work)
+    ctx.send('coordinator', { type: 'begin', request: 1, work })
+  },
+  on: {
+    outcome(state, { transaction, decision, results }, ctx) {
+      if (state.pending === null) return
+      if (decision === 'commit') ctx.complete(state.pending, { transaction, results })
+      else ctx.fail(state.pending, { transaction })
+      state.pending = null
+    },
   },
 })
 

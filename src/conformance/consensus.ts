@@ -5,7 +5,7 @@ import { formatValue } from '../data/format.ts'
 import { drawLogUniform } from '../faults/generator.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { NodeId } from '../node/context.ts'
-import { cluster, defineProgram } from '../node/define-node.ts'
+import { cluster, defineNode, defineProgram } from '../node/define-node.ts'
 import type { NodeSpec } from '../node/definition.ts'
 import * as is from '../options/checks.ts'
 import type { ConsensusRequest, ConsensusResponse } from '../problems/consensus.ts'
@@ -50,6 +50,14 @@ export function consensusSuite(server: () => NodeSpec, options: SuiteOptions = {
           ],
         }
       },
+      buildBounded: (servers) => ({
+        nodes: {
+          ...cluster(servers.length, server()),
+          c1: boundedProposer({ server: servers[0]! }),
+          c2: boundedProposer({ server: servers.at(-1)! }),
+        },
+        holds: [agreement(), validity(), responsesMatchOutputs()],
+      }),
     },
     options,
   )
@@ -100,6 +108,27 @@ const proposer = defineProgram<
       ctx.complete(operation, decided.value)
       state.over++
     }
+  },
+})
+
+/** Proposes one value, once. */
+const boundedProposer = defineNode<
+  { pending: number | null },
+  ConsensusRequest | ConsensusResponse,
+  { readonly server: NodeId }
+>('consensus-bounded-client', {
+  client: true,
+  initial: () => ({ pending: null }),
+  boot(state, ctx) {
+    const value = `value of ${ctx.self}`
+    state.pending = ctx.invoke({ f: 'propose', value })
+    ctx.send(ctx.options.server, { type: 'propose', value })
+  },
+  on: {
+    decided(state, { value }, ctx) {
+      if (state.pending !== null) ctx.complete(state.pending, value)
+      state.pending = null
+    },
   },
 })
 

@@ -11,6 +11,7 @@ import type { NodeId } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 import type { FaultSource } from '../simulation/scenario/scenario.ts'
 import { type AimedFaultKind, crashMinority, createAimedFaults } from './aimed-faults.ts'
+import { createFaultSequences, toleratesSomeSequence } from './fault-sequences.ts'
 
 /** The faults that a protocol is meant to survive. Each defaults to true. */
 export interface Tolerance {
@@ -61,7 +62,7 @@ const kindsByProfile = {
 } as const
 
 /** A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. */
-export type FaultProfile = 'none' | 'minority-down' | keyof typeof kindsByProfile
+export type FaultProfile = 'none' | 'minority-down' | 'sequences' | keyof typeof kindsByProfile
 
 /** The ladder, simplest first, with how many shares of the seeds each profile gets. */
 const shares: Readonly<Record<FaultProfile, number>> = {
@@ -72,6 +73,7 @@ const shares: Readonly<Record<FaultProfile, number>> = {
   crashes: 3,
   pauses: 1,
   'minority-down': 1,
+  sequences: 8,
   all: 7,
 }
 
@@ -80,6 +82,7 @@ export function listProfiles(tolerates: Tolerance, survivesMinority: boolean): F
   const applies = (profile: FaultProfile) => {
     if (profile === 'none') return true
     if (profile === 'minority-down') return survivesMinority
+    if (profile === 'sequences') return toleratesSomeSequence((kind) => tolerates[kind] !== false)
     return kindsByProfile[profile].some((kind) => tolerates[kind] !== false)
   }
   return (Object.keys(shares) as FaultProfile[])
@@ -97,11 +100,24 @@ export interface FaultSettings {
   readonly tolerates: Tolerance
 }
 
+const countMinority = (nodes: readonly NodeId[]) => (nodes.length - 1) >> 1
+
+/** Lists the nodes that may crash and restart. */
+export function listCrashTargets(nodes: readonly NodeId[], tolerates: Tolerance) {
+  return tolerates.majorityCrashes === false ? nodes.slice(0, countMinority(nodes)) : nodes
+}
+
 export function createFaults(profile: FaultProfile, settings: FaultSettings): FaultSource[] {
   const { targets, timeout, stableAt, tolerates } = settings
-  const minority = targets.slice(0, (targets.length - 1) >> 1)
   if (profile === 'none') return []
-  if (profile === 'minority-down') return [crashMinority(targets, minority.length, stableAt)]
+  if (profile === 'minority-down') return [crashMinority(targets, countMinority(targets), stableAt)]
+  const crashTargets = listCrashTargets(targets, tolerates)
+  const drift = typeof tolerates.clockDrift === 'number' ? tolerates.clockDrift : percent(10)
+  if (profile === 'sequences') {
+    const isTolerated = (kind: keyof Tolerance) => tolerates[kind] !== false
+    if (targets.length === 1) return []
+    return [createFaultSequences({ targets, crashTargets, timeout, drift, isTolerated })]
+  }
 
   const kinds: readonly (keyof Tolerance)[] = kindsByProfile[profile]
   const has = (kind: keyof Tolerance) => kinds.includes(kind) && tolerates[kind] !== false
@@ -110,7 +126,6 @@ export function createFaults(profile: FaultProfile, settings: FaultSettings): Fa
   const every = scale(profile === 'all' ? 20 : 6)
   const lastFor = [scale(0.1), scale(5)] as const
   const rate = percent(profile === 'all' ? 4 : 20)
-  const crashTargets = tolerates.majorityCrashes === false ? minority : targets
   const sources: FaultSource[] = []
   const aimed: AimedFaultKind[] = []
 
@@ -136,11 +151,7 @@ export function createFaults(profile: FaultProfile, settings: FaultSettings): Fa
     sources.push(pauses({ every, lastFor, atMost: targets.length }))
     aimed.push('pause')
   }
-  if (has('clockDrift')) {
-    const { clockDrift } = tolerates
-    const drift = typeof clockDrift === 'number' ? clockDrift : percent(10)
-    sources.push(clockSkews({ every, lastFor, kinds: ['clockDrift'], drift }))
-  }
+  if (has('clockDrift')) sources.push(clockSkews({ every, lastFor, kinds: ['clockDrift'], drift }))
   if (aimed.length > 0)
     sources.push(...createAimedFaults({ kinds: aimed, targets, crashTargets, timeout }))
   return sources

@@ -92,8 +92,10 @@ function createWorkload(readPercent: number): Workload<ListOperation> {
  * Two writers and a reader. The reader has no write that could time out, so it stays with a deposed
  * leader for as long as that answers.
  */
-function createClients({ servers, timeout, stableAt }: Variant, queries: boolean) {
-  const createClient = (first: number, readPercent: number, thinkTimeMax: number) =>
+function createClients({ profile, servers, timeout, stableAt }: Variant, queries: boolean) {
+  // A sequence of faults may leave only a fraction of a timeout for a write and a stale read.
+  const thinkTimeMax = profile === 'sequences' ? timeout >> 2 : timeout
+  const createClient = (first: number, readPercent: number) =>
     logClient({
       servers: servers.map((_, index) => servers[(first + index) % servers.length]!),
       workload: createWorkload(readPercent),
@@ -104,9 +106,9 @@ function createClients({ servers, timeout, stableAt }: Variant, queries: boolean
       reads: queries ? 'query' : 'command',
     })
   return {
-    c1: createClient(0, 20, timeout),
-    c2: createClient(1, 20, timeout),
-    c3: createClient(2, 100, timeout),
+    c1: createClient(0, 20),
+    c2: createClient(1, 20),
+    c3: createClient(2, 100),
   }
 }
 

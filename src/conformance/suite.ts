@@ -10,10 +10,12 @@ import type { NodeId } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 import { scenario } from '../simulation/scenario/define-scenario.ts'
 import type { Nodes, Scenario } from '../simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
 import {
   checkTolerance,
   createFaults,
   type FaultProfile,
+  listCrashTargets,
   listProfiles,
   type Tolerance,
 } from './fault-profiles.ts'
@@ -77,11 +79,20 @@ export interface Problem {
   /** Whether progress is required while a minority stays down. */
   readonly survivesMinority: boolean
   /** Builds the nodes, including clients, and the properties, which must not vary by name. */
-  build(variant: Variant): { readonly nodes: Nodes; readonly holds: readonly Property[] }
+  build(variant: Variant): Setup
+  /** Builds a variant small enough for `verify`: few requests, and only safety properties. */
+  buildBounded?(servers: readonly NodeId[]): Setup & Pick<VerifyBounds, 'initial'>
+}
+
+interface Setup {
+  readonly nodes: Nodes
+  readonly holds: readonly Property[]
 }
 
 /** The shortest deadline, in timeouts. It must exceed the clients' own pauses and retries. */
 const deadlineTimeoutsMin = 15
+/** Sequences of faults come in close succession, so their runs can be short. */
+const sequenceTimeoutsMax = 15
 
 export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
   const { title = problem.title, timeout = ms(300), tolerates = {} } = options
@@ -91,15 +102,27 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     `Expected the deadline of a suite to be at least ${deadlineTimeoutsMin} times its timeout, because its clients pause and retry, got ${formatTime(deadline)} and ${formatTime(timeout)}.`,
   )
   const profiles = listProfiles(tolerates, problem.survivesMinority)
-  const stableAt = problem.faultTimeouts * timeout
   const fastest = Math.round(timeout / 300)
   const defaults = { faults: profiles.at(-1) as string, servers: sizes[0]! }
+  const boundedParameters = { faults: 'bounded', servers: Math.min(...(options.servers ?? [2])) }
+  const checkProfile = is.oneOf([
+    ...new Set(profiles),
+    ...(problem.buildBounded ? ['bounded' as const] : []),
+  ])
+  const buildBounded = (servers: readonly NodeId[]) => {
+    const { nodes, holds, initial } = problem.buildBounded!(servers)
+    const bounds = { ...createBounds(nodes, tolerates), ...(initial && { initial }) }
+    return { nodes, holds, verify: { ...bounds, parameters: boundedParameters } }
+  }
   return scenario(defaults, (parameters) => {
-    const profile = is.oneOf([...new Set(profiles)])(parameters.faults, 'the parameter faults')
+    const profile = checkProfile(parameters.faults, 'the parameter faults')
     const count = is.integer()(parameters.servers, 'the parameter servers')
-    const servers = Array.from({ length: count }, (_, index) => `n${index + 1}`)
+    const servers = nameServers(count)
+    if (profile === 'bounded') return { title, ...buildBounded(servers), until: deadline }
+    const timeoutsMax = profile === 'sequences' ? sequenceTimeoutsMax : Infinity
+    const stableAt = Math.min(problem.faultTimeouts, timeoutsMax) * timeout
     const { nodes, holds } = problem.build({ profile, servers, timeout, deadline, stableAt })
-    const targets = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
+    const targets = listServers(nodes)
     const diskTime = profile === 'crashes' || profile === 'all' ? 2 * fastest : 0
     return {
       title,
@@ -112,8 +135,29 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
       ...(profile !== 'minority-down' && { healAt: stableAt }),
       until: stableAt + deadline + timeout,
       holds,
+      // `verify` rebuilds the suite with these parameters, and so gets the bounds of that variant.
+      ...(problem.buildBounded && { verify: { parameters: boundedParameters } }),
     }
   })
+}
+
+function nameServers(count: number): NodeId[] {
+  return Array.from({ length: count }, (_, index) => `n${index + 1}`)
+}
+
+function listServers(nodes: Nodes): NodeId[] {
+  return Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
+}
+
+/** Allows one crash. No drops are needed: for safety, an undelivered message is as good as lost. */
+function createBounds(nodes: Nodes, tolerates: Tolerance): VerifyBounds {
+  const mayCrash =
+    tolerates.crashes === false ? [] : listCrashTargets(listServers(nodes), tolerates)
+  return {
+    timeouts: 1,
+    ...(mayCrash.length > 0 && { crashes: 1, mayCrash }),
+    ...(tolerates.delays === false && { synchronous: true }),
+  }
 }
 
 /**

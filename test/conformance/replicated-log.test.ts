@@ -24,6 +24,18 @@ it('a server that does nothing fails', () => {
   expect(findViolation(replicatedLogSuite(idle), 1, withoutFaults)).toBe('clients make progress')
 })
 
+it('a server that turns every operation down fails', () => {
+  const refuser = defineNode<object, AnyMessage & { session?: string }>('refuser', {
+    initial: () => ({}),
+    on: {
+      register: (_state, _message, ctx) => ctx.reply({ type: 'registered', session: 's' }),
+      command: (_state, _message, ctx) => ctx.reply({ type: 'sessionExpired' }),
+      query: (_state, _message, ctx) => ctx.reply({ type: 'sessionExpired' }),
+    },
+  })
+  expect(findViolation(replicatedLogSuite(refuser), 1, withoutFaults)).toBe('clients make progress')
+})
+
 it('missing, empty and invented outputs fail', () => {
   const invented = { type: 'command', command: { f: 'append', value: 'other' } }
   expect(findWithOutputs(() => [])).toBe('responses match the applied log')
