@@ -1,4 +1,4 @@
-import { formatTcpData } from './packet-text.ts'
+import { formatTcpData, summarizeTcpData } from './packet-text.ts'
 import { shortJson } from './short-json.ts'
 
 /**
@@ -13,14 +13,8 @@ export function formatMessage(
   const format = (name: string, fields: object) =>
     Object.keys(fields).length === 0 ? name : `${name} ${formatPayload(fields, lengthMax)}`
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }
-  // The TCP data of a Node.js program.
-  if (
-    type === 'DATA' &&
-    'bytes' in payload &&
-    Object.keys(payload).length === 1 &&
-    typeof payload.bytes === 'string'
-  )
-    return `DATA ${formatTcpData(payload.bytes, lengthMax)}`
+  const bytes = findTcpData(message as object)
+  if (bytes !== undefined) return `DATA ${formatTcpData(bytes, lengthMax)}`
   const { part, message: inner } = payload
   const isEnvelope =
     typeof inner === 'object' &&
@@ -29,6 +23,23 @@ export function formatMessage(
   if (!isEnvelope) return format(type, payload)
   const { type: _, ...innerPayload } = inner as { type: string }
   return format(part === undefined ? type : `${type} ${part}`, innerPayload)
+}
+
+/** Returns the label of a message's arrow: its type, or a summary of a program's TCP data. */
+export function formatMessageLabel(message: { readonly type: string }): string {
+  const bytes = findTcpData(message)
+  return bytes === undefined ? message.type : summarizeTcpData(bytes)
+}
+
+/** Returns the bytes of a message that is the TCP data of a Node.js program. */
+function findTcpData(message: {
+  readonly type?: unknown
+  readonly bytes?: unknown
+}): string | undefined {
+  const { type, bytes } = message
+  const isTcpData =
+    type === 'DATA' && typeof bytes === 'string' && Object.keys(message).length === 2
+  return isTcpData ? bytes : undefined
 }
 
 /**

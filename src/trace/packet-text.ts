@@ -25,6 +25,16 @@ export function findStatusLine(bytes: string): string | undefined {
   return statusLine.exec(bytes)?.[1]
 }
 
+/** Summarizes TCP data in a few words: `PUT /next`, `200 OK`, or the start of other data. */
+export function summarizeTcpData(bytes: string): string {
+  const lengthMax = 24
+  const startLine = findRequestLine(bytes) ?? findStatusLine(bytes)
+  return shorten(
+    startLine ?? formatTcpData(bytes, lengthMax).replace(/^WebSocket (message )?/, ''),
+    lengthMax,
+  )
+}
+
 /**
  * Formats TCP data as an HTTP message, WebSocket frames, Redis commands, or else quoted text.
  * @param bytes one character per byte

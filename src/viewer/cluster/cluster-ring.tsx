@@ -1,4 +1,5 @@
 import { formatTime } from '../../kernel/time.ts'
+import { formatMessageLabel } from '../../trace/message-text.ts'
 import { getMinority } from '../model/fault-bands.ts'
 import type { Flight } from '../model/flights.ts'
 import { getEpochHue } from '../model/hues.ts'
@@ -114,7 +115,7 @@ export function ClusterRing() {
             <circle cx={x} cy={y} r="5" fill={getColour(flight)} />
             {hasLabel && (
               <text x={isLeft ? x - 8 : x + 8} y={y + 3} text-anchor={isLeft ? 'end' : 'start'}>
-                {flight.message.type}
+                {formatMessageLabel(flight.message)}
               </text>
             )}
           </g>

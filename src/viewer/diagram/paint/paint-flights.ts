@@ -1,3 +1,4 @@
+import { formatMessageLabel } from '../../../trace/message-text.ts'
 import type { DeliveryStatus, Flight } from '../../model/flights.ts'
 import { computeFlightPath, type FlightPath } from '../flight-paths.ts'
 import { getOpacity, type Scene, timeToX } from '../scene.ts'
@@ -62,12 +63,12 @@ function labelFlights(
   const getTypeCount = ({ flight }: { readonly flight: Flight }) => counts.get(flight.message.type)!
   const labelPositions = new Map<string, number[]>()
   for (const { flight, path } of lines.toSorted((a, b) => getTypeCount(a) - getTypeCount(b))) {
-    const { type } = flight.message
-    const positions = labelPositions.get(`${flight.from} ${type}`) ?? []
+    const label = formatMessageLabel(flight.message)
+    const positions = labelPositions.get(`${flight.from} ${label}`) ?? []
     if (positions.some((x) => Math.abs(x - path.x0) < minLabelGap)) continue
-    if (!labels.writeAlong(type, path.x0, path.y0, path.x1, path.y1, scene.getColour(flight)))
+    if (!labels.writeAlong(label, path.x0, path.y0, path.x1, path.y1, scene.getColour(flight)))
       continue
-    labelPositions.set(`${flight.from} ${type}`, [...positions, path.x0])
+    labelPositions.set(`${flight.from} ${label}`, [...positions, path.x0])
   }
 }
 
