@@ -15,6 +15,7 @@ import type { LaunchConfig } from './launch.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { TimerClock } from './loop/timer-clock.ts'
+import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
 import { createCodedError } from './system-error.ts'
@@ -166,6 +167,7 @@ export class EmulatedProcess implements JobOwner {
     process.nextTick = nextTick as typeof savedGlobals.nextTick
     savedGlobals.prepareStackTrace = Error.prepareStackTrace
     Error.prepareStackTrace = formatStack
+    Function.prototype.constructor = ProgramFunction
     running = this
     this.patches.apply()
     this.jobs.enter()
@@ -183,6 +185,7 @@ export class EmulatedProcess implements JobOwner {
   leaveTurn(): void {
     this.patches.revert()
     running = null
+    Function.prototype.constructor = Function
     Error.prepareStackTrace = savedGlobals.prepareStackTrace
     process.nextTick = savedGlobals.nextTick
   }

@@ -162,7 +162,7 @@ describe('an unsupported feature is a usage error even if the program catches th
     [`WebAssembly.compileStreaming()`, 'WebAssembly.compileStreaming'],
     [`fs.watchFile('.')`, 'fs.watchFile'],
     [
-      `Promise.resolve((() => {}).constructor('return (async () => {})()')())`,
+      `Promise.resolve((function* () {}).constructor('yield (async () => {})()')().next().value)`,
       'a promise of Node itself',
     ],
     [`while (performance.now() < 1);`, 'a loop that waits for the clock'],

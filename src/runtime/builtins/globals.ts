@@ -8,6 +8,7 @@ import { compileFunction } from '../loader/compiler.ts'
 import { PURE_GLOBALS } from '../loader/lowering.ts'
 import { asyncFunctionPrototype } from '../loop/coroutines.ts'
 import { ProgramPromise } from '../loop/promise.ts'
+import { ProgramFunction, setFunctionCompiler } from '../realm/function-constructor.ts'
 import { intl, withUtcDates } from '../realm/locale.ts'
 import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { portableMath } from '../realm/math.ts'
@@ -141,6 +142,7 @@ const sharedGlobals = {
   fetch,
   Request,
   Response,
+  Function: ProgramFunction,
   Promise: ProgramPromise,
   Buffer: buffer.Buffer,
   Blob,
@@ -190,10 +192,16 @@ for (const [name, create] of Object.entries(lazyGlobals))
     },
   })
 
+/** Creates a function from its parameters and body, with the running process's globals. */
+function createFunction(texts: readonly string[], isAsync = false): object {
+  const global = currentProcess().global!
+  return compileFunction(texts, isAsync)(runtime, global, createStrictGlobal(global)) as object
+}
+setFunctionCompiler(createFunction)
+
 /** The constructor of async functions, with which template engines compile their templates. */
 function AsyncFunction(...texts: unknown[]): unknown {
-  const global = currentProcess().global!
-  return compileFunction(texts.map(String), true)(runtime, global, createStrictGlobal(global))
+  return createFunction(texts.map(String), true)
 }
 AsyncFunction.prototype = Object.defineProperty(asyncFunctionPrototype, 'constructor', {
   value: AsyncFunction,

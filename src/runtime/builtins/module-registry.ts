@@ -184,7 +184,11 @@ const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   string_decoder: PASS_THROUGH,
   timers: { overrides: () => timers },
   'timers/promises': { overrides: () => timerPromises },
-  tls: { overrides: () => ({ TLSSocket }), advice: USE_PLAINTEXT_ADVICE },
+  tls: {
+    // Servers with optional TLS create a context at startup, whether or not they ever use it.
+    overrides: () => ({ TLSSocket, createSecureContext: () => ({ context: {} }) }),
+    advice: USE_PLAINTEXT_ADVICE,
+  },
   tty: { overrides: () => ({ isatty: () => false }), advice: 'there is no terminal' },
   url: {
     overrides: () => ({

@@ -24,6 +24,7 @@ function loadSharedLibrary(name: string): unknown {
   const global = {
     ...timers,
     Promise: ProgramPromise,
+    Function,
     Math,
     AbortController,
     AbortSignal,

@@ -20,7 +20,7 @@ import {
 /** The deterministic JavaScript built-ins, which all processes share. */
 export const PURE_GLOBALS =
   `undefined NaN Infinity eval isFinite isNaN parseFloat parseInt decodeURI decodeURIComponent
-  encodeURI encodeURIComponent escape unescape Object Function Boolean Symbol Number BigInt String RegExp Array Map Set
+  encodeURI encodeURIComponent escape unescape Object Boolean Symbol Number BigInt String RegExp Array Map Set
   WeakMap WeakSet JSON Reflect Proxy Error AggregateError EvalError RangeError ReferenceError SyntaxError TypeError
   URIError ArrayBuffer SharedArrayBuffer DataView Int8Array Uint8Array Uint8ClampedArray Int16Array Uint16Array
   Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array`.split(/\s+/)
@@ -34,7 +34,7 @@ const UNREWRITTEN_NAMES = new Set([...PURE_GLOBALS, ...moduleParameters, 'argume
 
 /** Frequently used globals that always exist, so reading them needs no existence check. */
 const ALWAYS_DEFINED_GLOBALS =
-  /^(Promise|Buffer|Math|Date|process|console|performance|global(This)?|fetch|URL|queueMicrotask|(set|clear)(Timeout|Interval|Immediate))$/
+  /^(Promise|Function|Buffer|Math|Date|process|console|performance|global(This)?|fetch|URL|queueMicrotask|(set|clear)(Timeout|Interval|Immediate))$/
 
 /** A file's code as a function body, and the specifiers that it requires or imports. */
 export interface Lowered {
@@ -169,12 +169,6 @@ class Lowering {
         return `$lcLink(${this.lowerNode(node.source, node)}${this.lineBreaksOutside(node, node.source)})`
       case 'NewExpression':
       case 'CallExpression':
-        if (
-          node.callee.name === 'Function' &&
-          this.freeIdentifiers.has(node.callee) &&
-          node.arguments.length > 0
-        )
-          return this.lowerFunctionConstructor(node)
         if (node.callee.name === 'eval' && node.arguments.length > 0) {
           const { start } = node.arguments[0]!
           return `eval(${this.lineBreaksBetween(node.start, start)}$lc.evalText(${this.lowerSpan(node, start, node.end, node.arguments)})`
@@ -190,11 +184,6 @@ class Lowering {
         getChildren(node).filter(({ start, end }) => start >= from && end <= to),
       )
     return interceptExpression(node, parent, lowerRange) ?? this.lowerSpan(node)
-  }
-
-  private lowerFunctionConstructor(node: SyntaxNode): string {
-    const { start } = node.arguments[0]!
-    return ` $lc.function($global,$declared,${this.lineBreaksBetween(node.start, start)}${this.lowerSpan(node, start, node.end, node.arguments)}`
   }
 
   private recordModuleLoad(

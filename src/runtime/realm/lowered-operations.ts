@@ -1,4 +1,4 @@
-import { compileFunction, lowerEvalText } from '../loader/compiler.ts'
+import { lowerEvalText } from '../loader/compiler.ts'
 import { type Coroutine, coroutines, Iteration, spawn } from '../loop/coroutines.ts'
 import { inLocale } from './locale.ts'
 import { power } from './math.ts'
@@ -26,12 +26,6 @@ export const runtime = {
     }),
   /** Prepares the argument of a direct `eval`. */
   evalText: (text: unknown) => (typeof text === 'string' ? lowerEvalText(text, true) : text),
-  /** `new Function(…)`, with the globals of a process. */
-  function(global: object, strictGlobal: object, ...texts: unknown[]): unknown {
-    // Packages use this idiom to find the global object.
-    if (/^return this;?$/.test(texts.join())) return () => global
-    return compileFunction(texts.map(String))(runtime, global, strictGlobal)
-  },
 }
 
 const evaluateInScope = new Function('$lc', '$global', '$declared', '$text', 'return eval($text)')

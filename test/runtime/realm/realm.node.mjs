@@ -3,6 +3,7 @@ import { tracingChannel } from 'node:diagnostics_channel'
 import { addAbortListener, EventEmitter } from 'node:events'
 import Stream, { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import { createSecureContext } from 'node:tls'
 import { createGunzip, createGzip } from 'node:zlib'
 import { each, event, failure } from '../cases.mjs'
 
@@ -25,6 +26,26 @@ await each({
     Function('return typeof require + typeof setTimeout')(),
     await failure(() => new Function('}')),
   ],
+  'the Function constructor under other names'() {
+    globalThis.marker = 1
+    const Alias = Function
+    class Callable extends Function {}
+    const body = 'return [typeof marker, process]'
+    const functions = [
+      new Alias(body),
+      Function.apply(null, [body]),
+      globalThis.Function(body),
+      (() => {}).constructor(body),
+      new Callable(body),
+    ]
+    return [
+      functions.map((made) => [made()[0], made()[1] === process, made instanceof Callable]),
+      functions[0].constructor === Alias && functions[0] instanceof Alias,
+      Alias('return this')() === globalThis,
+      Alias()(),
+    ]
+  },
+  'a TLS context that is never used': () => typeof createSecureContext({}).context,
   locales: () => [
     (1234.5).toLocaleString(),
     (1234.5).toLocaleString('de'),
