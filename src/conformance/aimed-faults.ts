@@ -1,5 +1,5 @@
 /**
- * Faults that are timed by what the nodes send. They know no protocol: a node that sends a type of
+ * Faults that are timed by what the nodes send. They fit any protocol: a node that sends a type of
  * message that it has not sent lately has probably changed its role (it votes, takes over or
  * recovers), and that is when a fault is most likely to expose a bug.
  */
@@ -23,9 +23,9 @@ interface AimSettings {
   readonly timeout: Micros
 }
 
-/** Each run draws one of these values n, and hits one in n of the unusual events. */
+/** Each run draws one of these values n, and injects a fault at one in n unusual events. */
 const unusualOdds = [2, 4, 6, 10]
-/** One in this many routine events is hit. More would leave no time to elect and to commit. */
+/** One in this many routine events gets a fault. More would prevent elections and commits. */
 const routineOdds = 400
 
 /** Injects the given kinds of fault at nodes that have just sent a message or output something. */
@@ -69,38 +69,39 @@ function drawFaults(
   const listOthers = (node: NodeId) => targets.filter((id) => id !== node)
   const others = listOthers(from)
   const peer = others.find((id) => id === to)
-  const isFirstOf = (count: number) => random.int(1, count) === 1
+  const oneIn = (count: number) => random.int(1, count) === 1
   const lasts = random.int(timeout, 3 * timeout)
-  // The node still hears the others, so it may win an election or commit without their knowing.
+  // Drops only the node's outgoing messages, so it may win an election or commit unnoticed.
   const mute = (node: NodeId) => partitionOneWay([node], listOthers(node), { lasts })
   switch (kind) {
     case 'crash': {
-      // A quick restart lets the node meet the rest of the exchange that it has forgotten.
-      const downtime = isFirstOf(3) ? lasts : drawLogUniform(random, 1, Math.ceil(timeout / 50))
-      const victims = (isFirstOf(8) ? targets : [from]).filter((id) => crashTargets.includes(id))
-      // Muting the recipient keeps it from reminding the node of what that has just said.
-      const isMuted = peer !== undefined && kinds.includes('partition') && isFirstOf(2)
+      // After a quick restart, the node still receives replies to messages that it has forgotten.
+      const downtime = oneIn(3) ? lasts : drawLogUniform(random, 1, Math.ceil(timeout / 50))
+      const victims = (oneIn(8) ? targets : [from]).filter((id) => crashTargets.includes(id))
+      // Muting the recipient keeps its reply from restoring the crashed node's lost state.
+      const isMuted = peer !== undefined && kinds.includes('partition') && oneIn(2)
       return [
         ...victims.map((id) => crash(id, { lasts: downtime })),
         ...(isMuted ? [mute(peer)] : []),
       ]
     }
     case 'partition': {
-      if (isFirstOf(2)) return [mute(peer ?? from)]
-      // Clients stay connected to both sides. Keeping the recipient makes a broadcast partial.
-      const side = others.length > 1 && peer !== undefined && isFirstOf(2) ? [from, peer] : [from]
+      if (oneIn(2)) return [mute(peer ?? from)]
+      // Clients stay connected to both sides. With the recipient on its side, only part of
+      // a broadcast from the sender arrives.
+      const side = others.length > 1 && peer !== undefined && oneIn(2) ? [from, peer] : [from]
       const rest = targets.filter((id) => !side.includes(id))
       return [
-        isFirstOf(6) ? partitionOneWay(rest, side, { lasts }) : partition([side, rest], { lasts }),
+        oneIn(6) ? partitionOneWay(rest, side, { lasts }) : partition([side, rest], { lasts }),
       ]
     }
     case 'pause':
       // Nodes that resume together find their timers expired together, and so compete.
-      return (isFirstOf(2) ? others : [from]).map((id) => pause(id, { lasts }))
+      return (oneIn(2) ? others : [from]).map((id) => pause(id, { lasts }))
     case 'delay': {
       const by = drawLogUniform(random, Math.ceil(timeout / 30), 5 * timeout)
       // Holds back either the replies to this message, or the sender's next ones of its type.
-      const selection = isFirstOf(2) ? { to: [from] } : { from: [from], ...(type && { type }) }
+      const selection = oneIn(2) ? { to: [from] } : { from: [from], ...(type && { type }) }
       return [delayMessages({ ...selection, by, lasts: Math.ceil(timeout / 10) })]
     }
     default:

@@ -69,13 +69,15 @@ export function atomicCommitSuite(
       survivesMinority: nonBlocking,
       build(variant) {
         const { profile, servers: participants, timeout, stableAt, deadline } = variant
+        // `stableAt` is the time after which no fault begins.
         const clientOptions = { participants, timeout, stableAt }
         // Without faults, one slow client avoids lock conflicts, so every abort is an error.
         const isSerial = profile === 'none'
         const thinkTime = isSerial
           ? ([2 * timeout, 2 * timeout] as const)
           : ([1, timeout >> 1] as const)
-        // With a node down for good, no transaction on all data can commit.
+        // The auditor is a client that commits one transaction on all data after the faults. That
+        // is impossible while a node stays down.
         const isAudited = profile !== 'minority-down'
         return {
           nodes: {

@@ -7,7 +7,8 @@ import type { Variant } from './suite.ts'
 /**
  * Once faults have stopped, no client with operations left goes longer than the deadline without
  * finishing one, and no operation ends without a result. It reads the suite's own clients, never
- * the protocol.
+ * the protocol: `over` counts a client's finished operations and `planned` all of them. No fault
+ * begins after `stableAt`.
  */
 export function clientsMakeProgress(
   client: NodeKind<Pick<ClientProgress, 'over' | 'planned'>>,
@@ -24,9 +25,9 @@ export function clientsMakeProgress(
       const finishedAt: Micros[] = []
       return {
         changed({ index }, now) {
-          const { over } = clients.find((view) => view.index === index)!.state
-          if (over !== finished[index]) finishedAt[index] = now
-          finished[index] = over
+          const { over: finishedCount } = clients.find((view) => view.index === index)!.state
+          if (finishedCount !== finished[index]) finishedAt[index] = now
+          finished[index] = finishedCount
           return null
         },
         ended({ at, history }) {
@@ -37,12 +38,13 @@ export function clientsMakeProgress(
             ).length
             if (resultCount < state.over)
               return `${id} got a response other than a result to ${state.over - resultCount} of its ${state.over} operations`
-            const since = Math.max(stableAt, finishedAt[index] ?? 0)
-            if (state.over < state.planned && at - since > deadline)
-              return `${id} finished ${state.over} of ${state.planned} operations, and none in the last ${formatTime(at - since)}, although no fault began in that time`
+            const idleSince = Math.max(stableAt, finishedAt[index] ?? 0)
+            if (state.over < state.planned && at - idleSince > deadline)
+              return `${id} finished ${state.over} of ${state.planned} operations, and none in the last ${formatTime(at - idleSince)}, although no fault began in that time`
           }
           return null
         },
+        // The number of checks that could have failed.
         exercised: () => clients.length,
       }
     },

@@ -1,7 +1,7 @@
 /**
- * The properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3), judged from
- * `prepared` and `decided` outputs and from what clients were told. Each property keeps its own
- * {@link Claims}, and relates transactions to requests through the work that `prepared` quotes.
+ * The properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3), checked on the
+ * nodes' `prepared` and `decided` outputs and on the clients' responses. A `prepared` output
+ * includes the participant's work, whose id links the transaction to a client's request.
  */
 import type { History } from '../checkers/history.ts'
 import type { Answer, Property } from '../checkers/property.ts'
@@ -14,7 +14,7 @@ import type { Decision } from '../problems/atomic-commit.ts'
 import type { AppendWork, Lists, Transaction } from './commit-workload.ts'
 
 /** What the nodes have output about one transaction. */
-interface TransactionClaims {
+interface TransactionOutputs {
   readonly id: string
   readonly prepared: Map<NodeId, AppendWork>
   /** Each node's first decision. */
@@ -27,29 +27,32 @@ type CommitHistory = History<
 >
 
 /** What the nodes have output in one run. */
-interface Claims {
-  readonly transactions: Map<string, TransactionClaims>
+interface RecordedOutputs {
+  readonly transactions: Map<string, TransactionOutputs>
   /** The work that participants have committed, in order. */
   readonly commits: { readonly node: NodeId; readonly work: AppendWork }[]
 }
 
-const createClaims = (): Claims => ({ transactions: new Map(), commits: [] })
+const createRecordedOutputs = (): RecordedOutputs => ({ transactions: new Map(), commits: [] })
 
-function getTransaction({ transactions }: Claims, transaction: unknown): TransactionClaims {
+function getTransaction(
+  { transactions }: RecordedOutputs,
+  transaction: unknown,
+): TransactionOutputs {
   const id = String(transaction)
   if (!transactions.has(id)) transactions.set(id, { id, prepared: new Map(), decided: new Map() })
   return transactions.get(id)!
 }
 
 /** Records an output, and returns whether it is well-formed and agrees with all earlier ones. */
-function recordClaim(claims: Claims, { node, value }: Output): Answer | null {
+function recordOutput(outputs: RecordedOutputs, { node, value }: Output): Answer | null {
   if (value.type !== 'prepared' && value.type !== 'decided') return null
   const { transaction, work, decision } = value
   const isNamed = typeof transaction === 'string' || typeof transaction === 'number'
   if (value.type === 'prepared') {
     if (!isNamed || !Array.isArray((work as AppendWork | null | undefined)?.keys))
       return `${node} output ${formatValue(value)}; expected { type: 'prepared', transaction, work } with its own share of the request's work`
-    const { prepared } = getTransaction(claims, transaction)
+    const { prepared } = getTransaction(outputs, transaction)
     const [earlier = work as AppendWork] = prepared.values()
     prepared.set(node, work as AppendWork)
     return (
@@ -59,12 +62,12 @@ function recordClaim(claims: Claims, { node, value }: Output): Answer | null {
   }
   if (!isNamed || (decision !== 'commit' && decision !== 'abort'))
     return `${node} output ${formatValue(value)}; expected { type: 'decided', transaction, decision: 'commit' or 'abort' }`
-  const { prepared, decided } = getTransaction(claims, transaction)
+  const { prepared, decided } = getTransaction(outputs, transaction)
   const conflict = [...decided].find(([, earlier]) => earlier !== decision)
   if (!decided.has(node)) {
     decided.set(node, decision)
     if (decision === 'commit' && prepared.has(node))
-      claims.commits.push({ node, work: prepared.get(node)! })
+      outputs.commits.push({ node, work: prepared.get(node)! })
   }
   return (
     conflict === undefined ||
@@ -72,20 +75,20 @@ function recordClaim(claims: Claims, { node, value }: Output): Answer | null {
   )
 }
 
-/** Creates a property that compares the claims with the history when the run ends. */
+/** Creates a property that compares the outputs with the history when the run ends. */
 function checkAtEnd(
   name: string,
-  check: (claims: Claims, history: CommitHistory) => string | null,
+  check: (outputs: RecordedOutputs, history: CommitHistory) => string | null,
 ): Property {
   return traceProperty(name, {
-    memory: createClaims,
-    onOutput(claims, output) {
+    memory: createRecordedOutputs,
+    onOutput(outputs, output) {
       // A contradiction is reported by `commitAgreement`.
-      recordClaim(claims, output)
+      recordOutput(outputs, output)
       return null
     },
-    atEnd: (claims, { history }) =>
-      history.length === 0 ? null : (check(claims, history as CommitHistory) ?? true),
+    atEnd: (outputs, { history }) =>
+      history.length === 0 ? null : (check(outputs, history as CommitHistory) ?? true),
   })
 }
 
@@ -96,17 +99,17 @@ function getRequestId(transaction: Transaction): string {
 /** AC1 and AC2: all nodes reach the same decision, and none reverses it. */
 export function commitAgreement(): Property {
   return traceProperty('agreement', {
-    memory: createClaims,
-    onOutput: recordClaim,
+    memory: createRecordedOutputs,
+    onOutput: recordOutput,
   })
 }
 
 /** AC3: a transaction commits only if all participants could vote yes, and did. */
 export function commitNeedsAllVotes(): Property {
-  return checkAtEnd('commit only if all voted yes', (claims, history) => {
+  return checkAtEnd('commit only if all voted yes', (outputs, history) => {
     const requests = new Map(history.map(({ input }) => [getRequestId(input), input]))
     const committedAs = new Map<string, string>()
-    for (const { id, prepared, decided } of claims.transactions.values()) {
+    for (const { id, prepared, decided } of outputs.transactions.values()) {
       const committer = [...decided].find(([, decision]) => decision === 'commit')?.[0]
       if (committer === undefined) continue
       const [someWork] = prepared.values()
@@ -130,7 +133,7 @@ export function commitNeedsAllVotes(): Property {
 
 /** AC4: without faults and conflicts, a request that all participants can do commits. */
 export function commitsWithoutFaults(isFaultFree: boolean): Property {
-  return checkAtEnd('commit if all can and nothing fails', (_claims, history) => {
+  return checkAtEnd('commit if all can and nothing fails', (_outputs, history) => {
     if (!isFaultFree) return null
     const refused = history.find(
       ({ input, outcome }) =>
@@ -142,25 +145,25 @@ export function commitsWithoutFaults(isFaultFree: boolean): Property {
   })
 }
 
-/** Outputs are claims, so they are compared with each client's outcome and with the data it read. */
+/** Outputs are self-reported, so compare them with each client's outcome and the data it read. */
 export function outcomesMatchOutputs(): Property {
-  return checkAtEnd('outcomes match the decisions', (claims, history) => {
+  return checkAtEnd('outcomes match the decisions', (outputs, history) => {
     for (const { process, input, outcome, output } of history) {
       if (outcome === 'indeterminate') continue
       const id = getRequestId(input)
       if (outcome === 'failed') {
-        const commit = claims.commits.find(({ work }) => work.id === id)
+        const commit = outputs.commits.find(({ work }) => work.id === id)
         if (commit === undefined) continue
         return `${process} was told that ${id} aborted, but ${commit.node} committed it`
       }
-      const { prepared, decided } = getTransaction(claims, output!.transaction)
-      const told = `${process} was told that ${id} committed as ${output!.transaction}`
+      const { prepared, decided } = getTransaction(outputs, output!.transaction)
+      const messageStart = `${process} was told that ${id} committed as ${output!.transaction}`
       for (const [node, decision] of decided)
-        if (decision === 'abort') return `${told}, but ${node} aborted it`
+        if (decision === 'abort') return `${messageStart}, but ${node} aborted it`
       for (const [participant, work] of Object.entries(input)) {
         if (work.vote === 'no' || prepared.get(participant)?.id !== id)
-          return `${told}, but ${participant} did not vote yes`
-        const expected = listEarlierCommits(claims, participant, work)
+          return `${messageStart}, but ${participant} did not vote yes`
+        const expected = listEarlierCommits(outputs, participant, work)
         const read = output!.results?.[participant]
         if (!equal(read, expected))
           return `${id} read ${formatValue(read)} at ${participant}, whose earlier commits give ${formatValue(expected)}`
@@ -171,9 +174,13 @@ export function outcomesMatchOutputs(): Property {
 }
 
 /** Returns the lists that a request must have read, going by a participant's outputs. */
-function listEarlierCommits(claims: Claims, participant: NodeId, { id, keys }: AppendWork): Lists {
+function listEarlierCommits(
+  outputs: RecordedOutputs,
+  participant: NodeId,
+  { id, keys }: AppendWork,
+): Lists {
   const lists: Lists = Object.fromEntries(keys.map((key) => [key, []]))
-  for (const { node, work } of claims.commits) {
+  for (const { node, work } of outputs.commits) {
     if (node !== participant) continue
     if (work.id === id) break
     for (const key of work.keys) lists[key]?.push(work.id)
@@ -192,17 +199,17 @@ export function preparedNodesDecide(graceTime: number): Property {
     kinds: [],
     readsTrace: true,
     monitor(nodes): TraceMonitor {
-      const claims = createClaims()
+      const outputs = createRecordedOutputs()
       const firstSeenAt = new Map<string, number>()
       return {
         onOutput(output) {
           const id = String(output.value.transaction)
           if (!firstSeenAt.has(id)) firstSeenAt.set(id, output.at)
-          recordClaim(claims, output)
+          recordOutput(outputs, output)
           return null
         },
         ended({ at }) {
-          for (const { id, prepared, decided } of claims.transactions.values()) {
+          for (const { id, prepared, decided } of outputs.transactions.values()) {
             if (at - firstSeenAt.get(id)! < graceTime) continue
             const waiting = nodes.find(
               (node) => node.up && prepared.has(node.id) && !decided.has(node.id),
@@ -211,7 +218,8 @@ export function preparedNodesDecide(graceTime: number): Property {
           }
           return null
         },
-        exercised: () => claims.transactions.size,
+        // The number of checks that could have failed.
+        exercised: () => outputs.transactions.size,
       }
     },
   }

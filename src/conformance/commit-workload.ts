@@ -10,7 +10,7 @@ export interface AppendWork {
   /** Identifies the client's request. */
   readonly id: string
   readonly keys: readonly string[]
-  /** The vote that the resource calls for. */
+  /** The vote that the participant should give: `no` if the work cannot be done. */
   readonly vote: 'yes' | 'no'
 }
 
@@ -26,6 +26,7 @@ const allKeys = ['x', 'y']
 export const appendResource: TransactionalResource<Lists, AppendWork> = {
   initial: () => Object.fromEntries(allKeys.map((key) => [key, []])),
   locks: ({ keys }) => keys,
+  // Whether the participant can vote yes.
   canPromise: (_lists, { vote }) => vote === 'yes',
   read: (lists, { keys }) => Object.fromEntries(keys.map((key) => [key, [...lists[key]!]])),
   apply(lists, { id, keys }) {

@@ -76,7 +76,7 @@ interface Proposal {
   readonly input: string
 }
 
-/** Proposes values that no server could guess. The later ones test that a decision is kept. */
+/** Proposes values that no server could guess. Later proposals test that a decision lasts. */
 const proposer = defineProgram<
   { over: number; planned: number },
   ConsensusRequest | ConsensusResponse,
@@ -165,7 +165,7 @@ function validity(): Property {
   })
 }
 
-/** Outputs are claims, so each value that a client was told must be one of them. */
+/** A server's outputs are self-reported, so check that clients received only values among them. */
 function responsesMatchOutputs(): Property {
   return traceProperty('responses match the decision', {
     memory: () => new Set<unknown>(),

@@ -1,4 +1,4 @@
-/** The fault profiles of the suites: a ladder from no faults to all tolerated faults at once. */
+/** The fault profiles of the conformance suites, from no faults to all tolerated faults at once. */
 import { at, degrade } from '../faults/fault.ts'
 import { clockSkews } from '../faults/generators/clock-skews.ts'
 import { crashes } from '../faults/generators/crashes.ts'
@@ -64,7 +64,7 @@ const kindsByProfile = {
 /** A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. */
 export type FaultProfile = 'none' | 'minority-down' | 'sequences' | keyof typeof kindsByProfile
 
-/** The ladder, simplest first, with how many shares of the seeds each profile gets. */
+/** The profiles, simplest first, with the relative number of seeds that each gets. */
 const shares: Readonly<Record<FaultProfile, number>> = {
   none: 1,
   lossy: 1,
@@ -127,6 +127,7 @@ export function createFaults(profile: FaultProfile, settings: FaultSettings): Fa
   const lastFor = [scale(0.1), scale(5)] as const
   const rate = percent(profile === 'all' ? 4 : 20)
   const sources: FaultSource[] = []
+  // The kinds that are also injected right after a node sends a message or outputs a result.
   const aimed: AimedFaultKind[] = []
 
   if (has('loss') || has('duplicates')) {

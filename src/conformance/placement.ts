@@ -61,7 +61,7 @@ const replicas = 3
 /** Similar keys, as applications have them, expose weak hash functions. */
 const createKeys = (count: number) => Array.from({ length: count }, (_, index) => `user:${index}`)
 
-/** Outputs a random membership. The members are its operations, so a failure shrinks to a few. */
+/** Outputs random members. They are declared as operations, so that the shrinker can drop them. */
 const membership = defineNode<object, AnyMessage>('membership', {
   initial: () => ({}),
   operations(_options, random) {

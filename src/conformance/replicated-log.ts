@@ -99,7 +99,7 @@ function createClients({ profile, servers, timeout, stableAt }: Variant, queries
     logClient({
       servers: servers.map((_, index) => servers[(first + index) % servers.length]!),
       workload: createWorkload(readPercent),
-      // Enough to outlast the faults, even if every operation returns at once.
+      // Enough to outlast the faults, which stop at `stableAt`, even if operations take no time.
       operations: Math.ceil((2.4 * stableAt) / thinkTimeMax),
       thinkTime: [1, thinkTimeMax],
       timeout: timeout >> 1,
@@ -150,7 +150,7 @@ function stateMachineSafety(): Property {
   })
 }
 
-/** Outputs are claims, so they are compared with what the clients asked for and were told. */
+/** Outputs are self-reported, so compare them with the clients' requests and responses. */
 function responsesMatchLog(): Property {
   return traceProperty('responses match the applied log', {
     memory: (): ClaimedLog => [],

@@ -1,5 +1,5 @@
 /**
- * The frame that the suites of distributed protocols share. A suite is one swarm scenario: each
+ * The common part of the conformance suites for protocols. A suite is one scenario in which each
  * seed draws a fault profile (the parameter `faults`) and a cluster size (`servers`). All durations
  * are multiples of the protocol's declared timeout, so a suite fits protocols of any speed.
  */
@@ -86,6 +86,7 @@ export interface Problem {
 
 interface Setup {
   readonly nodes: Nodes
+  /** The properties that must hold in every run. */
   readonly holds: readonly Property[]
 }
 
@@ -102,7 +103,7 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     `Expected the deadline of a suite to be at least ${deadlineTimeoutsMin} times its timeout, because its clients pause and retry, got ${formatTime(deadline)} and ${formatTime(timeout)}.`,
   )
   const profiles = listProfiles(tolerates, problem.survivesMinority)
-  const fastest = Math.round(timeout / 300)
+  const latencyMin = Math.round(timeout / 300)
   const defaults = { faults: profiles.at(-1) as string, servers: sizes[0]! }
   const boundedParameters = { faults: 'bounded', servers: Math.min(...(options.servers ?? [2])) }
   const checkProfile = is.oneOf([
@@ -123,15 +124,17 @@ export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
     const stableAt = Math.min(problem.faultTimeouts, timeoutsMax) * timeout
     const { nodes, holds } = problem.build({ profile, servers, timeout, deadline, stableAt })
     const targets = listServers(nodes)
-    const diskTime = profile === 'crashes' || profile === 'all' ? 2 * fastest : 0
+    const diskTime = profile === 'crashes' || profile === 'all' ? 2 * latencyMin : 0
     return {
       title,
       seeds: problem.seeds,
+      // The parameter values from which each seed picks.
       swarm: { faults: profiles, servers: sizes },
       nodes,
-      network: { latency: uniform(fastest, 5 * fastest) },
+      network: { latency: uniform(latencyMin, 5 * latencyMin) },
       storage: { persist: diskTime, fsync: diskTime },
       faults: createFaults(profile, { targets, timeout, stableAt, tolerates }),
+      // `healAt` is the time at which all faults end.
       ...(profile !== 'minority-down' && { healAt: stableAt }),
       until: stableAt + deadline + timeout,
       holds,

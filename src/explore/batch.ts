@@ -28,7 +28,7 @@ export interface Failure {
   /** Virtual time in µs. */
   readonly at: Micros
   readonly message: string
-  /** For a thrown error, its type and place. Different origins are different failures. */
+  /** For a thrown error, its type and source location. Different origins are different failures. */
   readonly origin?: string
   readonly hash: string
   /**
@@ -310,7 +310,9 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   const countViolations = (name: string) => batch.properties[name]?.violated ?? 0
   const unexpectedCrash = batch.failures.some(({ property }) => property === noCrash.name)
   const judgements = checkStatisticalProperties(scenario, batch)
-  const open = Object.keys(judgements).filter((name) => judgements[name]!.answer === 'undecided')
+  const undecidedNames = Object.keys(judgements).filter(
+    (name) => judgements[name]!.answer === 'undecided',
+  )
   const violated = [
     ...scenario.holds
       .filter(({ name }) => countViolations(name) > 0 || judgements[name]?.answer === 'violated')
@@ -331,7 +333,12 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     .map(({ name }) => name)
   const notInjected = Object.keys(batch.faults).filter((kind) => batch.faults[kind] === 0)
   const asDeclared =
-    violated.length + notShown.length + notReached.length + open.length + batch.undecided === 0
+    violated.length +
+      notShown.length +
+      notReached.length +
+      undecidedNames.length +
+      batch.undecided ===
+    0
   return {
     asDeclared,
     violated,
@@ -340,7 +347,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     notExercised: [...notEvaluated, ...notInjected.map((kind) => `fault ${kind}`)],
     neverMet: asDeclared ? describeCoverageGaps(scenario, batch.perils) : [],
     judgements,
-    open,
+    open: undecidedNames,
   }
 }
 
@@ -349,6 +356,7 @@ function checkStatisticalProperties(
   batch: Batch,
 ): Record<string, DistributionVerdict> {
   const judgements: Record<string, DistributionVerdict> = {}
+  // Only statistical properties have `judge`, which evaluates the values of all runs together.
   for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
     if (judge === undefined) continue
     const { unit = '', runs = [] } = batch.properties[name]?.measured ?? {}

@@ -1,3 +1,5 @@
+// Compares two recorded runs, and describes where they first diverge.
+
 import { equal } from '../data/equal.ts'
 import { classify, isObject } from '../data/kind.ts'
 import { formatTime } from '../kernel/time.ts'
@@ -80,6 +82,7 @@ export function partingOf(
   }
 }
 
+/** Formats the events from index `from` up to, but excluding, `to`. */
 function formatLines(events: Journal, from: number, to: number): string[] {
   const slice: TraceEvent[] = []
   for (let index = from; index < Math.min(to, events.length); index++) slice.push(events.at(index)!)
@@ -87,8 +90,8 @@ function formatLines(events: Journal, from: number, to: number): string[] {
 }
 
 /**
- * Compares the scripts of two plans (their faults, operations and fixed message or timer delays,
- * one per line), and returns the lines unique to each.
+ * Formats the inputs (plans) of two runs as scripts, with one fault, operation or fixed delay per
+ * line, and returns the lines unique to each.
  */
 export function scriptDifference(
   scenario: Scenario,

@@ -1,3 +1,5 @@
+// Summarizes the metrics of runs across seeds.
+
 import { type Estimate, estimateMean } from '../metrics/estimate.ts'
 import type { Measures, Summary } from '../metrics/series.ts'
 

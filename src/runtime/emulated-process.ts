@@ -43,6 +43,7 @@ let running: EmulatedProcess | null = null
 /** The real globals, saved for the duration of a turn. */
 const savedGlobals = { nextTick: process.nextTick, prepareStackTrace: Error.prepareStackTrace }
 
+// These hooks run when the simulator restores the real globals.
 restoreHooks.push(() => running?.leaveTurn())
 
 const formatStack = (error: Error, sites: NodeJS.CallSite[]) =>
@@ -92,6 +93,7 @@ export function unsupported(feature: string, advice: string): () => never {
 export class EmulatedProcess implements JobOwner {
   /** The node instance that the process runs on. */
   readonly host: NodeInstance
+  /** The program's compiled code and options. */
   readonly launch: LaunchConfig
   /** The microtask and `nextTick` queues. */
   readonly jobs: Jobs = new Jobs(this)
@@ -119,6 +121,7 @@ export class EmulatedProcess implements JobOwner {
   /** The name of the node timer that is currently armed. It fires at `armedAt`. */
   private armedKind: Task['kind'] | undefined
   private armedAt: Micros = 0
+  /** The offset from the node's monotonic clock to the process's, in µs. */
   private readonly clockOrigin: Micros
   private readonly timerClock: TimerClock
   private clockReads = 0
@@ -208,8 +211,8 @@ export class EmulatedProcess implements JobOwner {
   }
 
   /**
-   * Runs the tasks that are due when the node timer fires. If the event is suppressed, drops them
-   * and only reschedules intervals.
+   * Runs the tasks that are due when the node timer fires. If the event is suppressed (withheld
+   * while a failure is explained), drops them and only reschedules intervals.
    */
   runDueTasks(isSuppressed: boolean): void {
     this.armedKind = undefined

@@ -1,3 +1,6 @@
+// Implements `lightcone/probe`, through which a simulated program reports its state and operations
+// to the properties.
+
 import { deserialize, serialize } from '../data/serialize.ts'
 import type * as Probe from '../entries/probe.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from './emulated-process.ts'
@@ -101,6 +104,7 @@ export const probe: typeof Probe = {
     const { ctx } = currentProcess().host
     getProbeReports().submit(() => ctx.note(label))
   },
+  // Randomly returns true, so that the program takes a rare path, as in FoundationDB.
   buggify: (label) => currentProcess().host.ctx.buggify(label),
   measure: (name, value, unit) => currentProcess().host.ctx.measure(name, value, unit),
   operations: <Operation>() => toPlainData(currentProcess().host.ctx.operations) as Operation[],

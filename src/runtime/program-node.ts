@@ -40,6 +40,7 @@ const processes = new WeakMap<NodeInstance, EmulatedProcess>()
  */
 let isSuppressed = false
 
+// These hooks run when the simulator restores the real globals.
 restoreHooks.push(() => (isSuppressed = false))
 
 function runSuppressed<Result>(handle: () => Result): Result {
@@ -191,6 +192,7 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   output.close()
   getPorts(proc).close()
   const isSupervised = launch.restartAfter !== undefined
+  // A `refusal` is a usage error, such as the use of a feature that cannot be simulated.
   if (exitReason.by === 'refusal' || (exitReason.by === 'error' && !isSupervised))
     throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)

@@ -1,3 +1,5 @@
+// Creates errors with the codes, fields and messages of Node.js's own.
+
 /** Linux errno values and libuv's messages. */
 const SYSTEM_ERRORS = {
   EPERM: [1, 'operation not permitted'],
@@ -37,7 +39,7 @@ export function createCodedError(
 
 /**
  * Like {@link createCodedError}, for asynchronous errors. Their stack would have no program frames,
- * and capturing it costs more than several events.
+ * and capturing it takes longer than simulating several events.
  */
 export function createStacklessError(code: string, message: string): Error {
   const { stackTraceLimit } = Error
@@ -83,7 +85,10 @@ export function createInvalidArgTypeError(name: string, expected: string, actual
   )
 }
 
-/** A catchable error, because many packages fall back to a JavaScript implementation. */
+/**
+ * The error for loading a native addon. It is catchable, because many packages fall back to a
+ * JavaScript implementation.
+ */
 export function createAddonError(path: string): Error {
   return createCodedError(
     'ERR_DLOPEN_DISABLED',

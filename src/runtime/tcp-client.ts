@@ -1,3 +1,5 @@
+// TCP and HTTP clients with which a scenario's own nodes talk to simulated Node.js programs.
+
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, ProgramContext, Wait } from '../node/context.ts'
@@ -89,6 +91,7 @@ class ClientConnection implements Line {
     return true
   }
 
+  /** Removes and returns `length` buffered bytes, and discards the next `skipped`. */
   private take(length: number, skipped: number): Buffer {
     const bytes = Buffer.from(this.buffered.slice(0, length), 'latin1')
     this.buffered = this.buffered.slice(length + skipped)

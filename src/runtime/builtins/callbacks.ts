@@ -1,3 +1,5 @@
+// Converts between synchronous, callback and promise styles on the emulated event loop.
+
 import { promisify as nodePromisify } from 'node:util'
 import { currentProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'

@@ -1,3 +1,5 @@
+// `node:diagnostics_channel`, with separate channels for each emulated process.
+
 import { perProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { ProgramPromise } from '../loop/promise.ts'

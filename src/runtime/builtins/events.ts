@@ -1,3 +1,5 @@
+// `node:events`, with emulated promises in place of native ones.
+
 import NodeEmitter from 'node:events'
 import { unsupported } from '../emulated-process.ts'
 import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'

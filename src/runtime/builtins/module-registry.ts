@@ -1,3 +1,5 @@
+// Provides the built-in modules to simulated programs: each is emulated, passed through or stubbed.
+
 import assert from 'node:assert'
 import { METHODS } from 'node:http'
 import { pathToFileURL } from 'node:url'

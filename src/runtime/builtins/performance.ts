@@ -16,11 +16,11 @@ interface Entry {
 }
 
 /** A time in ms, or the name of a mark. */
-type Moment = number | string | undefined
+type TimeOrMark = number | string | undefined
 
 interface MeasureOptions {
-  readonly start?: Moment
-  readonly end?: Moment
+  readonly start?: TimeOrMark
+  readonly end?: TimeOrMark
   readonly duration?: number
   readonly detail?: unknown
 }
@@ -91,11 +91,13 @@ export const getPerformance = perProcess(() => {
     for (const notify of getObservers().values()) notify(entry)
     return entry
   }
-  const toTime = (moment: Moment) => {
-    if (typeof moment !== 'string') return moment
-    const mark = entries.findLast(({ name, entryType }) => name === moment && entryType === 'mark')
+  const toTime = (timeOrMark: TimeOrMark) => {
+    if (typeof timeOrMark !== 'string') return timeOrMark
+    const mark = entries.findLast(
+      ({ name, entryType }) => name === timeOrMark && entryType === 'mark',
+    )
     if (mark) return mark.startTime
-    throw new DOMException(`The "${moment}" performance mark has not been set`, 'SyntaxError')
+    throw new DOMException(`The "${timeOrMark}" performance mark has not been set`, 'SyntaxError')
   }
   const createClear = (type: Entry['entryType']) => (name?: string) => {
     entries = entries.filter(

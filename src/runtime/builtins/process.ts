@@ -1,3 +1,5 @@
+// `process`, `node:os` and `node:path` as a simulated program sees them.
+
 import { constants } from 'node:os'
 import { posix } from 'node:path'
 import {
@@ -112,6 +114,7 @@ export const processPrototype = {
   },
 }
 
+// Track a program's changes to this shared object, so that they can be reverted.
 share(processPrototype)
 
 export const getProcess = perProcess((owner): NonNullable<EmulatedProcess['emitter']> => {
@@ -191,6 +194,7 @@ export const os = {
   endianness: () => 'LE',
   homedir: () => home,
   tmpdir: () => '/tmp',
+  // `steadyNow` is the monotonic clock in µs.
   uptime: () => currentProcess().steadyNow / 1e6,
   loadavg: () => [0, 0, 0],
   totalmem: () => 8 * gibibyte,

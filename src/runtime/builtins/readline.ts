@@ -49,10 +49,10 @@ export class Interface extends EventEmitter {
     lines[0] = this.#partialLine + lines[0]
     this.#partialLine = lines.pop()!
     for (const line of lines) {
-      const answer = this.#questionCallback
+      const onAnswer = this.#questionCallback
       this.#questionCallback = null
-      if (answer === null) this.emit('line', line)
-      else answer(line)
+      if (onAnswer === null) this.emit('line', line)
+      else onAnswer(line)
     }
   }
 

@@ -1,3 +1,5 @@
+// The standard input, output and error of an emulated process, and its `console`.
+
 import { Console } from 'node:console'
 import { StringDecoder } from 'node:string_decoder'
 import { format } from 'node:util'
@@ -59,6 +61,7 @@ export const getStdout = perProcess(() => createOutputStream(1))
 export const getStderr = perProcess(() => createOutputStream(2))
 
 export const getStdin = perProcess((owner) => {
+  // With `onLine`, a handler of output lines, the program is interactive and its input stays open.
   const { stdin = '', onLine } = owner.launch
   const handleRef = new HandleRef()
   const stdioStream = new stream.Readable({
@@ -135,6 +138,7 @@ const methods = {
   timeEnd: timeLog,
 }
 
+// Track a program's changes to these shared functions, so that they can be reverted.
 share(methods)
 
 export const getConsole = perProcess(() => ({ ...methods }))

@@ -1,3 +1,5 @@
+// The stream modules of Node.js, on the emulated event loop.
+
 import type NodeStream from 'node:stream'
 import type * as WebStreams from 'node:stream/web'
 import stringDecoder from 'node:string_decoder'

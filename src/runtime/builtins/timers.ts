@@ -1,3 +1,5 @@
+// Node.js's timers, on virtual time.
+
 import { promisify } from 'node:util'
 import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../emulated-process.ts'
 import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
@@ -48,11 +50,12 @@ const getNumberedTimers = perProcess(() => [] as Timeout[])
 export class Timeout extends TimerHandle {
   #callback: ((...args: unknown[]) => unknown) | null
   readonly #args: unknown[]
+  /** In µs. */
   readonly #delay: number
   readonly #repeats: boolean
   #task: Task | null = null
   #id = 0
-  /** Reports to `explain` that the timer has fired. */
+  /** While a failure is explained: reports that the timer has fired, and how many µs early. */
   readonly #onFired: ((earliness: number) => void) | undefined
   /** When the timer would fire without the fault `early-timers`. */
   #exactDueAt = 0

@@ -41,8 +41,8 @@ export function viewBytes(source: BufferSource | undefined): Buffer {
   throw new TypeError(`Expected an ArrayBuffer or a view of one, got ${typeof source}.`)
 }
 
-export function normalizeAlgorithm(given: unknown): Algorithm {
-  const fields = typeof given === 'string' ? { name: given } : Object(given)
+export function normalizeAlgorithm(rawAlgorithm: unknown): Algorithm {
+  const fields = typeof rawAlgorithm === 'string' ? { name: rawAlgorithm } : Object(rawAlgorithm)
   const upperCase = String(fields.name).toUpperCase()
   const name = ALGORITHM_NAMES.find((known) => known.toUpperCase() === upperCase)
   if (name === undefined && /^(ED|X)448$/.test(upperCase))
@@ -100,11 +100,17 @@ export function getSecretLength({ length, hash }: Algorithm): number {
   return length ?? (/384|512/.test(`${hash?.name}`) ? 1_024 : 512)
 }
 
-export function generateKey(given: unknown, extractable: boolean, usages: string[]): object {
-  const algorithm = normalizeAlgorithm(given)
+export function generateKey(rawAlgorithm: unknown, extractable: boolean, usages: string[]): object {
+  const algorithm = normalizeAlgorithm(rawAlgorithm)
   const type = getAsymmetricType(algorithm.name)
   if (type === undefined)
-    return importKey('raw', randomBytes(getSecretLength(algorithm) / 8), given, extractable, usages)
+    return importKey(
+      'raw',
+      randomBytes(getSecretLength(algorithm) / 8),
+      rawAlgorithm,
+      extractable,
+      usages,
+    )
   const publicExponent = algorithm.publicExponent?.reduce((sum, byte) => 256 * sum + byte, 0)
   const key = generatePrivateKey(type, { ...algorithm, publicExponent })
   const selectUsages = (isPublic: boolean) =>
@@ -118,11 +124,11 @@ export function generateKey(given: unknown, extractable: boolean, usages: string
 export function importKey(
   format: string,
   data: unknown,
-  given: unknown,
+  rawAlgorithm: unknown,
   extractable: boolean,
   usages: string[],
 ): CryptoKey {
-  const algorithm = normalizeAlgorithm(given)
+  const algorithm = normalizeAlgorithm(rawAlgorithm)
   let key: node.KeyObject
   try {
     key = parseKey(format, data, algorithm)
@@ -174,6 +180,7 @@ export function exportKey(format: string, cryptoKey: CryptoKey): Buffer | object
   }
   if (key.type === 'private')
     throw new DOMException('A private key has no raw form', 'InvalidAccessError')
+  // 'BA' is the byte 4 in base64, which starts an uncompressed point.
   const parts = [jwk.k, jwk.y && 'BA', jwk.x, jwk.y]
   return Buffer.concat(parts.map((part) => Buffer.from(part ?? '', 'base64url')))
 }

@@ -1,3 +1,5 @@
+// `node:crypto` for simulated programs: its randomness comes from the seed of the run.
+
 import node from 'node:crypto'
 import { promisify as nodePromisify } from 'node:util'
 import {

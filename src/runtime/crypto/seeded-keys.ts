@@ -57,7 +57,7 @@ export interface KeyParameters {
   readonly publicExponent?: number | undefined
 }
 
-function refuse(feature: string): never {
+function abortNeedsEntropy(feature: string): never {
   return currentProcess().abortUnsupported(
     `${feature}, which draws from OpenSSL's entropy`,
     'use Ed25519, ECDSA on a NIST curve, RSA with PKCS #1 padding, or an HMAC',
@@ -67,7 +67,7 @@ function refuse(feature: string): never {
 export function findCurve(name: string | undefined): Curve {
   return (
     curves.find((curve) => curve.name === name || curve.opensslName === name) ??
-    refuse(`the curve ${name}`)
+    abortNeedsEntropy(`the curve ${name}`)
   )
 }
 
@@ -128,7 +128,7 @@ export function generatePrivateKey(type: string, parameters: KeyParameters): nod
     const { scalar, x, y } = drawPoint(curve)
     return importJwk({ kty: 'EC', crv: curve.name }, { x, y, d: toBytes(scalar, curve.size) })
   }
-  if (type !== 'rsa') return refuse(`a new key of type ${type}`)
+  if (type !== 'rsa') return abortNeedsEntropy(`a new key of type ${type}`)
   const { modulusLength = 2_048, publicExponent = 65_537 } = parameters
   const e = BigInt(publicExponent)
   const p = drawPrime(Math.ceil(modulusLength / 2), e)
@@ -149,10 +149,11 @@ export function sign(hash: string | null, data: Uint8Array, input: SigningKey): 
   const { padding, dsaEncoding } = Object(input)
   const type = key.asymmetricKeyType
   if (type === 'ec') return signWithEcdsa(hash ?? 'sha256', data, key, dsaEncoding !== 'ieee-p1363')
-  if (padding === node.constants.RSA_PKCS1_PSS_PADDING) return refuse('an RSA-PSS signature')
+  if (padding === node.constants.RSA_PKCS1_PSS_PADDING)
+    return abortNeedsEntropy('an RSA-PSS signature')
   return /^(ed\d+|rsa)$/.test(`${type}`)
     ? node.sign(hash, data, input)
-    : refuse(`a ${type} signature`)
+    : abortNeedsEntropy(`a ${type} signature`)
 }
 
 function signWithEcdsa(

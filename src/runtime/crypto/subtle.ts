@@ -24,8 +24,8 @@ const KEY_WRAP_IV = Buffer.alloc(8, 0xa6)
 const getHashName = ({ name }: { readonly name: string }) => name.replace('-', '').toLowerCase()
 
 /** Checks that a key is meant for an operation, and returns the operation's parameters. */
-function authorize(given: unknown, key: CryptoKey, usage: string): Algorithm {
-  const algorithm = normalizeAlgorithm(given)
+function authorize(requestedAlgorithm: unknown, key: CryptoKey, usage: string): Algorithm {
+  const algorithm = normalizeAlgorithm(requestedAlgorithm)
   if (key.algorithm.name !== algorithm.name || !key.usages.includes(usage))
     throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError')
   return { ...key.algorithm, ...algorithm }
@@ -47,7 +47,7 @@ function createSignature(algorithm: Algorithm, key: CryptoKey, data: BufferSourc
     : signWithSeed(hashName, viewBytes(data), input)
 }
 
-function transform(
+function encryptOrDecrypt(
   isEncrypting: boolean,
   algorithm: Algorithm,
   key: CryptoKey,
@@ -125,49 +125,64 @@ const operations = {
   generateKey,
   importKey,
   exportKey,
-  digest: (given: unknown, data: BufferSource) =>
+  digest: (requestedAlgorithm: unknown, data: BufferSource) =>
     node
-      .createHash(getHashName(normalizeAlgorithm(given)))
+      .createHash(getHashName(normalizeAlgorithm(requestedAlgorithm)))
       .update(viewBytes(data))
       .digest(),
-  sign: (given: unknown, key: CryptoKey, data: BufferSource) =>
-    createSignature(authorize(given, key, 'sign'), key, data),
-  verify(given: unknown, key: CryptoKey, signature: BufferSource, data: BufferSource): boolean {
-    const algorithm = authorize(given, key, 'verify')
+  sign: (requestedAlgorithm: unknown, key: CryptoKey, data: BufferSource) =>
+    createSignature(authorize(requestedAlgorithm, key, 'sign'), key, data),
+  verify(
+    requestedAlgorithm: unknown,
+    key: CryptoKey,
+    signature: BufferSource,
+    data: BufferSource,
+  ): boolean {
+    const algorithm = authorize(requestedAlgorithm, key, 'verify')
     if (algorithm.name === 'HMAC')
       return createSignature(algorithm, key, data).equals(viewBytes(signature))
     const { hashName, input } = getSignatureArgs(algorithm, key)
     return node.verify(hashName, viewBytes(data), input, viewBytes(signature))
   },
-  encrypt: (given: unknown, key: CryptoKey, data: BufferSource) =>
-    transform(true, authorize(given, key, 'encrypt'), key, viewBytes(data)),
-  decrypt: (given: unknown, key: CryptoKey, data: BufferSource) =>
-    transform(false, authorize(given, key, 'decrypt'), key, viewBytes(data)),
-  deriveBits: (given: unknown, key: CryptoKey, bits: number | null = null) =>
-    derive(authorize(given, key, 'deriveBits'), key, bits),
-  deriveKey(given: unknown, key: CryptoKey, target: unknown, ...rights: [boolean, string[]]) {
+  encrypt: (requestedAlgorithm: unknown, key: CryptoKey, data: BufferSource) =>
+    encryptOrDecrypt(true, authorize(requestedAlgorithm, key, 'encrypt'), key, viewBytes(data)),
+  decrypt: (requestedAlgorithm: unknown, key: CryptoKey, data: BufferSource) =>
+    encryptOrDecrypt(false, authorize(requestedAlgorithm, key, 'decrypt'), key, viewBytes(data)),
+  deriveBits: (requestedAlgorithm: unknown, key: CryptoKey, bits: number | null = null) =>
+    derive(authorize(requestedAlgorithm, key, 'deriveBits'), key, bits),
+  deriveKey(
+    requestedAlgorithm: unknown,
+    key: CryptoKey,
+    target: unknown,
+    ...access: [extractable: boolean, usages: string[]]
+  ) {
     const algorithm = normalizeAlgorithm(target)
     const bits = /^(AES|HMAC)/.test(algorithm.name) ? getSecretLength(algorithm) : null
     return importKey(
       'raw',
-      derive(authorize(given, key, 'deriveKey'), key, bits),
+      derive(authorize(requestedAlgorithm, key, 'deriveKey'), key, bits),
       target,
-      ...rights,
+      ...access,
     )
   },
-  wrapKey(format: string, key: CryptoKey, wrapper: CryptoKey, given: unknown): Buffer {
+  wrapKey(format: string, key: CryptoKey, wrapper: CryptoKey, requestedAlgorithm: unknown): Buffer {
     const exported = exportKey(format, key)
     const bytes = Buffer.isBuffer(exported) ? exported : Buffer.from(JSON.stringify(exported))
-    return transform(true, authorize(given, wrapper, 'wrapKey'), wrapper, bytes)
+    return encryptOrDecrypt(true, authorize(requestedAlgorithm, wrapper, 'wrapKey'), wrapper, bytes)
   },
   unwrapKey(
     format: string,
     data: BufferSource,
     wrapper: CryptoKey,
-    given: unknown,
+    requestedAlgorithm: unknown,
     ...target: [algorithm: unknown, extractable: boolean, usages: string[]]
   ): CryptoKey {
-    const bytes = transform(false, authorize(given, wrapper, 'unwrapKey'), wrapper, viewBytes(data))
+    const bytes = encryptOrDecrypt(
+      false,
+      authorize(requestedAlgorithm, wrapper, 'unwrapKey'),
+      wrapper,
+      viewBytes(data),
+    )
     return importKey(format, format === 'jwk' ? JSON.parse(String(bytes)) : bytes, ...target)
   },
 }

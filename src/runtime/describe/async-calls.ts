@@ -21,14 +21,14 @@ export interface AsyncCall {
 }
 
 /** What the async context holds. */
-interface Flow {
+interface CallContext {
   readonly call: AsyncCall | undefined
   /** The line of the user's code that started the current chain of callbacks. */
   readonly site: CallSite | undefined
 }
 
 /** Where an action of a program comes from. */
-export interface Origin extends Flow {
+export interface Origin extends CallContext {
   /** The package code that performed the action; absent if the user's code did. */
   readonly packageSite: CallSite | undefined
 }
@@ -50,27 +50,27 @@ export class AsyncCalls implements AsyncTracker {
   }
 
   track(coroutine: Coroutine, name: string): Coroutine {
-    const caller = this.flow?.call
+    const caller = this.callContext?.call
     const call: AsyncCall = { name, caller, waiting: null, number: 0, isConcurrent: false }
     const resume = (method: 'next' | 'throw') => (input: unknown) => {
-      const outer = this.flow
+      const outer = this.callContext
       let isSuspended = false
       if (method === 'throw') this.addAsyncFrame(input, call)
-      this.flow = { call, site: undefined }
+      this.callContext = { call, site: undefined }
       try {
         const step = coroutine[method](input)
         isSuspended = !step.done
         return step
       } finally {
         if (!isSuspended) this.unfinished.delete(call)
-        this.flow = outer
+        this.callContext = outer
       }
     }
     return { next: resume('next'), throw: resume('throw') } as Coroutine
   }
 
   noteAwait(): void {
-    const call = this.flow?.call
+    const call = this.callContext?.call
     const [site] = captureCallSites(this.image)
     if (call === undefined || site === undefined) return
     if (call.waiting === null) {
@@ -86,10 +86,10 @@ export class AsyncCalls implements AsyncTracker {
   /** Returns the origin of the running code. The callbacks that it schedules inherit it. */
   captureOrigin(): Origin {
     const sites = captureCallSites(this.image)
-    const call = this.flow?.call
+    const call = this.callContext?.call
     const site =
-      sites.find(({ isOwn }) => isOwn) ?? this.flow?.site ?? findOwnCall(call)?.waiting?.site
-    this.flow = { call, site }
+      sites.find(({ isOwn }) => isOwn) ?? this.callContext?.site ?? findOwnCall(call)?.waiting?.site
+    this.callContext = { call, site }
     // The first package frames are often wrappers, such as graceful-fs.
     const packageSites = sites[0]?.isOwn ? [] : sites.filter(({ isOwn }) => !isOwn)
     const packageSite = packageSites.find(({ source }) => !source.path.includes('graceful-fs'))
@@ -131,12 +131,12 @@ export class AsyncCalls implements AsyncTracker {
     this.asyncFrames.set(error, this.getAsyncFrames(error) + frame)
   }
 
-  private get flow(): Flow | undefined {
-    return jobs.context?.get(this) as Flow | undefined
+  private get callContext(): CallContext | undefined {
+    return jobs.context?.get(this) as CallContext | undefined
   }
 
-  private set flow(flow: Flow | undefined) {
-    jobs.context = new Map(jobs.context).set(this, flow)
+  private set callContext(callContext: CallContext | undefined) {
+    jobs.context = new Map(jobs.context).set(this, callContext)
   }
 }
 

@@ -1,3 +1,5 @@
+// Finds the places in a simulated program's source that are calling the runtime.
+
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { isInstalled } from '../../compiler/files.ts'

@@ -1,11 +1,11 @@
 import { type AsyncCalls, formatOrigin, type Origin } from './async-calls.ts'
 
-/** Refers to an event. `index`, its position in the journal, is set once the event has ended. */
+/** Refers to an event. `index`, its position in the run's event log, is set once it has ended. */
 export interface EventRef {
   index: number
 }
 
-/** Something that a program did or met, and the code that is responsible. */
+/** Something that a program did or that happened to it, and the code that is responsible. */
 export interface Action {
   readonly text: string
   readonly origin?: Origin | undefined
@@ -24,13 +24,13 @@ export class EventNotes {
   causes: Action[] = []
   /** What the program did in response. */
   effects: Action[] = []
-  /** Whether a reader needs the event even if it has no effects. */
+  /** Whether the explanation must show the event even if it has no effects. */
   isNotable = false
   /** Whether something went wrong, such as a broken connection or a lost write. */
   isAnomaly = false
   /** The earlier events that led to this one. */
   dependencies: EventRef[] = []
-  /** Stands for this event. */
+  /** The reference to this event. */
   current: EventRef = { index: -1 }
 
   captureOrigin(): Origin | undefined {

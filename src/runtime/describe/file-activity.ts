@@ -15,10 +15,10 @@ import {
 const LISTED_CHANGES_PER_END = 2
 
 /** Calls that only manage descriptors, and are shown only if they fail or change the disk. */
-const isPlumbing = /^(open|close|fstat|realpath)$/
+const DESCRIPTOR_CALLS = /^(open|close|fstat|realpath)$/
 
-/** Packages read their own files as they load, which explains nothing. */
-const isAboutProject = (call: string) => /^\w+\('(file:\/\/)?\/app\//.test(call)
+/** Such calls are omitted: packages read their own files under `/app` as they load. */
+const isOnProjectFile = (call: string) => /^\w+\('(file:\/\/)?\/app\//.test(call)
 
 /** Describes a node's `fs` calls, and what each crash did to their unsynced changes. */
 export class FileActivity {
@@ -26,7 +26,10 @@ export class FileActivity {
   private readonly paths = new Map<unknown, unknown>()
   private readonly inProgress = new Set<Action>()
   /** The call that made each change, and the time. */
-  private readonly authors = new WeakMap<object, { action: Action; at: Micros; event: EventRef }>()
+  private readonly changeOrigins = new WeakMap<
+    object,
+    { action: Action; at: Micros; event: EventRef }
+  >()
   /** The event that last changed each path, as `quotePath` formats it. */
   private readonly lastWriters = new Map<string, EventRef>()
   /** The call that is executing a step, and the number of changes that it has made. */
@@ -78,7 +81,7 @@ export class FileActivity {
           this.blockingSyncs.push({ action, endsAt: this.getTime() })
         if (name === 'open') paths.set(step.value, args[0])
         const truncates = name === 'open' && /^w/.test(String(args[1]))
-        if (call.changeCount > 0 || !(isPlumbing.test(name) || isAboutProject(text)))
+        if (call.changeCount > 0 || !(DESCRIPTOR_CALLS.test(name) || isOnProjectFile(text)))
           report(
             formatFileResult(name, args, step.value, this.getTime()) ||
               (truncates ? ' leaves the file empty' : isSync ? '' : ' completes'),
@@ -97,13 +100,13 @@ export class FileActivity {
   noteExistenceCheck(path: unknown, exists: boolean): void {
     this.notes.dependOn(this.lastWriters.get(quotePath(path)))
     const text = `existsSync(${quotePath(path)}) → ${exists}`
-    if (!isAboutProject(text)) this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
+    if (!isOnProjectFile(text)) this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
   }
 
   noteChange(change: ContentChange | NameChange, at: Micros): void {
     if (this.running === null) return
     this.running.changeCount++
-    this.authors.set(change, { action: this.running.action, at, event: this.notes.current })
+    this.changeOrigins.set(change, { action: this.running.action, at, event: this.notes.current })
   }
 
   /** Notes which of the unsynced changes to directories a crash has lost. */
@@ -122,15 +125,15 @@ export class FileActivity {
     pending: readonly ContentChange[],
     survivors: readonly ContentChange[],
   ): void {
-    const fates = pending.map((change) => findFate(change, survivors))
-    const firstLoss = fates.findIndex((fate) => fate !== 'kept')
+    const outcomes = pending.map((change) => findFate(change, survivors))
+    const firstLoss = outcomes.findIndex((outcome) => outcome !== 'kept')
     if (firstLoss < 0) return
-    this.notes.dependOn(this.authors.get(pending[firstLoss]!)?.event)
+    this.notes.dependOn(this.changeOrigins.get(pending[firstLoss]!)?.event)
     this.noteLossAt(file.path)
     const verbs = { kept: 'but kept the later', torn: 'kept only a part of the', lost: 'lost the' }
     const lines = pending.slice(firstLoss).map((change, index) => {
       const kind = 'size' in change ? 'truncation' : 'data'
-      return `${verbs[fates[firstLoss + index]!]} unsynced ${kind} of ${this.formatChange(change)}`
+      return `${verbs[outcomes[firstLoss + index]!]} unsynced ${kind} of ${this.formatChange(change)}`
     })
     this.addAbridged(lines)
     this.notes.addEffect({ text: formatDurableContents(file.path, file.inode) })
@@ -152,7 +155,7 @@ export class FileActivity {
     return [...this.inProgress].map(formatAction)
   }
 
-  /** A crash that loses a change to a path is its latest writer. */
+  /** Records the crash as the last event that changed the path, so later reads depend on it. */
   private noteLossAt(path: string): void {
     const { notes, lastWriters } = this
     notes.isAnomaly = true
@@ -161,9 +164,9 @@ export class FileActivity {
   }
 
   private formatChange(change: object): string {
-    const author = this.authors.get(change)
-    if (author === undefined) return 'an earlier call'
-    const { action, at } = author
+    const changeOrigin = this.changeOrigins.get(change)
+    if (changeOrigin === undefined) return 'an earlier call'
+    const { action, at } = changeOrigin
     return formatAction({ ...action, text: `${action.text} at ${formatTime(at)}` })
   }
 

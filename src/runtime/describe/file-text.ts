@@ -6,10 +6,11 @@ import { epoch } from '../epoch.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
 import { toLatin1 } from '../sockets/packets.ts'
 
+/** File data is shown up to this many bytes. */
 const DATA_LENGTH_MAX = 40
 
-const takesTwoPaths = /^(rename|copyFile|cp|link|symlink)$/
-const takesData = /^(write|writeFile|appendFile)$/
+const TWO_PATH_CALLS = /^(rename|copyFile|cp|link|symlink)$/
+const DATA_CALLS = /^(write|writeFile|appendFile)$/
 
 const quoteData = (data: string | ArrayBufferView) => quoteBytes(toLatin1(data), DATA_LENGTH_MAX)
 
@@ -25,7 +26,7 @@ export function listTouchedPaths(
   paths: ReadonlyMap<unknown, unknown>,
 ): string[] {
   const first = paths.get(Object(file).fd ?? file) ?? file
-  return (takesTwoPaths.test(name) ? [first, second] : [first]).map(quotePath)
+  return (TWO_PATH_CALLS.test(name) ? [first, second] : [first]).map(quotePath)
 }
 
 /**
@@ -41,7 +42,7 @@ export function formatFileCall(
   const shown = listTouchedPaths(name, args, paths)
   if (name === 'open' && typeof second === 'string') shown.push(`'${second}'`)
   else if (name.endsWith('truncate')) shown.push(`${second ?? 0}`)
-  else if (takesData.test(name) && (typeof second === 'string' || ArrayBuffer.isView(second)))
+  else if (DATA_CALLS.test(name) && (typeof second === 'string' || ArrayBuffer.isView(second)))
     shown.push(quoteData(second))
   const position = name === 'write' && typeof second === 'string' ? args[2] : args[4]
   if (typeof position === 'number' && position >= 0) shown.push(`at ${position}`)
@@ -86,10 +87,10 @@ export function findFate(
   const { buffer, byteOffset, length } = change.bytes
   const isPart = ({ buffer: other, byteOffset: start }: Uint8Array) =>
     other === buffer && start >= byteOffset && start < byteOffset + length
-  const keptLength = survivors
+  const survivingLength = survivors
     .flatMap((part) => ('bytes' in part && isPart(part.bytes) ? part.bytes.length : []))
     .reduce((sum, partLength) => sum + partLength, 0)
-  return keptLength === 0 ? 'lost' : keptLength < length ? 'torn' : 'kept'
+  return survivingLength === 0 ? 'lost' : survivingLength < length ? 'torn' : 'kept'
 }
 
 /** Formats the contents of a file after a crash. */

@@ -1,4 +1,4 @@
-// Explains a Node.js program's events in its own terms. A describer exists only in the run that
+// Describes a Node.js program's events as calls and requests. A describer exists only in a run that
 // `explain` annotates. The runtime reports to it, and it never calls back into the program or draws
 // a random number, so it cannot change the run.
 
@@ -35,10 +35,11 @@ export class ProgramDescriber implements EventDescriber {
   )
   readonly sockets = new SocketActivity(this.notes)
   private readonly instance: NodeInstance
-  /** The code that changed the exposed state in this event. */
-  private exposer: Origin | undefined
+  /** The code that first called `lightcone/probe` in this event, for example to expose state. */
+  private probeOrigin: Origin | undefined
   /** The latest event in which each async call did something that is shown. */
   private readonly lastSteps = new WeakMap<AsyncCall, EventRef>()
+  /** The events in which something went wrong, such as a broken connection or a lost write. */
   private readonly anomalies: EventRef[] = []
 
   constructor(instance: NodeInstance) {
@@ -56,7 +57,7 @@ export class ProgramDescriber implements EventDescriber {
     return this.notes.calls
   }
 
-  /** The exit itself is a note in the trace, as is the program's output. */
+  /** Adds no text, because the trace already records the exit. */
   noteProcessEnd(isFailure: boolean): void {
     this.notes.isNotable = true
     this.notes.isAnomaly ||= isFailure
@@ -75,7 +76,7 @@ export class ProgramDescriber implements EventDescriber {
   /** Notes a call of `lightcone/probe` that properties can see. */
   noteProbeCall(): void {
     this.notes.isNotable = true
-    this.exposer ??= this.notes.captureOrigin()
+    this.probeOrigin ??= this.notes.captureOrigin()
   }
 
   describe({
@@ -85,21 +86,22 @@ export class ProgramDescriber implements EventDescriber {
     detail,
   }: Parameters<EventDescriber['describe']>[0]): EventDescription {
     if (kind === 'lost') return this.describeLoss(Object(detail).message, peer)
-    const { notes, exposer } = this
+    const { notes, probeOrigin } = this
     if (kind === 'crash')
       for (const call of this.forgetProcess()) notes.addEffect({ text: `interrupts ${call}` })
     const { causes, effects, isNotable, isAnomaly, current } = notes
     const isLifecycle = kind === 'boot' || kind === 'crash'
     const cause = isLifecycle ? undefined : causes.shift()
-    const origin = cause?.origin ?? exposer
-    const isRoutine = !isLifecycle && !isNotable && effects.length === 0 && isPlumbing(kind, detail)
+    const origin = cause?.origin ?? probeOrigin
+    const isRoutine =
+      !isLifecycle && !isNotable && effects.length === 0 && isRuntimeEvent(kind, detail)
     if (!isRoutine)
-      this.linkToEarlierSteps([origin, exposer, ...effects.map(({ origin }) => origin)])
+      this.linkToEarlierSteps([origin, probeOrigin, ...effects.map(({ origin }) => origin)])
     current.index = index
     if (isAnomaly) this.anomalies.push(current)
     const dependsOn = notes.dependencies.map((event) => event.index)
     notes.clear()
-    this.exposer = undefined
+    this.probeOrigin = undefined
     const fallback = detail === 'restart' ? 'is restarted by its supervisor' : 'continues'
     const text = cause?.text ?? (kind === 'timeout' ? fallback : undefined)
     const site = origin?.site ?? origin?.packageSite
@@ -163,7 +165,7 @@ export class ProgramDescriber implements EventDescriber {
   }
 
   private describeLoss(packet: Packet | null, peer: string | null): EventDescription {
-    if (packet === null || !isPlumbing('deliver', packet)) return {}
+    if (packet === null || !isRuntimeEvent('deliver', packet)) return {}
     const { id } = this.instance
     if (packet.type === 'DATA' || packet.type === 'UDP')
       return { text: `${id} never gets ${formatTcpData(packet.bytes)} from ${peer}` }
@@ -173,7 +175,7 @@ export class ProgramDescriber implements EventDescriber {
 }
 
 /** Whether an event is one of the runtime's own, as opposed to a signal or an adapter's message. */
-function isPlumbing(kind: string, detail: unknown): boolean {
+function isRuntimeEvent(kind: string, detail: unknown): boolean {
   if (kind === 'timeout') return detail !== 'restart' && detail !== 'signal'
   return /^(SYN|ACCEPT|DATA|WINDOW|KEEPALIVE|FIN|RST|UDP|disconnected)$/.test(Object(detail).type)
 }

@@ -5,7 +5,7 @@ import type { Origin } from './async-calls.ts'
 import type { EventNotes, EventRef } from './event-notes.ts'
 
 /** One TCP connection, as one of its ends sees it. */
-interface Conversation {
+interface ConnectionState {
   /** Such as `connection #2 to server:8080`. */
   readonly name: string
   readonly isOutgoing: boolean
@@ -20,7 +20,7 @@ interface Conversation {
 /** Describes a node's network traffic as requests, responses and broken connections. */
 export class SocketActivity {
   private readonly notes: EventNotes
-  private readonly conversations = new Map<Connection, Conversation>()
+  private readonly connectionStates = new Map<Connection, ConnectionState>()
   /** The code that first wrote to each connection since it last sent data. */
   private readonly writers = new Map<Connection, Origin | undefined>()
 
@@ -35,7 +35,7 @@ export class SocketActivity {
 
   noteSent(packet: Packet, peer: NodeId, connection: Connection): void {
     const { notes } = this
-    const conversation = this.conversations.get(connection)
+    const tracked = this.connectionStates.get(connection)
     if (packet.type === 'SYN') {
       const { name } = this.open(connection, `to ${peer}:${packet.port}`, true)
       notes.addEffect({ text: `opens ${name}`, origin: notes.captureOrigin() })
@@ -43,45 +43,46 @@ export class SocketActivity {
       const text = `sends a datagram ${formatTcpData(packet.bytes)} to ${peer}:${packet.port}`
       notes.addEffect({ text, origin: notes.captureOrigin() })
     } else if (packet.type === 'DATA') {
-      const text = `sends ${peer} ${formatData(packet.bytes, conversation)}`
+      const text = `sends ${peer} ${formatData(packet.bytes, tracked)}`
       notes.addEffect({ text, origin: this.writers.get(connection) })
       this.writers.delete(connection)
-      if (conversation) conversation.lastSend = notes.current
+      if (tracked) tracked.lastSend = notes.current
     }
   }
 
   /** Notes that the program has closed its end. */
   noteClosed(connection: Connection): void {
-    const conversation = this.conversations.get(connection)
-    this.conversations.delete(connection)
-    if (conversation === undefined || isIdleHttp(conversation)) return
-    this.notes.isAnomaly ||= conversation.requests.length > 0
-    const text = `closes ${conversation.name}${formatUnanswered(conversation)}`
+    const tracked = this.connectionStates.get(connection)
+    this.connectionStates.delete(connection)
+    if (tracked === undefined || isIdleHttp(tracked)) return
+    this.notes.isAnomaly ||= tracked.requests.length > 0
+    const text = `closes ${tracked.name}${formatUnanswered(tracked)}`
     this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
   }
 
   noteReceived(packet: Packet, peer: NodeId, connection: Connection): void {
     const { notes } = this
-    const conversation = this.conversations.get(connection)
+    const tracked = this.connectionStates.get(connection)
     if (packet.type === 'SYN') {
       const { name } = this.open(connection, `from ${peer}`, false)
       notes.addCause({ text: `gets ${name} on port ${packet.port}` }, false)
     } else if (packet.type === 'UDP')
       notes.addCause({ text: `gets a datagram ${formatTcpData(packet.bytes)} from ${peer}` })
     else if (packet.type === 'DATA')
-      notes.addCause({ text: `gets ${formatData(packet.bytes, conversation)} from ${peer}` })
-    else if (conversation === undefined) return
+      notes.addCause({ text: `gets ${formatData(packet.bytes, tracked)} from ${peer}` })
+    else if (tracked === undefined) return
     else if (packet.type === 'ACCEPT') {
-      conversation.isEstablished = true
-      notes.addCause({ text: `has established ${conversation.name}` }, false)
+      tracked.isEstablished = true
+      notes.addCause({ text: `has established ${tracked.name}` }, false)
     } else if (packet.type === 'FIN' || packet.type === 'RST' || packet.type === 'disconnected') {
-      this.conversations.delete(connection)
-      const ending = formatEnding(packet, conversation, peer)
-      const text = `loses ${conversation.name}: ${ending}${formatUnanswered(conversation)}`
-      const isBroken = ending.endsWith(')') || conversation.requests.length > 0
+      this.connectionStates.delete(connection)
+      const ending = formatEnding(packet, tracked, peer)
+      const text = `loses ${tracked.name}: ${ending}${formatUnanswered(tracked)}`
+      // Only endings with an error code, such as `(ECONNRESET)`, end in a parenthesis.
+      const isBroken = ending.endsWith(')') || tracked.requests.length > 0
       notes.isAnomaly ||= isBroken
-      notes.dependOn(conversation.lastSend)
-      notes.addCause({ text }, isBroken || !isIdleHttp(conversation))
+      notes.dependOn(tracked.lastSend)
+      notes.addCause({ text }, isBroken || !isIdleHttp(tracked))
     }
   }
 
@@ -92,12 +93,12 @@ export class SocketActivity {
 
   /** Notes a refused connection, which the program never saw. */
   noteRefused(connection: Connection): void {
-    this.conversations.delete(connection)
+    this.connectionStates.delete(connection)
   }
 
   /** Lists the HTTP requests, sent or received, that have no response yet. */
   listUnanswered(): string[] {
-    return [...this.conversations.values()].flatMap(({ requests, name, isOutgoing }) =>
+    return [...this.connectionStates.values()].flatMap(({ requests, name, isOutgoing }) =>
       requests.map(
         (request) => `${isOutgoing ? 'the' : 'its own'} response to ${request} on ${name}`,
       ),
@@ -106,50 +107,50 @@ export class SocketActivity {
 
   /** Forgets the connections of a process that has ended. */
   clear(): void {
-    this.conversations.clear()
+    this.connectionStates.clear()
     this.writers.clear()
   }
 
-  private open(connection: Connection, direction: string, isOutgoing: boolean): Conversation {
+  private open(connection: Connection, direction: string, isOutgoing: boolean): ConnectionState {
     const name = `connection #${/\d+$/.exec(connection)?.[0]} ${direction}`
-    const conversation = {
+    const tracked = {
       name,
       isOutgoing,
       isEstablished: !isOutgoing,
       isHttp: false,
       requests: [],
     }
-    this.conversations.set(connection, conversation)
-    return conversation
+    this.connectionStates.set(connection, tracked)
+    return tracked
   }
 }
 
 /** Formats data, and pairs each HTTP response with its request. */
-function formatData(bytes: string, conversation: Conversation | undefined): string {
+function formatData(bytes: string, tracked: ConnectionState | undefined): string {
   const text = formatTcpData(bytes)
-  if (conversation === undefined) return text
+  if (tracked === undefined) return text
   const [request, status] = [findRequestLine(bytes), findStatusLine(bytes)]
   if (request !== undefined) {
-    conversation.isHttp = true
-    conversation.requests.push(request.length > 40 ? `${request.slice(0, 40)}…` : request)
+    tracked.isHttp = true
+    tracked.requests.push(request.length > 40 ? `${request.slice(0, 40)}…` : request)
   }
   if (status === undefined || status.startsWith('100')) return text
   // After status 101 the connection carries another protocol.
-  conversation.isHttp = !status.startsWith('101')
-  const answered = conversation.requests.shift()
+  tracked.isHttp = !status.startsWith('101')
+  const answered = tracked.requests.shift()
   return answered === undefined ? text : `${text} for ${answered}`
 }
 
-/** HTTP connections come and go between requests, which no reader needs to see. */
-function isIdleHttp({ isHttp, requests }: Conversation): boolean {
+/** Closing an HTTP connection between requests is routine, so explanations omit it. */
+function isIdleHttp({ isHttp, requests }: ConnectionState): boolean {
   return isHttp && requests.length === 0
 }
 
-function formatUnanswered({ requests }: Conversation): string {
+function formatUnanswered({ requests }: ConnectionState): string {
   return requests.length === 0 ? '' : `, with no response to ${requests.join(', ')}`
 }
 
-function formatEnding(packet: Packet, { isEstablished }: Conversation, peer: NodeId): string {
+function formatEnding(packet: Packet, { isEstablished }: ConnectionState, peer: NodeId): string {
   const reason = packet.type === 'disconnected' ? packet.reason : packet.type
   if (reason === 'timed out') return 'nothing got through in time (ETIMEDOUT)'
   if (!isEstablished) return `${peer} did not accept it (ECONNREFUSED)`

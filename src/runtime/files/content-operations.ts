@@ -1,3 +1,6 @@
+// The `fs` operations on file contents. Each is a generator that yields the kind of disk I/O that
+// it waits for.
+
 import { constants } from 'node:fs'
 import { getOutput } from '../builtins/standard-streams.ts'
 import { toBuffer } from '../sockets/packets.ts'

@@ -15,6 +15,7 @@ export function drawSurvivingContents(
   onTornWrite: () => void,
 ): ContentChange[] {
   const { random } = disk
+  // A random draw decides whether the disk reordered the writes.
   if (disk.drawReordering()) return drawReordered(pending, random)
   if (!disk.faults.has('torn-write')) return pending.slice(0, random.int(0, pending.length))
   onTornWrite()
@@ -57,9 +58,9 @@ export function drawSurvivingNames(
 }
 
 /**
- * Returns a function that takes directory changes, newest first, and tells which must be durable:
- * those to `directories`, those that it is told are durable, and the earlier changes to any
- * directory that a durable change touches.
+ * Returns a predicate, to be called with directory changes from newest to oldest, that says whether
+ * a change must be durable. It must if it touches one of `directories`, if `isDurable` is set, or
+ * if it touches a directory that a later durable change also touches.
  */
 export function trackRequiredChanges(
   directories: readonly Inode[],

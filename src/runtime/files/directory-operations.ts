@@ -65,6 +65,7 @@ function runLater(work: () => unknown, callback: Callback | undefined): unknown 
 }
 
 function* opendir(path: Path, options?: { readonly recursive?: boolean }): IoSteps<Dir> {
+  // Each `yield` waits for one simulated disk operation of that kind.
   yield 'read'
   getOpenFiles().resolveDirectory(path, 'opendir')
   const recursive = options?.recursive === true

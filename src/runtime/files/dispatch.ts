@@ -1,3 +1,5 @@
+// Runs `fs` operations in their synchronous, callback or promise form, with simulated disk latency.
+
 import type { Micros } from '../../kernel/time.ts'
 import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
@@ -40,7 +42,10 @@ function sampleLatency(ioKind: 'read' | 'write' | 'fsync'): Micros {
   return host.environment.storage[ioKind] || host.disk.random.int(...launch.diskLatency)
 }
 
-/** Tells guided runs about an operation. A file that is given by its descriptor has no name. */
+/**
+ * Reports an operation to guided runs, which time their faults by observing the nodes. A file that
+ * is given by its descriptor has no name.
+ */
 function recordOperation(name: string, [file]: unknown[]): void {
   currentProcess().host.disk.recordOperation(name, typeof file === 'string' ? file : '')
 }

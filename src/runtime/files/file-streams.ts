@@ -1,3 +1,5 @@
+// `fs.ReadStream` and `fs.WriteStream` on the simulated disk.
+
 import type { Duplex } from 'node:stream'
 import { inherits } from 'node:util'
 import type { Callback } from '../builtins/callbacks.ts'

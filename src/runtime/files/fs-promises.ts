@@ -1,3 +1,5 @@
+// `node:fs/promises` on the simulated disk.
+
 import { EventEmitter } from '../builtins/events.ts'
 import { Interface } from '../builtins/readline.ts'
 import { consumers } from '../builtins/streams.ts'
@@ -72,6 +74,7 @@ class FileHandle extends EventEmitter {
   }
 }
 
+// All processes use this class, so a program's changes to it must be tracked and reverted.
 share(FileHandle)
 
 const pathOperationNames = Object.keys(fsOperations).filter(

@@ -8,6 +8,7 @@ import { watch } from './file-watcher.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
 import { Dirent, Stats } from './stats.ts'
 
+/** Returns the synchronous and callback forms of an `fs` operation, with their export names. */
 function createExports(name: string): [string, unknown][] {
   const syncForm = (...args: unknown[]) => callSync(name, args)
   const callbackForm = (...args: unknown[]) => {

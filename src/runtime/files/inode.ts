@@ -1,3 +1,5 @@
+// The inodes of the simulated file system, and the changes to their contents and entries.
+
 import type { FileWrite } from '../../storage/page-write-back.ts'
 import { UnsyncedChanges } from './unsynced-changes.ts'
 

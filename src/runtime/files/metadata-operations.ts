@@ -1,3 +1,5 @@
+// The `fs` operations on directories, links and file attributes.
+
 import { posix } from 'node:path'
 import { currentProcess } from '../emulated-process.ts'
 import { createCodedError, createFileError } from '../system-error.ts'
@@ -118,6 +120,7 @@ function createAttributeSetters<Args extends unknown[]>(
   }
 }
 
+/** Converts a `Date`, or a Unix time in seconds, to ms. */
 const toMillis = (time: Time) => (typeof time === 'object' ? time.getTime() : time * 1_000)
 
 /** The `fs` operations that change directories and attributes. */

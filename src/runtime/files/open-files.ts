@@ -24,7 +24,7 @@ const FLAG_LETTERS: Record<string, number> = {
   '+': O_RDWR,
 }
 
-/** Indexed by file descriptor. */
+/** The paths of the standard streams, indexed by file descriptor. */
 const devices = ['/dev/stdin', '/dev/stdout', '/dev/stderr']
 
 function parseFlags(flags: string | number): number {
@@ -46,7 +46,7 @@ export function pathToString(path: Path): string {
   return String(path)
 }
 
-/** A process's working directory and file descriptor table. */
+/** A process's working directory and file descriptor table. `volume` is its node's file system. */
 class OpenFiles {
   cwd = home
   readonly volume: Volume

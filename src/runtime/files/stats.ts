@@ -1,3 +1,5 @@
+// `fs.Stats` and `fs.Dirent` for the simulated file system.
+
 import { createDate } from '../builtins/clocks.ts'
 import type { Inode } from './inode.ts'
 

@@ -21,7 +21,7 @@ export interface PendingChange<Change> {
 
 /**
  * A queue of changes that are not yet known to be durable. They are applied to the durable state in
- * order, each once its time has come.
+ * order, each at its time `durableAt`.
  */
 export class UnsyncedChanges<Change> {
   private queue: QueuedChange<Change>[] = []
@@ -39,6 +39,7 @@ export class UnsyncedChanges<Change> {
     return this.appliedCount === this.queue.length
   }
 
+  /** @param at when the change was made: `now` plus the time of preceding blocking calls */
   add(now: Micros, at: Micros, change: Change): void {
     this.applyDurable(now)
     this.queue.push({ change, at, durableAt: at + writeBackDelay })
@@ -63,7 +64,7 @@ export class UnsyncedChanges<Change> {
     while (!this.isEmpty && this.queue.at(-1)!.durableAt > at) this.queue.pop()
   }
 
-  /** Empties the queue at a crash, and returns the changes whose fate is open, oldest first. */
+  /** Empties the queue at a crash, and returns the changes that may be lost, oldest first. */
   takePending(now: Micros): PendingChange<Change>[] {
     this.applyDurable(now)
     const pending = this.queue.slice(this.appliedCount).filter(({ at }) => at <= now)

@@ -26,7 +26,7 @@ import { UnsyncedChanges } from './unsynced-changes.ts'
 /** The initial working directory of a process. */
 export const home = '/data'
 
-/** Is told of each change that the node's current process makes. */
+/** Is notified of each change that the node's current process makes. */
 export interface VolumeWatcher {
   onContentChange(inode: Inode): void
   /** @param previous the inode that had the name before */
@@ -58,7 +58,7 @@ export class Volume implements MountedFileSystem {
   /** @param followsLink whether to follow a symbolic link in the last path component */
   locate(path: string, followsLink: boolean, symlinkDepth = 0): Entry | ErrorCode {
     if (symlinkDepth > MAX_SYMLINK_DEPTH) return 'ELOOP'
-    const root = this.rootInode ?? this.format()
+    const root = this.rootInode ?? this.createRoot()
     if (this.packageFolders.size > 0) this.mountPackagesAt(root, path)
     const names = path.split('/').filter((name) => name !== '')
     let entry: Entry = { directory: root, name: '', inode: root, path }
@@ -218,7 +218,7 @@ export class Volume implements MountedFileSystem {
   }
 
   /** Creates the root directory and the initial files. */
-  private format(): Inode {
+  private createRoot(): Inode {
     const root = new Inode('directory', ++this.inodeCount, epoch)
     this.rootInode = root
     for (const folder of [home, '/tmp']) this.install(root, folder.slice(1), 'directory')

@@ -73,22 +73,22 @@ export class Agent extends EventEmitter {
   }
 
   get sockets(): object {
-    return this.#lists('sockets')
+    return this.#getListsByOrigin('sockets')
   }
 
   get freeSockets(): object {
-    return this.#lists('freeSockets')
+    return this.#getListsByOrigin('freeSockets')
   }
 
   get requests(): object {
-    return this.#lists('requests')
+    return this.#getListsByOrigin('requests')
   }
 
   getName({ host, port, localAddress, socketPath }: Destination = {}): string {
     return `${host || 'localhost'}:${port || ''}:${localAddress || ''}${socketPath ? `:${socketPath}` : ''}`
   }
 
-  createConnection(options: SocketOptions, _created?: SocketCallback): Socket | undefined {
+  createConnection(options: SocketOptions, _onCreated?: SocketCallback): Socket | undefined {
     return connect(options)
   }
 
@@ -145,7 +145,7 @@ export class Agent extends EventEmitter {
       for (const socket of [...freeSockets, ...sockets]) socket.destroy()
   }
 
-  #lists(which: Exclude<keyof Pool, 'options'>): object {
+  #getListsByOrigin(which: Exclude<keyof Pool, 'options'>): object {
     const lists = Object.create(null)
     for (const [name, pool] of this.#pools) if (pool[which].length > 0) lists[name] = pool[which]
     return lists
@@ -170,7 +170,7 @@ export class Agent extends EventEmitter {
   }
 
   #adopt(socket: Socket, pool: Pool): void {
-    const forget = () => {
+    const removeFromPool = () => {
       for (const [name, listener] of listeners) socket.off(name, listener)
       remove(pool.sockets, socket)
       remove(pool.freeSockets, socket)
@@ -187,8 +187,8 @@ export class Agent extends EventEmitter {
     }
     const listeners = Object.entries({
       free,
-      close: forget,
-      agentRemove: forget,
+      close: removeFromPool,
+      agentRemove: removeFromPool,
       error: dropIfFree,
       timeout: dropIfFree,
     })

@@ -1,3 +1,5 @@
+// `Request` and `Response` of the Fetch API.
+
 import type { ReadableStream } from 'node:stream/web'
 import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
 import { consumers, toWeb } from '../builtins/streams.ts'

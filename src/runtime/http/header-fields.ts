@@ -8,7 +8,9 @@ export interface HeaderFields {
   /** Alternating names and values, as received. */
   readonly raw: readonly string[]
   readonly headers: Readonly<HeadersByName>
+  /** The Content-Length, if given. */
   readonly length: number | null
+  /** The final Transfer-Encoding. */
   readonly coding: 'none' | 'chunked' | 'other'
   readonly connection: 'close' | 'keep-alive' | null
   /** The sender's keep-alive timeout for idle connections. */

@@ -59,19 +59,19 @@ export class IncomingMessage extends stream.Readable {
   _dump(): void {
     if (this._consuming || this.readableDidRead) return
     this._dumped = true
-    if (this.#isIgnored) jobs.ticks.push(IncomingMessage.#drop, this)
+    if (this.#isCompleteAndUnobserved) jobs.ticks.push(IncomingMessage.#drop, this)
     else this.resume()
   }
 
   /** Ends a message that has no listeners in one tick instead of the stream's five. */
   static #drop(message: IncomingMessage): void {
     const state = getReadableState(message)
-    if (message.#isIgnored)
+    if (message.#isCompleteAndUnobserved)
       state.endEmitted = state.destroyed = state.closed = state.closeEmitted = true
     else message.resume()
   }
 
-  get #isIgnored(): boolean {
+  get #isCompleteAndUnobserved(): boolean {
     return this.complete && this._eventsCount === 0 && this.readableLength === 0
   }
 
@@ -101,6 +101,7 @@ function getReadableState(message: IncomingMessage): Record<string, boolean> {
   return (message as unknown as { _readableState: Record<string, boolean> })._readableState
 }
 
+/** Copies a parsed start line and headers into a message. */
 export function applyHead(
   message: IncomingMessage,
   { fields, method, url, status, reason, version }: MessageHead,

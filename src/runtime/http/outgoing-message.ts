@@ -134,6 +134,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     if (this.writableNeedDrain && !socket.writableNeedDrain) this._drained()
   }
 
+  /** Called when the socket can take more data. Emits `drain` if a write has returned false. */
   _drained(): void {
     if (!this.writableNeedDrain || this.finished) return
     this.writableNeedDrain = false
@@ -147,6 +148,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   /**
+   * Builds the start line and headers, and stores them in `_header`.
    * @param needsFraming whether to add Content-Length or Transfer-Encoding if neither is set
    * @param keepAlive the header lines to add for a persistent connection
    */

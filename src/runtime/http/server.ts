@@ -34,7 +34,7 @@ export class HttpServer extends Server {
   requestTimeout: number
   readonly _options: ServerOptions
   readonly #serverConnections = new Set<ServerConnection>()
-  /** The creation time on the process's monotonic clock, in µs. */
+  /** The creation time on the process's monotonic clock (`steadyNow`), in µs. */
   readonly #createdAt = currentProcess().steadyNow
 
   constructor(optionsOrListener?: ServerOptions | Listener, listener?: Listener) {
@@ -99,7 +99,7 @@ export class ServerConnection {
   private isKeptAlive = false
   /** Start time of the request that is still being received. */
   private requestStartedAt: Micros | null = null
-  private deadline: Task | null = null
+  private requestTimeoutTask: Task | null = null
   private readonly listeners = Object.entries({
     data: (bytes: Buffer) => this.read(bytes.toString('latin1')),
     drain: () => this.responses[0]?._drained(),
@@ -151,9 +151,9 @@ export class ServerConnection {
     const limit =
       (this.request?.complete !== false && server.headersTimeout) || server.requestTimeout
     this.requestStartedAt ??= owner.steadyNow
-    owner.tasks.cancel(this.deadline)
+    owner.tasks.cancel(this.requestTimeoutTask)
     if (limit > 0)
-      this.deadline = owner.schedule(
+      this.requestTimeoutTask = owner.schedule(
         'timer',
         server._checkAfter(this.requestStartedAt + limit * 1_000) - owner.steadyNow,
         () => {
@@ -165,7 +165,7 @@ export class ServerConnection {
 
   private clearRequestTimeout(): void {
     this.requestStartedAt = null
-    this.owner.tasks.cancel(this.deadline)
+    this.owner.tasks.cancel(this.requestTimeoutTask)
   }
 
   private onRequestHead(head: MessageHead): void {

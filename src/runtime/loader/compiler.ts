@@ -1,6 +1,6 @@
 // Turns a file of a Node.js program into a function. TypeScript and ES modules go through the
-// compiler first. All code is then lowered, so that it uses the globals and the event loop of its
-// emulated process.
+// compiler first. All code is then lowered (rewritten), so that it uses the globals and the event
+// loop of its emulated process.
 import { readdirSync, readFileSync } from 'node:fs'
 import inspector from 'node:inspector'
 import { join } from 'node:path'

@@ -40,9 +40,10 @@ interface ImportResult {
 
 /** What a set of modules runs in. */
 export interface ModuleEnvironment {
+  /** The project's files, as the program sees them under `/app`. */
   readonly image: ProjectImage
   readonly global: object
-  /** The helpers that lowered code calls. */
+  /** The helpers that code calls once the loader has rewritten it for the emulated process. */
   readonly runtime: object
   /** Returns a built-in module, or `undefined` for any other specifier. */
   getBuiltin(specifier: string): unknown

@@ -1,3 +1,5 @@
+// Maps a project's real files to the virtual paths that programs see, and compiles them on demand.
+
 import { statSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, join, posix, relative } from 'node:path'
@@ -128,7 +130,7 @@ export class ProjectImage {
 
   /**
    * Returns the image of the package that contains `file`. If any file has changed, creates a new
-   * image, because a thread may outlive many saves. Existing scenarios keep their old image.
+   * image, because a thread may outlive many edits. Existing scenarios keep their old image.
    */
   static forFile(file: string): ProjectImage {
     const root = findFolderWith('package.json', file) ?? dirname(file)
@@ -201,10 +203,12 @@ export function precompile(entry: SourceFile): SourceFile[] {
     } catch (error) {
       if (!source.virtualPath.includes('/node_modules/')) throw error
     }
-  const blocked = findAsyncModules(compiled).filter((source) => !source.compiled.isModule)
-  if (blocked.length === 0) return compiled
+  const asyncCommonJsFiles = findAsyncModules(compiled).filter(
+    (source) => !source.compiled.isModule,
+  )
+  if (asyncCommonJsFiles.length === 0) return compiled
   // CommonJS cannot await an import, so compile these files as ES modules, as Node would run them.
-  for (const source of blocked) source.compileAsModule()
+  for (const source of asyncCommonJsFiles) source.compileAsModule()
   return precompile(entry)
 }
 

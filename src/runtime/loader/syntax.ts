@@ -1,3 +1,5 @@
+// Traversal and scope analysis of ESTree syntax trees.
+
 type ChildField =
   | 'argument'
   | 'body'

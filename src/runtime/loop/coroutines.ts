@@ -1,3 +1,5 @@
+// Runs async functions and async generators on the emulated promises.
+
 import { jobs } from './jobs.ts'
 import {
   createPendingPromise,
@@ -21,7 +23,9 @@ type IteratorMethods = Partial<Record<IteratorMethod, (value?: unknown) => unkno
 export const asyncFunctionPrototype: object = Object.create(Object.getPrototypeOf(async () => {}))
 const asyncGeneratorFunctionPrototype = Object.getPrototypeOf(async function* () {})
 
-/** Returns the coroutine itself, except while a failure is explained. */
+/**
+ * While a failure is explained, wraps a coroutine to record its calls; otherwise returns it as is.
+ */
 export function track(coroutine: Coroutine, name: string): Coroutine {
   return jobs.tracker === null ? coroutine : jobs.tracker.track(coroutine, name)
 }
@@ -248,9 +252,9 @@ export const coroutines = {
     jobs.tracker?.noteAwait()
     return value
   },
-  /** Replaces the lowered method `home[name]` with an async function. */
-  method(home: Record<string, unknown>, name: string, isGenerator: boolean): void {
-    home[name] = wrap(home[name] as Body, isGenerator)
+  /** Replaces the lowered method `target[name]` with an async function. */
+  method(target: Record<string, unknown>, name: string, isGenerator: boolean): void {
+    target[name] = wrap(target[name] as Body, isGenerator)
   },
   /**
    * Returns a prototype that makes `super` in a wrapper object's method resolve as it does in the

@@ -1,3 +1,5 @@
+// The `nextTick` and microtask queues of emulated Node.js processes.
+
 /** The values of all `AsyncLocalStorage` instances for some code. Immutable. */
 export type AsyncContext = ReadonlyMap<object, unknown> | null
 

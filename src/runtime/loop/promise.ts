@@ -1,3 +1,5 @@
+// A `Promise` implementation whose callbacks the simulator schedules.
+
 import { inspect } from 'node:util'
 import { type AsyncContext, jobs } from './jobs.ts'
 

@@ -1,3 +1,5 @@
+// The properties that Maelstrom's workloads check on the history of client operations.
+
 import type { History } from '../../checkers/history.ts'
 import { createHistoryProperty } from '../../checkers/history-property.ts'
 import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'

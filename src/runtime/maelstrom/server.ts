@@ -1,3 +1,5 @@
+// Connects a program's standard input and output to the simulated network, as Maelstrom does.
+
 import { UsageError } from '../../kernel/errors.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { getStdin } from '../builtins/standard-streams.ts'

@@ -1,3 +1,5 @@
+// Maelstrom's workloads: the operations that clients send, and the property that each checks.
+
 import type { ConsistencyModel } from '../../checkers/isolation/consistency-model.ts'
 import { linearizable } from '../../checkers/linearizable.ts'
 import { casRegister } from '../../checkers/models/cas-register.ts'
@@ -63,8 +65,8 @@ const anyField = (field: string): ExpectedField => [
   (value) => value !== undefined,
 ]
 const integerField = (field: string): ExpectedField => [field, 'a whole number', Number.isInteger]
-const isListOf = (width: number) => (value: unknown) =>
-  Array.isArray(value) && value.every((item) => item?.length === width)
+const isListOfTuples = (tupleLength: number) => (value: unknown) =>
+  Array.isArray(value) && value.every((item) => item?.length === tupleLength)
 const isRecordOf = (isValid: (value: unknown) => boolean) => (value: unknown) =>
   Object(value) === value && Object.values(value as object).every(isValid)
 
@@ -110,7 +112,7 @@ function createTransactionWorkload(kind: 'list-append' | 'rw-register', write: s
     }),
     last: { f: 'txn', value: keys.map((key) => ['r', key, null]) },
     perform: ({ value }, { request }) =>
-      request({ type: 'txn', txn: value }, ['txn', 'a list of [f, key, value]', isListOf(3)]),
+      request({ type: 'txn', txn: value }, ['txn', 'a list of [f, key, value]', isListOfTuples(3)]),
     createProperty: (level) => serializable(kind, { level }),
     mayRefuse: true,
   }
@@ -150,10 +152,10 @@ const kafka: Workload = {
     const polled = yield* request({ type: 'poll', offsets }, [
       'msgs',
       'lists of [offset, message] by key',
-      isRecordOf(isListOf(2)),
+      isRecordOf(isListOfTuples(2)),
     ])
-    const reached = Object.entries(polled as Record<string, [number][]>).flatMap(([log, records]) =>
-      records.slice(-1).map(([offset]) => [log, offset] as const),
+    const lastPolledOffsets = Object.entries(polled as Record<string, [number][]>).flatMap(
+      ([log, records]) => records.slice(-1).map(([offset]) => [log, offset] as const),
     )
     // Records are committed by the next poll, because only then are they in the history.
     const processed = Object.entries(session.offsets).flatMap(([log, offset]) =>
@@ -161,7 +163,7 @@ const kafka: Workload = {
     )
     if (processed.length > 0)
       yield* request({ type: 'commit_offsets', offsets: Object.fromEntries(processed) })
-    for (const [log, offset] of reached) session.offsets[log] = offset + 1
+    for (const [log, offset] of lastPolledOffsets) session.offsets[log] = offset + 1
     return [['poll', polled]]
   },
   createProperty: () => logsAreIntact,

@@ -4,6 +4,7 @@ export type DoubleDouble = readonly [high: number, low: number]
 export const fromDouble = (x: number): DoubleDouble => [x, 0]
 export const one = fromDouble(1)
 
+/** Knuth's TwoSum: the rounded sum, and its exact rounding error. */
 function twoSum(a: number, b: number): DoubleDouble {
   const high = a + b
   const bVirtual = high - a
@@ -14,6 +15,7 @@ function twoSum(a: number, b: number): DoubleDouble {
  * Veltkamp splitting: returns the upper 26 bits, whose products are exact. Overflows above 2⁹⁹⁶.
  */
 function upperHalf(x: number): number {
+  // The factor is 2²⁷ + 1.
   const shifted = 134_217_729 * x
   return shifted - (shifted - x)
 }

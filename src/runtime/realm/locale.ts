@@ -1,3 +1,5 @@
+// Makes `Intl`, locale methods and cloned dates independent of the real locale and time zone.
+
 import { createDate, now } from '../builtins/clocks.ts'
 import { currentProcess } from '../emulated-process.ts'
 

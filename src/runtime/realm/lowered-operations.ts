@@ -13,6 +13,7 @@ export const runtime = {
   ...coroutines,
   changing,
   reflecting,
+  // Fills in the default locale among the arguments of a call.
   inLocale,
   power,
   fromAsync,

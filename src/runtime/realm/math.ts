@@ -1,3 +1,5 @@
+// Implements the transcendental `Math` functions so that results are the same on every machine.
+
 import { jobs } from '../loop/jobs.ts'
 import {
   type DoubleDouble,
@@ -17,6 +19,7 @@ const { abs, max, min, round, sign } = Math
 const two = fromDouble(2)
 const ln2: DoubleDouble = [Math.LN2, 2.3190468138462996e-17]
 const halfPi: DoubleDouble = [Math.PI / 2, 6.123233995736766e-17]
+/** The part of π/2 that `halfPi` is too coarse to hold. */
 const halfPiRemainder = -1.4973849048591698e-33
 
 const inverseFactorials = [one]
@@ -104,6 +107,7 @@ function hypot(...sides: number[]): number {
 const ln10 = log(fromDouble(10))
 const halfExp = (x: number) => exp(minus(fromDouble(x), ln2))
 const sqrtOneMinusSquare = (x: number) => sqrt(minus(one, square(fromDouble(x))))
+/** ln(x + √(x² + shift)): asinh for a shift of 1, and acosh for −1. */
 const inverseHyperbolic = (x: number, shift: number) =>
   x > 1e20
     ? plus(log(fromDouble(x)), ln2)
@@ -169,6 +173,7 @@ export const portableMath = Object.fromEntries(
 
 /** `base ** exponent`. */
 export function power(base: number, exponent: number): number {
+  // A fast path for 2ⁿ with an integer n from 0 to 511.
   if (base === 2 && (exponent & 511) === exponent) return scaleByPowerOfTwo(one, exponent)[0]
   return typeof base === 'bigint' ? base ** exponent : portableMath.pow!(base, exponent)
 }

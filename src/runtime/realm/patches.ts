@@ -1,3 +1,6 @@
+// Emulated processes share the built-in objects of one JavaScript realm. This module keeps each
+// process's monkey patches of those objects from leaking to the others.
+
 import { jobs } from '../loop/jobs.ts'
 
 /** The mutable parts of an object. */

@@ -3,6 +3,7 @@ import type { ProjectImage } from '../loader/project-image.ts'
 /**
  * Formats a stack with only the program's frames and virtual paths. It must be deterministic,
  * because servers send stacks in responses.
+ * @param image the project's files, which the program sees under `/app`
  */
 export function formatProgramStack(
   image: ProjectImage,
@@ -16,6 +17,7 @@ export function formatProgramStack(
     const generated = { line: site.getLineNumber() ?? 1, column: site.getColumnNumber() ?? 1 }
     const { line, column } = source.compiled.findSource(generated)
     const location = `${source.virtualPath}:${line}:${column}`
+    // Remove `$lc.…`, the helpers that the loader inserts into the code.
     const name = site.getFunctionName()?.replace(/.*\$lc\.\w+\.?/, '')
     stack += `\n    at ${name ? `${name} (${location})` : location}`
   }

@@ -1,3 +1,5 @@
+// Maps between the IDs of simulated nodes, host names and IP addresses.
+
 import { isIP } from 'node:net'
 import type { NodeId } from '../../node/context.ts'
 import { currentProcess } from '../emulated-process.ts'

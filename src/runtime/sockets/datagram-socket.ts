@@ -11,12 +11,15 @@ type Data = string | Uint8Array
 
 /** The IPv4 limit for a UDP payload. */
 const MAX_DATAGRAM_BYTES = 65_507
+/** Virtual time until the callback of `send` runs, in µs. */
+const SEND_LATENCY = 1
 
 /**
  * `dgram.Socket`. Each datagram is a node message, which the network may drop, duplicate or delay.
  */
 export class DatagramSocket extends EventEmitter {
   readonly addMembership = unsupported('multicast', 'send to each node, or to 255.255.255.255')
+  /** Keeps the process alive while the socket is bound. */
   readonly #handleRef = new HandleRef()
   #localAddress: SocketAddress | null = null
   #remote: SocketAddress | null = null
@@ -83,7 +86,7 @@ export class DatagramSocket extends EventEmitter {
       parseSocketArgs(args)
     const error = this.#transmit(bytes, parsePort(port), host ?? 'localhost')
     if (callback)
-      currentProcess().scheduleRequest('system', 1, () =>
+      currentProcess().scheduleRequest('system', SEND_LATENCY, () =>
         (callback as (...result: unknown[]) => void)(error, bytes.length),
       )
     else if (error) nextTick(() => this.emit('error', error))

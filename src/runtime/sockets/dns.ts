@@ -47,7 +47,7 @@ const rejectUnsupportedRecord = unsupported(
   'use node IDs as host names',
 )
 
-/** Returns a `Resolver` class. The simulated DNS has no servers, so all resolvers are alike. */
+/** Returns a `Resolver` class. The simulated DNS has no servers, so all resolvers are equal. */
 function createResolverClass(methods: object): unknown {
   class Resolver {
     #servers: readonly string[] = []

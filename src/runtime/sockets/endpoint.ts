@@ -42,7 +42,9 @@ export class Endpoint {
   private credit = windowSize
   /** Called once all written data has fitted into the peer's window. */
   private onWritten: ((error?: Error) => void) | null = null
+  /** Keeps the process alive while a write waits for the window. */
   private readonly writeHandleRef = new HandleRef()
+  /** Received chunks that are not yet read; `null` marks the end of the stream. */
   private readonly inbox: (string | null)[] = []
   private isReading = true
   /** Whether a read under the fault `rechunked-tcp` is scheduled. */
@@ -53,9 +55,9 @@ export class Endpoint {
   /** Becomes `reset` after the first write to a closed peer, which would respond with RST. */
   private peer: 'open' | 'closed' | 'reset' = 'open'
   private isClosed = false
-  private probeTask: Task | null = null
-  private probeInterval: Micros | null = null
-  private hasProbed = false
+  private keepAliveTask: Task | null = null
+  private keepAliveInterval: Micros | null = null
+  private hasSentKeepAlive = false
 
   constructor(wire: Wire) {
     this.wire = wire
@@ -71,13 +73,13 @@ export class Endpoint {
     else if (packet.type === 'RST') this.listener.failed('ECONNRESET')
     else if (packet.type === 'ACCEPT' && !this.isEstablished) {
       this.isEstablished = true
-      this.keepAlive(this.probeInterval)
+      this.keepAlive(this.keepAliveInterval)
       this.listener.connected()
     } else if (packet.type === 'disconnected') {
       this.peer = 'closed'
       if (packet.reason === 'timed out') this.listener.failed('ETIMEDOUT')
       else if (!this.isEstablished)
-        this.listener.failed(this.hasProbed ? 'ETIMEDOUT' : 'ECONNREFUSED')
+        this.listener.failed(this.hasSentKeepAlive ? 'ETIMEDOUT' : 'ECONNREFUSED')
       else if (packet.reason === 'reset' || this.onWritten !== null)
         this.listener.failed('ECONNRESET')
       else this.receiveData(null)
@@ -111,6 +113,7 @@ export class Endpoint {
     const { host, launch } = this.owner
     while (this.outbox !== '' && this.credit > 0 && !this.isClosed) {
       let size = Math.min(this.outbox.length, this.credit, segmentSize)
+      // `launch` holds the program's options; `fragmentation` is the chance of splitting a write.
       if (launch.fragmentation && host.ctx.random.chance(launch.fragmentation))
         size = host.ctx.random.int(1, size)
       this.wire.send({ type: 'DATA', bytes: this.outbox.slice(0, size) })
@@ -134,13 +137,13 @@ export class Endpoint {
 
   /** Sets the keep-alive interval in µs; `null` disables it. */
   keepAlive(interval: Micros | null): void {
-    this.probeInterval = interval
-    this.owner.tasks.cancel(this.probeTask)
+    this.keepAliveInterval = interval
+    this.owner.tasks.cancel(this.keepAliveTask)
     // A connecting endpoint always probes, because the peer may have given up sending its ACCEPT.
     const delay = this.isEstablished ? interval : CONNECT_PROBE_INTERVAL
     if (delay === null || this.peer !== 'open' || this.isClosed) return
-    this.probeTask = this.owner.schedule('system', delay, () => {
-      this.hasProbed = true
+    this.keepAliveTask = this.owner.schedule('system', delay, () => {
+      this.hasSentKeepAlive = true
       this.wire.send({ type: 'KEEPALIVE' })
       this.keepAlive(interval)
     })

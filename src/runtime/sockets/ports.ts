@@ -20,11 +20,11 @@ export interface SocketAddress {
 /** Loopback latency, in µs. */
 const loopbackLatency = 5
 
-/** The bound ports of one protocol and their handlers. */
-class Bindings<Arrival> {
+/** The bound ports of one protocol, and their handlers of incoming connections or datagrams. */
+class Bindings<Incoming> {
   private readonly bound = new Map<
     SocketAddress['port'],
-    { address: string; handler(arrival: Arrival, from: SocketAddress): void }
+    { address: string; handler(incoming: Incoming, from: SocketAddress): void }
   >()
   private ephemeralCount = 0
 
@@ -38,7 +38,7 @@ class Bindings<Arrival> {
     syscall: string,
     name: string,
     requestedPort: SocketAddress['port'],
-    handler: (arrival: Arrival, from: SocketAddress) => void,
+    handler: (incoming: Incoming, from: SocketAddress) => void,
   ): SocketAddress | Error {
     const address = resolveHostname(name)
     if (address === null) return createSocketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
@@ -62,7 +62,7 @@ class Bindings<Arrival> {
   findHandler(
     port: SocketAddress['port'],
     from: SocketAddress,
-  ): ((arrival: Arrival, from: SocketAddress) => void) | undefined {
+  ): ((incoming: Incoming, from: SocketAddress) => void) | undefined {
     const binding = this.bound.get(port)
     return binding && (isLoopback(from.address) || !isLoopback(binding.address))
       ? binding.handler
@@ -103,6 +103,7 @@ class Ports {
   }
 
   private dispatch(packet: Packet, node: NodeId, connection: Connection): void {
+    // The describer exists only while a failure is explained, to put I/O into words.
     this.owner.describer?.sockets.noteReceived(packet, node, connection)
     const endpoint = this.endpoints.get(connection)
     if (packet.type !== 'SYN' && packet.type !== 'UDP') {
@@ -116,6 +117,7 @@ class Ports {
     }
     if (packet.type === 'UDP')
       this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
+    // `connection` is empty for a message that was sent outside any connection.
     else if (endpoint === undefined && connection !== '')
       this.accept(this.createWire(node, connection), connection, packet.port, from)
   }

@@ -24,6 +24,8 @@ type WritableState = Readonly<Record<'length' | 'corked' | 'highWaterMark', numb
 
 /** Linux's default keep-alive time. */
 const DEFAULT_KEEP_ALIVE_MS = 7_200_000
+/** Virtual time until an unknown host or unusable address is reported, in µs. */
+const CONNECT_FAILURE_LATENCY = 1_000
 
 /** `net.Socket`. */
 export class Socket extends stream.Duplex {
@@ -78,7 +80,7 @@ export class Socket extends stream.Duplex {
     const state = (socket as unknown as { _writableState: WritableState })._writableState
     const canBypassStream =
       #endpoint in socket &&
-      socket.write === write &&
+      socket.write === originalWrite &&
       !socket.connecting &&
       state.length + state.corked === 0 &&
       bytes.length < state.highWaterMark
@@ -133,7 +135,7 @@ export class Socket extends stream.Duplex {
     else if (options.lookup) options.lookup(hostname, { all: true }, onLookup)
     else if (address !== null) jobs.ticks.push(() => onLookup(null, address), undefined)
     else
-      currentProcess().scheduleRequest('system', 1_000, () =>
+      currentProcess().scheduleRequest('system', CONNECT_FAILURE_LATENCY, () =>
         onLookup(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), ''),
       )
     return this
@@ -231,7 +233,8 @@ export class Socket extends stream.Duplex {
   #dial(remote: SocketAddress, { localPort, localAddress }: SocketOptions): void {
     const owner = this.#owner
     const node = findNodeByAddress(remote.address)
-    const fail = (error: Error) => owner.scheduleRequest('system', 1_000, () => this.destroy(error))
+    const fail = (error: Error) =>
+      owner.scheduleRequest('system', CONNECT_FAILURE_LATENCY, () => this.destroy(error))
     if (node === undefined) fail(createSocketError('EHOSTUNREACH', 'connect', { ...remote }))
     else if (localAddress && findNodeByAddress(localAddress) !== owner.host.id)
       fail(createSocketError('EADDRNOTAVAIL', 'bind', { address: localAddress }))
@@ -241,7 +244,7 @@ export class Socket extends stream.Duplex {
     }
   }
 
-  /** Restarts the idle timeout. */
+  /** Restarts the idle timeout. `timeout` is in ms, and `steadyNow`, the monotonic clock, in µs. */
   #refreshTimeout(): void {
     const { timeout = 0 } = this
     if (this.#idleTask !== null && timeout > 0)
@@ -326,7 +329,7 @@ export class Socket extends stream.Duplex {
   }
 }
 
-const { write } = Socket.prototype
+const originalWrite = Socket.prototype.write
 
 export function connect(...args: unknown[]): Socket {
   const [options] = parseSocketArgs(args)

@@ -1,4 +1,5 @@
-// `Blob` and `File`. The native classes return native promises.
+// `Blob` and `File`. The native classes return native promises, which the simulator cannot
+// schedule; these return the emulated `ProgramPromise`.
 
 import { now } from '../builtins/clocks.ts'
 import { toWeb } from '../builtins/streams.ts'

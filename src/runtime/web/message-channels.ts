@@ -10,7 +10,7 @@ type Listener = (...args: unknown[]) => void
 /** Virtual time until a message arrives, in µs. It must advance for a program that polls. */
 const DELIVERY_LATENCY = 20
 
-const copy = withUtcDates(structuredClone) as (value: unknown) => unknown
+const cloneMessage = withUtcDates(structuredClone) as (value: unknown) => unknown
 
 function deliverLater(deliver: () => void): void {
   currentProcess().schedule('system', DELIVERY_LATENCY, deliver)
@@ -58,7 +58,7 @@ class BroadcastChannel extends ChannelEnd {
       throw new DOMException('BroadcastChannel is closed.', 'InvalidStateError')
     for (const other of channels) {
       if (other === this || other.name !== this.name) continue
-      const event = new MessageEvent('message', { data: copy(message) })
+      const event = new MessageEvent('message', { data: cloneMessage(message) })
       deliverLater(() => channels.has(other) && other.dispatchEvent(event))
     }
   }
@@ -69,6 +69,7 @@ class BroadcastChannel extends ChannelEnd {
   }
 }
 
+/** Links the two ports of a channel. Assigned in the static block of `MessagePort`. */
 let entangle: (a: MessagePort, b: MessagePort) => void
 /** Removes a port's oldest waiting message, as `worker_threads.receiveMessageOnPort` does. */
 export let receiveMessageOnPort: (port: MessagePort) => { message: unknown } | undefined
@@ -95,7 +96,7 @@ class MessagePort extends ChannelEnd {
       currentProcess().abortUnsupported('the transfer of a MessagePort', 'pass the port directly')
     const peer = this.#peer
     if (peer === null) return
-    peer.#inbox.push(copy(message))
+    peer.#inbox.push(cloneMessage(message))
     deliverLater(() => peer.#drainInbox())
   }
 

@@ -7,7 +7,7 @@ import { getWebStreams, stream, toWeb } from '../builtins/streams.ts'
 import { ProgramPromise } from '../loop/promise.ts'
 
 function toWebWritable(target: Writable): WebStreams.WritableStream {
-  const complete = (start: (done: (error?: Error | null) => void) => void) =>
+  const toPromise = (start: (done: (error?: Error | null) => void) => void) =>
     new ProgramPromise<void>((resolve, reject) =>
       start((error) => (error ? reject(error) : resolve())),
     )
@@ -15,8 +15,8 @@ function toWebWritable(target: Writable): WebStreams.WritableStream {
     start(controller) {
       target.on('error', (error) => controller.error(error))
     },
-    write: (chunk) => complete((done) => target.write(chunk, done)),
-    close: () => complete((done) => target.end(done)),
+    write: (chunk) => toPromise((done) => target.write(chunk, done)),
+    close: () => toPromise((done) => target.end(done)),
     abort(reason) {
       target.destroy(reason)
     },

@@ -52,13 +52,13 @@ class TextEncoderStream extends StreamPair {
   constructor() {
     const encoder = new TextEncoder()
     // The first half of a surrogate pair waits for the next chunk.
-    let held = ''
+    let pendingSurrogate = ''
     const convert = (chunk: unknown) => {
-      const text = held + String(chunk)
-      held = /[\uD800-\uDBFF]$/.test(text) ? text.slice(-1) : ''
-      return encoder.encode(text.slice(0, text.length - held.length))
+      const text = pendingSurrogate + String(chunk)
+      pendingSurrogate = /[\uD800-\uDBFF]$/.test(text) ? text.slice(-1) : ''
+      return encoder.encode(text.slice(0, text.length - pendingSurrogate.length))
     }
-    super(createConverter(convert, () => encoder.encode(held)))
+    super(createConverter(convert, () => encoder.encode(pendingSurrogate)))
   }
 }
 

@@ -16,7 +16,7 @@ export interface AuthenticationClusterOptions extends CorrespondentOptions {
   readonly servers?: number
 }
 
-/** After `healAt`, every correspondent accepts a new message from each of the others. */
+/** Once faults have ended, every node accepts a new message from each of the others. */
 const channelsRecover: Property = createRecoveryProperty('every channel recovers', (nodes) => {
   const correspondents = filterByKind(nodes, correspondent)
   const sentBeforeHealing = correspondents.map(({ state }) => ({ ...state.endpoint.sent }))
@@ -32,16 +32,17 @@ const channelsRecover: Property = createRecoveryProperty('every channel recovers
 })
 
 /**
- * Creates the correspondents `n1`, `n2`, …. `client` holds the options for `newEndpoint`.
+ * Creates the correspondents (nodes that exchange authenticated messages) `n1`, `n2`, …. `client`
+ * holds the options for `newEndpoint`.
  * @throws UsageError if an option is invalid.
  */
 export function authenticationCluster(
   options: AuthenticationClusterOptions,
 ): SystemCluster<EndpointOptions> {
-  const { servers, ...member } = { ...options }
+  const { servers, ...nodeOptions } = { ...options }
   const count = is.integer({ default: 3, min: 2 })(servers, 'authenticationCluster().servers')
-  const nodes = cluster(count, correspondent(member))
-  const { secrets, windowSize } = member
+  const nodes = cluster(count, correspondent(nodeOptions))
+  const { secrets, windowSize } = nodeOptions
   return {
     nodes,
     servers: Object.keys(nodes),

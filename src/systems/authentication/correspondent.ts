@@ -78,6 +78,7 @@ const node = defineNode<
   }),
   persistent: ['endpoint', 'letters'],
   boot({ endpoint }, ctx) {
+    // Only a planted bug discards the replay windows at a restart.
     if (!ctx.options.rules.keepsWindows()) endpoint.inbound = {}
     ctx.after(ctx.options.arrivals, 'write')
   },

@@ -1,3 +1,6 @@
+// Authenticates messages with a MAC (`seal`), and verifies them with replay protection (`unseal`).
+// The `…WithRules` variants take rules that a planted bug may have replaced.
+
 import { getField, setField } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'

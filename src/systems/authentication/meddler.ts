@@ -70,7 +70,7 @@ const node = defineNode<Meddler, Sealed, ReturnType<typeof parseOptions>>('meddl
   on: {
     sealed(state, sealed, ctx) {
       const { random, options } = ctx
-      // Intrusion faults may have altered the address, so validate it.
+      // A fault that tampers with messages may have altered the address, so validate it.
       const deliver = (message: Sealed) =>
         message.to !== ctx.self && ctx.nodes.includes(message.to) && ctx.send(message.to, message)
       state.recorded = [...state.recorded, sealed].slice(-maxRecorded)

@@ -1,3 +1,5 @@
+// Safety properties of nodes that exchange MAC-authenticated messages (`correspondent`).
+
 import { type Answer, createMemoryProperty, type Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { type Correspondent, correspondent } from './correspondent.ts'
@@ -16,6 +18,7 @@ function defineLogProperty(
   check: (monitorState: Record<string, number>, entry: Entry, endpoint: Endpoint) => Answer | null,
 ): Property {
   return createMemoryProperty(name, [correspondent.kind], {
+    // `lengths` counts the checked entries of each node's log; `notes` is the record for `check`.
     memory: () => ({ lengths: {} as Record<string, number>, notes: {} }),
     observer:
       () =>

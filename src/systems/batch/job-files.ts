@@ -1,3 +1,7 @@
+// A master's HDFS operations: finding input splits and committing outputs. An attempt writes a
+// private file and, with the master's permission, renames it into the job's staging directory. A
+// final rename publishes that directory as the output.
+
 import { type Part, part } from '../../node/parts/part.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import type { Attempt } from '../../protocols/scheduling/state.ts'
@@ -6,12 +10,6 @@ import type { HdfsAnswer, HdfsRequest } from '../hdfs/requests.ts'
 import type { BatchSettings } from './cluster.ts'
 import type { BatchMaster, MasterContext, PendingOutput } from './master-state.ts'
 import { computeSplits } from './splits.ts'
-
-/**
- * A master's HDFS operations: finding input splits and committing outputs. An attempt writes a
- * private file and, with the master's permission, renames it into the job's staging directory. A
- * final rename publishes that directory as the output.
- */
 
 /**
  * Identifies a request within a search for a job's input splits. `search` is the search's id,
@@ -32,6 +30,7 @@ type RequestContext =
       readonly job: number
       readonly staging: string
       readonly task: number
+      /** The paths that are still to be deleted. */
       readonly left: readonly string[]
     }
   | { readonly step: 'commit'; readonly job: number }

@@ -29,7 +29,10 @@ export interface JobOutcome<Result = unknown> {
 export interface PendingOutput {
   readonly path: string
   readonly staging: string
-  /** For each task, the attempt that was allowed to commit. */
+  /**
+   * For each task, the attempt that was allowed to commit; `being fenced` while the files of a lost
+   * one are deleted.
+   */
   readonly committers: (AttemptId | 'being fenced' | null)[]
 }
 
@@ -88,6 +91,7 @@ export function recordOutcome<Result>(
   const submission = ctx.options.jobs[job]!
   const took = Math.max(0, ctx.now - getSubmitTime(submission))
   state.outcomes.push({ name: submission.name, job, took, ...outcome })
+  // The option `measured` turns metrics on.
   if (outcome.error === null && ctx.options.measured) ctx.measure('job time', took, 'µs')
   broadcastToWorkers(state, { type: 'discard', job }, ctx)
 }

@@ -2,11 +2,13 @@ import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from '../../protocols/scheduling/messages.ts'
 import type { Chunk } from './records.ts'
 
-/** The index of the task input that this data fills. */
+/** A task input that a worker stores: a region of a map output, or a cached partition. */
 export interface StoredInput {
+  /** The index of the task input that this data fills. */
   readonly slot: number
   readonly worker: NodeId
   readonly id: string
+  /** The reducer's partition of the map output `id`; `null` for a cached partition. */
   readonly region: number | null
 }
 
@@ -83,6 +85,7 @@ export type BatchMessage =
       readonly chunks: readonly (Chunk | null)[]
     }
   | { readonly type: 'computed'; readonly attempt: AttemptId }
+  // A map output has been written to the local disk.
   | { readonly type: 'spilled'; readonly attempt: AttemptId }
   | {
       readonly type: 'splitsFound'

@@ -1,3 +1,5 @@
+// Building blocks for the properties of MapReduce and Spark.
+
 import { each } from '../../checkers/each.ts'
 import { eventually } from '../../checkers/eventually.ts'
 import type { Property, WatchedNodes } from '../../checkers/property.ts'
@@ -70,6 +72,7 @@ export function definePerItemProperty<State, Item>(
                 nodes.every(({ kind, up }) => up || kind !== nameNode.kind),
               )
         },
+        // The number of checks that could have failed.
         exercised: () => checkedCount,
       }
     },

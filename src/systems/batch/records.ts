@@ -1,3 +1,5 @@
+// Measures, groups and partitions the records of MapReduce and Spark jobs.
+
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Bytes } from '../../kernel/bytes.ts'

@@ -1,3 +1,5 @@
+// The worker's side of the shuffle: it fetches task inputs from other workers' disks and caches.
+
 import type { NodeId } from '../../node/context.ts'
 import { type AttemptId, pingsPerTimeout } from '../../protocols/scheduling/messages.ts'
 import { readCached } from './cache.ts'
@@ -43,6 +45,7 @@ export function readStored(
 ): void {
   let diskBytes = 0
   const chunks = inputs.map(({ id, region }) => {
+    // `region` is a reducer's partition of a map output; `null` means a cached partition.
     if (region === null) return readCached(state.cache, id)
     const chunk = state.mapOutputs[id]?.[region] ?? null
     diskBytes += chunk?.bytes ?? 0

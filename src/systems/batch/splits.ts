@@ -13,6 +13,7 @@ export function computeSplits(
     path,
     blocks: [index],
     length,
+    // The preferred nodes for the task that reads the split.
     near: locations,
   }))
   const [previous, last] = [blocks.at(-2), blocks.at(-1)]

@@ -9,6 +9,7 @@ import type { BatchMessage, BatchTask, Report, StoredInput } from './messages.ts
 import type { Chunk, Records } from './records.ts'
 
 export interface RunningAttempt {
+  /** The CPUs and memory that it occupies. */
   readonly demand: Resources
   readonly task: BatchTask
   /** `hindered` means that an HDFS request failed. */

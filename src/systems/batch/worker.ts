@@ -1,3 +1,5 @@
+// The worker node that MapReduce and Spark share.
+
 import { seconds } from '../../kernel/time.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -72,7 +74,7 @@ export function defineBatchWorker<
 >(kind: string, runtime: WorkerRuntime<State, Settings, Task>): NodeFactory<State, Settings> {
   type Ctx = WorkerContext<Settings>
 
-  // The HDFS client nested in the worker. `answered` receives its responses.
+  // The HDFS client nested in the worker: `ask` sends a request, `answered` gets the response.
   const dfs: Part<unknown> = part('dfs', hdfsClient, {
     options: ({ hdfs }: Settings) => hdfs,
     answered: onHdfsResponse,
@@ -111,6 +113,7 @@ export function defineBatchWorker<
     if (attempt === null) return
     const running = state.attempts[attempt]
     if (running?.phase !== 'reading' || running.missing > 0) return
+    // `scale` is simulated bytes per record byte, and `speed` is in bytes per second.
     const { scale, speed, taskOverhead } = ctx.options
     const input = running.chunks as Chunk[]
     const computation = runtime.compute(state, running.task as Task, input, ctx)
@@ -121,6 +124,7 @@ export function defineBatchWorker<
     const result = running.task.output.to === 'master' ? output[0]! : null
     running.phase = 'computing'
     running.chunks = output
+    // `facts` are framework-specific results, such as counters.
     running.report =
       computation.type === 'succeeded'
         ? { type: 'succeeded', facts: computation.facts, result }
@@ -180,6 +184,7 @@ export function defineBatchWorker<
   return defineNode<State, BatchMessage, Settings, WorkerTimeout>(kind, {
     initial: runtime.initial,
     persistent: ['mapOutputs'],
+    // Persistent fields that grow long, so their writes are tracked incrementally.
     logs: ['mapOutputs'],
     pool: ({ capacity }) => ({ slots: capacity.cpus }),
     parts: [dfs],
@@ -208,6 +213,7 @@ export function defineBatchWorker<
       readLocally: (state, message, ctx) =>
         computeIfReady(state, endFetch(state, ctx.self, message, ctx), ctx),
       computed: write,
+      // A self-message: the map output is on the local disk.
       spilled(state, { attempt }, ctx) {
         const running = state.attempts[attempt]
         if (running?.task.output.to === 'disk')
@@ -236,6 +242,7 @@ export function defineBatchWorker<
       },
     },
     timeout: { register, probe: probeSources, askToCommit, giveUp: report },
+    // Timers that follow the monotonic clock.
     steady: workerTimeouts,
   })
 }

@@ -84,7 +84,9 @@ export const database: NodeFactory<Database, DatabaseOptions> = withParsedOption
       isShipping: false,
     }),
     persistent: ['log', 'confirmed'],
+    // Persistent fields that grow long, so their writes are tracked incrementally.
     logs: ['log'],
+    // Timers that follow the monotonic clock.
     steady: ['ship'],
     pool: ({ slots }) => ({ slots }),
     boot(state, ctx) {

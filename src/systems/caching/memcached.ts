@@ -33,7 +33,7 @@ export interface MemcachedOptions {
    */
   readonly staleFor?: Micros
   /**
-   * How long after a delete it rejects values from a warm cluster.
+   * How long after a delete it rejects values copied from a warm (already filled) cluster.
    * @defaultValue 2 s
    */
   readonly holdOff?: Micros
@@ -113,6 +113,7 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOpt
         else ctx.note('a set is refused')
       },
       add(state, { id, key, version }, ctx) {
+        // `steadyNow` is the monotonic clock.
         const isHeldOff = ctx.steadyNow < (getField(state.heldOffUntil, key) ?? ctx.steadyNow)
         const isAdded =
           getUnexpiredItem(state, key, ctx)?.isDeleted !== false &&

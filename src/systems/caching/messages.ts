@@ -27,21 +27,26 @@ export type CachingMessage =
   | { type: 'peek'; id: number; key: string }
   | { type: 'hit'; id: number; version: number }
   | { type: 'miss'; id: number }
+  /** Permits the client to fill the key. `isMarked`: the key has a remote marker. */
   | { type: 'lease'; id: number; token: number; isMarked: boolean }
   /** Another client holds the lease; `stale` is the recently deleted version, if any. */
   | { type: 'wait'; id: number; stale: number | null; isMarked: boolean }
   | { type: 'set'; key: string; version: number; token: number }
+  /** Stores a value copied from another cluster's cache, unless the key has one. */
   | { type: 'add'; id: number; key: string; version: number }
   | { type: 'added'; id: number; version: number }
   | { type: 'notAdded'; id: number }
   | { type: 'delete'; id: number; key: string }
+  /** Sets a remote marker. */
   | { type: 'mark'; id: number; key: string; marker: string }
   | { type: 'done'; id: number }
   | { type: 'read'; id: number; key: string }
+  /** A database's message to itself when a read's service time has elapsed. */
   | { type: 'looked'; id: number; key: string }
   | { type: 'row'; id: number; version: number }
   | { type: 'write'; id: number; key: string; marker: string | null }
   | { type: 'written'; id: number; version: number }
   /** The writes after a log position: a replica applies them, and a cache deletes their keys. */
   | { type: 'log'; after: number; writes: readonly LoggedWrite[] }
+  /** Acknowledges the log up to `position`. */
   | { type: 'caughtUp'; position: number }

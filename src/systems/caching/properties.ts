@@ -1,3 +1,5 @@
+// The properties of the look-aside cache (memcache).
+
 import {
   type ConfiguredNodeView,
   createMemoryProperty,
@@ -34,7 +36,8 @@ function recordNewWrites(writes: WriteOrder, { log }: Database): null {
 }
 
 /**
- * No cache stores or keeps a value after the invalidation of a later write has reached it through the log.
+ * No cache stores or keeps a value after the invalidation of a later write has reached it through
+ * the log.
  */
 export const noStaleSet: Property = createMemoryProperty(
   'no stale set',
@@ -80,6 +83,7 @@ export const oneFillAtATime: Property = createMemoryProperty(
         const { leases, lastKey, leaseFor } = state as Memcached
         const lease = getField(leases, lastKey)
         if (lease === undefined) return null
+        // The number of tokens issued, and the issue times of the first and the latest.
         const { granted, since, at } = lease
         return (
           (granted - 1) * leaseFor <= at - since ||
@@ -157,6 +161,7 @@ export function readersSeeTheLastWrite(within: Micros): Property {
           healedAt = now
           return null
         },
+        // The number of checks that could have failed.
         exercised: () => checkedCount,
       }
     },
@@ -183,7 +188,7 @@ export const readsReturnWrittenVersions: Property = {
   optionalKinds: [webServer.kind],
 }
 
-/** Every write made before `healAt` is confirmed by each database's caches and replicas. */
+/** Every write made before faults end is confirmed by each database's caches and replicas. */
 export const invalidationsArrive: Property = createRecoveryProperty(
   'invalidations arrive',
   (nodes) => {

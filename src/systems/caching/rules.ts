@@ -13,7 +13,10 @@ export const rules = {
    * data (§5).
    */
   invalidates: (_isReplica: boolean): boolean => true,
-  /** For a while after a delete, the warm cluster may still have the old value (§4.3). */
+  /**
+   * A cold cache rejects values copied from a warm cluster for a hold-off time after a delete,
+   * since they may be old (§4.3).
+   */
   acceptsAdd: (isHeldOff: boolean): boolean => !isHeldOff,
 }
 

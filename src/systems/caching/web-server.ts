@@ -22,6 +22,7 @@ export interface CachedRead {
   readonly since: Micros
   /** The version of this server's last write that had completed when the read began. */
   readonly ownVersion: number
+  /** `warm` copies the value from another cluster's cache, which is already filled. */
   step: 'get' | 'wait' | 'warm' | 'database'
   cache: NodeId
   /** The cache's lease token, which permits filling the key. */
@@ -54,7 +55,10 @@ export interface WebServer {
   writes: Record<string, CachedWrite>
   /** The version of this server's last completed write to each key. */
   ownVersions: Record<string, number>
-  /** The last completed read, excluding those that returned a value marked as stale. */
+  /**
+   * The last completed read, excluding those that returned a value marked as stale. `took` is its
+   * latency in µs.
+   */
   lastRead: { id: number; key: string; version: number; ownVersion: number; took: Micros } | null
 }
 
@@ -67,7 +71,7 @@ type Ctx = Context<CachingMessage, WebServerSettings, Timeout>
 /**
  * A client of a look-aside cache: it fills on a miss and deletes on a write. For each read it
  * records the metrics `latency` and `database reads` (100 if it went to a database, else 0).
- * Embedded with `part`, it serves the `load` and `store` requests of your own node.
+ * Nested in your own node with `part()`, it serves that node's `load` and `store` requests.
  */
 export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOptions(
   defineNode<WebServer, CachingMessage, WebServerSettings, Timeout>('web-server', {
@@ -80,8 +84,10 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
       lastRead: null,
     }),
     persistent: ['boots'],
+    // Timers that follow the monotonic clock.
     steady: ['read', 'write'],
     boot(state, ctx) {
+      // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
       if (ctx.options.arrivals !== null) ctx.after(ctx.options.arrivals, 'arrival')
     },
@@ -100,6 +106,7 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = withParsedOpt
             version,
           })
       }),
+      // `isMarked`: a write of the key is not yet replicated, so the read must go to the master.
       lease: createReadHandler((state, read, { token, isMarked }, ctx) => {
         const { warm } = ctx.options
         read.token = token

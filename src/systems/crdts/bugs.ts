@@ -36,6 +36,7 @@ export const crdtBugs = {
       'Two states that know the same updates are taken for the same: what one has removed comes back.',
     violates: 'data means what its updates say',
     rules: {
+      // `upTo` is a state's version vector.
       staysInMerge: (entry) =>
         rules.staysInMerge(entry) || identical(entry.own.upTo, entry.other.upTo),
     },

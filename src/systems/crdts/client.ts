@@ -41,6 +41,7 @@ export interface CrdtClient {
 }
 
 interface PlannedUpdate {
+  /** The think time before it, in µs. */
   readonly after: Micros
   readonly update: unknown
 }
@@ -49,9 +50,9 @@ const definition = defineProgram<CrdtClient, CrdtMessage, CrdtClientOptions>('cr
   client: true,
   initial: () => ({ acknowledged: [], open: null }),
   operations(options, random, { self }) {
-    const pause = createThinkTimeSampler(options)
+    const drawThinkTime = createThinkTimeSampler(options)
     return Array.from({ length: options.operations ?? 10 }, (_, index): PlannedUpdate => {
-      const after = pause(random)
+      const after = drawThinkTime(random)
       return { after, update: options.updates(random, self, index + 1) }
     })
   },

@@ -24,8 +24,8 @@ export function createDotted(
 }
 
 export function nextDot({ upTo, beyond }: Dotted, replica: NodeId): Dot {
-  const gapped = beyond.map(parseDot).filter(([author]) => author === replica)
-  return `${replica}#${Math.max(upTo[replica] ?? 0, ...gapped.map(([, number]) => number)) + 1}`
+  const ownDotsAfterGap = beyond.map(parseDot).filter(([author]) => author === replica)
+  return `${replica}#${Math.max(upTo[replica] ?? 0, ...ownDotsAfterGap.map(([, number]) => number)) + 1}`
 }
 
 /** An entry of one state during a merge with another. */

@@ -98,6 +98,7 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
     heard: {},
     fresh: null,
   }),
+  // The persistent fields are a rule, so that a planted bug can change them.
   persistent: ({ rules }) => rules.keeps,
   boot(state, ctx) {
     // The pending delta is lost in a crash. Skipping a number makes peers wait for a full state.
@@ -128,7 +129,7 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
   timeout: {
     gossip(state, ctx) {
       const { deltas, gossipEvery } = ctx.options
-      const { data, known, fresh, told } = state
+      const { data, known, fresh: pendingDelta, told: lastSentDelta } = state
       const knows = getVersionVector(state)
       if (ctx.peers.length === 0) state.fresh = null
       else if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
@@ -140,17 +141,17 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
           known: listUpdatesUnknownTo(peer, state),
           knows,
           since: null,
-          upTo: told,
+          upTo: lastSentDelta,
         })
-      } else if (fresh !== null) {
-        const newUpdates = fresh.ids.map((id) => known[id]!)
+      } else if (pendingDelta !== null) {
+        const newUpdates = pendingDelta.ids.map((id) => known[id]!)
         ctx.broadcast({
           type: 'gossip',
-          data: fresh.data,
+          data: pendingDelta.data,
           known: newUpdates,
           knows,
-          since: told,
-          upTo: told + 1,
+          since: lastSentDelta,
+          upTo: lastSentDelta + 1,
         })
         state.told++
         state.fresh = null
@@ -243,6 +244,7 @@ export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
     })
   // The model checker visits states in no temporal order; a simulation can check incrementally.
   const fullCheck = createSpecCheck(({ known }) => type.meaning(Object.values(known)))
+  // `follow` is the incremental form of a predicate or specification.
   const follow = (nodes: readonly NodeView<CrdtReplica>[]) =>
     createSpecCheck(createIncrementalSpec(type)).follow!(nodes)
   return always(
@@ -267,12 +269,12 @@ function createIncrementalSpec(
     const previous = replicas.get(id)
     if (previous === undefined || !Object.entries(previous.told).every(isRetained))
       replicas.set(id, { tally: type.follow!(), told: {} })
-    const { tally, told } = replicas.get(id)!
+    const { tally, told: evaluatedIds } = replicas.get(id)!
     const newUpdates = Object.entries(made).flatMap(([author, ids]) =>
-      ids.slice(told[author]?.length).map((name) => known[name]!),
+      ids.slice(evaluatedIds[author]?.length).map((name) => known[name]!),
     )
     for (const update of newUpdates) {
-      const authored = (told[update.replica] ??= [])
+      const authored = (evaluatedIds[update.replica] ??= [])
       authored.push(update.id)
     }
     return tally(newUpdates)

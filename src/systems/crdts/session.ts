@@ -52,8 +52,9 @@ function onResponse({ pending }: State, response: Response, ctx: Ctx): void {
 }
 
 /**
- * A client to embed with `part`. It answers `{ type: 'update', update }` with `updated`, and
- * `{ type: 'read' }` with the replica's `value`. It retries until then; an update applies once.
+ * A client to nest in another node with `part()`. It answers `{ type: 'update', update }` with
+ * `updated`, and `{ type: 'read' }` with the replica's `value`. It retries until then; an update
+ * applies once.
  */
 export const crdtSession: NodeFactory<object, CrdtSessionOptions> = withParsedOptions(
   defineNode<State, CrdtMessage, Settings, 'retry'>('crdt-session', {
@@ -61,6 +62,7 @@ export const crdtSession: NodeFactory<object, CrdtSessionOptions> = withParsedOp
     initial: () => ({ pending: {} }),
     on: { update: onRequest, read: onRequest, updated: onResponse, value: onResponse },
     timeout: { retry: sendRequest },
+    // Timers that follow the monotonic clock.
     steady: ['retry'],
   }),
   (options: CrdtSessionOptions) => parseOptions(options, 'crdtSession'),

@@ -1,3 +1,5 @@
+// Replicated sets. `f` is the name of an operation, as in Jepsen.
+
 import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
 import {
   createSpecification,

@@ -126,6 +126,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
     steady: ['deadline'],
     pool: ({ slots }) => ({ slots }),
     boot(state, ctx) {
+      // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
       state.warmAt = ctx.steadyNow + ctx.options.coldFor
       state.usage.since = ctx.steadyNow
@@ -145,6 +146,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
           serve(state, ctx)
         }
       },
+      // A self-message: the job's service time has elapsed.
       served(state, { job }, ctx) {
         updateUsage(state, ctx)
         state.running--

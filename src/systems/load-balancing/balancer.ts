@@ -32,6 +32,7 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
     boot(state, ctx) {
       const { healthChecks, outliers, throttling } = ctx.options
       validateSites(ctx)
+      // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
       addNewUpstreams(state, ctx)
       if (healthChecks) checkHealth(state, ctx)
@@ -57,6 +58,7 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
       },
       reject: (state, { id, reason, isFinal }, ctx) => failAttempt(state, id, reason, isFinal, ctx),
       healthCheck(state, { round }, ctx) {
+        // The usable servers. In panic mode, too few are healthy and all are used.
         const { isPanic, servers } = getRotation(state, ctx)
         if (!isPanic && servers.length > 0)
           ctx.reply({ type: 'healthy', round, load: state.inFlight })
@@ -72,6 +74,7 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOption
         const refusal = sendAttempt(state, request, ctx)
         if (refusal) refuse(request, refusal, true, ctx)
       },
+      // An error stops counting as load. The key is `<attempt id> <server>`.
       penalty(state, _ctx, key) {
         state.upstreams[key.slice(key.indexOf(' ') + 1)]!.recentErrors--
       },

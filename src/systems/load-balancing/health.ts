@@ -1,3 +1,5 @@
+// A balancer's active health checks and outlier detection.
+
 import type { NodeId } from '../../node/context.ts'
 import type { Messages } from './messages.ts'
 import type { Balancer, Ctx } from './state.ts'
@@ -29,6 +31,7 @@ export function onHealthy(state: Balancer, { round, load }: Messages['healthy'],
 }
 
 function recordCheck(state: Balancer, upstream: Upstream, hasPassed: boolean, ctx: Ctx): void {
+  // Consecutive passes that restore a server, and consecutive failures that remove it.
   const { rise, fall } = ctx.options.healthChecks!
   // Counts consecutive results that contradict the server's current status.
   upstream.contraryChecks = hasPassed === upstream.isHealthy ? 0 : upstream.contraryChecks + 1
@@ -56,6 +59,7 @@ export function watchForOutlier(
 
 /** Ejects the servers whose success rate since the last sweep is far below that of the others. */
 export function sweepOutliers(state: Balancer, ctx: Ctx): void {
+  // `volume` is the number of attempts that a server needs in order to be compared.
   const { every, volume, deviations } = ctx.options.outliers!
   ctx.after(every, 'sweep')
   const rates: { server: NodeId; rate: number }[] = []
@@ -79,6 +83,7 @@ export function sweepOutliers(state: Balancer, ctx: Ctx): void {
 }
 
 function eject(state: Balancer, server: NodeId, ctx: Ctx): void {
+  // `atMost` is the share of servers that may be ejected, in parts per million.
   const { atMost, ejectFor } = ctx.options.outliers!
   const upstream = state.upstreams[server]!
   if (upstream.isEjected) return

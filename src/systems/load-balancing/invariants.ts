@@ -1,3 +1,6 @@
+// The properties of `loadBalancingCluster` that compare a node with its options. They read a whole
+// node per event, so their cost grows with the number of servers and requests in flight.
+
 import {
   type ConfiguredNodeView,
   createMemoryProperty,
@@ -12,11 +15,6 @@ import { balancer } from './balancer.ts'
 import type { ServingMessage } from './messages.ts'
 import type { BalancerSettings } from './options.ts'
 import type { Balancer } from './state.ts'
-
-/**
- * The properties of `loadBalancingCluster` that compare a node with its options. They read a whole
- * node per event, so their cost grows with the number of servers and requests in flight.
- */
 
 type BalancerView = ConfiguredNodeView<Balancer, BalancerSettings>
 
@@ -115,14 +113,15 @@ export const healthFollowsChecks: Property = {
         }
         return null
       },
+      // The number of checks that could have failed.
       exercised: () => checkCount,
     }
   },
 }
 
 /**
- * At the end of the run, each balancer has ended the requests that it had at `healAt`, and
- * considers every running server healthy.
+ * At the end of the run, each balancer has ended the requests that it had when faults ended
+ * (`healAt`), and considers every running server healthy.
  */
 export const balancersRecover: Property = createRecoveryProperty('balancers recover', (nodes) => {
   const balancers = filterByKind(nodes, balancer)

@@ -17,6 +17,7 @@ export type ServingMessage =
   | { type: 'response'; id: number }
   /** `isFinal`: a lower layer has exhausted its retries, so higher layers must not retry. */
   | { type: 'reject'; id: number; reason: Refusal; isFinal: boolean }
+  /** A backend's message to itself when a job's service time has elapsed. */
   | { type: 'served'; job: number }
   | { type: 'healthCheck'; round: number }
   | { type: 'healthy'; round: number; load: number }

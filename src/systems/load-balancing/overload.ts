@@ -1,3 +1,5 @@
+// A balancer's overload protection: retry budget, adaptive throttling and circuit breaker.
+
 import type { Micros } from '../../kernel/time.ts'
 import type { Balancer, Ctx, Forwarded } from './state.ts'
 

@@ -6,6 +6,7 @@ import type { Balancer, Choice, Ctx, Forwarded } from './state.ts'
  * Chooses the server for a request's next attempt, avoiding the one that just failed if possible.
  */
 export function chooseServer(state: Balancer, request: Forwarded, ctx: Ctx): Choice | null {
+  // The servers that are currently usable.
   const rotation = getRotation(state, ctx)
   if (rotation.servers.length === 0) return null
   const last = request.server
@@ -121,6 +122,7 @@ function pickBoundedHash(
   candidates: Candidates,
   ctx: Ctx,
 ): NodeId | null {
+  // `balance` is a server's maximum load as a multiple of the average.
   const { ringOf, balance } = ctx.options
   const ring = ringOf(state.servers)
   const start = ring.successor(ring.position(key))

@@ -1,3 +1,5 @@
+// The properties of load balancers, their backends and their traffic.
+
 import { always } from '../../checkers/always.ts'
 import { each } from '../../checkers/each.ts'
 import { eventually } from '../../checkers/eventually.ts'
@@ -39,6 +41,7 @@ function defineChoiceProperty(
 ): Property {
   return defineBalancerProperty(
     name,
+    // `judged` is the id of the last choice that was checked.
     () => ({ judged: 0 }),
     (state, memory) => {
       const choice = takeNewChoice(state, memory)
@@ -47,10 +50,7 @@ function defineChoiceProperty(
   )
 }
 
-/**
- * Returns the latest choice, unless it was already checked. `judged` is the id of the last one
- * checked.
- */
+/** Returns the latest choice, unless it was already checked (its id is `memory.judged`). */
 function takeNewChoice({ lastChoice }: Balancer, memory: { judged: number }): Choice | null {
   if (lastChoice === null || lastChoice.id === memory.judged) return null
   memory.judged = lastChoice.id
@@ -86,6 +86,7 @@ export const loadsAreBounded: Property = defineChoiceProperty(
 export const onlyFullServersArePassedOver: Property = defineChoiceProperty(
   'only full servers are passed over',
   (state, choice) => {
+    // `passed` lists the servers that were skipped on the hash ring.
     for (const server of choice.passed) {
       const { load, bound } = getLoadAndBound(state, server, choice)
       if (load < bound)
@@ -133,6 +134,7 @@ export const sharesFollowWeights: Property = defineBalancerProperty(
     const choice = takeNewChoice(state, cycle)
     if (choice === null || choice.isRetry || (policy !== 'weighted' && policy !== 'round-robin'))
       return null
+    // `rotation` identifies the balancer's current list of usable servers.
     const { weight, rotation } = state.upstreams[choice.server]!
     if (cycle.rotation !== rotation || cycle.turns === choice.weight)
       Object.assign(cycle, { rotation, turns: 0, shares: {} })
@@ -233,8 +235,8 @@ export function attemptsDoNotMultiply(times: number): Property {
 }
 
 /**
- * After `healAt`, every traffic source gets `inARow` (default 30) consecutive responses before
- * their deadlines, optionally `within` a time in µs.
+ * Once faults have ended, every traffic source gets `inARow` (default 30) consecutive responses
+ * before their deadlines, optionally `within` a time in µs.
  */
 export function goodputRecovers(
   options: { readonly inARow?: number; readonly within?: Micros } = {},
@@ -252,10 +254,10 @@ export function goodputRecovers(
       const baseline: Record<NodeId, number> = {}
       const hasRecovered = each(({ answered, answeredInARow }: Traffic, { id }) => {
         baseline[id] ??= answered
-        const since = answered - baseline[id]
+        const newResponses = answered - baseline[id]
         return (
-          Math.min(since, answeredInARow) >= inARow ||
-          `${id} got ${since} answers in time, and is short of ${inARow} in a row`
+          Math.min(newResponses, answeredInARow) >= inARow ||
+          `${id} got ${newResponses} answers in time, and is short of ${inARow} in a row`
         )
       })
       const goal = eventually(name, traffic, hasRecovered, within === null ? {} : { within })

@@ -8,6 +8,8 @@ import type { Balancer, Ctx, Rotation } from './state.ts'
  */
 export function getRotation(state: Balancer, ctx: Ctx): Rotation {
   if (state.rotation !== null) return state.rotation
+  // Shares of the first site's server count, in parts per million. With fewer usable servers, the
+  // balancer adds the next site or, respectively, panics.
   const { spillBelow, panicBelow } = ctx.options
   const groups = groupBySite(state.servers, ctx)
   const usable: NodeId[] = []

@@ -82,6 +82,7 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = withParsedOptions(
     // Timers that follow the monotonic clock.
     steady: ['second'],
     boot(state, ctx) {
+      // Increments `boots`, and moves `lastId` past all ids of earlier incarnations.
       startRequestIdRange(state)
       state.oldest = state.lastId
       ctx.after(ctx.options.arrivals, 'arrival')
@@ -90,13 +91,13 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = withParsedOptions(
     on: {
       response(state, { id }, ctx) {
         expireRequests(state, ctx)
-        const since = state.open[id]
-        if (since === undefined) return
+        const sentAt = state.open[id]
+        if (sentAt === undefined) return
         delete state.open[id]
         state.answered++
         state.answeredInARow++
         state.answeredThisSecond++
-        ctx.measure('latency', ctx.steadyNow - since, 'µs')
+        ctx.measure('latency', ctx.steadyNow - sentAt, 'µs')
         ctx.measure('success', 100, '%')
       },
       reject: (state, { id }, ctx) => failRequest(state, id, ctx),
@@ -130,8 +131,8 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = withParsedOptions(
 /** Deadlines expire in id order, so requests need no individual timers. */
 function expireRequests(state: Traffic, ctx: Ctx): void {
   for (; state.oldest <= state.lastId; state.oldest++) {
-    const since = state.open[state.oldest]
-    if (since !== undefined && ctx.steadyNow - since <= ctx.options.deadline) return
+    const sentAt = state.open[state.oldest]
+    if (sentAt !== undefined && ctx.steadyNow - sentAt <= ctx.options.deadline) return
     failRequest(state, state.oldest, ctx)
   }
 }

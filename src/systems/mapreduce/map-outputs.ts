@@ -1,3 +1,6 @@
+// The master's side of the shuffle: it sends map output locations to reducers, and re-runs maps
+// whose output is lost.
+
 import { seconds } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Attempt, Scheduler } from '../../protocols/scheduling/state.ts'
@@ -10,11 +13,6 @@ import {
 import type { Messages, StoredInput } from '../batch/messages.ts'
 import { selectRules } from './bugs.ts'
 import type { Ctx, MapReduceMaster, RunningJob } from './state.ts'
-
-/**
- * The master's side of the shuffle: it sends map output locations to reducers, and re-runs maps
- * whose output is lost.
- */
 
 export const getMapOutputId = ({ job, id }: Attempt): string => `${job}/${id}`
 
@@ -69,7 +67,7 @@ export function onMapCompleted(
   scheduleStarvationCheck(run, ctx)
 }
 
-/** Reducers may fetch while the last maps run, but must not take a worker from an idle map. */
+/** Reducers may start once the share `slowStart` of the maps is done and none awaits a worker. */
 export function mayReduce({ sets }: Scheduler, run: RunningJob, ctx: Ctx): boolean {
   const { idle, completed } = sets[run.sets.map]!.counts
   return idle === 0 && completed >= ctx.options.slowStart * run.splits.length
@@ -145,6 +143,7 @@ export function preemptReducer(
   const maps = run && scheduler.sets[run.sets.map]
   if (run === undefined || maps === undefined) return
   ctx.after(seconds(1), 'makeRoom', job)
+  // `skippingSince`: when the maps began to pass up free workers that are far from their data.
   const isWaitingForLocality =
     maps.skippingSince !== null &&
     ctx.steadyNow - maps.skippingSince <= 2 * ctx.options.localityWait

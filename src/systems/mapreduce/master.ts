@@ -1,3 +1,6 @@
+// The MapReduce master: it splits jobs into tasks, schedules them and commits their output.
+// Sections are those of Dean and Ghemawat 2004.
+
 import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { createMaster } from '../../protocols/scheduling/master.ts'
@@ -138,6 +141,7 @@ function startJob(
     shuffling: {},
     tasks: {},
     counters: {},
+    // Whether the timer `makeRoom`, which preempts a reducer for starved maps, is running.
     isWatched: false,
   }
   beginOutput(state, job, submission.output, reducers || splits.length)
@@ -194,6 +198,7 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
   'mapreduce-master',
   {
     initial(settings) {
+      // Unmet prerequisites per job: its submission, and each job whose output it reads.
       const awaited = settings.jobs.map(() => 1)
       for (const reader of settings.readers.flat()) awaited[reader]!++
       return { ...createBatchMaster(settings), running: {}, awaited }
@@ -202,6 +207,7 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
     // skip.
     client: true,
     persistent: ['outcomes', 'hasRun'],
+    // Persistent fields that grow long, so their writes are tracked incrementally.
     logs: ['outcomes'],
     parts: [masterDfs],
     boot: bootMaster,
@@ -223,6 +229,7 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
       makeRoom: preemptReducer,
       submit: (state, ctx, job) => resolveDependency(state, Number(job), ctx),
     },
+    // Timers that follow the monotonic clock.
     steady: [...schedulerTimeouts, 'submit', 'makeRoom'],
   },
 )

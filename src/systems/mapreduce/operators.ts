@@ -1,3 +1,5 @@
+// Runs a job's map, combine, partition and reduce functions on lists of records.
+
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import {

@@ -1,3 +1,5 @@
+// The properties of MapReduce. Sections are those of Dean and Ghemawat 2004.
+
 import { type Answer, type Property, toViolationMessage } from '../../checkers/property.ts'
 import * as is from '../../options/checks.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
@@ -128,12 +130,12 @@ export function outputAtEnd(
   name: string,
   cluster: MapReduceCluster,
   path: string,
-  holds: (records: readonly KeyValue[], counters: Counters) => Answer,
+  predicate: (records: readonly KeyValue[], counters: Counters) => Answer,
 ): Property {
   is.oneOf(cluster.jobs.map(({ output }) => output))(path, `the output that '${name}' is about`)
   return definePerJobProperty(name, cluster, ({ result }, output, nodes) =>
     output === path
-      ? toViolationMessage(holds(readOutput(nodes, path) as KeyValue[], result!))
+      ? toViolationMessage(predicate(readOutput(nodes, path) as KeyValue[], result!))
       : null,
   )
 }

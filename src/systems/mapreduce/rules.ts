@@ -1,7 +1,7 @@
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import type { MapReduceJob } from './job.ts'
 
-/** The rules of MapReduce that planted bugs break. */
+/** The rules of MapReduce that planted bugs break; sections are those of Dean & Ghemawat 2004. */
 export const rules = {
   /** The output of a map is on its worker's disk, and lost with it (§3.3). */
   rerunsMapsOfLostWorkers: (): boolean => true,

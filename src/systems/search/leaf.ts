@@ -39,6 +39,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
     lastClick: null,
   }),
   persistent: ['clicks'],
+  // Persistent fields that grow long, so their writes are tracked incrementally.
   logs: ['clicks'],
   on: {
     query(state, query, ctx) {
@@ -61,6 +62,7 @@ export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
         startNextQuery(state, ctx)
       }
     },
+    // A self-message: the query's service time has elapsed.
     searched(state, { id }, ctx) {
       if (state.running?.id !== id) return
       const { text, k, categories } = state.running

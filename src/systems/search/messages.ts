@@ -59,5 +59,7 @@ export type SearchMessage =
   | Query
   | PartialResult
   | { readonly type: 'cancel'; readonly id: string }
+  /** A leaf's message to itself when a query's service time has elapsed. */
   | { readonly type: 'searched'; readonly id: string }
+  /** A leaf's acknowledgement of a click. */
   | { readonly type: 'counted'; readonly id: string }

@@ -1,3 +1,5 @@
+// The properties of the sharded search.
+
 import { always } from '../../checkers/always.ts'
 import type { History } from '../../checkers/history.ts'
 import { createHistoryProperty } from '../../checkers/history-property.ts'
@@ -98,6 +100,7 @@ export function answeredWithin(time: Micros): Property {
             ? null
             : `the search at ${formatTime(late.invokedAt!)} has no result after ${formatTime(time)}`
         },
+        // The number of checks that could have failed.
         exercised: () => checkedCount,
       }
     },
@@ -118,7 +121,7 @@ export function resultsAreComplete(recovery: Micros): Property {
   })
 }
 
-/** After `healAt`, no shard is missing from every result. It tolerates overloaded leaves. */
+/** After faults end, no shard is missing from every result. It tolerates overloaded leaves. */
 export const everyShardResponds: Property = createRecoveryProperty(
   'every shard responds',
   (_nodes, healedAt) =>

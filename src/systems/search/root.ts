@@ -1,3 +1,6 @@
+// The root of a sharded search. It scatters each query to one leaf (replica) per shard, hedges slow
+// requests and merges the results.
+
 import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -53,6 +56,7 @@ export const rootNode = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
     hedge: sendHedges,
     hedgeWrite: (state, ctx, id) => sendClick(state.writes[id]!, 1, ctx),
   },
+  // Timers that follow the monotonic clock.
   steady: ['deadline', 'hedge', 'hedgeWrite'],
 })
 
@@ -74,6 +78,7 @@ function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
       validateCount(request.categories, 'search.categories') > 0
         ? request.categories + spareCategories
         : 0,
+    // For a tied request, the other leaf that receives the same query.
     twin: null,
   }
   const at = ctx.steadyNow
@@ -137,14 +142,14 @@ function gather(state: SearchRoot, partial: PartialResult, ctx: Ctx): void {
 /** Cancels a shard's other requests once it has responded or been given up on. */
 function finishShard(
   state: SearchRoot,
-  { attempts, query, since }: PendingSearch,
+  { attempts, query, since: startedAt }: PendingSearch,
   shard: number,
   ctx: Ctx,
 ): void {
   const targets = attempts[shard]!
   attempts[shard] = null
   const winner = targets.find(({ leaf }) => leaf === ctx.from)
-  const hasHedgeWon = winner !== undefined && winner.at > since
+  const hasHedgeWon = winner !== undefined && winner.at > startedAt
   if (hasHedgeWon) ctx.note('a hedge wins')
   for (const { leaf, at } of targets) {
     if (leaf !== winner?.leaf) ctx.send(leaf, { type: 'cancel', id: query.id })
@@ -156,7 +161,7 @@ function finishShard(
       ctx,
     )
   }
-  recordLatency(state, ctx.steadyNow - since, ctx)
+  recordLatency(state, ctx.steadyNow - startedAt, ctx)
   ctx.measure('requests per shard', targets.length)
 }
 

@@ -6,7 +6,7 @@ export const rules = {
   merges: (isFirst: boolean): boolean => isFirst,
   /** When everything is slow, hedges only add to the load. */
   mayHedge: (isAffordable: boolean): boolean => isAffordable,
-  /** A replica does not know which writes the others have applied. */
+  /** Writes are not hedged, because two replicas would both apply them. */
   hedgesWrites: (): boolean => false,
 }
 

@@ -8,6 +8,7 @@ export interface PendingSearch {
   readonly caller: Caller
   readonly request: SearchRequest
   readonly query: Query
+  /** The start time on the monotonic clock. */
   readonly since: Micros
   /** Per shard, the leaves queried and when; `null` once it has responded. */
   readonly attempts: ({ readonly leaf: NodeId; readonly at: Micros }[] | null)[]

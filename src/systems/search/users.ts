@@ -1,3 +1,5 @@
+// Sample documents and a workload for the distributed search.
+
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { type Arrivals, checkArrivals, poisson } from '../../node/arrivals.ts'

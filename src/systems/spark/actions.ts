@@ -1,3 +1,6 @@
+// How the Spark driver runs a program's actions. The program is a generator that is suspended at
+// each action, and resumed with its result.
+
 import { clone } from '../../data/clone.ts'
 import { closeSet } from '../../protocols/scheduling/task-sets.ts'
 import { getDatasetId } from '../batch/cache.ts'
@@ -29,9 +32,11 @@ export function beginApplication(state: SparkDriver, job: number, ctx: Ctx): voi
     mapOutputs: {},
     cached: {},
     updates: {},
+    // Accumulator totals; `updates` has the contribution of each partition.
     sums: [],
     stages: {},
     results: [],
+    // The start time of the current action.
     since: 0,
     stagesRun: 0,
     tasksRun: 0,

@@ -1,3 +1,5 @@
+// The Spark driver node: it turns each action into stages and tasks, and handles their reports.
+
 import { kilobytes } from '../../kernel/bytes.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -129,6 +131,7 @@ function recordTaskFacts(
   { cached, updates }: TaskFacts,
   ctx: Ctx,
 ): void {
+  // `updates` has what each partition added to the accumulators, and `sums` their totals.
   application.tasksRun++
   for (const name of cached) application.cached[name] = { worker, id: `${name}/${id}` }
   for (const [name, update] of Object.entries(updates)) {
@@ -153,6 +156,7 @@ export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, T
     // generators skip.
     client: true,
     persistent: ['outcomes', 'hasRun'],
+    // Persistent fields that grow long, so their writes are tracked incrementally.
     logs: ['outcomes'],
     parts: [masterDfs],
     sizes: { launch: kilobytes(10) },
@@ -193,6 +197,7 @@ export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, T
         master.schedule(state, ctx)
       },
     },
+    // Timers that follow the monotonic clock.
     steady: [...schedulerTimeouts, 'submit', 'resubmitFailedStages'],
   },
 )

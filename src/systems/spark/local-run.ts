@@ -11,6 +11,7 @@ type ReadFile = (rdd: Extract<Lineage, { readonly type: 'file' }>) => readonly R
  */
 export class LocalRun {
   readonly session: Session
+  /** The accumulator totals. */
   sums: Sums = []
   private readonly computed = new Map<Lineage, readonly Records[]>()
 

@@ -1,3 +1,5 @@
+// How the Spark driver reacts to lost executors, evicted partitions and failed fetches.
+
 import type { NodeId } from '../../node/context.ts'
 import type { Attempt } from '../../protocols/scheduling/state.ts'
 import { killAttempt, setStatus } from '../../protocols/scheduling/task-sets.ts'
@@ -70,6 +72,7 @@ export function onFetchFailed(
   const { worker } = inputs[0]!
   killAttempt(state.scheduler, attempt, ctx)
   // A lost executor's cache has already been unregistered.
+  // An input without a `region` is a cached partition rather than map output.
   if (worker in state.scheduler.workers)
     onEvicted(state, { ids: inputs.filter(({ region }) => region === null).map(({ id }) => id) })
   const failed = inputs.find(({ region }) => region !== null)
@@ -78,12 +81,12 @@ export function onFetchFailed(
   // A failure for already unregistered output says nothing about the host's newer output, and costs
   // the stage no attempt.
   if (!isRegistered(application, failed.id)) return
-  // `strikesOff` decides which map outputs of the host are unregistered; correctly, all of them.
-  const { strikesOff } = selectRules(ctx.options.bug)
+  // Unless a bug is planted, all map outputs of the host are unregistered.
+  const { strikesOff: shouldUnregister } = selectRules(ctx.options.bug)
   unregisterOutputs(
     state,
     application,
-    (output) => output.worker === worker && strikesOff(output.id, failed.id),
+    (output) => output.worker === worker && shouldUnregister(output.id, failed.id),
   )
   if (stage.status === 'running' && ++stage.failedAttempts >= ctx.options.maxStageAttempts)
     endAction(

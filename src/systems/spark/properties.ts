@@ -1,3 +1,5 @@
+// The properties of Spark.
+
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import {
   type Answer,
@@ -180,7 +182,7 @@ export const everyApplicationSucceeds: Property = createAllSucceedProperty(
 /** A custom property of each program's result and actions, evaluated once it has succeeded. */
 export function resultAtEnd<Result>(
   name: string,
-  holds: (result: Result, actions: readonly EndedAction[], application: string) => Answer,
+  predicate: (result: Result, actions: readonly EndedAction[], application: string) => Answer,
 ): Property {
   return definePerItemProperty(
     name,
@@ -190,7 +192,7 @@ export function resultAtEnd<Result>(
       (outcome, { actions }) => {
         if (outcome.error !== null) return null
         return toViolationMessage(
-          holds(
+          predicate(
             outcome.result as Result,
             actions.filter(({ job }) => job === outcome.job),
             outcome.name,

@@ -287,6 +287,7 @@ export class Rdd<Item> {
     { isIndeterminate = false, isHashed = false } = {},
   ): Rdd<Item> {
     is.integer()(partitions, `the partitions of ${name}(…)`)
+    // Splits the records of one parent partition among the output partitions.
     const deal = (records: Records, randomOffset: number) =>
       partitionRecords(records as Item[], partitions, (record, index) =>
         getPartition(record, index + randomOffset),

@@ -22,6 +22,7 @@ export interface SparkApplication extends Submission {
 export interface Resumption {
   readonly value: unknown
   readonly error: string | null
+  /** The accumulator totals. */
   readonly sums: Sums
 }
 

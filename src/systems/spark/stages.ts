@@ -1,3 +1,6 @@
+// The DAG scheduler: a job is split into stages at its shuffles, and a stage runs only if its
+// output is needed and missing.
+
 import { ms } from '../../kernel/time.ts'
 import { closeSet, openSet, setHeld } from '../../protocols/scheduling/task-sets.ts'
 import { endAction, uncache } from './actions.ts'
@@ -5,11 +8,6 @@ import { selectRules } from './bugs.ts'
 import type { Lineage } from './lineage.ts'
 import { type Application, type Ctx, getSession, type SparkDriver, type Stage } from './state.ts'
 import { planTask } from './task-plan.ts'
-
-/**
- * The DAG scheduler: a job is split into stages at its shuffles, and a stage runs only if its
- * output is needed and missing.
- */
 
 export function addStage(
   { stages }: Application,
@@ -82,6 +80,7 @@ function tryStartStage(
   )
   const missing = new Set(plans.flatMap((plan) => plan?.missing ?? []))
   stage.status = missing.size > 0 ? 'waiting' : 'running'
+  // The stage's tasks in the scheduler. They are held back while input is missing.
   const set = scheduler.sets[stage.name]
   if (set !== undefined) setHeld(scheduler, set, missing.size > 0)
   else if (missing.size === 0)
@@ -91,6 +90,7 @@ function tryStartStage(
         name: stage.name,
         job,
         submission: ctx.options.jobs[job]!,
+        // Each task's preferred workers; `null` if its output already exists.
         near: plans.map((plan) => plan?.near ?? null),
       },
       ctx,

@@ -84,10 +84,12 @@ export interface Application {
   // By partition name:
   readonly cached: Record<string, Location>
   readonly updates: Record<string, Sums>
+  /** The accumulator totals. `updates` has the contribution of each partition. */
   sums: Sums
   // For the current action:
   readonly stages: Record<string, Stage>
   results: ({ readonly worker: NodeId; readonly records: Records } | null)[]
+  /** Its start time on the monotonic clock. */
   since: Micros
   stagesRun: number
   tasksRun: number

@@ -24,11 +24,11 @@ export function planTask(application: Application, target: Lineage, index: numbe
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     if (stepByKey.has(toKey(top))) continue
     const [rdd, partition] = top
-    const from = plan.inputs.length
+    const firstSlot = plan.inputs.length
     const isInMemory = tryReadCache(application, top, plan)
     const caches = rdd.isCached && !isInMemory
     if (isInMemory || tryReadStorage(application, top, plan))
-      plan.steps.push({ rdd: rdd.id, partition, caches, slots: [from, plan.inputs.length] })
+      plan.steps.push({ rdd: rdd.id, partition, caches, slots: [firstSlot, plan.inputs.length] })
     else {
       const parents = listParentPartitions(application, top)
       const unplanned = parents.filter((parent) => !stepByKey.has(toKey(parent)))

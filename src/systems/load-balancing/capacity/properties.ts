@@ -58,6 +58,7 @@ export const onlyDrainedServersGo: Property = createMemoryProperty<Record<NodeId
     observer:
       (nodes) =>
       (checkedRemovals, scaler, { id }) => {
+        // `fleet` has each server's phase; a removed server is `spare`.
         const { removals, fleet, balancers } = scaler as Autoscaler
         if (removals === (checkedRemovals[id] ?? 0)) return null
         checkedRemovals[id] = removals

@@ -1,3 +1,5 @@
+// Closed-form results of queueing theory, to compare with simulated latencies.
+
 import { UsageError } from '../../../kernel/errors.ts'
 import { exp } from '../../../kernel/exponential.ts'
 import type { Micros } from '../../../kernel/time.ts'

@@ -3,7 +3,8 @@ import type { Rules } from './rules.ts'
 /**
  * ⌈servers × measured / target⌉, as in the Kubernetes HorizontalPodAutoscaler. Missing data dampens
  * a change but never reverses it: unresponsive (`silent`) servers count as idle when growing, and
- * as fully busy when shrinking.
+ * as fully busy when shrinking. Utilisations are from 0 to 1; `target` and `tolerance` are in parts
+ * per million.
  */
 export function recommendSize(
   utilisations: readonly number[],
