@@ -18,10 +18,10 @@ export interface GuidedRunResult {
   readonly failingRun: Run | null
 }
 
-/** The scenario with one choice of its swarm parameters. */
+/** The scenario with one choice of the parameters that it lets each seed draw (`swarm`). */
 interface Variant {
   readonly scenario: Scenario
-  /** The scenario with only the properties that a guided run may check. */
+  /** The scenario with only those of its properties (`holds`) that a guided run may check. */
   readonly checked: Scenario
   readonly allowedFaults: AllowedFaults
 }
@@ -32,8 +32,9 @@ const cachedVariantsMax = 512
  * Guided (adversarial) search. An ordinary seed draws its faults before the run. A guided run
  * instead observes the nodes, and aims faults at particular steps and messages. It has no protocol
  * knowledge, and uses only faults that the scenario's generators can produce. A violation counts
- * only if it recurs when the run's decisions are replayed as an ordinary plan. A violation of
- * liveness counts only if the faults end (`healAt`) and the crashes allowed a recovery.
+ * only if it recurs when the run's decisions are replayed as an ordinary plan (the inputs of a run,
+ * as data). A violation of liveness counts only if the faults end (`healAt`), and the run did not
+ * crash more nodes than the system can be expected to recover from.
  */
 export class Adversary {
   private readonly scenario: Scenario

@@ -15,7 +15,7 @@ export interface TimerStrategy {
  * together.
  */
 export class AlignedTimers implements TimerPolicy {
-  /** The timer delays that were overridden. A plan that lists them reproduces this run. */
+  /** The timer delays that were overridden. Replaying them reproduces this run. */
   readonly pins: TimerPin[] = []
   /** `null` leaves timers alone. */
   strategy: TimerStrategy | null = null
@@ -27,6 +27,7 @@ export class AlignedTimers implements TimerPolicy {
   /**
    * @param end The time in µs from which timers are left alone. Protocols rely on their randomness
    *   to make progress after the faults.
+   * @param isRecorded Whether to fill `pins`.
    */
   constructor(random: Random, end: Micros, isRecorded: boolean) {
     this.random = random

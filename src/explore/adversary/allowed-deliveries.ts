@@ -7,7 +7,7 @@ import { listCutPairs } from '../../network/partition.ts'
 import { resolveLocations } from '../../node/machine.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 
-/** What a guided run may do to the individual messages of one link. */
+/** What a guided run (one that observes the nodes and aims faults) may do to a link's messages. */
 export interface LinkLimits {
   readonly canLose: boolean
   /** Whether a message may be delayed while later ones overtake it. */
@@ -29,7 +29,7 @@ export class AllowedDeliveries {
   /** The median latency between the first and the last server in µs, at least 1. */
   readonly typicalLatency: Micros
   /**
-   * Whether a budget limits the nodes that may be cut off. Losing chosen messages could cut off
+   * Whether the scenario limits how many nodes may be cut off. Losing chosen messages could cut off
    * more, so it is then not allowed.
    */
   readonly limitsPartitions: boolean
@@ -90,22 +90,28 @@ export class AllowedDeliveries {
     const degradedLatencies = changes.flatMap(({ latency }) =>
       canReorder && latency !== undefined ? createLatencySampler(latency)(highDraw) : [],
     )
-    // A message that was overtaken on a slow link may then wait in a clog as well.
+    // A message that was overtaken on a slow link may then be held back by a `clog` fault as well.
     const clogDurations = faults.flatMap((fault) =>
       fault.type === 'clog' && degradedLatencies.length > 0 && coversLink(fault)
         ? (fault.lasts ?? 0)
         : [],
     )
-    const isDuplicating = [this.scenario.network, ...changes].some(
-      ({ duplication = 0 }) => duplication > 0,
-    )
+    const { network } = this.scenario
+    const linkOptions = network.links?.[`${sender}>${receiver}`]
+    const isDuplicating =
+      (linkOptions?.duplication ?? network.duplication ?? 0) > 0 ||
+      changes.some(({ duplication = 0 }) => duplication > 0)
+    // A chosen arrival time overrides the link's own loss, and must not revive a dead link.
+    const isDead = (linkOptions?.loss ?? network.loss ?? 0) >= 1_000_000
     return {
       canLose:
         isRemote &&
         !this.limitsPartitions &&
         (changes.some(({ loss = 0 }) => loss > 0) || this.isEverCut(from, to)),
-      canDelay: degradedLatencies.length > 0 || delays.some(({ duplicate }) => !duplicate),
-      canDuplicate: (canReorder && isDuplicating) || delays.some(({ duplicate }) => duplicate),
+      canDelay:
+        !isDead && (degradedLatencies.length > 0 || delays.some(({ duplicate }) => !duplicate)),
+      canDuplicate:
+        !isDead && ((canReorder && isDuplicating) || delays.some(({ duplicate }) => duplicate)),
       delayMax:
         findMax([behaviour.latency(highDraw), ...degradedLatencies]) +
         findMax(clogDurations) +

@@ -1,8 +1,10 @@
 /**
- * The fault model of guided runs. Fault generators are opaque functions, so their output is
- * sampled: a guided run may inject a fault that a generator was seen to draw, on the same nodes,
- * for a duration within the range that it declares or was seen to use, and within that generator's budget. It is free to
- * choose when, and (except for wipes and generators without a budget) how often.
+ * The fault model of guided runs (runs that observe the nodes and aim their faults). Fault
+ * generators are opaque functions, so their output is sampled: a guided run may inject a fault that
+ * a generator was seen to draw, on the same nodes, for a duration within the range that it declares
+ * or was seen to use, and within its budget (the limit on nodes down at once, which its `within`
+ * function enforces). The run is free to choose when, and (except for wipes and generators without
+ * a budget) how often.
  */
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import type { FaultGenerator, FaultOutlook, Span } from '../../faults/generator.ts'
@@ -17,9 +19,18 @@ import { AllowedDeliveries } from './allowed-deliveries.ts'
 
 /**
  * A fault that a guided run can aim at a node. An `isolation` is a partition into two sides, with
- * the node on the smaller one; `partition` includes all other shapes too.
+ * the node on the smaller one, and a `split` is one that leaves clients connected to both sides;
+ * `partition` includes all other shapes too. A `wipe` is a crash that erases the disk, and a `clog`
+ * holds messages back.
  */
-export type AimedFaultKind = 'crash' | 'wipe' | 'pause' | 'isolation' | 'partition' | 'clog'
+export type AimedFaultKind =
+  | 'crash'
+  | 'wipe'
+  | 'pause'
+  | 'split'
+  | 'isolation'
+  | 'partition'
+  | 'clog'
 
 /** A fault that a generator drew, which a guided run may repeat at another time. */
 export interface FaultTemplate {
@@ -47,7 +58,7 @@ const sampleCount = 24
 /** A generator that draws this many faults per node in one run leaves no time for repairs. */
 const frequentFaultsPerNode = 4
 
-/** Whether guided runs can do something that seeds cannot, and no violation is expected. */
+/** Whether guided runs can do more than seeds, and no violation is expected (`violates`). */
 export function supportsGuidedSearch(scenario: Scenario): boolean {
   return (
     scenario.violates.length === 0 &&
@@ -107,8 +118,9 @@ export class AllowedFaults {
   }
 
   /**
-   * Returns the seed's plan without the faults that a guided run injects itself. Real programs
-   * get a random half of the faults that any healthy machine has, such as reordered writes.
+   * Returns the seed's plan (the inputs of a run) without the faults that a guided run injects
+   * itself. Real programs get a random half of the faults that any healthy machine has, such as
+   * reordered writes.
    * @param keepsBackground Keeps the seed's network faults and slowdowns.
    */
   createBasePlan(seed: string, keepsBackground: boolean): Plan {
@@ -123,6 +135,7 @@ export class AllowedFaults {
 
   /** Whether the scenario lists this very fault, as opposed to a generator drawing it. */
   isExplicit(fault: Fault): boolean {
+    // Only listed faults can have a predicate, and a plan holds copies of those.
     if (fault.type === 'delay' && fault.where !== undefined) return true
     return this.scenario.faults.some((source) => 'fault' in source && source.fault === fault)
   }
@@ -244,10 +257,11 @@ function classifyFault(fault: Fault): [AimedFaultKind, readonly string[]][] {
   if (fault.type !== 'partition') return []
   const { cut } = fault
   const targets = listCutOffNodes(cut)
-  const isIsolation = cut.shape === 'isolate' || (cut.shape === 'groups' && cut.groups.length === 2)
+  const isSplit = cut.shape === 'groups' && cut.groups.length === 2
   return [
     ['partition', targets],
-    ['isolation', isIsolation ? targets : []],
+    ['isolation', isSplit || cut.shape === 'isolate' ? targets : []],
+    ['split', isSplit ? targets : []],
   ]
 }
 

@@ -16,14 +16,14 @@ interface Change {
 }
 
 /**
- * Records the messages whose delivery a guided run changed, so that a plan can reproduce their
- * arrival times.
+ * Records the messages whose delivery a guided run (one that observes the nodes and aims faults)
+ * changed, so that a replay can reproduce their arrival times.
  */
 export class ChangedArrivals {
   private readonly changes = new Map<string, Change>()
   private readonly isRecorded: boolean
 
-  /** @param isRecorded False if no plan will be needed, which saves the work. */
+  /** @param isRecorded False if the run will not be replayed, which saves the work. */
   constructor(isRecorded: boolean) {
     this.isRecorded = isRecorded
   }

@@ -5,14 +5,16 @@ import type { Micros } from '../../kernel/time.ts'
 import { type FaultTemplate, stopsNode } from './allowed-faults.ts'
 import { drawDuration, type RunContext } from './run-context.ts'
 
-/** A fault that a guided run has scheduled. Times are in µs. */
+/** A scheduled fault, with its start time (`at`) and duration (`lasts`) in µs. */
 export interface ScheduledFault extends FaultTemplate {
   readonly at: Micros
   lasts: Micros
 }
 
 /**
- * Injects faults into a guided run, within the scenario's limits, and records them.
+ * Injects faults into a guided run (one that observes the nodes and aims its faults), and records
+ * them. It keeps to each generator's budget: the limit on nodes down at once, which the generator's
+ * `within` function enforces by dropping faults from a schedule.
  *
  * Generators can draw crashes in any density, so safety must not depend on it. Liveness may: if a
  * scenario's crashes are rare, its replicas may need the time in between to recover lost state. A
@@ -26,7 +28,7 @@ export class FaultScheduler {
   /** The first rare crash of each node, made permanent. */
   private readonly rareCrashes = new Map<string, TimedFault>()
   private readonly context: RunContext
-  /** The faults that the run's plan had from the start, without those that the scenario lists. */
+  /** The faults that generators drew before the run. */
   private readonly generated: readonly TimedFault[]
   /** Whether a `heal` fault would end nothing but the faults injected here. */
   private readonly ownsNetwork: boolean
@@ -45,13 +47,13 @@ export class FaultScheduler {
       !faults.some(({ fault }) => /^(?:partition|clog|degrade|delay|outage)$/.test(fault.type))
   }
 
-  /** The injected faults, as a plan lists them. */
+  /** Lists the injected faults with their final durations, for a replay. */
   listFaults(): TimedFault[] {
     return this.scheduled.map(toTimedFault)
   }
 
   /**
-   * Injects a fault at time `at`, for a duration from `durations` or else the nearest allowed one.
+   * Injects a fault at time `at`, for `min` to `max` µs or else the nearest allowed duration.
    * Returns `null` if that is not possible.
    */
   inject(template: FaultTemplate, at: Micros, [min, max]: Span): ScheduledFault | null {
@@ -66,6 +68,7 @@ export class FaultScheduler {
     if (!this.admitRareCrash(template)) return null
     this.scheduled.push(scheduled)
     this.active.push(scheduled)
+    // `strikeLater` injects a fault after a delay.
     simulation.strikeLater(at - simulation.now, toTimedFault(scheduled).fault)
     return scheduled
   }

@@ -1,7 +1,8 @@
 /**
- * One guided run. It observes the servers' steps and messages, and passes them to the tactics that
- * its strategy enables: nemeses inject faults after selected steps, message rules lose, delay or
- * duplicate groups of messages, stale messages arrive after role changes, and timers are aligned.
+ * One guided run: a run that chooses its faults as it goes. It observes the servers' steps and
+ * messages, and passes them to the tactics that its strategy enables: nemeses (fault injectors) act
+ * after selected steps, message rules lose, delay or duplicate groups of messages, stale messages
+ * arrive after role changes, and randomized timers are made to expire together.
  *
  * Invariants: every decision comes from one random stream, so the run depends only on its seed; no
  * tactic exceeds `AllowedFaults`; faults end and late messages arrive by `healAt`, after which the
@@ -58,6 +59,7 @@ export class GuidedRun implements DeliveryPolicy {
   /** The tactics of the current phase. */
   private nemeses: readonly Nemesis[] = []
   private rules: MessageRules | null = null
+  /** The kinds of step that the current nemeses react to. */
   private signals: readonly Signal[] = []
   /** By node index, as of the node's last event. */
   private readonly wasDown: boolean[]
@@ -118,7 +120,7 @@ export class GuidedRun implements DeliveryPolicy {
     this.diskOperations = nodes.map(() => ({ count: 0, hash: 0 }))
   }
 
-  /** Whether its crashes may rightly prevent progress; see `FaultScheduler`. */
+  /** Whether it crashed so many nodes that even a correct system may make no progress. */
   get mayPreventRecovery(): boolean {
     return this.scheduler.mayPreventRecovery
   }
@@ -137,7 +139,10 @@ export class GuidedRun implements DeliveryPolicy {
     return simulation.run()
   }
 
-  /** Converts the decisions of a recorded run into an ordinary plan. */
+  /**
+   * Converts the decisions of a recorded run into an ordinary plan (the inputs of a run, as data).
+   * Its pins are fixed delays for individual messages and timers.
+   */
   toPlan({ plan, sent = [] }: Run): Plan {
     const pins = this.arrivals.toPins(sent, this.context.nodes)
     const timers = this.timers.pins
@@ -149,7 +154,10 @@ export class GuidedRun implements DeliveryPolicy {
     }
   }
 
-  /** Decides the delivery of a message that is being sent; `null` leaves it to the network. */
+  /**
+   * Decides the delivery of a message that is being sent; `null` leaves it to the network.
+   * @param call The id of the RPC that the message belongs to.
+   */
   next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null {
     const nth = this.counts.next(from, to)
     const { now } = this.context.simulation
@@ -178,7 +186,7 @@ export class GuidedRun implements DeliveryPolicy {
     )
   }
 
-  /** Reports a message to the nemeses, and returns its class. */
+  /** Reports a message to the nemeses, and returns its class (a number for its type). */
   private observeSend(from: number, to: number, message: AnyMessage, now: Micros): number {
     const { isServer, simulation } = this.context
     const messageClass = this.classifier.classify(message)

@@ -33,8 +33,7 @@ export class LossyPartition {
   begin(cut: PartitionShape, target: number, at: Micros, lasts: Micros): void {
     const { random, nodes } = this.context
     const { sparesLinkOneIn, staggerMax } = this.strategy
-    const never = at + lasts
-    this.until = never
+    this.until = at + lasts
     this.target = target
     this.failureTimes.clear()
     for (const pair of listCutPairs(cut, nodes)) {
@@ -43,7 +42,7 @@ export class LossyPartition {
       const failsAt =
         this.failureTimes.get(to * nodes.length + from) ??
         (drawOneIn(random, sparesLinkOneIn)
-          ? never
+          ? this.until
           : at + (random.chance(1, 2) ? random.int(0, staggerMax) : 0))
       this.failureTimes.set(from * nodes.length + to, failsAt)
     }

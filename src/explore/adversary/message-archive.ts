@@ -5,7 +5,7 @@ import type { OutgoingMessage } from './run-context.ts'
 /** A message that may be delivered late. */
 export interface ArchivedMessage {
   readonly sent: OutgoingMessage
-  /** The sender's epoch when it was sent. */
+  /** The sender's epoch (its number of restarts and role changes) when it was sent. */
   readonly epoch: number
   /** The latest time in µs at which it may arrive. */
   readonly expiresAt: Micros
@@ -14,9 +14,9 @@ export interface ArchivedMessage {
 }
 
 /**
- * Keeps the first and the latest message for each class, link and epoch of the sender, so that rare
- * classes and short epochs are sampled as often as heartbeats. An epoch ends when the sender
- * restarts or changes its role.
+ * Stores messages for late delivery. It keeps the first and the latest one for each class (message
+ * type), link and epoch of the sender, so that rare classes and short epochs are sampled as often
+ * as heartbeats.
  */
 export class MessageArchive {
   /** By class, then by link: the messages, oldest first. */

@@ -8,7 +8,7 @@ import { drawDuration, drawOneIn, type OutgoingMessage, type RunContext } from '
  */
 export type MessageAction = 'lose' | 'delay' | 'hold' | 'duplicate'
 
-/** Which messages share a rule. With `message`, each one is treated on its own. */
+/** Which messages share a rule. A class is a message type. With `message`, none do. */
 export type RuleScope = 'class and link' | 'class and receiver' | 'class' | 'link' | 'message'
 
 export interface MessageRuleStrategy {
@@ -32,8 +32,8 @@ const duplicatesMax = 150
 
 /**
  * Loses, delays or duplicates groups of messages, such as those of one type on one link, for a
- * while. Random loss almost never removes every retry of one message while all others
- * arrive; a rule does.
+ * while. Random loss almost never removes every retry of one message while all others arrive; a
+ * rule does.
  */
 export class MessageRules {
   private readonly context: RunContext

@@ -13,6 +13,7 @@ import { type Signal, type StepSelection, StepSelector } from './step-selector.t
 export type TargetChoice = 'actor' | 'busiest' | 'any'
 
 export interface NemesisStrategy {
+  /** Which steps of the servers, such as sends or state changes, trigger a fault. */
   readonly steps: StepSelection
   readonly kinds: readonly AimedFaultKind[]
   readonly targets: readonly TargetChoice[]
@@ -54,6 +55,7 @@ export class Nemesis {
   /** No fault is injected before this time, in µs. */
   private readyAt: Micros = 0
   private lastFaultAt: Micros
+  /** The index of the node whose sends are lost, and the instant in µs at which they are. */
   private interrupted = { node: -1, at: -1 }
   /** Until when steps count as right after a fault, in µs, and how many more faults may follow. */
   private followUp = { until: 0, left: 0 }
@@ -79,7 +81,9 @@ export class Nemesis {
 
   /**
    * Reacts to a server's step.
-   * @param lossyPartition If given, it is used in place of `partition` faults.
+   * @param signal The kind of step.
+   * @param detail Tells steps of that kind apart, for example by the type of the message sent.
+   * @param lossyPartition If given, it emulates `partition` faults by losing messages.
    */
   onStep(
     signal: Signal,

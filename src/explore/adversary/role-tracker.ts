@@ -17,14 +17,14 @@ export class RoleTracker {
   private readonly lastSends = new Map<number, Micros>()
   /** A number for each string seen so far; 0 for node ids. */
   private readonly stringCodes: Map<string, number>
-  private readonly memory: Micros
+  /** The time in µs after which a class (type) of message counts as new again. */
+  private readonly noveltyWindow: Micros
 
-  /** @param memory The time in µs after which a class of message counts as new again. */
-  constructor({ nodes }: RunContext, memory: Micros) {
+  constructor({ nodes }: RunContext, noveltyWindow: Micros) {
     this.epochs = new Int32Array(nodes.length)
     this.roles = nodes.map(() => null)
     this.stringCodes = new Map(nodes.map((id) => [id, 0]))
-    this.memory = memory
+    this.noveltyWindow = noveltyWindow
   }
 
   /** Returns the node's new role if its last event changed it, or else `null`. */
@@ -46,7 +46,7 @@ export class RoleTracker {
     const key = messageClass * this.epochs.length + node
     const last = this.lastSends.get(key)
     this.lastSends.set(key, now)
-    if (last !== undefined && now - last < this.memory) return false
+    if (last !== undefined && now - last < this.noveltyWindow) return false
     this.epochs[node]!++
     return true
   }

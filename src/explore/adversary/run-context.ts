@@ -5,7 +5,7 @@ import type { Simulation } from '../../simulation/simulation.ts'
 import type { IndexedMessage } from '../../simulation/transport/pinned-network.ts'
 import type { AllowedFaults } from './allowed-faults.ts'
 
-/** What the parts of a guided run share. */
+/** What the components of a guided run (one that observes the nodes and aims faults) share. */
 export interface RunContext {
   readonly simulation: Simulation
   readonly allowedFaults: AllowedFaults
@@ -26,7 +26,7 @@ export interface RunContext {
 export interface OutgoingMessage extends IndexedMessage {
   /** Its 1-based position on its link. */
   readonly nth: number
-  /** See `MessageClassifier`. */
+  /** A number for its type or, for a real program's packet, for its first words. */
   readonly messageClass: number
   /** In µs. */
   readonly sentAt: Micros

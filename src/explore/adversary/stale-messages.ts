@@ -9,7 +9,11 @@ import {
   type RunContext,
 } from './run-context.ts'
 
-/** A field `xOneIn` of n means that x happens with probability 1/n; 0 means never. */
+/**
+ * A field `xOneIn` of n means that x happens with probability 1/n; 0 means never. A class is a
+ * message type. A node's epoch ends when it restarts or changes its role. A burst is a batch of
+ * archived messages that are delivered late.
+ */
 export interface StaleMessageStrategy {
   /** Odds that a class of messages is archived. */
   readonly archivesClassOneIn: number
@@ -27,18 +31,18 @@ export interface StaleMessageStrategy {
   readonly burstsAtRestartOneIn: number
   /** The mean time in µs between bursts to an isolated server; `Infinity` for none. */
   readonly isolatedBurstInterval: Micros
-  /** Odds that the reply to a late message is lost. Otherwise it crosses any lossy partition. */
+  /** Odds that the reply to a late message is lost. Otherwise it crosses an emulated partition. */
   readonly losesReplyOneIn: number
   /** Odds that a class of requests can get stale replies. */
   readonly answersClassOneIn: number
-  /** Odds that such a request, or a broadcast of it, does. */
+  /** Odds that a request of such a class gets them. A broadcast counts as one request. */
   readonly answersRequestOneIn: number
   /** Odds that a request that gets stale replies is lost. */
   readonly losesRequestOneIn: number
 }
 
 /** Fills the archive for a later phase, and delivers nothing. */
-const archiveOnly: StaleMessageStrategy = {
+export const archiveOnly: StaleMessageStrategy = {
   archivesClassOneIn: 1,
   withholdsOneIn: 0,
   burstMax: 1,
@@ -102,7 +106,7 @@ export class StaleMessages {
 
   /**
    * Archives a message that is being sent, and returns whether it is lost for now.
-   * @param isCut Whether a lossy partition would lose it.
+   * @param isCut Whether an emulated partition would lose it.
    * @param epoch The sender's epoch: its number of restarts and role changes.
    */
   onSend(sent: OutgoingMessage, isCut: boolean, epoch: number): boolean {
@@ -189,7 +193,7 @@ export class StaleMessages {
       .includes(true)
   }
 
-  /** Takes a message for the reply to the last one in the other direction. */
+  /** Assumes that a message is the reply to the last one in the other direction. */
   private learnReplyClass({ from, to, messageClass }: OutgoingMessage): void {
     const { unanswered, replyClasses } = this
     const { length } = this.context.nodes

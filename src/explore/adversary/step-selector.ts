@@ -3,11 +3,12 @@ import type { Micros } from '../../kernel/time.ts'
 import { drawOneIn } from './run-context.ts'
 
 /**
- * The kinds of step by a server that a guided run reacts to:
- * - `send`: it sent a message; steps are told apart by the class of the message
- * - `state`: its abstract state changed (see `ChangeDetector`), by the new state
- * - `role`: its role changed (see `RoleTracker`), by the new role
- * - `disk`: it used its disk, by the operation and the file
+ * The kinds of step by a server after which a fault can be injected, and in parentheses what tells
+ * two steps of one kind apart:
+ * - `send`: it sent a message (the message's type)
+ * - `state`: a coarse summary of its state changed (the new summary)
+ * - `role`: its role, such as leader, seems to have changed (the new role)
+ * - `disk`: it used its disk (the operation and the file)
  * - `restart`: it started again after a crash
  * - `event`: it handled any event
  */

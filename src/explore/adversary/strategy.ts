@@ -1,9 +1,12 @@
 /**
- * Draws the strategy of a guided run. This is swarm testing (Groce et al., ISSTA 2012): a tactic
- * that exposes one bug masks another, so each phase of a run enables its own subset of the tactics,
- * with its own parameters. A phase has a theme, which is one family of bugs: the theme's main
- * tactic is intense, and the others join it at random. All times derive from the network's latency
- * and the length of the scenario.
+ * Draws the strategy of a guided run (a run that observes the nodes and aims its faults). This is
+ * swarm testing (Groce et al., ISSTA 2012): a tactic that exposes one bug masks another, so each
+ * phase of a run enables its own subset of the tactics, with its own parameters. A phase has a
+ * theme, which is one family of bugs: the theme's main tactic is intense, and the others join it at
+ * random. All times derive from the network's latency and the length of the scenario.
+ *
+ * A field `xOneIn` of n means that x has probability 1/n; 0 means never. A value that is repeated
+ * in a list of choices is picked more often.
  */
 import { drawLogUniform } from '../../faults/generator.ts'
 import type { Random } from '../../kernel/random.ts'
@@ -14,7 +17,7 @@ import type { LossyPartitionStrategy } from './lossy-partition.ts'
 import type { MessageAction, MessageRuleStrategy, RuleScope } from './message-rules.ts'
 import type { NemesisStrategy, TargetChoice } from './nemesis.ts'
 import { drawDuration } from './run-context.ts'
-import type { StaleMessageStrategy } from './stale-messages.ts'
+import { archiveOnly, type StaleMessageStrategy } from './stale-messages.ts'
 import type { Signal, StepSelection } from './step-selector.ts'
 
 export interface Strategy {
@@ -22,17 +25,18 @@ export interface Strategy {
   readonly timeScale: Micros
   /** Whether the network faults and slowdowns that an ordinary seed would draw occur as well. */
   readonly keepsBackgroundFaults: boolean
-  /** Whether rare crashes hit so few nodes that liveness can be checked; see `FaultScheduler`. */
+  /** If the scenario seldom crashes nodes: whether to crash so few that liveness can be checked. */
   readonly allowsRecovery: boolean
   /** Whether all crashes hit one server, so that a system without disks survives many. */
   readonly crashesOneNode: boolean
-  /** `null` to use `partition` faults. */
+  /** Emulates partitions by losing messages as they are sent; `null` to use `partition` faults. */
   readonly lossyPartition: LossyPartitionStrategy | null
   readonly phases: readonly Phase[]
 }
 
 /** The tactics that are enabled for a part of a run; `null` disables one. */
 interface Tactics {
+  /** A nemesis injects one family of faults, such as crashes, right after selected steps. */
   readonly nemeses: readonly NemesisStrategy[]
   readonly messageRules: MessageRuleStrategy | null
   readonly staleMessages: StaleMessageStrategy | null
@@ -60,7 +64,7 @@ type Theme =
   | 'asynchrony'
   | 'rare steps'
 
-/** The percentage of phases of each theme that have lasting faults. */
+/** The percentage of phases of each theme that have outages: faults that outlast a timeout. */
 const outagePercent: Readonly<Record<Exclude<Theme, 'asynchrony'>, number>> = {
   restarts: 20,
   failovers: 100,
@@ -71,19 +75,31 @@ const outagePercent: Readonly<Record<Exclude<Theme, 'asynchrony'>, number>> = {
 
 const never = Number.POSITIVE_INFINITY
 
+/**
+ * From this many servers on, some runs keep to one "pure" theme with no other tactics. A bug in a
+ * larger quorum needs more steps to go right, and mixed tactics disturb one of them too often.
+ */
+const largeClusterMin = 5
+
+const noTactics: Strategy = {
+  timeScale: 1,
+  keepsBackgroundFaults: false,
+  allowsRecovery: true,
+  crashesOneNode: false,
+  lossyPartition: null,
+  phases: [],
+}
+
 /** @param end The time in µs by which faults must end; 0 for no tactics at all. */
 export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: Micros): Strategy {
-  if (end === 0)
-    return {
-      timeScale: 1,
-      keepsBackgroundFaults: true,
-      allowsRecovery: true,
-      crashesOneNode: false,
-      lossyPartition: null,
-      phases: [],
-    }
+  if (end === 0) return { ...noTactics, keepsBackgroundFaults: true }
   const timeScale = drawDuration(random, 12 * allowedFaults.deliveries.typicalLatency, end / 12)
   const tactics = new TacticDrawer(random, allowedFaults, timeScale)
+  if (allowedFaults.context.nodes.length >= largeClusterMin && random.chance(2, 5)) {
+    const pure = random.chance(1, 2) ? tactics.drawPureFailovers() : tactics.drawPureRestarts()
+    const allowsRecovery = random.chance(1, 3)
+    return { ...noTactics, timeScale, allowsRecovery, phases: [{ until: end, ...pure }] }
+  }
   // Late messages would not get past `partition` faults.
   const isLossy = !allowedFaults.deliveries.limitsPartitions && random.chance(3, 4)
   const themes: Theme[] = ['restarts', 'failovers', 'message rules', 'asynchrony', 'rare steps']
@@ -110,7 +126,7 @@ export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: 
 class TacticDrawer {
   private readonly random: Random
   private readonly allowedFaults: AllowedFaults
-  /** In µs. */
+  /** The network's median latency in µs. */
   private readonly latency: Micros
   private readonly timeScale: Micros
 
@@ -141,6 +157,48 @@ class TacticDrawer {
             unalignedOneIn: random.pick([8, 16]),
           }
         : null,
+    }
+  }
+
+  /** Cuts off one probable leader after another, while clients can still reach it. */
+  drawPureFailovers(): Tactics {
+    const { random, timeScale } = this
+    const outages: NemesisStrategy = {
+      ...this.drawOutages('failovers'),
+      kinds: this.drawKinds(['split']),
+      targets: ['busiest'],
+      delayMax: 0,
+      cooldown: timeScale * random.pick([0, 4, 8, 8]),
+    }
+    return {
+      nemeses: outages.kinds.length > 0 ? [outages] : [],
+      messageRules: null,
+      staleMessages: null,
+      timers: random.chance(1, 2) ? { distinctDelays: 4, unalignedOneIn: 8 } : null,
+    }
+  }
+
+  /** Makes candidates race, restarts servers briefly, and repeats old messages at role changes. */
+  drawPureRestarts(): Tactics {
+    const { random, latency } = this
+    const restarts: NemesisStrategy = {
+      ...this.drawRestarts('restarts'),
+      steps: { ...this.drawFrequentSteps(2, 7), signals: ['state', 'disk'], eligibleOneIn: 1 },
+      kinds: this.drawKinds(['crash']),
+      durations: [Math.ceil(latency / 50), Math.ceil(latency / 3)],
+      delayMax: 0,
+      interruptsSends: false,
+    }
+    return {
+      nemeses: restarts.kinds.length > 0 ? [restarts] : [],
+      messageRules: null,
+      staleMessages: {
+        ...archiveOnly,
+        burstMax: 4,
+        burstSpread: 4 * latency,
+        burstsAtChangeOneIn: 1,
+      },
+      timers: { distinctDelays: 1, unalignedOneIn: random.pick([8, 16]) },
     }
   }
 

@@ -1,10 +1,11 @@
 import type { RunCoverage } from './run-coverage.ts'
 
 /**
- * Estimates the probability that another run reaches a new abstract state. The Good-Turing estimate
- * is the fraction of runs that reached a state no other run has (Good, "The population frequencies
- * of species and the estimation of population parameters", 1953; for testing: Böhme, "STADS:
- * Software testing as species discovery", TOSEM 2018). It assumes identically distributed seeds.
+ * Estimates the probability that another run reaches a new abstract state (a coarse summary of the
+ * nodes' states). The Good-Turing estimate is the fraction of runs that reached a state no other
+ * run has (Good, "The population frequencies of species and the estimation of population
+ * parameters", 1953; for testing: Böhme, "STADS: Software testing as species discovery", TOSEM
+ * 2018). It assumes identically distributed seeds.
  */
 export class NoveltyEstimator {
   runs = 0

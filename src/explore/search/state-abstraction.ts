@@ -22,7 +22,7 @@ const rankMax = 2
 export class StateAbstraction {
   private readonly nodes: readonly (NodeView & NodeKind<unknown>)[]
   private readonly nodeIds: ReadonlySet<string>
-  /** Per node: the hash of its state without counters. */
+  /** Per node: its shape, which is the hash of its state without counters. */
   private readonly shapes: Int32Array
   /** Per node: the hash of its shape and its counter ranks. */
   private readonly states: Int32Array

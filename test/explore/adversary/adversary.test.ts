@@ -84,6 +84,18 @@ it('runs to the end after healAt, and checks liveness there', () => {
   expect(failingRun.plan.until).toBeUndefined()
 })
 
+it('reports a liveness deadline that passes before the end', () => {
+  const hasRestartedRarely = ([{ boots }]) => boots < 3
+  const testScenario = scenario({
+    ...tickerParts,
+    faults: [rareCrashes],
+    healAt: seconds(1),
+    holds: [eventually('it has restarted rarely', ticker, hasRestartedRarely, { within: ms(105) })],
+  })
+  const { plan, violations } = findFirstFailure(new Adversary(testScenario), 40).failingRun
+  expect(simulate(testScenario, { plan }).violations).toEqual(violations)
+})
+
 it('does not check liveness if the faults never end', () => {
   const hasRunLong = ([{ ticks }]) => ticks >= 30
   const testScenario = scenario({

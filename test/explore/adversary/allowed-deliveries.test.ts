@@ -114,3 +114,15 @@ test('terminates even if every late message changes a role', () => {
   expect(Math.max(...events)).toBeGreaterThan(600)
   expect(Math.max(...events)).toBeLessThan(20_000)
 })
+
+test("duplicates no message on a link that overrides the network's duplication", () => {
+  const base = build([restarts], ({ duplicates }) => duplicates === 0)
+  const network = { duplication: 1, links: { 'w>registry': { duplication: 0 } } }
+  expect(search({ ...base, network: { duplication: 1 } })).not.toBeNull()
+  expect(search({ ...base, network })).toBeNull()
+})
+
+test('delivers nothing over a link that loses every message', () => {
+  const base = build([restarts, lateMessages()], ({ seen }) => seen.length === 0)
+  expect(search({ ...base, network: { links: { 'w>registry': { loss: 1_000_000 } } } })).toBeNull()
+})
