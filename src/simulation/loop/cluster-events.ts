@@ -1,4 +1,5 @@
 import type { Fault, Intrusion } from '../../faults/fault.ts'
+import { UsageError } from '../../kernel/errors.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Network } from '../../network/network.ts'
@@ -171,8 +172,14 @@ export class ClusterEvents implements FaultTarget {
     this.injector.inject(fault)
   }
 
+  /** @throws UsageError if the plan leaves the node out, but a conditional fault names it. */
   getInstance(id: string): NodeInstance {
-    return this.instances[this.indexes.get(id)!]!
+    const index = this.indexes.get(id)
+    if (index === undefined)
+      throw new UsageError(
+        `Expected a fault to name a node of this run (${[...this.indexes.keys()].join(', ')}), got '${id}'.`,
+      )
+    return this.instances[index]!
   }
 
   get nodes(): readonly string[] {

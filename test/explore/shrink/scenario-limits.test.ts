@@ -44,6 +44,21 @@ describe('a shrunk plan', () => {
     expect(shrink(world, planOf(world, 1), fewBoots.name).plan.faults).toEqual(faults)
   })
 
+  it('keeps a node that a necessary conditional fault names', () => {
+    const faults = [{ when: () => true, fault: crash('n', { lasts: ms(1) }) }]
+    const world = scenario({
+      ...pair,
+      nodes: { ...pair.nodes, n: countedBoots.nodes.n! },
+      faults,
+      holds: [fewBoots],
+    })
+    const { plan } = shrink(world, planOf(world, 1), fewBoots.name)
+    expect(plan).toMatchObject({ nodes: ['n'], conditions: [0] })
+    expect(() => simulate(world, { plan: { ...plan, nodes: ['a'] } })).toThrow(
+      "Expected a fault to name a node of this run (a), got 'n'.",
+    )
+  })
+
   it('does not move a crash to where too many nodes would be down', () => {
     const faults = [crashes({ every: ms(60), downFor: [ms(1), ms(50)], atMost: 1 })]
     const limits = new ScenarioLimits(scenario({ ...pair, faults }))
