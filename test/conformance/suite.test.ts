@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { consensusSuite, replicatedLogSuite } from '../../src/entries/conformance.ts'
 import { paxos } from '../../src/entries/paxos.ts'
-import { planOf, simulate, withParameters } from '../../src/index.ts'
+import { planOf, simulate, verify, withParameters } from '../../src/index.ts'
 import { testSuite } from '../../src/testing/vitest.ts'
 import { builtIns } from './built-in-suites.ts'
 import { findViolation } from './runs.ts'
@@ -33,4 +33,21 @@ it('injects no fault that the protocol does not tolerate', () => {
 it('refuses a node in place of a node definition', () => {
   expect(() => replicatedLogSuite(paxos() as never)).toThrow(/node definition/)
   expect(() => replicatedLogSuite((() => paxos) as never)).toThrow(/to return a node/)
+})
+
+it('verify checks the small variant of a suite', { tags: 'long' }, () => {
+  expect(verify(builtIns['three-phase commit']!.createSuite()).verdict).toBe('verified')
+  const paxos = builtIns.paxos!.createSuite()
+  expect(verify(paxos, { bounds: { crashes: 0 } }).verdict).toBe('verified')
+})
+
+it('a counterexample from the small variant replays in the suite', { tags: 'long' }, () => {
+  const suite = builtIns.paxos!.createSuite('majority-off-by-one')
+  const [counterexample] = verify(suite).violations
+  const { violations } = simulate(suite, { plan: counterexample!.plan })
+  expect(violations.map(({ property }) => property)).toEqual(['agreement'])
+})
+
+it('verify refuses the suite for logs, which has no bounds', () => {
+  expect(() => verify(builtIns.raft!.createSuite())).toThrow(/to declare bounds/)
 })
