@@ -110,7 +110,7 @@ function listLabels(operations: readonly ShownOperation[]): string[] {
   const unsuccessful = operations.filter(({ operation }) => operation.outcome !== 'ok').length
   const total = `${operations.length} operations`
   return [
-    ...(unsuccessful === 0 ? [] : [`${total}, ${unsuccessful} without a response`]),
+    ...(unsuccessful === 0 ? [] : [`${total}, ${unsuccessful} unsuccessful`]),
     total,
     String(operations.length),
   ]
