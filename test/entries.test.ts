@@ -55,7 +55,7 @@ const leadingArguments = new Map([
   ...withArguments('traceProperty messageLimit faultTrigger', 'a'),
   ...withArguments('scriptedScenario'),
   ...withArguments(
-    'consensusSuite replicatedLogSuite atomicCommitSuite placementSuite testSuite',
+    'consensusSuite replicatedLogSuite atomicCommitSuite placementSuite',
     raft,
   ),
   ...withArguments('crash pause wipe isolate removeNode', 'n1'),

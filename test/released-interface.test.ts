@@ -104,6 +104,9 @@ describe('other files of 5c2a81a', () => {
 
   test('a recording keeps its format', () => {
     const { violations: _prose, ...released } = JSON.parse(read('recording.json'))
-    expect(JSON.parse(JSON.stringify(recordRun(lock, planOf(lock, 1))))).toMatchObject(released)
+    const recording = JSON.parse(JSON.stringify(recordRun(lock, planOf(lock, 1))))
+    // Events refer to `kinds` by index, so new kinds may be added at its end.
+    recording.journal.kinds.splice(released.journal.kinds.length)
+    expect(recording).toMatchObject(released)
   })
 })

@@ -79,8 +79,8 @@ export async function runWhatIf(
         .filter((name) => !violated.includes(name))
         .map((name) =>
           run.verdict === 'undecided'
-            ? colorize('yellow', `? ${name} is not decided then.`)
-            : colorize('green', `✓ ${name} holds then.`),
+            ? colorize('yellow', `? '${name}' is undecided in the changed run.`)
+            : colorize('green', `✓ '${name}' holds in the changed run.`),
         ),
       ...run.violations.flatMap((violation) => describeViolation(violation)),
       formatRunSummary(run, false),

@@ -76,7 +76,7 @@ describe('lightcone replay', () => {
       expect(code).toBe(3)
       expect(out).toContain(`This is not the run that was saved (hash ${parseToken(token).hash}`)
       expect(out).toContain(
-        'The runs diverge at event #8: now it is "20.1 ms ✂ over: crash n2 for 100 µs".',
+        'The runs diverge at event #8: now it is "21 ms ✂ over: crash n2 for 1 ms".',
       )
     }
   })
@@ -146,13 +146,13 @@ describe('lightcone replay with a modified plan', () => {
     const { code, out } = await command.run(['replay', token, '--without', 'fault#1'])
     expect(code).toBe(0)
     expect(out).toMatch(
-      /^What if: without fault#1\n\n✓ balls are counted holds then\.\npassed after /,
+      /^What if: without fault#1\n\n✓ 'balls are counted' holds in the changed run\.\npassed after /,
     )
     expect(out).toContain(
-      'After 5 shared events, a different kind of event: in the old run the next event is "✂ crash n2 for 100 µs" at 20 ms, in the new ',
+      'After 5 shared events, a different kind of event: in the old run the next event is "✂ crash n2 for 1 ms" at 20 ms, in the new ',
     )
     expect(out).toMatch(
-      /\n {6}#5 .*\nold {3}#6 +20 ms {2}✂ crash n2 for 100 µs\n(old.*\n)+new {3}#6 /,
+      /\n {6}#5 .*\nold {3}#6 +20 ms {2}✂ crash n2 for 1 ms\n(old.*\n)+new {3}#6 /,
     )
   })
 
@@ -179,7 +179,7 @@ describe('lightcone replay with a modified plan', () => {
   it('works with a seed', async () => {
     const { code, out } = await command.run(['replay', 'ball.ts', '--seed', '1', '--without', 'n2'])
     expect(code).toBe(0)
-    expect(out).toContain('✓ balls are counted holds then.')
+    expect(out).toContain("✓ 'balls are counted' holds in the changed run.")
     expect(out).toContain('nodes n1 (of 2)')
   })
 
@@ -284,7 +284,7 @@ describe('lightcone explain', () => {
   it('explains the failure in a token', async () => {
     const { code, out } = await command.run(['explain', token])
     expect(code).toBe(1)
-    expect(out).toContain('! fault#1: at 20 ms crash n2 for 100 µs\n')
+    expect(out).toContain('! fault#1: at 20 ms crash n2 for 1 ms\n')
     expect(out).toContain(token)
   })
 

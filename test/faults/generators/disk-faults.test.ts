@@ -69,7 +69,7 @@ describe('disk faults', () => {
       'crash',
     ])
     expect(() => diskFaults({ ...options, kinds: ['rot' as 'bit-rot'] })).toThrow(
-      "diskFaults({ kinds[0] }) to be one of torn-write, bit-rot, fsync-fails, fsync-lies, full, got 'rot'.",
+      "diskFaults({ kinds[0] }) to be one of torn-write, bit-rot, fsync-fails, fsync-lies, full, reordered-writes, lost-names, got 'rot'.",
     )
     expect(() => diskFaults({ ...options, kinds: ['fsync-lie' as 'full'] })).toThrow(
       "Did you mean 'fsync-lies'?",

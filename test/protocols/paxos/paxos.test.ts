@@ -204,7 +204,7 @@ describe('standalone roles', () => {
   it.each([
     { backoff: [1, 2] },
     { backOff: 5 },
-    { values: [] },
+    { values: 'x' },
     { values: [null] },
     { acceptors: ['a', 'a'] },
   ])('the options %j are refused', (options) => {
