@@ -54,10 +54,7 @@ const leadingArguments = new Map([
   ...withArguments('defineNode defineProgram newEndpoint readHistory', 'a'),
   ...withArguments('traceProperty messageLimit faultTrigger', 'a'),
   ...withArguments('scriptedScenario'),
-  ...withArguments(
-    'consensusSuite replicatedLogSuite atomicCommitSuite placementSuite',
-    raft,
-  ),
+  ...withArguments('consensusSuite replicatedLogSuite atomicCommitSuite placementSuite', raft),
   ...withArguments('crash pause wipe isolate removeNode', 'n1'),
   ...withArguments('slow clockDrift', 'n1', 2),
   ...withArguments('upgrade diskFault', 'n1', 'full'),

@@ -22,7 +22,7 @@ beforeAll(() => {
 afterAll(() => command.remove())
 
 it.each([
-  ['late', 2_100, 2, '"seed":1536', [0, 1]],
+  ['late', 2_100, 2, '"seed":1536', [1, 1]],
   ['game', 1_000, 3, '"seed":"game 314"', [0, 0, 0]],
   ['measuring', 2, 3, '"measures"', [0, 0, 0]],
 ])(

@@ -32,7 +32,10 @@ export function readCorpusFiles(command: BuiltCommand, folder: string): Record<s
   )
 }
 
-/** Of seeds 1 to 2,100, only 1536 fails, so only the first generation's guided runs count. */
+/**
+ * Of seeds 1 to 2,100, only 1536 fails, so only the first generation's guided runs count. Of those,
+ * run 694 fails.
+ */
 export const failsLate = restarts(99, 'if (ctx.random.int(1, 7000) === 5) state.starts = 99')
 
 /** Seeds 1 to 2,100 pass, but guided run 314 fails. */
