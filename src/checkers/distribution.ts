@@ -72,6 +72,7 @@ function createDistributionProperty(
   return {
     name,
     type: 'distribution',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     // Computes the verdict from one sample per seed.
     judge: (values, unit) => checkSamples(values, unit, range, subject),

@@ -21,6 +21,7 @@ export function createHistoryProperty(
   return {
     name,
     type: 'history',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     // The model checker's form of the property: `judge` returns a violation message or `null`.
     rule: { type: 'history', judge: (history) => toViolation(check(history)) },

@@ -44,6 +44,7 @@ export function linearizable<State, Input, Output>(
   return {
     name: 'linearizability',
     type: 'history',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     // The model checker's form of the property: `judge` checks one history.
     rule: {

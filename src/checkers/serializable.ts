@@ -46,6 +46,7 @@ export function serializable(
   return {
     name: level,
     type: 'history',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     // The model checker's form of the property: `judge` checks one history.
     rule: {

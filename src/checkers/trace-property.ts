@@ -99,6 +99,7 @@ export function traceProperty<
   return {
     name,
     type: liveness ? 'eventually' : 'always',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     readsTrace: true,
     ...(onSend === undefined && !liveness && { rule }),

@@ -65,6 +65,7 @@ export function atomicCommitSuite(
       title: `${kind} implements atomic commit`,
       seeds: 1_500,
       servers: [2, 3],
+      // Faults are injected for this many protocol timeouts.
       faultTimeouts: 15,
       survivesMinority: nonBlocking,
       build(variant) {
@@ -96,6 +97,7 @@ export function atomicCommitSuite(
           ],
         }
       },
+      // A small variant for the model checker.
       buildBounded: (participants) => ({
         nodes: {
           coordinator: coordinator(),
@@ -103,6 +105,7 @@ export function atomicCommitSuite(
           c1: boundedWorker({ participants }),
         },
         holds: [commitAgreement(), commitNeedsAllVotes(), outcomesMatchOutputs()],
+        // Two initial states: all participants can vote yes, or the last must vote no.
         initial: [{}, { c1: { refuser: participants.at(-1) } }],
       }),
     },

@@ -196,6 +196,7 @@ export function preparedNodesDecide(graceTime: number): Property {
   return {
     name: 'prepared participants decide',
     type: 'eventually',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     readsTrace: true,
     monitor(nodes): TraceMonitor {

@@ -92,7 +92,9 @@ export const worker = defineProgram<
   },
 })
 
-/** Begins one transaction, which `refuser` cannot do, if that names a participant. */
+/**
+ * The client for model checking: begins one transaction, on which `refuser`, if set, must vote no.
+ */
 export const boundedWorker = defineNode<
   { refuser: NodeId | null; pending: number | null },
   Message,

@@ -32,6 +32,7 @@ export function consensusSuite(server: () => NodeSpec, options: SuiteOptions = {
       title: `${kind} implements consensus`,
       seeds: 4_000,
       servers: [3, 3, 3, 4, 5],
+      // Faults are injected for this many protocol timeouts.
       faultTimeouts: 10,
       survivesMinority: true,
       build(variant) {
@@ -50,6 +51,7 @@ export function consensusSuite(server: () => NodeSpec, options: SuiteOptions = {
           ],
         }
       },
+      // A small variant for the model checker.
       buildBounded: (servers) => ({
         nodes: {
           ...cluster(servers.length, server()),
@@ -111,7 +113,7 @@ const proposer = defineProgram<
   },
 })
 
-/** Proposes one value, once. */
+/** The client for model checking: proposes one value, once. */
 const boundedProposer = defineNode<
   { pending: number | null },
   ConsensusRequest | ConsensusResponse,

@@ -61,7 +61,10 @@ const kindsByProfile = {
   all: ['loss', 'duplicates', 'delays', 'partitions', 'crashes', 'pauses', 'clockDrift'],
 } as const
 
-/** A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. */
+/**
+ * A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. In
+ * `sequences`, each fault strikes during the reaction to the previous one.
+ */
 export type FaultProfile = 'none' | 'minority-down' | 'sequences' | keyof typeof kindsByProfile
 
 /** The profiles, simplest first, with the relative number of seeds that each gets. */

@@ -50,6 +50,7 @@ interface Cue {
 type Stage = (context: StageContext) => { readonly faults: Fault[]; readonly next?: Cue }
 
 interface Sequence {
+  /** The kinds of fault that the protocol must tolerate for this sequence to apply. */
   readonly needs: readonly FaultKind[]
   readonly stages: readonly Stage[]
 }
@@ -128,7 +129,7 @@ const sequences: readonly Sequence[] = [
   },
 ]
 
-/** The trigger's memory. */
+/** How far the run has come in its sequence. */
 interface Progress {
   /** An index into the tolerated sequences. A run repeats one of them. */
   readonly sequence: number
@@ -150,7 +151,7 @@ export function toleratesSomeSequence(isTolerated: SequenceSettings['isTolerated
   return sequences.some(({ needs }) => needs.every(isTolerated))
 }
 
-/** Repeats one of the tolerated sequences, which each run draws. */
+/** Creates a fault source that draws one tolerated sequence per run, and repeats it. */
 export function createFaultSequences(settings: SequenceSettings): FaultTrigger {
   const { targets, timeout, isTolerated } = settings
   const tolerated = sequences.filter(({ needs }) => needs.every(isTolerated))

@@ -57,6 +57,7 @@ export function replicatedLogSuite(
       title: `${kind} implements a replicated log`,
       seeds: 500,
       servers: [3, 3, 3, 4, 5, 5],
+      // Faults are injected for this many protocol timeouts.
       faultTimeouts: 30,
       survivesMinority: true,
       build: (variant) => ({

@@ -78,9 +78,12 @@ export interface Problem {
   readonly faultTimeouts: number
   /** Whether progress is required while a minority stays down. */
   readonly survivesMinority: boolean
-  /** Builds the nodes, including clients, and the properties, which must not vary by name. */
+  /** Builds the nodes, including clients, and the properties, whose names must not vary. */
   build(variant: Variant): Setup
-  /** Builds a variant small enough for `verify`: few requests, and only safety properties. */
+  /**
+   * Builds a variant small enough for the model checker (`verify`): few requests, and only safety
+   * properties.
+   */
   buildBounded?(servers: readonly NodeId[]): Setup & Pick<VerifyBounds, 'initial'>
 }
 
@@ -92,7 +95,10 @@ interface Setup {
 
 /** The shortest deadline, in timeouts. It must exceed the clients' own pauses and retries. */
 const deadlineTimeoutsMin = 15
-/** Sequences of faults come in close succession, so their runs can be short. */
+/**
+ * The longest fault period of the profile `sequences`, in timeouts. Its faults come in close
+ * succession, so its runs can be short.
+ */
 const sequenceTimeoutsMax = 15
 
 export function defineSuite(problem: Problem, options: SuiteOptions): Scenario {
@@ -152,7 +158,10 @@ function listServers(nodes: Nodes): NodeId[] {
   return Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
 }
 
-/** Allows one crash. No drops are needed: for safety, an undelivered message is as good as lost. */
+/**
+ * The model checker's bounds: one timeout and one crash. No drops are needed: for safety, an
+ * undelivered message is as good as lost.
+ */
 function createBounds(nodes: Nodes, tolerates: Tolerance): VerifyBounds {
   const mayCrash =
     tolerates.crashes === false ? [] : listCrashTargets(listServers(nodes), tolerates)

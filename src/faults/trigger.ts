@@ -74,6 +74,7 @@ const checkOptions = is.options<FaultTriggerOptions>({
   onTimer: is.callback(),
   start: is.time({ min: 0 }),
   every: is.time(),
+  // `is.limit` also accepts `Infinity`.
   times: is.limit(is.integer()),
   skip: is.integer({ min: 0 }),
   delay: is.time({ min: 0 }),

@@ -177,6 +177,7 @@ export class InlineScenario {
     return {
       name: terminationName,
       type: 'eventually',
+      // The node kinds whose state changes it observes: none.
       kinds: [],
       monitor: ([view]) => ({
         exercised: () => 1,

@@ -15,6 +15,7 @@ import { copyData, getContents, toMessage } from './messages.ts'
 import type { SimNode } from './sim-interface.ts'
 import { type CapturedStack, captureStack, listForeignFrames } from './stack-frames.ts'
 
+// `is.limit` also accepts `Infinity`.
 const checkTimeout = is.limit(is.time({ default: seconds(1) }))
 
 /** Where each node set its message handler; captured only for explanations. */

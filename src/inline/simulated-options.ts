@@ -10,15 +10,21 @@ export interface SimulatedOptions
     ScenarioParts<Nodes>,
     | 'network'
     | 'faults'
+    // The time at which all faults end.
     | 'healAt'
+    // Properties that every run must satisfy.
     | 'holds'
+    // `sometimes` properties that at least one run must satisfy.
     | 'reaches'
     | 'clocks'
     | 'storage'
+    // Processing time per event.
     | 'handling'
     | 'machines'
     | 'hardware'
+    // Other implementations of nodes, which `upgrade` faults switch to.
     | 'versions'
+    // The most events that a run may handle.
     | 'events'
   > {
   /**

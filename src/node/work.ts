@@ -32,6 +32,7 @@ export type Cost = SettledCost | Latency
 export type SettledCost = Micros | { readonly disk: Bytes }
 
 export const checkPool = is.options<Pool>({
+  // `is.limit` also accepts `Infinity`.
   slots: is.limit(is.integer()),
   queue: is.limit(is.integer({ min: 0 })),
 })

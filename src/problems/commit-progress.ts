@@ -68,6 +68,7 @@ function decidesWithin(
   options: ProgressOptions,
   startsWhenFaultsStop: boolean,
 ): Property {
+  // `is.limit` also accepts `Infinity`.
   const { within } = is.settings({ within: is.limit(is.time({ min: 0 })) })(
     options,
     `the property '${name}'`,

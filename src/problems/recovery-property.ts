@@ -11,7 +11,8 @@ import type { Micros } from '../kernel/time.ts'
 /**
  * Creates a liveness property that compares the end of a run with the moment at which faults end.
  * `onHealed` records what it needs at that moment and returns the final check, which returns `null`
- * if the run gave it nothing to check.
+ * if the run gave it nothing to check. A failure is `undecided` if the run was stopped early
+ * (`isCutShort`).
  */
 export function createRecoveryProperty(
   name: string,
@@ -20,6 +21,7 @@ export function createRecoveryProperty(
   return {
     name,
     type: 'eventually',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     monitor(nodes) {
       let finalCheck: ReturnType<typeof onHealed> | null = null
@@ -37,6 +39,7 @@ export function createRecoveryProperty(
           checkCount++
           return toViolationMessage(answer)
         },
+        // The number of checks that could have failed.
         exercised: () => checkCount,
       }
     },

@@ -49,6 +49,7 @@ export function newReplica(machine: StateMachine): Replica {
   return { machine: machine.initial(), sessions: {} }
 }
 
+// `is.limit` also accepts `Infinity`.
 const checkOptions = is.options<SessionOptions>({ sessionsMax: is.limit(is.integer()) })
 
 /**

@@ -100,6 +100,7 @@ export const checkSimulationOptions = is.options<SimulationOptions>(
     vitals: is.anything,
     states: is.oneOf(['plain', 'immutable']),
     deepHash: is.oneOf([true, false, 'exact']),
+    // `is.limit` also accepts `Infinity`.
     until: is.limit(is.number({ min: 0 })),
     fates: is.anything,
     timers: is.anything,

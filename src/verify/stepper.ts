@@ -36,6 +36,7 @@ export class Stepper implements SuccessorVisitor {
 
   /** @throws UsageError if the scenario cannot be model-checked. */
   constructor(original: Scenario, seed: Seed = 1) {
+    // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
     const scenario = selectCheckedVariant(original)
     const bounds = requireBounds(scenario)
     requireSearchable(scenario, bounds)

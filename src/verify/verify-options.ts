@@ -45,6 +45,7 @@ const checkFields = is.options<VerifyOptions>({
   seed: is.anything,
   bounds: is.satisfying('an object', is.isObject),
   order: is.oneOf(orderNames),
+  // `is.limit` also accepts `Infinity`.
   walks: is.limit(is.integer()),
   reductions: is.options<Reductions>({
     symmetry: is.boolean(),
@@ -75,6 +76,7 @@ export function checkVerifyOptions(options: VerifyOptions, scenario: Scenario): 
   if (bounds !== undefined)
     validateVerifyBounds(
       { ...scenario.verify, ...bounds },
+      // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
       Object.keys(selectCheckedVariant(scenario).nodes),
       'verify({ bounds })',
     )

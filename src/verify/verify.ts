@@ -61,6 +61,7 @@ export function runSearch(scenario: Scenario, options: SearchOptions): Verificat
  * `holds` lists the properties that must hold, and `violates` those expected to fail.
  */
 export function hasLivenessProperty(scenario: Scenario): boolean {
+  // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
   const { holds, violates } = selectCheckedVariant(scenario)
   return [...holds, ...violates].some(({ type }) => type === 'eventually')
 }

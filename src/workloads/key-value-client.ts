@@ -102,6 +102,7 @@ const checkOptions = is.options<KeyValueClientOptions>(
     workload: checkWorkload,
     operations: is.integer({ min: 0 }),
     timeout: is.time(),
+    // `is.limit` also accepts `Infinity`.
     giveUpAfter: is.limit(is.number({ min: 0 })),
   },
   ['servers'],

@@ -14,7 +14,9 @@ import { paceShape } from './pace.ts'
 export interface LockWorkerOptions<Service> {
   /** Options for the lock service's client. */
   readonly service: Service
-  /** The `guardedStore` that it writes to. */
+  /**
+   * The node that it writes to: a `guardedStore`, which rejects earlier holders' fencing tokens.
+   */
   readonly store: NodeId
   /**
    * The lock's name.
@@ -69,7 +71,7 @@ type Timeout = 'begin' | 'write'
 
 /**
  * Creates a kind of worker that repeatedly acquires a lock from `service` and writes to a
- * `guardedStore`.
+ * `guardedStore`, which uses fencing tokens to reject writes from earlier lock holders.
  */
 export function lockWorker<Client, Service>(
   service: NodeFactory<Client, Service>,
@@ -130,6 +132,7 @@ export function lockWorker<Client, Service>(
       service: (options) => (service as (options: unknown) => unknown)(options),
       store: is.name(),
       lock: is.name(),
+      // `is.limit` also accepts `Infinity`.
       turns: is.limit(is.integer({ min: 0 })),
       writes: is.limit(is.integer({ min: 0 })),
       every: is.time({ min: 0 }),

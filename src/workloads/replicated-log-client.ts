@@ -121,6 +121,7 @@ const checkOptions = is.options<LogClientOptions>(
     workload: checkWorkload,
     operations: is.integer({ min: 0 }),
     timeout: is.time(),
+    // `is.limit` also accepts `Infinity`.
     giveUpAfter: is.limit(is.number({ min: 0 })),
     reads: is.oneOf(['query', 'command']),
   },

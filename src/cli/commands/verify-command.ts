@@ -78,6 +78,7 @@ export async function verifyCommand(
   const verifications: Verification[] = []
   for (const { file, scenario: loaded } of scenarios) {
     if (interrupted.aborted) break
+    // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
     const scenario = selectCheckedVariant(loaded)
     const seed = options.seed ?? checkpointHeader?.seed ?? '1'
     const identity = await createSearchIdentity(

@@ -80,6 +80,8 @@ export class AllowedDeliveries {
       fault.from?.includes(sender) !== false && fault.to?.includes(receiver) !== false
     const isRemote = this.network.crossesMachines(from, to)
     const faults = isRemote ? this.faults : []
+    // A `degrade` fault changes a link's loss, duplication or latency. A `delay` fault adds `by`
+    // µs.
     const changes = faults.flatMap((fault) =>
       fault.type === 'degrade' && coversLink(fault) ? fault.change : [],
     )

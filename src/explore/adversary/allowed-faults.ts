@@ -119,7 +119,7 @@ export class AllowedFaults {
 
   /**
    * Returns the seed's plan (the inputs of a run) without the faults that a guided run injects
-   * itself. Real programs get a random half of the faults that any healthy machine has, such as
+   * itself. Node.js programs get a random half of the faults that any healthy machine has, such as
    * reordered writes.
    * @param keepsBackground Keeps the seed's network faults and slowdowns.
    */

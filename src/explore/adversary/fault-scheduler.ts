@@ -25,7 +25,7 @@ export class FaultScheduler {
   /** Whether more nodes have had rare crashes than may be down at once. */
   mayPreventRecovery = false
   private readonly allowsRecovery: boolean
-  /** The first rare crash of each node, made permanent. */
+  /** Each node's first crash from a generator that seldom crashes nodes, with its end removed. */
   private readonly rareCrashes = new Map<string, TimedFault>()
   private readonly context: RunContext
   /** The faults that generators drew before the run. */
@@ -39,6 +39,7 @@ export class FaultScheduler {
   /** @param allowsRecovery Whether to refuse crashes that would set `mayPreventRecovery`. */
   constructor(context: RunContext, allowsRecovery: boolean) {
     this.allowsRecovery = allowsRecovery
+    // The plan is the run's inputs; its `conditions` are the enabled conditional faults.
     const { faults, conditions } = context.simulation.plan
     this.context = context
     this.generated = faults.filter(({ fault }) => !context.allowedFaults.isExplicit(fault))

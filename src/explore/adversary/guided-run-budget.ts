@@ -23,7 +23,7 @@ const defaultSeeds = 100
 /** Beyond this many seeds, the allowance grows in proportion to them. */
 const proportionalSeedsMin = 1_000
 
-/** An event of a real program costs many ordinary ones, so the allowance buys fewer. */
+/** An event of a Node.js program costs many ordinary ones, so the allowance buys fewer. */
 const programAllowanceDivisor = 5
 
 /** Runs come in growing batches, and the search ends after the batch with the first failure. */
@@ -57,7 +57,7 @@ export function countAffordableGuidedRuns(
  */
 function computeAllowance(scenario: Scenario, seedCount: number): number {
   if (!hasAimableFaults(scenario)) return 0
-  // A scenario's own default number of seeds earns what the usual default does.
+  // Rescale, so that a scenario's own default number of seeds counts as `defaultSeeds`.
   const seeds = (seedCount * defaultSeeds) / (scenario.seeds ?? defaultSeeds)
   const ratio = Math.min(seeds, proportionalSeedsMin) / defaultSeeds
   const scale = ratio < 1 ? ratio * ratio * ratio * ratio : Math.sqrt(ratio)

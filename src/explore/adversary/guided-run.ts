@@ -5,8 +5,9 @@
  * arrive after role changes, and randomized timers are made to expire together.
  *
  * Invariants: every decision comes from one random stream, so the run depends only on its seed; no
- * tactic exceeds `AllowedFaults`; faults end and late messages arrive by `healAt`, after which the
- * run continues undisturbed; and `toPlan` lists every decision, so it replays without this class.
+ * tactic exceeds `AllowedFaults`; faults end and late messages arrive by the time at which the
+ * scenario ends all faults (`healAt`), after which the run continues undisturbed; and `toPlan`
+ * lists every decision, so it replays without this class.
  */
 import type { NodeView, WatchedNodes } from '../../checkers/property.ts'
 import { sortByTime } from '../../faults/generator.ts'
@@ -193,6 +194,7 @@ export class GuidedRun implements DeliveryPolicy {
     if (!isServer[from]) return messageClass
     if (isServer[to]) for (const nemesis of this.nemeses) nemesis.countSend(from)
     this.reportStep('send', messageClass, from, now)
+    // `hosts` are the running nodes, and `isReal` marks an unmodified Node.js program.
     const isProgram = simulation.hosts[from]!.spec.definition.isReal
     if (isProgram && this.roles.onProgramSend(from, messageClass, now))
       this.onRoleChange(from, messageClass, now)

@@ -11,9 +11,9 @@ const classesMax = 64
 const word = /(?<![A-Za-z0-9])[A-Za-z_]{2,}(?![A-Za-z0-9])/g
 
 /**
- * Numbers the classes of messages, from 0. A message's class is its type. The packets of real
- * programs all have the same few types, so they are told apart by their first words (as in HTTP or
- * JSON) or, without any, by their first byte.
+ * Numbers the classes of messages, from 0. A message's class is its type. The packets of unmodified
+ * Node.js programs all have the same few types, so they are told apart by their first words (as in
+ * HTTP or JSON) or, without any, by their first byte.
  */
 export class MessageClassifier {
   private readonly classes = new Map<string, number>()

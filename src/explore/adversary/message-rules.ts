@@ -25,6 +25,7 @@ export interface MessageRuleStrategy {
   readonly includesClients: boolean
 }
 
+/** The decision to drop a message. */
 export const lost: DeliveryDecision = { arrivals: [] }
 
 /** Replies to duplicates get duplicated too. This limit ends that exponential growth. */
@@ -57,6 +58,7 @@ export class MessageRules {
     const limits = allowedFaults.deliveries.getLimits(from, to)
     if (action === 'lose') return limits.canLose ? lost : null
     if (!(action === 'duplicate' ? limits.canDuplicate : limits.canDelay)) return null
+    // A normal latency of the link, drawn from a random 32-bit word.
     const latency = limits.behaviour.latency(random.word())
     const extraDelay = action === 'hold' ? this.periodEnd - sentAt : this.drawDelay()
     const late = Math.min(latency + extraDelay, limits.delayMax, end - sentAt)

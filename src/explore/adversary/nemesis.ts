@@ -39,7 +39,7 @@ export interface NemesisStrategy {
   readonly isRolling: boolean
 }
 
-/** The most faults that follow up on one after a selected step. */
+/** The most follow-up faults (see `followsUpOneIn`) after each ordinary one. */
 const followUpsMax = 2
 
 /** Injects one family of faults (a nemesis, in Jepsen's terms) right after selected steps. */

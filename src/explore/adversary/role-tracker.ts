@@ -5,9 +5,9 @@ import type { RunContext } from './run-context.ts'
 
 /**
  * Estimates when a server changes its role, without knowing the protocol. A role is a hash of the
- * booleans, strings and `type` tags at the top level of its state, except node ids. Real programs
- * expose little or no state, so they also change their role when they send a class of message that
- * they have not sent for a while.
+ * booleans, strings and `type` tags at the top level of its state, except node ids. Unmodified
+ * Node.js programs expose little or no state, so they also change their role when they send a class
+ * of message that they have not sent for a while.
  */
 export class RoleTracker {
   /** By node index: the number of role changes and restarts so far. */

@@ -16,7 +16,7 @@ export interface RunContext {
   readonly isServer: readonly boolean[]
   /** The index of one server, for tactics that keep aiming at the same one. */
   readonly fixedTarget: number
-  /** Whether all crashes hit that server. */
+  /** Whether all crashes hit `fixedTarget`. */
   readonly crashesOneNode: boolean
   /** The time in µs by which faults have ended and late messages have arrived. */
   readonly end: Micros
@@ -26,15 +26,17 @@ export interface RunContext {
 export interface OutgoingMessage extends IndexedMessage {
   /** Its 1-based position on its link. */
   readonly nth: number
-  /** A number for its type or, for a real program's packet, for its first words. */
+  /**
+   * A number for its type or, for the packet of an unmodified Node.js program, for its first words.
+   */
   readonly messageClass: number
   /** In µs. */
   readonly sentAt: Micros
 }
 
 /**
- * The shortest time in µs from a step to the reaction to it. Events at the same time may replay in
- * another order, and a node's message to itself takes 1 µs.
+ * The shortest time in µs from a node's step to the fault or late message that it triggers. Events
+ * at the same time may replay in another order, and a node's message to itself takes 1 µs.
  */
 export const delayMin: Micros = 5
 

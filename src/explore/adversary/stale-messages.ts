@@ -31,7 +31,10 @@ export interface StaleMessageStrategy {
   readonly burstsAtRestartOneIn: number
   /** The mean time in µs between bursts to an isolated server; `Infinity` for none. */
   readonly isolatedBurstInterval: Micros
-  /** Odds that the reply to a late message is lost. Otherwise it crosses an emulated partition. */
+  /**
+   * Odds that the reply to a late message is lost. Otherwise it is delivered, even across a
+   * `LossyPartition`.
+   */
   readonly losesReplyOneIn: number
   /** Odds that a class of requests can get stale replies. */
   readonly answersClassOneIn: number
@@ -41,7 +44,7 @@ export interface StaleMessageStrategy {
   readonly losesRequestOneIn: number
 }
 
-/** Fills the archive for a later phase, and delivers nothing. */
+/** Fills the archive for a later phase of the run, and delivers nothing. */
 export const archiveOnly: StaleMessageStrategy = {
   archivesClassOneIn: 1,
   withholdsOneIn: 0,
@@ -207,6 +210,7 @@ export class StaleMessages {
     const { random, simulation, allowedFaults } = this.context
     const { sent, expiresAt, wasDelivered } = archived
     const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
+    // `behaviour.latency` maps a random 32-bit word to one of the link's normal latencies.
     const arrival = Math.max(simulation.now + delay, sent.sentAt + behaviour.latency(random.word()))
     if (this.deliveriesLeft === 0 || arrival > expiresAt || (wasDelivered && !canDuplicate))
       return false

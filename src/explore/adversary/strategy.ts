@@ -100,7 +100,7 @@ export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: 
     const allowsRecovery = random.chance(1, 3)
     return { ...noTactics, timeScale, allowsRecovery, phases: [{ until: end, ...pure }] }
   }
-  // Late messages would not get past `partition` faults.
+  // Stale messages need lossy partitions, because they would not get past `partition` faults.
   const isLossy = !allowedFaults.deliveries.limitsPartitions && random.chance(3, 4)
   const themes: Theme[] = ['restarts', 'failovers', 'message rules', 'asynchrony', 'rare steps']
   if (isLossy) themes.push('stale messages', 'stale messages')
@@ -165,6 +165,7 @@ class TacticDrawer {
     const { random, timeScale } = this
     const outages: NemesisStrategy = {
       ...this.drawOutages('failovers'),
+      // A `split` is a partition into exactly two groups.
       kinds: this.drawKinds(['split']),
       targets: ['busiest'],
       delayMax: 0,
@@ -218,7 +219,7 @@ class TacticDrawer {
     }
   }
 
-  /** Restarts that are over before anyone notices, so that a node forgets in mid-conversation. */
+  /** Restarts shorter than a timeout, so that a node loses its volatile state in mid-exchange. */
   private drawRestarts(theme: Theme): NemesisStrategy {
     const { random, latency } = this
     const isMain = theme === 'restarts'
@@ -352,7 +353,10 @@ class TacticDrawer {
     }
   }
 
-  /** Picks one of the lists, reduced to the kinds that the scenario allows. */
+  /**
+   * Picks one of the lists, reduced to the fault kinds that the scenario allows. A `wipe` is a
+   * crash that erases the disk, and a `clog` holds messages back.
+   */
   private drawKinds(...choices: AimedFaultKind[][]): AimedFaultKind[] {
     const allowed = choices
       .map((kinds) => kinds.filter((kind) => this.allowedFaults.allows(kind)))

@@ -164,6 +164,7 @@ class Annotator {
       record: true,
       recordSent: true,
       states: 'immutable',
+      // Both modes pass messages by reference; `shared` also looks for a mutated one.
       messages: copiesMessages ? 'trusted' : 'shared',
       interceptor,
       timers: this.effects,

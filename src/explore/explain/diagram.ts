@@ -4,7 +4,7 @@ import { formatTimeColumn } from './event-text.ts'
 /**
  * Renders a text space-time diagram with one lane per node and time flowing down. A message is an
  * arrow to its receiver, ending in `✕` if it is lost. `●` marks a handled event, `✕` a crash, `○` a
- * start and `✗` the violation.
+ * start, `◆` an invocation and `✗` the violation.
  */
 export function renderDiagram(
   causalTrace: readonly AnnotatedEvent[],

@@ -103,6 +103,7 @@ export function findPropertyReads(
     if (inner.exercised() > checks) events.push(findLastHandled(simulation.journal!))
     return result
   }
+  // `rule` is the property's declarative form; its `begin` binds the predicate to the nodes.
   const { rule } = property
   const isStateless = rule?.type === 'state' || rule?.type === 'progress'
   const monitor: Property['monitor'] = (nodes) => {
@@ -152,6 +153,7 @@ function createRerun(
 ): Simulation {
   return new Simulation(scenario, {
     plan,
+    // Skips copying messages and checking them for mutation.
     messages: 'trusted',
     ...(vitals && { vitals }),
     ...options,

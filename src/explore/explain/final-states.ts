@@ -15,7 +15,7 @@ const fieldLength = 80
 
 /**
  * Formats the final state and pending timers of the nodes that matter most. Of a large state, it
- * shows the fields that the property and the given steps read.
+ * shows the fields that the property and the timeline's steps (`shown`) read.
  */
 export function formatFinalStates(
   nodes: readonly FinalNode[],
@@ -23,6 +23,7 @@ export function formatFinalStates(
   findings: Findings,
 ): string[] {
   const { propertyReads } = findings
+  // `propertyReads.last` has, by node, the fields read in the evaluation that failed.
   const rank = ({ id }: FinalNode) =>
     shown.filter(({ event }) => event.node === id).length + (propertyReads.last.has(id) ? 2 : 0)
   const rows = nodes
@@ -43,12 +44,14 @@ function formatFinalState(
 ): string {
   const fields = listFields(state, '')
   const ownSteps = shown.filter(({ event }) => event.node === id)
+  // The fields that the property read whose values stand out among similar fields.
   const outliers = findOutliers(propertyReads).filter(({ node }) => node === id)
   const stateText = formatState(state, ownSteps, propertyReads.last.get(id), outliers, isLiveness)
   if (stateText === null) return ''
   const timerTexts = [...timers]
     .sort(([, a], [, b]) => a - b)
     .map(([label, left]) => `${label} in ${formatTime(Math.max(0, left))}`)
+  // `pending` is what a Node.js program waits for, and `null` for other nodes.
   const isIdle = pending === null && timers.size === 0 && status === 'up'
   return [
     status === 'up' ? '' : status,

@@ -7,9 +7,10 @@ import { type EffectRecorder, getMessage } from './effect-recorder.ts'
 import { listScriptEntries } from './script.ts'
 
 /**
- * Maps event indexes to the plan entries that caused or delayed them, such as `fault#2`, `pin#1`
- * (a message with a fixed arrival time) or `timer#1`. A message that is still in flight at the end,
- * or a timer that never fires, is attributed to the event that sent or set it.
+ * Maps event indexes to the entries of the plan (the run's inputs) that caused or delayed them,
+ * such as `fault#2`, `pin#1` (a message with a fixed arrival time) or `timer#1`. A message that is
+ * still in flight at the end, or a timer that never fires, is attributed to the event that sent or
+ * set it.
  */
 export function attributeScriptEntries(
   scenario: Scenario,

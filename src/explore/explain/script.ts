@@ -9,8 +9,8 @@ import type { Pin } from '../../simulation/transport/pinned-network.ts'
 import { shortJson } from '../../trace/short-json.ts'
 
 /**
- * The removable entries of a plan. A plan's script is its human-readable listing, which numbers the
- * entries of each kind from 1.
+ * The removable entries of a plan (the inputs of a run). A plan's script is its human-readable
+ * listing, which numbers the entries of each kind from 1.
  */
 export interface ScriptEntries {
   readonly operation: readonly { readonly node: string; readonly operation: unknown }[]

@@ -34,10 +34,12 @@ export function chooseSnapshots(
   if (events.length < shortRunLength) return undefined
   const simulation = new Simulation(scenario, {
     plan,
+    // Skips copying messages and checking them for mutation.
     messages: 'trusted',
     ...(vitals && { vitals }),
   })
   simulation.run()
+  // `hosts` are the running nodes. A state's size is its number of objects.
   const sizes = new Map(simulation.hosts.map(({ id, state }) => [id, cloneGraph(state).objects]))
   const handled = events.filter(({ kind }) => handlerKinds.has(kind))
   const cost = handled.reduce((sum, { node }) => sum + sizes.get(node!)!, 0)

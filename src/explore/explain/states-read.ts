@@ -112,6 +112,7 @@ function formatState(state: unknown, fields: ReadonlySet<PropertyKey> | undefine
  */
 function findFieldsRead({ rule }: Property, nodes: WatchedNodes): Map<string, Set<PropertyKey>> {
   const fields = new Map<string, Set<PropertyKey>>()
+  // `rule` is the property's declarative form; its `begin` binds the predicate to the nodes.
   if (rule?.type !== 'state') return fields
   const views = nodes.map(({ id, index, kind, up, isThere = true, state }) => {
     const read = fields.get(kind) ?? new Set()

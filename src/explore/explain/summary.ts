@@ -51,6 +51,7 @@ export function describeOutcome(
     return `It failed at ${time}${moment}${message === null ? '' : `: ${message}`}.`
   }
   // A stuck `await` says more than the heartbeats that go on around it.
+  // A step's `description` is a Node.js program's own account of it.
   const stuckNode = steps.find(({ description }) => description?.isUnresolved?.())?.event.node
   const [wait] = nodes.find(({ id }) => id === stuckNode)?.pending ?? []
   const [retry] = wait === undefined ? findRetries(steps, propertyReads) : []

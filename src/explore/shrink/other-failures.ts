@@ -13,9 +13,9 @@ const costMax = 1_000_000
 const runOverhead = 1_000
 
 /**
- * Searches the following seeds for more plans that violate the property. If the plan came from a
- * guided (adversarial) run, whose seed label is `game N`, searches the following guided runs
- * instead. `vitals` are progress counters shared with a watchdog thread.
+ * Searches the following seeds for more plans (the inputs of a run) that violate the property. If
+ * the plan came from a guided (adversarial) run, whose seed label is `game N`, searches the
+ * following guided runs instead. `vitals` are progress counters shared with a watchdog thread.
  */
 export function findOtherFailures(
   scenario: Scenario,
@@ -33,7 +33,8 @@ export function findOtherFailures(
     const guided = adversary?.run(next, options)
     const run =
       guided === undefined
-        ? simulate(restricted, { seed: next, messages: 'trusted', ...options })
+        ? // `trusted` skips copying messages and checking them for mutation.
+          simulate(restricted, { seed: next, messages: 'trusted', ...options })
         : guided.failingRun
     cost += runOverhead + (guided ?? run)!.events
     if (run?.violations.some((violation) => violation.property === property)) found.push(run.plan)

@@ -12,7 +12,10 @@ import { Shrinker } from './shrinker.ts'
 import { TrialLog } from './trial-log.ts'
 import { TrialRunner } from './trial-runner.ts'
 
-/** The result of shrinking: a failing plan with everything unnecessary removed. */
+/**
+ * The result of shrinking: a failing plan (the inputs of a run) with everything unnecessary
+ * removed.
+ */
 export interface Shrunk {
   readonly property: string
   /** The starting plan: the given one, or one from `others` that shrank further. */

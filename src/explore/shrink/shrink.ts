@@ -5,15 +5,17 @@ import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session
 
 export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
   stop: is.callback(),
+  // Progress counters shared with a watchdog thread.
   vitals: is.anything,
   progress: is.callback(),
   others: is.callback(),
 }
 
 /**
- * Minimizes a failing plan. Removes faults, operations, nodes and network randomness until no
- * single removal keeps the property violated, then rounds the remaining times within the ranges
- * that the scenario declares. A thrown error keeps its type and its place in the code.
+ * Minimizes a failing plan (the inputs of a run, as data). Removes faults, operations, nodes and
+ * network randomness until no single removal keeps the property violated, then rounds the remaining
+ * times within the ranges that the scenario declares. A thrown error keeps its type and its place
+ * in the code.
  * @throws UsageError if the plan does not violate the property.
  * @example
  * const run = simulate(lock, { seed: 7 })
@@ -27,18 +29,21 @@ export function shrink(
   options: ShrinkOptions = {},
 ): Shrunk {
   is.options<ShrinkOptions>(shrinkOptionsSchema)(options, 'shrink()')
+  // `others` supplies further failing plans, which may shrink further than this one.
   const { others = () => [], stop = () => false } = options
   const createSession = (candidate: Plan) =>
     new ShrinkSession(scenario, candidate, property, options)
   const primary = createSession(plan)
   primary.resume(firstRoundBudget)
   const sessions =
+    // `scriptLength` counts the faults, operations and fixed delays that remain.
     primary.scriptLength <= shortPlanLength
       ? [primary]
       : [
           primary,
           ...others(stop)
             .map(createSession)
+            // Keep only the plans that fail in the same way.
             .filter(({ identity }) => identity === primary.identity),
         ]
   const shrunk = selectBest(sessions).getResult()

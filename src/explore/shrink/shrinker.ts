@@ -143,6 +143,7 @@ export class Shrinker {
    * recoveries never fire.
    */
   private listWorstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
+    // `conditions` holds the indexes of the scenario's conditional faults that are enabled.
     const conditionalFaults = conditions.flatMap((index) => {
       const source = this.scenario.faults[index]!
       return 'when' in source ? [source.fault] : []

@@ -2,7 +2,10 @@ import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Scenario } from '../../simulation/scenario/scenario.ts'
 
-/** Returns the pause before a planned operation (its `after` field) in µs, if it has one. */
+/**
+ * Returns the pause before a pre-generated client operation (its `after` field) in µs, if it has
+ * one.
+ */
 export function getThinkTime(operation: unknown): Micros | undefined {
   const after = (operation as { after?: unknown } | null)?.after
   return typeof after === 'number' ? after : undefined

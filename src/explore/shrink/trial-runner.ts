@@ -19,7 +19,10 @@ export class TrialRunner {
   /** Total cost in events, including each run's overhead. */
   cost = 0
   readonly property: string
-  /** The property, with a thrown error's type and place; `null` if any violation of it counts. */
+  /**
+   * The property, with a thrown error's type and source location; `null` if any violation of it
+   * counts.
+   */
   private readonly identity: string | null
   private readonly scenario: Scenario
   /** Violation time in µs by plan hash; `null` if the property holds. */

@@ -34,7 +34,11 @@ export async function loadScenario(file: ScenarioFile, loader = sharedLoader): P
   )
 }
 
-/** Reloads a scenario with fresh module state. Returns `null` if that requires a new thread. */
+/**
+ * Reloads a scenario with fresh module state. Returns `null` if only a new thread can give it fresh
+ * state: the file is not self-contained, that is, it may use globals or modules that Node.js
+ * caches.
+ */
 export async function loadFreshScenario(file: ScenarioFile): Promise<Scenario | null> {
   try {
     return isSelfContained(file.path) ? await loadScenario(file, new ModuleLoader()) : null

@@ -1,5 +1,6 @@
-// The `Function` that programs see. The native one creates functions that use the host's globals.
-// Programs also reach it as `(() => {}).constructor`, so it replaces that property during a turn.
+// The `Function` that simulated Node.js programs see. The native one creates functions that use the
+// host's globals. Programs also reach it as `(() => {}).constructor`, so it replaces that property
+// while a program's code runs.
 
 /** Creates a function from the arguments of `Function`, with the running process's globals. */
 type FunctionCompiler = (texts: readonly string[]) => object

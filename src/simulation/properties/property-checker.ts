@@ -21,6 +21,7 @@ import { type Violation, withLazyMessage } from './violation.ts'
 export const noCrash: Property = {
   name: 'no-crash',
   type: 'always',
+  // The node kinds whose state changes it observes: none.
   kinds: [],
   monitor: () => ({ exercised: () => 0 }),
 }

@@ -92,6 +92,7 @@ function checkFields(value: unknown, where: string): Definition {
       versions: is.record(checkNodeSpec),
       healAt: time,
       until: time,
+      // `is.limit` also accepts `Infinity`.
       events: is.limit(is.integer()),
       abstract: is.callback(),
       holds: properties,

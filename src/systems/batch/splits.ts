@@ -4,7 +4,10 @@ import type { Split } from './messages.ts'
 /** The last split may be up to this multiple of the block size, as in Hadoop. */
 const splitSlop = 1.1
 
-/** One split per block, except that a small last block joins the previous split. */
+/**
+ * One split per block, except that a small last block joins the previous split. A block's `bytes`
+ * is its simulated size, and its `length` is its number of records.
+ */
 export function computeSplits(
   path: string,
   blocks: readonly Pick<LocatedBlock, 'bytes' | 'length' | 'locations'>[],

@@ -44,6 +44,7 @@ export function cachingCluster(
     nodes: { ...cacheNodes, db: database({ ...options.database, caches }) },
     servers: [...caches, 'db'],
     client: { caches, database: 'db' },
+    // A fill is the database read and cache `set` that follow a cache miss.
     safety: [noStaleSet, oneFillAtATime, readsReturnWrittenVersions],
     liveness: [invalidationsArrive],
   }

@@ -2,8 +2,9 @@
 export const rules = {
   /**
    * A lease may be replaced only when it is over (`isOver`): it has expired, or its holder has
-   * completed the checkpoint. That includes the leader's own lease: after a restart, the former
-   * leader finds the lease in its log and takes the checkpoint.
+   * completed the checkpoint. This applies even if the leader is the holder (`_isOwn`). Leaders
+   * take no checkpoints, but it could restart as a follower, find the lease in its log, and take a
+   * checkpoint at the same time as the new holder.
    */
   mayReplace: (isOver: boolean, _isOwn: boolean): boolean => isOver,
 }

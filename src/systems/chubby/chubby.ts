@@ -79,11 +79,13 @@ const log = part('log', multiPaxos, {
     const proposal = master.proposals[number]
     if (response.type !== 'result') return
     if (proposal === undefined) {
-      // This was a retry of a proposal that already has its result. It may have acquired a lock.
+      // This was a retry of a proposal that already has its result. The retry may have acquired a
+      // lock that the original was refused, and its waiter must then get that result.
       grantWaitingLocks(cell)
       return
     }
     delete master.proposals[number]
+    // `purpose` says what to do now that the change is committed, such as which client to answer.
     handleCommitted(cell, response.output as Outcome, proposal.purpose)
   },
 })
@@ -211,6 +213,7 @@ function getMasterContext(state: ChubbyReplica, ctx: Ctx): MasterContext | null 
   const replica = log.at(state)
   if (master === null || !ctx.options.rules.mayAnswer(masterUntil(replica) > ctx.steadyNow))
     return null
+  // `change` is replicated; `purpose` stays here and says what to do once it is committed.
   const propose = (change: Change, purpose: Purpose) => {
     const number = ++master.lastProposal
     master.proposals[number] = { change, purpose, proposed: ctx.steadyNow }

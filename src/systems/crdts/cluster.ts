@@ -29,7 +29,8 @@ const checkOptions = is.options<CrdtClusterOptions>({ ...replicaShape, servers: 
 
 /**
  * A replica never forgets an update, and has each one once, in its author's order and with all
- * updates that the author had seen. `dataMeansItsUpdates` relies on these records.
+ * updates that the author had seen. `dataMeansItsUpdates`, which checks a replica's value against
+ * the updates that it has, relies on these records.
  */
 const updatesAreCausal: Property = createMemoryProperty(
   'updates are durable and causally ordered',

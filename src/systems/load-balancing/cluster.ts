@@ -60,6 +60,7 @@ export function loadBalancingCluster(
       sharesFollowWeights,
       ejectionsAreCapped,
       retriesStayWithinBudget,
+      // A half-open circuit breaker admits one trial request at a time.
       breakerLetsOneTry,
       requestsAreAccountedFor,
       healthFollowsChecks,

@@ -159,6 +159,7 @@ const checkOptions = is.options<PlacementDriverOptions>(
   {
     stores: is.list(is.name(), { min: 1 }),
     every: is.time(),
+    // `is.limit` also accepts `Infinity`.
     splitFrom: is.limit(is.integer({ min: 0 })),
     mergeUpTo: is.limit(is.signedInteger()),
     balances: is.boolean(),

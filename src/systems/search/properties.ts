@@ -80,6 +80,7 @@ export function answeredWithin(time: Micros): Property {
   return {
     name: 'an answer by the deadline',
     type: 'eventually',
+    // The node kinds whose state changes it observes: none.
     kinds: [],
     monitor() {
       let healedAt: Micros | null = null

@@ -56,7 +56,10 @@ export function describeLayout(
   return text
 }
 
-/** The layouts seen for each value of one `Interned` table. */
+/**
+ * The layouts seen for each distinct state, message or property memory. An `id` is the number that
+ * the caller gave the value when it interned it.
+ */
 export class Layouts<Value extends Sharing> {
   /** All kept layouts, in the order seen. */
   readonly all: Value[] = []

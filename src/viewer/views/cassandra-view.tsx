@@ -4,6 +4,8 @@ import { shortJson } from '../../trace/short-json.ts'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
 
+// The cell style `open` is the warning colour, for something pending or out of date.
+
 /** Cassandra: each node's copy of each row, stale copies and pending hints. */
 export default {
   title: 'Rows of Cassandra',

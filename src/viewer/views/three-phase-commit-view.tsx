@@ -6,6 +6,8 @@ import {
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 import { TransactionTable } from './shared/transaction-table.tsx'
 
+// The cell style `open` is the warning colour, for something pending or out of date.
+
 /**
  * Three-phase commit: each transaction's status at each site. A transaction is open until it is
  * decided, and has a `round` at the site that coordinates it. `strong` emphasizes the node in the

@@ -5,6 +5,8 @@ import { shortJson } from '../../trace/short-json.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
 
+// The cell style `open` is the warning colour, for something pending or out of date.
+
 /**
  * ZooKeeper: each server's history by epoch, and the resulting znodes and sessions. `strong`
  * emphasizes the node in the diagram.

@@ -40,6 +40,7 @@ export function createStaleReadCheck(
         }
       }
     }
+    // This check only adds choices; it rules out no combination of their values (`forbidden`).
     return isValid ? null : { choices: comparisons.takeNewChoices(), forbidden: [] }
   }
 }

@@ -1,7 +1,7 @@
-// Builds the short timeline of a failure. It is complete first: it has every required step (see
-// `required-steps.ts`), however many there are. The remaining lines go to the most relevant other
-// steps (see `relevance.ts`). Steps share a line only if they have the same message and the same
-// effects: repetitions at one node, or one broadcast at several nodes.
+// Builds the short timeline of a failure. A step is one event with its effects. The timeline has
+// every required step (see `required-steps.ts`), however many there are. The remaining lines go to
+// the most relevant other steps (see `relevance.ts`). Steps share a line only if they have the same
+// message and the same effects: repetitions at one node, or one broadcast at several nodes.
 
 import { formatTime, type Micros } from '../../../kernel/time.ts'
 import type { FinalNode } from '../causal-trace.ts'
@@ -38,7 +38,7 @@ export interface BriefStep {
   readonly source: string | null
   /** Why the timeline must have it; empty if it is context. */
   readonly reasons: readonly StepReason[]
-  /** The entries of the plan that caused or delayed it, such as `fault#2`. */
+  /** The entries of the plan (the run's inputs) that caused or delayed it, such as `fault#2`. */
   readonly entries: readonly string[]
 }
 
@@ -136,6 +136,10 @@ export function createBrief(
   }
 }
 
+/**
+ * Groups the steps that can share a line. A step's `origin` is the sending of its message, and its
+ * `children` are its operations, notes and outputs.
+ */
 function foldSteps(
   graph: StepGraph,
   steps: readonly Step[],

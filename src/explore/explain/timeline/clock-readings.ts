@@ -1,7 +1,9 @@
 import { formatTime, type Micros } from '../../../kernel/time.ts'
 import type { FinalNode } from '../causal-trace.ts'
 
-/** Adds the time of the run to each number in a text that is a reading of one of these nodes' clocks. */
+/**
+ * Appends the simulated time to each number in a text that is one of these nodes' clock readings.
+ */
 export type ClockAnnotator = (text: string, nodes: readonly (string | null)[]) => string
 
 /**

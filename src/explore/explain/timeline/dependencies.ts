@@ -1,3 +1,7 @@
+// Finds the earlier steps that each step of a run depends on. A step is one event with its effects,
+// and its `origin` is the sending of its message. Only a Node.js program's steps have a
+// `description`: its runtime's own account of the event.
+
 import { getChangePath } from '../../../trace/state-changes.ts'
 import { handlerKinds } from '../causal-trace.ts'
 import { append } from '../effect-recorder.ts'

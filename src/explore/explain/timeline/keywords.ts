@@ -11,8 +11,8 @@ const passingMentionWeight = 0.6
 const repetitionFactor = 0.85
 
 /**
- * The values that identify what a violation is about, such as `tx: 7` or `a4`, weighted as in a text
- * search: a keyword counts less the more steps mention it.
+ * The values that identify what a violation is about, such as `tx: 7` or `a4`, weighted as in a
+ * text search: a keyword counts less the more steps (events with their effects) mention it.
  */
 export class Keywords {
   private readonly weights = new Map<string, number>()
@@ -90,6 +90,9 @@ function listKeywords(text: string): string[] {
   ]
 }
 
+/**
+ * A step's message, state changes, operations, notes and outputs, and a Node.js program's account.
+ */
 function getSearchText({ content, changes, children, description }: Step): string {
   return [
     content,

@@ -1,10 +1,10 @@
-// Scores how much each step helps a reader to see the cause of a failure. The main term is
-// closeness: the required steps have closeness 1, and each step passes a share of its own to the
-// steps that it depends on. Bonuses go to what a person debugging would look for: the values that
-// the violation names, steps unlike any other in the run, data that is lost or goes backwards, and
-// new behaviour after a fault. The weights were tuned by reading explanations of planted
-// bugs. They decide only what is shown besides the required steps (see `required-steps.ts`). The
-// causal slice is a minimal set of events that reproduces the violation.
+// Scores how much each step (an event with its effects) helps a reader to see the cause of a
+// failure. The main term is closeness: the required steps have closeness 1, and each step passes a
+// share of its own to the steps that it depends on. Bonuses go to what a person debugging would
+// look for: the values that the violation names, steps unlike any other in the run, data that is
+// lost or goes backwards, and new behaviour after a fault. The weights were tuned by reading
+// explanations of planted bugs. They decide only what is shown besides the required steps (see
+// `required-steps.ts`). The causal slice is a minimal set of events that reproduces the violation.
 
 import { getChangePath } from '../../../trace/state-changes.ts'
 import { append } from '../effect-recorder.ts'
@@ -46,7 +46,10 @@ const beforeFaultFactor = 0.7
 
 /** How much each step, and each detail of a step, deserves to be shown. */
 export interface Relevance {
-  /** Without the bonus for keywords. Has no entry for a step that is not worth a line. */
+  /**
+   * Without the bonus for keywords (values that the violation names). Has no entry for a step that
+   * is not worth a line.
+   */
   readonly scores: ReadonlyMap<Step, number>
   /** The scored steps, other than faults, that the violation is known not to need. */
   readonly outsideSlice: ReadonlySet<Step>
@@ -109,6 +112,9 @@ export function computeRelevance(
   const scores = new Map<Step, number>()
   const outsideSlice = new Set<Step>()
   for (const step of steps) {
+    // `scriptEntries` are the injected faults and delays behind the step, and `children` its
+    // operations, notes and outputs. Only a Node.js program's steps have a `description`: its
+    // runtime's own account of the event.
     const { event, changes, scriptEntries, description } = step
     const stepCloseness = closeness.get(step) ?? 0
     const isFault = ['fault', 'crash'].includes(event.kind) || isRestart(step)

@@ -1,5 +1,7 @@
 // Finds the steps that the short timeline of a failure must show. A step is one event together with
-// its effects.
+// its effects: its `children` are its operations, notes and outputs, its `origin` is the sending of
+// its message, and its `scriptEntries` are the injected faults and delays behind it. Only a Node.js
+// program's steps have a `description`: its runtime's own account of the event.
 
 import type { History } from '../../../checkers/history.ts'
 import { append } from '../effect-recorder.ts'
@@ -76,6 +78,7 @@ export function findRequiredSteps(
       if (isResponse && responder?.description?.isRoutine !== true) add(responder, 'operation')
     }
 
+  // Prefer the fields whose values stand out among similar ones that the property read.
   const outliers = findOutliers(propertyReads)
   const fields = outliers.length > 0 ? outliers : listFieldsRead(propertyReads)
   const readWriters = fields.flatMap(({ node, path }) => writers.find(node, path) ?? [])

@@ -1,3 +1,7 @@
+// Formats the steps of a failure's timeline. A step is one event with its effects: its `children`
+// are its operations, notes and outputs, and its `origin` is the sending of its message. Only a
+// Node.js program's steps have a `description`: its runtime's own account of the event.
+
 import { describeFault } from '../../../faults/describe.ts'
 import type { Fault } from '../../../faults/fault.ts'
 import { formatTime } from '../../../kernel/time.ts'

@@ -1,3 +1,7 @@
+// Groups a run's events into the steps of a failure's timeline. A step's `scriptEntries` are the
+// injected faults and delays behind it, and its `origin` is the sending of its message. Only a
+// Node.js program's steps have a `description`: its runtime's own account of the event.
+
 import type { AnyMessage } from '../../../node/context.ts'
 import { abbreviate } from '../../../trace/abbreviate.ts'
 import type { TraceEvent } from '../../../trace/journal.ts'
@@ -11,7 +15,7 @@ import type { Reads } from '../read-tracker.ts'
 export interface Step extends RecordedEvent {
   /** The operations that it invoked and completed, its notes and its outputs. */
   readonly children: readonly TraceEvent[]
-  /** For a crash or a join: the fault that caused nothing else. */
+  /** For a crash or a start: the fault event that caused only this, and so shares its step. */
   readonly fault: TraceEvent | null
   /** What its handler read; `undefined` if that is unknown. */
   readonly reads: Reads | undefined

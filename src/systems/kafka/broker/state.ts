@@ -9,6 +9,7 @@ import type { DelayedMessage } from '../purgatory.ts'
 
 /** A leader's view of a follower, as of its last fetch. */
 export interface FollowerProgress {
+  /** Identifies that fetch. Its `serial` counts the follower's requests. */
   readonly id: FetchId
   readonly endOffset: number
   readonly fetchedAt: Micros
@@ -88,6 +89,7 @@ export const timers = [
   'flush',
   'clean',
   'transaction',
+  // A consumer group member's session expires.
   'member',
   'rebalance',
 ] as const

@@ -50,6 +50,7 @@ export const zabShape = {
   initLimit: is.integer({ min: 2 }),
   syncLimit: is.integer({ min: 2 }),
   finalizeWait: is.time(),
+  // `is.limit` also accepts `Infinity`.
   snapCount: is.limit(is.integer()),
   bug: is.anything,
 }

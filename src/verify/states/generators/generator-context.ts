@@ -16,7 +16,7 @@ export type ContextResult = Connection | Uint8Array
 export class GeneratorContext extends RecordingContext implements waits.WaitContext {
   /** The number of requests that the node has sent, in all its incarnations. */
   calls = 0
-  /** The results of this incarnation so far. */
+  /** The results since the node last booted. */
   results: ContextResult[] = []
   /** The results that remain to be replayed; `null` outside a replay. */
   replayed: Iterator<ContextResult> | null = null

@@ -61,7 +61,7 @@ export class GeneratorStep {
     this.run = new GeneratorRun({
       spec,
       state: this.state,
-      // `ctx.work` is refused before it could return a wait.
+      // The type of `ctx.work` (simulated CPU work) differs, but here it throws and never returns.
       ctx: ctx as unknown as Context & ProgramContext & { stream: null },
       localNow: 0,
       environment: {

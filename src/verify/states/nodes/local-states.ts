@@ -38,7 +38,9 @@ interface TransitionEffects {
   readonly isUnobserved: boolean
 }
 
-/** The estimated size of a record with its lists, most of which are short or shared. */
+/**
+ * The estimated size of one `TransitionEffects` with its lists, most of which are short or shared.
+ */
 const bytesPerEffects = 200
 
 const emptyEffects: TransitionEffects = {
@@ -225,7 +227,7 @@ export class LocalStates {
     return run !== null || (on.get(message.type) ?? ignore) !== ignore
   }
 
-  /** False for a repeated message in a set network. */
+  /** False for a repeated message in a network that is modelled as a set of messages. */
   private isDistinctSend(sent: readonly number[], index: number): boolean {
     return (
       !this.rules.isSet ||

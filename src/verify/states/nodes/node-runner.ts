@@ -24,7 +24,7 @@ import { prepareInput, type Stimulus } from './stimulus.ts'
 import { encodeSetTimer } from './timer-durations.ts'
 import { decodeTimer } from './timer-encoding.ts'
 
-/** The result of a step, as values. */
+/** The result of a step, before its state and messages are interned. */
 export interface StepOutcome {
   readonly next: LocalState
   readonly sent: readonly Envelope[]
@@ -46,7 +46,10 @@ interface Copies {
 interface Execution extends Pick<StepOutcome, 'next' | 'violations'> {
   /** A generator discarded the message, as it does a late reply. */
   readonly isDiscarded?: true
-  /** For a generator, which makes its own copies: those that were shared before the step. */
+  /**
+   * For a generator, which makes its own copies: the copied objects that other nodes could reach
+   * before the step.
+   */
   readonly inherited?: readonly object[]
 }
 
@@ -145,7 +148,8 @@ export class NodeRunner {
   }
 
   /**
-   * Runs the handler and the step properties on instrumented copies, and discards the results.
+   * Runs the handler, and the properties that compare the states before and after it, on copies
+   * that the caller instruments (`copy`), and discards the results.
    * @returns False if the handler threw, or if the node is a generator, whose local variables
    *   cannot be instrumented.
    * @throws UsageError if the handler uses a feature that the model checker does not support.

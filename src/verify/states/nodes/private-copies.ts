@@ -1,7 +1,7 @@
 /**
- * A handler runs on copies of its state and message. An object is "shared" if other nodes, the
- * options or a constant can reach it too. A run would show a mutation of such an object to all of
- * them, which the copies cannot model, so it is refused.
+ * In the model checker, a handler runs on copies of its state and message. An object is "shared" if
+ * other nodes, the options or a constant can reach it too. A run would show a mutation of such an
+ * object to all of them, which the copies cannot model, so it is refused.
  */
 import { clone, cloneGraph } from '../../../data/clone.ts'
 import { identical } from '../../../data/equal.ts'
@@ -11,7 +11,10 @@ import type { NodeId } from '../../../node/context.ts'
 import type { Envelope, LocalState } from './local-state.ts'
 import type { Sharing } from './sharing.ts'
 
-/** Copies a state or a message, and appends the copies of its shared objects to a list. */
+/**
+ * Copies a state or a message, and appends the copies of its shared objects to `copies`. `merged`
+ * maps objects to replacements, which are used instead of copies.
+ */
 export function copyWithShared<Value extends object>(
   value: Value,
   { shared }: Sharing,

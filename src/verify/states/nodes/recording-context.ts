@@ -31,7 +31,7 @@ import type { DurationRange } from './timer-encoding.ts'
 
 /**
  * An output, or an invocation or a return of a client operation. Operations are numbered from 0 per
- * node.
+ * node. An output's `part` names the nested protocol that made it, if any.
  */
 export type HistoryStep =
   | { readonly type: 'output'; readonly value: AnyMessage; readonly part: string }
@@ -146,6 +146,7 @@ export class RecordingContext implements Context, SameKindCheck {
     )
   }
 
+  // FoundationDB's BUGGIFY: a random choice to take a rare path.
   buggify(): boolean {
     throw this.reportUnsupported(
       'ctx.buggify',

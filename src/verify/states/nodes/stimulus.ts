@@ -30,6 +30,7 @@ export function prepareInput(
     return { type: 'message', name: message.type, message }
   }
   if (stimulus.type === 'deliver') {
+    // `call` is a request id, `over` the connection, if any, and `brings` the segment type on it.
     const { from, call = 0, over, brings = 'message' } = stimulus.envelope
     ctx.callId = call
     const message =
@@ -38,11 +39,13 @@ export function prepareInput(
   }
   if (stimulus.type !== 'timer') return { type: 'boot' }
   const { label } = stimulus
+  // A label is a timer's name, then a newline and its key (here a connection or file), if any.
   const [name, key = ''] = label.split('\n') as [string, string?]
   if (name === breakTimer)
     return receive(getPeer(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
   ctx.effects.timers.delete(label)
   if (!isDiskTimer(label)) return { type: 'timeout', name, key }
+  // A disk timer is either an fsync completing or a write-back: the OS flushing a file unasked.
   if (name !== writeBackTimer)
     return {
       type: 'synced',

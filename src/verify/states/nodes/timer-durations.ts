@@ -4,7 +4,9 @@ import type { LocalRules } from './local-state.ts'
 import { type DurationRange, encodeTimer } from './timer-encoding.ts'
 
 /**
- * Encodes a timer that a node of some kind has set, with as much of its duration as is modelled.
+ * Encodes a newly set timer for the model checker's state. The duration is rounded to ticks if time
+ * is modelled (`clock`), kept if timers fire shortest first (`keepsDurations`), and otherwise
+ * omitted. `kind` is the node's kind, for error messages.
  * @throws UsageError for a duration that the bounds cannot model.
  */
 export function encodeSetTimer(

@@ -21,7 +21,10 @@ interface Entry {
 /** The operations of each node, in the order in which it invoked them. */
 type ClientHistories = readonly (readonly Entry[])[]
 
-/** Without properties over outputs it is only the operations, as checkpoints store them. */
+/**
+ * The clients' operations, plus the state of any properties over node outputs (`monitors`). Saved
+ * searches store this form.
+ */
 export type HistoryState =
   | ClientHistories
   | { readonly clients: ClientHistories; readonly monitors: MonitorState }

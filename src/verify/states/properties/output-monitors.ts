@@ -1,7 +1,8 @@
 /**
- * Model checking of properties over outputs. Their memories are part of the global state, next to
- * the client history, and each output of a step updates them. A run may end anywhere, so a final
- * check runs in every state in which the memories or the history are new.
+ * Model checking of properties over outputs (the records that nodes emit with `ctx.output`). Their
+ * memories (the data that each keeps between outputs) are part of the global state, next to the
+ * client history, and each output of a step updates them. A run may end anywhere, so a final check
+ * runs in every state in which the memories or the history are new.
  */
 import type { Operation } from '../../../checkers/history.ts'
 import type { Ending, Property, Rule } from '../../../checkers/property.ts'
@@ -55,6 +56,7 @@ export class OutputMonitors {
         continue
       }
       for (const [index, { name, rule }] of this.properties.entries()) {
+        // `part` names the nested protocol that made the output, if any.
         const known = { node, part: step.part, value: clone(step.value) as AnyRecord }
         const output = refuseReads<Output>(known, ['at', 'incarnation'], name)
         const message = callPredicate(name, () => rule.onOutput?.(memories[index], output) ?? null)
@@ -78,7 +80,10 @@ export class OutputMonitors {
     return [...violations, ...atEnd]
   }
 
-  /** Returns a state's interning key. It includes key order and aliasing, which are not audited. */
+  /**
+   * Returns a state's interning key. It includes key order and aliasing, because nothing checks
+   * that these properties ignore them.
+   */
   toKey(state: MonitorState): string {
     for (const [index, { name }] of this.properties.entries())
       stateFingerprint(state.memories[index], () => `what the property '${name}' remembers`)

@@ -19,7 +19,7 @@ import { StateViews } from './state-views.ts'
 export class StateProperty implements CallLog {
   readonly name: string
   private readonly evaluate: () => Answer
-  /** Resolves a vector's entry for a node to that node's state. */
+  /** Resolves a node's entry in a vector (an encoded global state) to that node's state. */
   private readonly configurations: Configurations
   private readonly views: StateViews
   private readonly readsNode: readonly boolean[]
@@ -42,6 +42,7 @@ export class StateProperty implements CallLog {
     this.configurations = configurations
     this.views = new StateViews(configurations)
     this.evaluate = createEvaluator(this.views)
+    // `local` holds the tables of single-node states.
     const { local } = configurations
     this.readsNode = local.ids.map((_, node) => kinds?.includes(local.getSpec(node).kind) ?? true)
     this.nodes = Int32Array.from(

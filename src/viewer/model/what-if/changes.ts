@@ -64,7 +64,8 @@ export function selectBasePlan(
 /** Later pins of a message replace earlier ones. */
 function mergePins(pins: readonly Pin[], newPins: readonly Pin[]): Pin[] {
   const byMessage = new Map<string, Pin>()
-  // `over` is the message's connection; `fails` marks a pin for that connection's failure.
+  // `over` is the message's connection; a pin with `fails` fixes when and how that connection
+  // fails, instead of a message's delays.
   for (const pin of [...pins, ...newPins])
     byMessage.set(`${pin.from}>${pin.to}#${pin.nth} ${pin.over} ${pin.fails}`, pin)
   return [...byMessage.values()]
@@ -119,7 +120,7 @@ export function delayPin(pin: Pin, delay: number): Pin {
   return { ...pin, arrivals: pin.arrivals.map((after) => after + delay) }
 }
 
-/** Returns a pin that drops the message. */
+/** Returns a pin that drops the message, and so omits any corruption of it (`damage`). */
 export function dropPin({ damage: _, ...pin }: Pin): Pin {
   return { ...pin, arrivals: [] }
 }

@@ -29,6 +29,7 @@ export function createWorkerRow({ id, up, state }: ViewedNode): Row {
   return {
     name: id,
     isDown: !up,
+    // `open` is the warning colour, for work in progress.
     tone: activities.length > 0 ? 'open' : '',
     cells: [up ? activities.join(', ') : 'down', Object.keys(mapOutputs).length],
   }
