@@ -144,7 +144,7 @@ it.each(['n1', 'n2'])('keeps answering queries while %s is removed (§4)', (dead
   }
 })
 
-it('RP1 is detected immediately even if states are too large to compare after each update', () => {
+it('RP1 is detected immediately even if states are large', () => {
   const machine = { ...keyValueStore, initial: () => ({ ballast: ['x'.repeat(200_000)] }) }
   const heavy = cluster(3, chainServer({ master: 'master', bug: 'sends-nothing-again', machine }))
   const [light] = simulate(forgetful, { seed: 1 }).violations
@@ -153,7 +153,7 @@ it('RP1 is detected immediately even if states are too large to compare after ea
     { seed: 1 },
   )
   expect(violations).toMatchObject([
-    { at: light!.at, message: expect.stringMatching(/^update \d+ of/) },
+    { at: light!.at, message: expect.stringMatching(/^after \d+ updates n3 has state/) },
   ])
 })
 
