@@ -35,6 +35,7 @@ import { lost, MessageRules } from './message-rules.ts'
 import { Nemesis } from './nemesis.ts'
 import { RoleTracker } from './role-tracker.ts'
 import type { RunContext } from './run-context.ts'
+import { parseGuidedRunNumber } from './run-name.ts'
 import { StaleMessages } from './stale-messages.ts'
 import type { Signal } from './step-selector.ts'
 import { drawStrategy, type Strategy } from './strategy.ts'
@@ -80,7 +81,7 @@ export class GuidedRun implements DeliveryPolicy {
     const end = hasAimableFaults(scenario)
       ? Math.min(allowedFaults.context.until, options.until ?? scenario.until)
       : 0
-    const strategy = drawStrategy(random, allowedFaults, end)
+    const strategy = drawStrategy(random, allowedFaults, end, parseGuidedRunNumber(seed) ?? 0)
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
     const simulation = new Simulation(scenario, {

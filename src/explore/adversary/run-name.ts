@@ -3,6 +3,12 @@
  * itself cannot change, because it seeds the run and is stored in saved failures.
  */
 export function formatRunName(seed: string | number): string {
-  const runNumber = /^game (\d+)$/.exec(`${seed}`)?.[1]
-  return runNumber === undefined ? `seed ${seed}` : `adversarial run ${runNumber}`
+  const runNumber = parseGuidedRunNumber(seed)
+  return runNumber === null ? `seed ${seed}` : `adversarial run ${runNumber}`
+}
+
+/** Returns the number in the seed label of a guided run; `null` for an ordinary seed. */
+export function parseGuidedRunNumber(seed: string | number): number | null {
+  const digits = /^game (\d+)$/.exec(`${seed}`)?.[1]
+  return digits === undefined ? null : Number(digits)
 }

@@ -81,6 +81,12 @@ const never = Number.POSITIVE_INFINITY
  */
 const largeClusterMin = 5
 
+/**
+ * After this many runs, one in four keeps to failovers in smaller clusters too. It finds fewer
+ * kinds of bug than mixed tactics, which therefore come first, but some that they miss.
+ */
+const longSearchRunsMin = 1_000
+
 const noTactics: Strategy = {
   timeScale: 1,
   keepsBackgroundFaults: false,
@@ -91,12 +97,19 @@ const noTactics: Strategy = {
 }
 
 /** @param end The time in µs by which faults must end; 0 for no tactics at all. */
-export function drawStrategy(random: Random, allowedFaults: AllowedFaults, end: Micros): Strategy {
+export function drawStrategy(
+  random: Random,
+  allowedFaults: AllowedFaults,
+  end: Micros,
+  runNumber: number,
+): Strategy {
   if (end === 0) return { ...noTactics, keepsBackgroundFaults: true }
   const timeScale = drawDuration(random, 12 * allowedFaults.deliveries.typicalLatency, end / 12)
   const tactics = new TacticDrawer(random, allowedFaults, timeScale)
-  if (allowedFaults.context.nodes.length >= largeClusterMin && random.chance(2, 5)) {
-    const pure = random.chance(1, 2) ? tactics.drawPureFailovers() : tactics.drawPureRestarts()
+  const isLarge = allowedFaults.context.nodes.length >= largeClusterMin
+  if (isLarge ? random.chance(2, 5) : runNumber > longSearchRunsMin && random.chance(1, 4)) {
+    const pure =
+      !isLarge || random.chance(1, 2) ? tactics.drawPureFailovers() : tactics.drawPureRestarts()
     const allowsRecovery = random.chance(1, 3)
     return { ...noTactics, timeScale, allowsRecovery, phases: [{ until: end, ...pure }] }
   }
