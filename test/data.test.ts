@@ -74,7 +74,9 @@ describe('a clone', () => {
     )
   })
 
-  it('that shares with an earlier one is identical to the original, and leaves the earlier intact', () => {
+  it('that shares with an earlier one is identical to the original, and leaves the earlier intact', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(anyValue, anyValue, anyValue, (common, first, second) => {
         const before = cloneGraph({ common, value: first }).copy

@@ -85,7 +85,7 @@ describe('lightcone run', () => {
     ['clock/it-shows-nothing', 1],
     ['odd/throws.ts', 1],
     ['odd/too-few-events.ts', 2],
-  ])('of %s exits with %i', async (scenario, code) => {
+  ])('of %s exits with %i', { tags: 'long' }, async (scenario, code) => {
     expect((await command.run(['run', scenario, '--seeds', '3', '--jobs', '1'])).code).toBe(code)
   })
 
@@ -124,7 +124,9 @@ describe('lightcone run', () => {
     expect(err).not.toContain('\x1b')
   })
 
-  it('produces the same hash for any number of threads and on every run', async () => {
+  it('produces the same hash for any number of threads and on every run', {
+    tags: 'long',
+  }, async () => {
     const outs = await Promise.all(
       ['1', '3', '1'].map(async (jobs) => {
         return (await command.run(['run', 'scenarios', '--seeds', '30', '--jobs', jobs, '--json']))
@@ -135,7 +137,9 @@ describe('lightcone run', () => {
     expect(new Set(outs).size).toBe(1)
   })
 
-  it('--check-determinism reports the first differing event of the lowest seed, regardless of thread timing', async () => {
+  it('--check-determinism reports the first differing event of the lowest seed, regardless of thread timing', {
+    tags: 'long',
+  }, async () => {
     const differing = ['run', 'odd/leaks.ts', '--seeds', '40', '--jobs', '3', '--check-determinism']
     const { code, out } = await command.run(differing)
     expect(code).toBe(3)
@@ -155,7 +159,9 @@ describe('lightcone run', () => {
     expect(code).toBe(0)
   })
 
-  it('names scenario, seed and node of a handler that never returns', async () => {
+  it('names scenario, seed and node of a handler that never returns', {
+    tags: 'long',
+  }, async () => {
     const { code, out } = await command.run([
       'run',
       'odd/loops.ts',
@@ -168,7 +174,9 @@ describe('lightcone run', () => {
     expect(out).toMatch(/odd\/loops .*seed 1: n1 has been busy with one event for 0.5 s/)
   })
 
-  it('names scenario, seed and node of a run whose virtual time does not advance', async () => {
+  it('names scenario, seed and node of a run whose virtual time does not advance', {
+    tags: 'long',
+  }, async () => {
     const { code, out } = await command.run(['run', 'odd/stands-still.ts', '--seeds', '1'])
     expect(code).toBe(1)
     expect(out).toMatch(/odd\/stands-still .*seed 1: .*n1/)
@@ -288,7 +296,7 @@ describe('a project', () => {
 })
 
 describe('--help', () => {
-  it('does not load the engine', async () => {
+  it('does not load the engine', { tags: 'long' }, async () => {
     const { code, out } = await command.run(['--help'], { coverage: 'coverage' })
     expect(code).toBe(0)
     expect(out).toContain('verify')
@@ -305,11 +313,15 @@ describe('a closed pipe', () => {
   it.each([
     [['replay', 'odd/ticks-long.ts', '--seed', '1'], /^ +0 µs {2}n1 {2}starts\n/],
     [['list', 'clock', '--json'], /^\{"scenario"/],
-  ] as const)('on standard output (| head) is not an error for %j', async (args, seen) => {
-    const { code, out, err } = await command.run(args, { head: true })
-    expect(out).toMatch(seen)
-    expect([code, err]).toEqual([0, ''])
-  })
+  ] as const)(
+    'on standard output (| head) is not an error for %j',
+    { tags: 'long' },
+    async (args, seen) => {
+      const { code, out, err } = await command.run(args, { head: true })
+      expect(out).toMatch(seen)
+      expect([code, err]).toEqual([0, ''])
+    },
+  )
 
   it.each([
     ['still reports the failures of a campaign', 1, ['run', 'clock/it-ticks-too-often', '--json']],
@@ -318,14 +330,14 @@ describe('a closed pipe', () => {
       2,
       ['run', 'clock/it-draws', 'odd/loops.ts', '--json'],
     ],
-  ])('on standard output %s (exit code %i)', async (_what, code, args) => {
+  ])('on standard output %s (exit code %i)', { tags: 'long' }, async (_what, code, args) => {
     const ended = await command.run([...args, '--seeds', '2', '--stall', '10m', '--no-corpus'], {
       closesStdout: true,
     })
     expect(ended.code).toBe(code)
   })
 
-  it('on standard error does not change the result', async () => {
+  it('on standard error does not change the result', { tags: 'long' }, async () => {
     const args = ['run', 'clock/it-ticks-too-often', '--seeds', '2', '--json', '--no-corpus']
     const { code, out } = await command.run(args, { closesStderr: true })
     expect(code).toBe(1)
@@ -334,7 +346,7 @@ describe('a closed pipe', () => {
 })
 
 describe('Ctrl-C', () => {
-  it('pressed twice terminates a command that hangs', async () => {
+  it('pressed twice terminates a command that hangs', { tags: 'long' }, async () => {
     let sent = 0
     const timers: NodeJS.Timeout[] = []
     const { code } = await command.run(
@@ -388,7 +400,7 @@ describe('bad input', () => {
       'histories/bad.json: line 2: expected `type`',
     ],
     [['check-history', 'histories/stale.edn', '--model', 'set'], 'got write by process 0'],
-  ])('%j prints an error and exits with 64', async (args, message) => {
+  ])('%j prints an error and exits with 64', { tags: 'long' }, async (args, message) => {
     const { code, out, err } = await command.run(args)
     expect(err).toContain(message)
     expect(err).not.toMatch(/^ {4}at /m)
@@ -426,7 +438,9 @@ describe('lightcone check-history', () => {
     expect(out).toContain('no order of the operations explains "read → 0"')
   })
 
-  it('asks for --order only if the verdict depends on times that go backwards', async () => {
+  it('asks for --order only if the verdict depends on times that go backwards', {
+    tags: 'long',
+  }, async () => {
     const byClient = (read: string) =>
       [
         '{:process 0, :type :invoke, :f :read, :value nil, :time 5}',
@@ -472,7 +486,9 @@ describe('lightcone check-history', () => {
   })
 })
 
-it('run does not load the model checker, protocols or history checkers unless the scenario uses them', async () => {
+it('run does not load the model checker, protocols or history checkers unless the scenario uses them', {
+  tags: 'long',
+}, async () => {
   command.write('first-lock.ts', readFileSync('templates/lock.ts', 'utf8'))
   await command.run(['run', 'first-lock.ts', '--no-corpus'], { coverage: 'of-lock' })
   const loaded = command.loadedSources('of-lock')

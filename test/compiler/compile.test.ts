@@ -39,7 +39,7 @@ async function run(folder: string): Promise<unknown> {
 }
 
 describe.each(Object.entries(projects))('%s', (_name, { files, options, result }) => {
-  it('behave the same in scenarios and in programs', async () => {
+  it('behave the same in scenarios and in programs', { tags: 'long' }, async () => {
     expect(await run(write(files, options))).toEqual(result)
   })
 

@@ -50,7 +50,7 @@ describe('writeFileAtomically', () => {
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('keeps the previous file if a size limit interrupts the write', () => {
+  it('keeps the previous file if a size limit interrupts the write', { tags: 'long' }, () => {
     writeFileSync(path, old)
     const node = script(
       `writeFileAtomically(path, [new Uint8Array(3000), new Uint8Array(900_000)], 'the search')`,
@@ -86,7 +86,9 @@ describe('writeFileAtomically', () => {
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('keeps the previous file if the process is killed, and later overwrites the temporary file', async () => {
+  it('keeps the previous file if the process is killed, and later overwrites the temporary file', {
+    tags: 'long',
+  }, async () => {
     writeFileSync(path, old)
     const tempPath = `${path}.unfinished`
     const length = 400 << 20
@@ -153,7 +155,7 @@ describe('requireWritable', () => {
     )
   })
 
-  it('rejects a read-only folder', () => {
+  it('rejects a read-only folder', { tags: 'long' }, () => {
     // Root ignores permissions, so drop its privileges first.
     const code = `
       const { chmodSync } = await import('node:fs')

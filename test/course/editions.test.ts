@@ -63,7 +63,11 @@ describe.each([
     Object.entries(mutations).flatMap(([region, all]) =>
       all.map((mutation) => [region, ...mutation] as const),
     ),
-  )('%s: replacing %s by %s is caught by %s', async (region, right, wrong, caughtBy) => {
-    expect(findViolations(await edition.mutate(region, right, wrong), 60)).toContain(caughtBy)
-  })
+  )(
+    '%s: replacing %s by %s is caught by %s',
+    { tags: 'long' },
+    async (region, right, wrong, caughtBy) => {
+      expect(findViolations(await edition.mutate(region, right, wrong), 60)).toContain(caughtBy)
+    },
+  )
 })

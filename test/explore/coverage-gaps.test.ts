@@ -97,7 +97,7 @@ it('covers the fields of nested protocols', () => {
   )
 })
 
-it('warns if clients finished before the faults ended', () => {
+it('warns if clients finished before the faults ended', { tags: 'long' }, () => {
   const caller = defineProgram('caller', {
     client: true,
     initial: () => ({}),

@@ -126,7 +126,7 @@ describe('outside async nodes', () => {
     expect(new Date().constructor).toBe(Date)
   })
 
-  it('a handler node still may not use Math.random', async () => {
+  it('a handler node still may not use Math.random', { tags: 'long' }, async () => {
     const gambler = defineNode('gambler', { initial: () => ({}), boot: () => Math.random() })()
     const test = runOnce((sim) => Promise.all([sim.node('a', gambler), sim.sleep(1)]))
     await expect(test).rejects.toThrow(/called Math.random/)

@@ -44,7 +44,9 @@ const faults = [crashes({ every: ms(100), downFor: [ms(1), ms(5)] })]
 const crashing = { network, faults, until: seconds(1), seeds: 20 }
 
 describe('a failure', () => {
-  it('is shrunk, explained, saved and replayed first, until it is fixed', async () => {
+  it('is shrunk, explained, saved and replayed first, until it is fixed', {
+    tags: 'long',
+  }, async () => {
     const corpus = mkdtempSync(join(tmpdir(), 'lightcone-inline-'))
     onTestFinished(() => rmSync(corpus, { recursive: true }))
     const options = { ...crashing, corpus, title: 'tickets', budget: seconds(600) }
@@ -92,7 +94,9 @@ describe('a failure', () => {
     expect(message).toMatch(/returned false\s+None of 100 seeds fails/)
   })
 
-  it('has the async callers in its stack trace, and no frames of lightcone', async () => {
+  it('has the async callers in its stack trace, and no frames of lightcone', {
+    tags: 'long',
+  }, async () => {
     async function inner() {
       await delay(1)
       throw new Error('planted')
@@ -104,7 +108,7 @@ describe('a failure', () => {
     expect(stack).toMatch(/at inner .*\n\s+at (async )?outer .*$/)
   })
 
-  it('lists the awaits of a deadlock', async () => {
+  it('lists the awaits of a deadlock', { tags: 'long' }, async () => {
     const outside = new Promise(() => {})
     const { message } = await catchFailure(
       runOnce(async (sim) => {
@@ -202,7 +206,7 @@ describe('a test does not pass', { tags: 'long' }, () => {
   })
 })
 
-it('concurrent tests give one hash among real timers', async () => {
+it('concurrent tests give one hash among real timers', { tags: 'long' }, async () => {
   const noise = setInterval(() => Promise.resolve().then(Math.random), 1)
   onTestFinished(() => clearInterval(noise))
   const tests = [1, 2, 3].map(() => runOnce(takeTickets(false), crashing))

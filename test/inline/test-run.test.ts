@@ -6,44 +6,49 @@ import { describe, expect, it } from 'vitest'
 import { runOnce } from './run-once.ts'
 
 describe('an async node', () => {
-  it('loses its memory and continuations in a crash, and keeps what it saved', () =>
-    runOnce(async (sim) => {
-      const seen: string[] = []
-      const a = sim.node('a', (node) => ({ memory: 0, disk: node.load('disk'), node }))
-      const work = a.run(async (own) => {
-        own.memory = 1
-        own.node.save('disk', 1)
-        try {
-          await sim.sleep(ms(20))
-        } finally {
-          seen.push('finally')
-        }
-      })
-      const outcome = work.catch((error) => error.name)
-      await sim.sleep(ms(10))
-      await sim.inject(crash('a'))
-      expect(a.value).toBeUndefined()
-      await sim.inject(restart('a'))
-      await sim.sleep(ms(100))
-      expect([seen, await outcome, a.value]).toMatchObject([
-        [],
-        'CrashError',
-        { memory: 0, disk: 1 },
-      ])
-      await sim.inject(wipe('a', { lasts: ms(1) }))
-      expect(await a.run(({ disk }) => disk)).toBeUndefined()
-    }))
+  it(
+    'loses its memory and continuations in a crash, and keeps what it saved',
+    { tags: 'long' },
+    () =>
+      runOnce(async (sim) => {
+        const seen: string[] = []
+        const a = sim.node('a', (node) => ({ memory: 0, disk: node.load('disk'), node }))
+        const work = a.run(async (own) => {
+          own.memory = 1
+          own.node.save('disk', 1)
+          try {
+            await sim.sleep(ms(20))
+          } finally {
+            seen.push('finally')
+          }
+        })
+        const outcome = work.catch((error) => error.name)
+        await sim.sleep(ms(10))
+        await sim.inject(crash('a'))
+        expect(a.value).toBeUndefined()
+        await sim.inject(restart('a'))
+        await sim.sleep(ms(100))
+        expect([seen, await outcome, a.value]).toMatchObject([
+          [],
+          'CrashError',
+          { memory: 0, disk: 1 },
+        ])
+        await sim.inject(wipe('a', { lasts: ms(1) }))
+        expect(await a.run(({ disk }) => disk)).toBeUndefined()
+      }),
+  )
 
-  it('runs nothing while it is paused', () =>
+  it('runs nothing while it is paused', { tags: 'long' }, () =>
     runOnce(async (sim) => {
       const a = sim.node('a', () => Date.now())
       const waited = a.run((start) => delay(5).then(() => Date.now() - start))
       await sim.sleep(ms(1))
       await sim.inject(pause('a', { lasts: ms(99) }))
       expect(await waited).toBe(100)
-    }))
+    }),
+  )
 
-  it('exchanges copies of any data, and times out behind a partition', () =>
+  it('exchanges copies of any data, and times out behind a partition', { tags: 'long' }, () =>
     runOnce(async (sim) => {
       sim.node('echo', (node) => node.onMessage(async (message) => message))
       for (const value of [undefined, 'a', { type: 'x', $: 1 }, Buffer.of(1), new Map([[1, 2n]])])
@@ -56,9 +61,10 @@ describe('an async node', () => {
       await expect(sim.call('echo', 1, ms(50))).rejects.toMatchObject({ name: 'TimeoutError' })
       await sim.inject(heal())
       expect(await sim.call('echo', 1)).toBe(1)
-    }))
+    }),
+  )
 
-  it('ignores the reply to a call of its previous incarnation', () =>
+  it('ignores the reply to a call of its previous incarnation', { tags: 'long' }, () =>
     runOnce(async (sim) => {
       sim.node('slow', (node) => node.onMessage((value) => delay(50, value)))
       const a = sim.node('a', (node) => node)
@@ -66,7 +72,8 @@ describe('an async node', () => {
       await sim.sleep(ms(10))
       await sim.inject(crash('a', { lasts: ms(1) }))
       expect(await a.run((node) => node.call('slow', 'new'))).toBe('new')
-    }))
+    }),
+  )
 
   it('keeps AsyncLocalStorage values across timers', () =>
     runOnce(async () => {

@@ -179,7 +179,9 @@ describe('non-blocking, in the model checker', () => {
     ).toBe('verified')
   })
 
-  it('holds for three-phase commit in a synchronous system as long as one site does not fail (Skeen 1981)', () => {
+  it('holds for three-phase commit in a synchronous system as long as one site does not fail (Skeen 1981)', {
+    tags: 'long',
+  }, () => {
     expect(verify(threeSites(threePhaseProperty, { crashes: 2, restarts: 0 })).verdict).toBe(
       'verified',
     )

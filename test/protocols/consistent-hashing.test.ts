@@ -103,7 +103,9 @@ describe("a dead incarnation's late hello", () => {
     return seeds.filter((seed) => simulate(subject, { seed }).violations.length > 0)
   }
 
-  it('does not let a node serve before its rebuild is over; with the planted bug a client reads null', () => {
+  it('does not let a node serve before its rebuild is over; with the planted bug a client reads null', {
+    tags: 'long',
+  }, () => {
     expect(staleReads()).toEqual([])
     expect(staleReads('trusts-a-late-hello')).not.toEqual([])
   })

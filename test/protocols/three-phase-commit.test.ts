@@ -381,7 +381,7 @@ function createBankScenario() {
 }
 
 describe('bank transfers', () => {
-  it('conserve money and agree while sites crash, for every seed', () => {
+  it('conserve money and agree while sites crash, for every seed', { tags: 'long' }, () => {
     const subject = createBankScenario()
     for (let seed = 1; seed <= cases(100); seed++) {
       const { violations, verdict } = simulate(subject, { seed })

@@ -153,7 +153,7 @@ describe('presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1)', () => {
 })
 
 describe('bank transfers', () => {
-  it('conserve money and agree under chaos, for every seed', () => {
+  it('conserve money and agree under chaos, for every seed', { tags: 'long' }, () => {
     const subject = createBankScenario()
     for (let seed = 1; seed <= cases(150); seed++) {
       const { violations, verdict } = simulate(subject, { seed })
@@ -188,7 +188,7 @@ describe('bank transfers', () => {
     }
   })
 
-  it('lose money when a prepared participant aborts alone (T3)', () => {
+  it('lose money when a prepared participant aborts alone (T3)', { tags: 'long' }, () => {
     const subject = createBankScenario('aborts-when-uncertain')
     const found = new Set<string>()
     for (let seed = 1; seed <= 20; seed++)

@@ -10,26 +10,30 @@ const files = readdirSync('test/runtime', { recursive: true, encoding: 'utf8' })
   file.endsWith('.node.mjs'),
 )
 
-it.each(files)('%s prints the same in the simulator as in Node, run after run', (file) => {
-  const path = resolve('test/runtime', file)
-  const [args, env, stdin] = [['--port=7'], { GIVEN: 'yes', TZ: 'UTC' }, 'one\r\n\ntwo é']
-  const real = execFileSync(
-    process.execPath,
-    ['--experimental-websocket', '--no-warnings', path, ...args],
-    {
-      cwd: emptyFolder(),
-      env,
-      input: stdin,
-      encoding: 'utf8',
-      timeout: 100_000,
-    },
-  )
-  expect(real).not.toContain('the case threw')
-  const world = scenario({
-    title: file,
-    nodes: { n1: program(path, { args, env, stdin }) },
-    until: minutes(1),
-  })
-  for (const seed of [1, 2])
-    expect(runAndGetOutput(world, seed)).toEqual(real.trimEnd().split('\n'))
-})
+it.each(files)(
+  '%s prints the same in the simulator as in Node, run after run',
+  { tags: 'long' },
+  (file) => {
+    const path = resolve('test/runtime', file)
+    const [args, env, stdin] = [['--port=7'], { GIVEN: 'yes', TZ: 'UTC' }, 'one\r\n\ntwo é']
+    const real = execFileSync(
+      process.execPath,
+      ['--experimental-websocket', '--no-warnings', path, ...args],
+      {
+        cwd: emptyFolder(),
+        env,
+        input: stdin,
+        encoding: 'utf8',
+        timeout: 100_000,
+      },
+    )
+    expect(real).not.toContain('the case threw')
+    const world = scenario({
+      title: file,
+      nodes: { n1: program(path, { args, env, stdin }) },
+      until: minutes(1),
+    })
+    for (const seed of [1, 2])
+      expect(runAndGetOutput(world, seed)).toEqual(real.trimEnd().split('\n'))
+  },
+)

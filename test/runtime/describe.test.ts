@@ -140,7 +140,9 @@ it.each([
 })
 
 describe('explain', () => {
-  it('shows the write that a crash lost, and the read that failed after the restart', () => {
+  it('shows the write that a crash lost, and the read that failed after the restart', {
+    tags: 'long',
+  }, () => {
     const n1 = inlineProgram(
       `JSON.parse(fs.readFileSync('a', 'utf8')); setTimeout(() => fs.writeFileSync('a', '[1]'), 5)`,
       { files: { a: '[]' } },

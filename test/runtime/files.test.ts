@@ -92,7 +92,7 @@ describe('a crash leaves', () => {
     ])
   })
 
-  it('the effects of disk faults', () => {
+  it('the effects of disk faults', { tags: 'long' }, () => {
     expect(
       possibleContents(`fs.appendFileSync('a', '12')`, [diskFault('n1', 'torn-write')]),
     ).toEqual(['old', 'old1', 'old12'])

@@ -95,7 +95,7 @@ describe('a Node.js program', () => {
     ).toEqual(['old'])
   })
 
-  it('imports by the paths of its tsconfig.json', () => {
+  it('imports by the paths of its tsconfig.json', { tags: 'long' }, () => {
     const file = writeTempFile(`import '@/other'`, 'main.ts')
     writeFileSync(resolve(file, '../other.ts'), `console.log('found')`)
     writeFileSync(

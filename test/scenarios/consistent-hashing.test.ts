@@ -39,7 +39,7 @@ function runSeeds(scenario: Scenario, seeds: number) {
 const files = readdirSync(folder).filter((name) => name.endsWith('.ts'))
 
 describe.each(files)('%s', (file) => {
-  it('holds, violates and reaches what it declares', async () => {
+  it('holds, violates and reaches what it declares', { tags: 'long' }, async () => {
     const scenario = await load(file)
     const { undeclared, shown, reached } = runSeeds(scenario, 10)
     expect(undeclared).toEqual([])

@@ -28,6 +28,7 @@ const seedCounts: readonly (readonly [Scenario, number])[] = [
 
 test.each(seedCounts.map(([scenario, seeds]) => [scenario.title, scenario, seeds] as const))(
   '%s',
+  { tags: 'long' },
   (_title, scenario, seeds) => {
     const reached = new Set<string>()
     const isEnough = (seed: number) =>

@@ -63,7 +63,7 @@ describe('queues match the Erlang C formula', () => {
     [2, 1, 0.333_333, 1.333_333],
     [3, 2, 0.444_444, 1.444_444],
     [4, 3.2, 0.596_4, 1.746],
-  ])('%i clerks with a load of %f', (clerks, load, delayed, timeInSystem) => {
+  ])('%i clerks with a load of %f', { tags: 'long' }, (clerks, load, delayed, timeInSystem) => {
     const subject = scenario({
       title: 'An office',
       nodes: { office: office({ clerks, load }) },
@@ -82,9 +82,13 @@ describe('queues match the Erlang C formula', () => {
 it.each([
   [0.5, 10, 1.265_69],
   [0.7, 40, 1.614_45],
-])('two choices at a load of %f match the mean-field equations', (load, servers, timeInSystem) => {
-  const subject = withParameters(twoChoices, { load, servers })
-  expect(
-    checkMeans(subject, { 'latency of two': 10_000 * timeInSystem }, 10, [1, 2, 3, 4]),
-  ).toEqual(['holds'])
-})
+])(
+  'two choices at a load of %f match the mean-field equations',
+  { tags: 'long' },
+  (load, servers, timeInSystem) => {
+    const subject = withParameters(twoChoices, { load, servers })
+    expect(
+      checkMeans(subject, { 'latency of two': 10_000 * timeInSystem }, 10, [1, 2, 3, 4]),
+    ).toEqual(['holds'])
+  },
+)

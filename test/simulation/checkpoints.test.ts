@@ -59,7 +59,7 @@ function getOutcome({ events, endedAt, hash, stats, history }: Run): unknown {
 }
 
 describe('a checkpoint', () => {
-  it('resumes like the original run, any number of times', () => {
+  it('resumes like the original run, any number of times', { tags: 'long' }, () => {
     let taken = 0
     fc.assert(
       fc.property(
@@ -119,7 +119,7 @@ describe('a checkpoint', () => {
 })
 
 describe('the checkpoints of a run', () => {
-  it('are spaced further apart as it gets longer', () => {
+  it('are spaced further apart as it gets longer', { tags: 'long' }, () => {
     const positions: number[] = []
     const checkpoints = new Checkpoints(2)
     const [drawn] = fc.sample(randomScenarioSpec, { numRuns: 1, seed: 1 })

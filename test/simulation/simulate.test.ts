@@ -19,7 +19,9 @@ function withoutTrace(run: Run): Omit<Run, 'trace'> {
 
 const seed = fc.integer({ min: 1, max: 1_000_000 })
 
-it('a random protocol gives the same run for a seed, whatever is recorded', () => {
+it('a random protocol gives the same run for a seed, whatever is recorded', {
+  tags: 'long',
+}, () => {
   const seen = new Set<string>()
   fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
@@ -39,7 +41,7 @@ it('a random protocol gives the same run for a seed, whatever is recorded', () =
   expect(seen.size).toBeGreaterThan(cases(35))
 })
 
-it('ordinary messages behave the same on the fast and slow paths', () => {
+it('ordinary messages behave the same on the fast and slow paths', { tags: 'long' }, () => {
   fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
@@ -76,7 +78,7 @@ it('a random protocol runs the same step by step', () => {
   )
 })
 
-it('a lazy trace equals an eagerly recorded one, however the run ended', () => {
+it('a lazy trace equals an eagerly recorded one, however the run ended', { tags: 'long' }, () => {
   let stopped = 0
   fc.assert(
     fc.property(
@@ -124,7 +126,9 @@ it('a lazy trace throws if the rerun diverges', () => {
   )
 })
 
-it('every message of a random protocol is accounted for: sent + duplicated = delivered + dropped + in flight', () => {
+it('every message of a random protocol is accounted for: sent + duplicated = delivered + dropped + in flight', {
+  tags: 'long',
+}, () => {
   let sent = 0
   const dropped = new Set<string>()
   fc.assert(

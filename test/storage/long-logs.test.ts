@@ -150,7 +150,7 @@ describe('a node with logs', () => {
     return { hash, violations, state: structuredClone(simulation.states.n1) }
   }
 
-  it('may copy one with structuredClone, which still refuses functions', () => {
+  it('may copy one with structuredClone, which still refuses functions', { tags: 'long' }, () => {
     const copying = run({ logs: ['log'] }, (log) =>
       expect(structuredClone({ log })).toEqual({ log: [...log] }),
     )

@@ -20,7 +20,9 @@ const failing = {
 const code = (number: number) => (text: string) => `\x1b[${number}m${text}\x1b[0m`
 const palette = { violated: code(31), heading: code(1), faint: code(2) }
 
-it('colours highlight headings, times and violations without changing the text', async () => {
+it('colours highlight headings, times and violations without changing the text', {
+  tags: 'long',
+}, async () => {
   const coloured = explainFailure(failing, seconds(60)).text(palette)
   await expect(withoutTokens(coloured)).toMatchFileSnapshot('lock-in-colours.txt')
   expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing, seconds(60)).text())

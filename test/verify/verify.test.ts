@@ -131,7 +131,7 @@ describe('verify', () => {
     expect(lost.violations[0]!.steps.some(({ type }) => type === 'drop')).toBe(true)
   })
 
-  it('replays every counterexample it finds, in every kind of network', () => {
+  it('replays every counterexample it finds, in every kind of network', { tags: 'long' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
         const modes = always(
@@ -148,7 +148,7 @@ describe('verify', () => {
     )
   })
 
-  it('visits every state that random simulations reach', () => {
+  it('visits every state that random simulations reach', { tags: 'long' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(1_000), (protocol, seed) => {
         const { bounds } = protocol
@@ -236,7 +236,9 @@ describe('verify', () => {
     expect(stopped).toMatchObject({ verdict: 'undecided', exhausted: 'stopped' })
   })
 
-  it('counts node states and caches towards its memory bound, and stops with a partial result', () => {
+  it('counts node states and caches towards its memory bound, and stops with a partial result', {
+    tags: 'long',
+  }, () => {
     // A global state is only the id of this node's state.
     const logger = defineNode<{ log: string[] }, { type: 'none' }, Record<never, never>, 'a' | 'b'>(
       'logger',

@@ -95,7 +95,11 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
       'n3-1|n3|',
     ],
   ],
-])("the %s view shows the protocol's state", async (view, scenario, at, shown) => {
-  const text = await renderViewAsText(view, scenario, at)
-  for (const part of shown) expect(text).toContain(part)
-})
+])(
+  "the %s view shows the protocol's state",
+  { tags: 'long' },
+  async (view, scenario, at, shown) => {
+    const text = await renderViewAsText(view, scenario, at)
+    for (const part of shown) expect(text).toContain(part)
+  },
+)

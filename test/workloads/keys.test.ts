@@ -35,7 +35,7 @@ describe('createKeyChooser', () => {
     }
   })
 
-  it('draws among a million keys', () => {
+  it('draws among a million keys', { tags: 'long' }, () => {
     const choose = createKeyChooser({ keys: 1_000_000, skew: 1 })
     const random = new Random('many')
     const drawn = Array.from({ length: 2_000 }, () => Number(choose(random).slice(1)))

@@ -127,7 +127,7 @@ describe('an EDN text', () => {
     )
   })
 
-  it('reads every JSON value, commas and colons replaced', () => {
+  it('reads every JSON value, commas and colons replaced', { tags: 'long' }, () => {
     fc.assert(
       fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
         const edn = (each: unknown): string => {

@@ -46,7 +46,9 @@ describe.each(checkers)('a database of %s', (data, check) => {
     )
   })
 
-  it('of snapshot isolation is valid at strong snapshot isolation and shows only write skew', () => {
+  it('of snapshot isolation is valid at strong snapshot isolation and shows only write skew', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(plans, (plan) => {
         const history = runDatabase(plan, data, 'snapshot isolation')
@@ -82,14 +84,14 @@ describe.each(checkers)('a database of %s', (data, check) => {
     ).toContain('lost-update')
   })
 
-  it('with dirty reads has aborted, intermediate and circular reads', () => {
+  it('with dirty reads has aborted, intermediate and circular reads', { tags: 'long' }, () => {
     const found = collectAnomalies(data, 'read committed', 'dirty read', 'read-committed')
     for (const name of ['G1a', 'G1b', 'G1c']) expect(found).toContain(name)
   })
 })
 
 describe('a stale read', () => {
-  it('of a list is read skew only under session or real-time order', () => {
+  it('of a list is read skew only under session or real-time order', { tags: 'long' }, () => {
     expect(collectAnomalies('lists', 'serial', 'stale read', 'serializable')).toEqual(new Set())
     const found = collectAnomalies('lists', 'serial', 'stale read', 'strict-serializable')
     for (const name of found) expect(name).toMatch(/-(process|realtime)$/)
@@ -97,7 +99,7 @@ describe('a stale read', () => {
     expect(found).toContain('G-single-realtime')
   })
 
-  it('of a register contradicts per-key linearizability', () => {
+  it('of a register contradicts per-key linearizability', { tags: 'long' }, () => {
     expect(collectAnomalies('registers', 'serial', 'stale read', 'strict-serializable')).toContain(
       'cyclic-versions',
     )

@@ -14,7 +14,9 @@ describe.each(subjects)('$name', (subject) => {
   const isLinearizable = (history: Parameters<typeof isLinearizableByDefinition>[0]) =>
     isLinearizableByDefinition(history, model)
 
-  test('a violation has a correct minimal history, stuck operation and partial linearizations', () => {
+  test('a violation has a correct minimal history, stuck operation and partial linearizations', {
+    tags: 'long',
+  }, () => {
     let violations = 0
     fc.assert(
       fc.property(histories(subject, { most: 7, lies: true }), (history) => {

@@ -57,7 +57,9 @@ const files = () =>
   )
 
 describe('the corpus', () => {
-  it('saves, shrinks and replays a failure, keeps it after the fix, and prunes it once obsolete', async () => {
+  it('saves, shrinks and replays a failure, keeps it after the fix, and prunes it once obsolete', {
+    tags: 'long',
+  }, async () => {
     const first = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(first.code).toBe(1)
     expect(first.out).toMatch(
@@ -105,7 +107,7 @@ describe('the corpus', () => {
     expect(files()).toHaveLength(0)
   })
 
-  it('keeps a saved failure whose plan now throws another error', async () => {
+  it('keeps a saved failure whose plan now throws another error', { tags: 'long' }, async () => {
     const write = (error: string) =>
       command.write(
         'throws.ts',
@@ -140,7 +142,7 @@ describe('the corpus', () => {
     expect(existsSync(join(command.folder, 'odd/newer.json'))).toBe(true)
   })
 
-  it('is neither read nor written with --no-corpus', async () => {
+  it('is neither read nor written with --no-corpus', { tags: 'long' }, async () => {
     command.write('lock.ts', lock(false))
     const { out } = await command.run(['run', 'lock.ts', '--seeds', '3', '--no-corpus'])
     expect(out).not.toContain('Saved')
@@ -148,7 +150,9 @@ describe('the corpus', () => {
     expect(files()).toHaveLength(0)
   })
 
-  it('reports a saved failure that hangs and continues with the next', async () => {
+  it('reports a saved failure that hangs and continues with the next', {
+    tags: 'long',
+  }, async () => {
     const loops = lock(false).replace(
       'state.holder ??= ctx.from',
       'if (ctx.from === "c2") for (;;); state.holder ??= ctx.from',

@@ -27,6 +27,7 @@ it.each([
   ['measuring', 2, 3, '"measures"', [0, 0, 0]],
 ])(
   'reports and saves the same as one machine: %s, %i seeds, %i shards',
+  { tags: 'long' },
   async (name, seeds, shards, shown, codes) => {
     const run = `run ${name} --seeds ${seeds} --jobs 1 --json`
     for (let shard = 1; shard <= shards; shard++) {
@@ -105,7 +106,7 @@ describe('shard result files', () => {
   })
 })
 
-it('a run on one machine loads none of the distributed code', async () => {
+it('a run on one machine loads none of the distributed code', { tags: 'long' }, async () => {
   await command.run(['run', 'small', '--seeds', '2'], { coverage: 'coverage' })
   const loaded = command.loadedSources('coverage')
   expect(loaded).toContain('runner/campaign/campaign.ts')

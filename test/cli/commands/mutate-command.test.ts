@@ -76,7 +76,7 @@ afterAll(() => command.remove())
 const quick = ['--seeds', '3', '--jobs', '1', '--stall', '500ms']
 
 describe('lightcone mutate', () => {
-  it('lists the surviving mutants of an imported protocol by line', async () => {
+  it('lists the surviving mutants of an imported protocol by line', { tags: 'long' }, async () => {
     const { code, out } = await command.run(['mutate', 'counting/two-count.ts', ...quick])
     expect(out).toMatchInlineSnapshot(`
       "Survived (the trace changed, but no property failed):
@@ -126,7 +126,7 @@ describe('lightcone mutate', () => {
     `)
   })
 
-  it('mutates code whose result is cached at module level', async () => {
+  it('mutates code whose result is cached at module level', { tags: 'long' }, async () => {
     command.write('keeping/square.ts', cachingProtocol)
     const { out } = await command.run(['mutate', 'keeping/square.ts', ...quick, '--json'])
     expect(out).toMatch(/"original":"value \* value","changed":"value \/ value","fate":"killed"/)
@@ -166,7 +166,7 @@ describe('lightcone mutate', () => {
     expect(code).toBe(64)
   })
 
-  it('exits with 1 if the baseline violates a property', async () => {
+  it('exits with 1 if the baseline violates a property', { tags: 'long' }, async () => {
     const { code, err } = await command.run(['mutate', 'counting/broken.ts', ...quick])
     expect(err).toMatch(/fails without mutations, in seed 1 \(each is told once\)/)
     expect(code).toBe(1)

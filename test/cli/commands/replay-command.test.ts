@@ -281,7 +281,7 @@ describe('lightcone replay --expect-pass', () => {
 })
 
 describe('lightcone explain', () => {
-  it('explains the failure in a token', async () => {
+  it('explains the failure in a token', { tags: 'long' }, async () => {
     const { code, out } = await command.run(['explain', token])
     expect(code).toBe(1)
     expect(out).toContain('! fault#1: at 20 ms crash n2 for 1 ms\n')

@@ -14,7 +14,9 @@ afterAll(() => command.remove())
 const scenarioSource = readFileSync('templates/lock.ts', 'utf8')
 const fixed = scenarioSource.replace("// persistent: ['holder']", "persistent: ['holder']")
 
-test('the page reloads when an imported file is saved, until Ctrl-C', async () => {
+test('the page reloads when an imported file is saved, until Ctrl-C', {
+  tags: 'long',
+}, async () => {
   command.write('lock.ts', "export { default } from './world.ts'")
   command.write('world.ts', scenarioSource)
   const args = [command.main, 'ui', 'lock.ts', '--seeds', '20', '--no-open']

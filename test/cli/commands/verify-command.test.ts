@@ -67,7 +67,9 @@ beforeAll(() => {
 afterAll(() => command.remove())
 
 describe('lightcone verify', () => {
-  it('checks the scenarios that have bounds, and exits 0 if all pass', async () => {
+  it('checks the scenarios that have bounds, and exits 0 if all pass', {
+    tags: 'long',
+  }, async () => {
     const { code, out } = await command.run(['verify'])
     expect(out).toMatch(/✓ counters\/get-high {2}expected failure: 'below 2'/)
     expect(out).toMatch(
@@ -92,7 +94,9 @@ describe('lightcone verify', () => {
     expect(replay.code).toBe(1)
   })
 
-  it('exits 2 and names the exhausted bound instead of reporting verified', async () => {
+  it('exits 2 and names the exhausted bound instead of reporting verified', {
+    tags: 'long',
+  }, async () => {
     for (const [option, value, name] of [
       ['--depth', '4', 'depth'],
       ['--time', '300ms', 'time'],
@@ -181,7 +185,7 @@ describe('lightcone verify', () => {
     expect(broken.code).toBe(2)
   })
 
-  it('reports a partial result on Ctrl-C and exits 130', async () => {
+  it('reports a partial result on Ctrl-C and exits 130', { tags: 'long' }, async () => {
     const { code, out, err } = await command.run(['verify', 'odd/telling.ts'], {
       onStderr: (kill) => setTimeout(() => kill('SIGINT'), 500),
     })
@@ -314,7 +318,7 @@ describe('lightcone verify', () => {
     expect(code).toBe(64)
   })
 
-  it('names the node whose handler does not return', async () => {
+  it('names the node whose handler does not return', { tags: 'long' }, async () => {
     const { code, err } = await command.run(['verify', 'odd/loops.ts', '--stall', '1s'])
     expect(err).toMatch(/Expected the run to finish, but n[12] has been busy/)
     expect(code).toBe(64)

@@ -23,7 +23,7 @@ function findFirstFailure(adversary: Adversary, runsMax: number) {
   throw new Error(`Expected one of ${runsMax} guided runs to find a violation, got none.`)
 }
 
-it('finds a bug that the first seeds miss, and returns an ordinary plan', () => {
+it('finds a bug that the first seeds miss, and returns an ordinary plan', { tags: 'long' }, () => {
   const testScenario = plainRaft('compares-length-before-term')
   for (let seed = 1; seed <= 30; seed++)
     expect(simulate(testScenario, { seed }).violations).toEqual([])
@@ -36,7 +36,7 @@ it('finds a bug that the first seeds miss, and returns an ordinary plan', () => 
   expect(new Adversary(testScenario).run(number).failingRun?.hash).toBe(failingRun.hash)
 })
 
-it('finds no violation in a correct system', () => {
+it('finds no violation in a correct system', { tags: 'long' }, () => {
   const adversary = new Adversary(plainRaft())
   for (let number = 1; number <= 40; number++) expect(adversary.run(number).failingRun).toBeNull()
 })

@@ -69,7 +69,7 @@ test('delivers a message of a dead incarnation, in a plan that replays', () => {
   })
 })
 
-test('delays no message longer than lateMessages does', () => {
+test('delays no message longer than lateMessages does', { tags: 'long' }, () => {
   const faults = [restarts, lateMessages({ by: [ms(100), ms(300)] })]
   expect(search(build(faults, ({ delayMax }) => delayMax <= ms(100)))).not.toBeNull()
   expect(search(build(faults, ({ delayMax }) => delayMax <= ms(310)))).toBeNull()
@@ -85,7 +85,7 @@ test('duplicates no message unless the scenario does', () => {
   expect(search(withDuplicates(false))).toBeNull()
 })
 
-test('reorders no messages on a FIFO link', () => {
+test('reorders no messages on a FIFO link', { tags: 'long' }, () => {
   const unordered = build([chaos()], ({ setback }) => setback === 0)
   expect(search(unordered)).not.toBeNull()
   expect(search({ ...unordered, network: { order: 'fifo' } })).toBeNull()

@@ -30,7 +30,7 @@ function record(faults: Scenario['faults'], count: number) {
   })
 }
 
-it('ends all faults and delivers all late messages by healAt', () => {
+it('ends all faults and delivers all late messages by healAt', { tags: 'long' }, () => {
   const runs = record([chaos()], 20)
   expect(runs.flatMap(({ plan }) => plan.pins ?? []).length).toBeGreaterThan(100)
   for (const { scenario, plan } of runs) {

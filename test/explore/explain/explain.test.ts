@@ -52,7 +52,7 @@ describe('explain', () => {
     )
   })
 
-  it('marks no entry that it had no time to test', () => {
+  it('marks no entry that it had no time to test', { tags: 'long' }, () => {
     let trials = 0
     const hurried = explain(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', {
       stop: () => ++trials > 20,
@@ -133,7 +133,9 @@ describe('a causal trace', () => {
     violates: [exclusion],
   })
 
-  it('includes the write that was lost and the other lock holder, even though their requests are retried', () => {
+  it('includes the write that was lost and the other lock holder, even though their requests are retried', {
+    tags: 'long',
+  }, () => {
     const { story } = explain(testScenario, planOf(testScenario, 1), 'exclusion')
     const position = (pattern: RegExp) => story.findIndex((line) => pattern.test(line))
     const set = position(/server gets acquire .*holder: null → "c(1|2)"/)
@@ -146,7 +148,7 @@ describe('a causal trace', () => {
   })
 })
 
-it('names the seed that it used instead of a longer failure', () => {
+it('names the seed that it used instead of a longer failure', { tags: 'long' }, () => {
   const others = () => [failingAfter(5)]
   const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }))
   expect(text).toContain(

@@ -372,6 +372,6 @@ it.each([
   'paxos/bugs/forgets-its-promise',
   'two-phase-commit/bugs/aborts-when-uncertain',
   'caching/bugs/stores-without-a-token',
-])('the timeline of the planted bug %s is complete', (name) =>
+])('the timeline of the planted bug %s is complete', { tags: 'long' }, (name) =>
   expectCompleteTimeline(`scenarios/${name}.ts`, 3_000),
 )

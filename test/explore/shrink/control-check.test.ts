@@ -46,7 +46,9 @@ const createScenario = (faults: readonly FaultSource[]) =>
     holds: [allServed],
   })
 
-it('keeps operations whose removal alone would violate the property, and shows the crash', () => {
+it('keeps operations whose removal alone would violate the property, and shows the crash', {
+  tags: 'long',
+}, () => {
   const dies = createScenario([at(ms(12), crash('server'))])
   const { plan, story } = explain(dies, planOf(dies, 1), allServed.name)
   expect(plan.operations.client).toHaveLength(5)

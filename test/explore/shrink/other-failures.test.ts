@@ -17,7 +17,7 @@ it('finds the failures of the next seeds', () => {
   }
 })
 
-it('searches further guided runs for a plan from a guided run', () => {
+it('searches further guided runs for a plan from a guided run', { tags: 'long' }, () => {
   const found = findOtherFailures(forgetfulVoters, { ...own, seed: 'game 1' }, property)
   expect(found.length).toBeGreaterThan(0)
   for (const { seed } of found) expect(seed).toMatch(/^game /)

@@ -44,7 +44,7 @@ describe('shrink', () => {
     }
   })
 
-  it('is deterministic', () => {
+  it('is deterministic', { tags: 'long' }, () => {
     const again = shrink(forgetfulVoters, planOf(forgetfulVoters, failingSeed), property)
     expect(again.plan).toEqual(shrunk.plan)
   })
@@ -62,7 +62,9 @@ describe('shrink', () => {
     expect(simulate(restricted, { plan }).violations).toHaveLength(1)
   })
 
-  it('switches to a smaller failure, and searches for none if the plan is already small', () => {
+  it('switches to a smaller failure, and searches for none if the plan is already small', {
+    tags: 'long',
+  }, () => {
     const others = () => [failingAfter(7), failingAfter(4), failingAfter(8)]
     const least = shrink(countedBoots, failingAfter(9), fewBoots.name, { others })
     expect(least).toMatchObject({ from: { seed: '4' }, after: { faults: 4 }, minimal: true })

@@ -230,7 +230,9 @@ it("a recreated instance has none of its predecessor's timers", () => {
   expect(states.map((state) => many.at(state, 'a')!.ticks)).toEqual([1, 2, 1])
 })
 
-it('runs are the same with immutable states, and resume from a checkpoint', () => {
+it('runs are the same with immutable states, and resume from a checkpoint', {
+  tags: 'long',
+}, () => {
   for (const testScenario of [lateReads, forgetfulReplica]) {
     const seed = 2
     const plain = simulate(testScenario, { seed, deepHash: true })

@@ -86,7 +86,9 @@ function findFailures(subject: Scenario, seeds: number, from = 0): string[] {
 }
 
 describe('the store without planted bugs', () => {
-  it('keeps its properties while nodes join, leave, crash and are partitioned', () => {
+  it('keeps its properties while nodes join, leave, crash and are partitioned', {
+    tags: 'long',
+  }, () => {
     expect(findFailures(createStressScenario({ faults: chaos() }), 60)).toEqual([])
   })
 
@@ -160,13 +162,15 @@ describe('the store without planted bugs', () => {
     ['a single replica', { replicas: 1 }],
     ['two replicas, both written', { replicas: 2 }],
     ['rendezvous hashing', { placement: 'rendezvous' }],
-  ])('keeps them with %s', (_what, store) => {
+  ])('keeps them with %s', { tags: 'long' }, (_what, store) => {
     expect(findFailures(createStressScenario({ store, faults: chaos({ atMost: 1 }) }), 25)).toEqual(
       [],
     )
   })
 
-  it('is linearizable with any placement, even one that moves more keys than necessary', () => {
+  it('is linearizable with any placement, even one that moves more keys than necessary', {
+    tags: 'long',
+  }, () => {
     for (const placement of ['jump', 'maglev', 'modulo'] as const) {
       const holds = storeSafety.filter(
         ({ name }) => name !== 'bounded movement' && name !== 'load spread',

@@ -23,7 +23,7 @@ it('detects a failure one timeout after the last heartbeat, among a hundred memb
   expect(stats.notes['a false verdict']).toBeUndefined()
 })
 
-it('at phi = 1, about one in ten verdicts is a false positive', () => {
+it('at phi = 1, about one in ten verdicts is a false positive', { tags: 'long' }, () => {
   const subject = scenario({
     title: 'Heartbeats come irregularly',
     nodes: cluster(

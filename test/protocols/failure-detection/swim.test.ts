@@ -31,7 +31,9 @@ function trial(size: number, victims: number, until: number): Scenario {
   })
 }
 
-it('first probes a crashed member after e/(e − 1) periods on average, among a thousand members (§3.1)', () => {
+it('first probes a crashed member after e/(e − 1) periods on average, among a thousand members (§3.1)', {
+  tags: 'long',
+}, () => {
   const periods = [1, 2].flatMap((seed) =>
     [...simulate(trial(1_000, 50, seconds(9)), { seed }).measures['time to suspicion']!.values].map(
       (time) => Math.round(time / seconds(1)),
@@ -49,7 +51,9 @@ it('suspects nobody falsely where no message is lost', () => {
   expect(notes).toEqual({})
 })
 
-it('probes fail with probability (1 − p²)(1 − p⁴)^k under message loss (§3.1)', () => {
+it('probes fail with probability (1 − p²)(1 − p⁴)^k under message loss (§3.1)', {
+  tags: 'long',
+}, () => {
   const subject = scenario({
     title: 'One message of five is lost',
     nodes: cluster(200, swim({ helpers: 3 })),

@@ -39,6 +39,7 @@ for (const [name, scenario] of Object.entries(scenarios)) {
   const { id, violates } = raftBugs[name as keyof typeof raftBugs]
 
   test(`${id} ${name}: ${violates} is violated within 50 seeds, and nothing else`, {
+    tags: 'long',
     timeout: 20_000,
   }, () => {
     expect(scenario.violates.map((property) => property.name)).toEqual([violates])

@@ -50,6 +50,7 @@ afterAll(() => command.remove())
 
 it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
   'a failure caused by state left from an earlier run is reported as such: %s',
+  { tags: 'long' },
   async (name) => {
     const { code, out } = await command.run([
       'run',
@@ -75,7 +76,9 @@ it('a reproducible failure gets no warning', async () => {
   expect(out).not.toContain('replay:')
 })
 
-it('--check-determinism compares the states of nodes, and names the first that differs', async () => {
+it('--check-determinism compares the states of nodes, and names the first that differs', {
+  tags: 'long',
+}, async () => {
   const { code, out } = await command.run([
     'run',
     'outlives.ts',

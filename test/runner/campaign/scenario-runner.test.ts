@@ -57,7 +57,9 @@ afterAll(() => command.remove())
 const run = (...args: string[]) => command.run(['run', ...args, '--no-corpus', '--json'])
 
 describe('lightcone run --strategy', () => {
-  it('runs the adversary after the seeds, with the same results on any number of threads', async () => {
+  it('runs the adversary after the seeds, with the same results on any number of threads', {
+    tags: 'long',
+  }, async () => {
     const outs = await Promise.all(
       ['1', '3'].map(async (jobs) => (await run('lamps', '--seeds', '20', '--jobs', jobs)).out),
     )
@@ -123,7 +125,7 @@ describe('lightcone run --until-quiet', () => {
     expect(asDeclared).toBe(true)
   })
 
-  it('reports the probability of new coverage', async () => {
+  it('reports the probability of new coverage', { tags: 'long' }, async () => {
     const { err } = await run('lamps/blink', '--seeds', '100', '--until-quiet')
     expect(err).toMatch(
       /lamps\/blink: 100 seeds reached \d+ abstract states; a further seed would reach a new one with a probability of about [\d.]+%, any of the next 1,000 with at most [\d.]+%/,

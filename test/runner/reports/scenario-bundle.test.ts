@@ -15,7 +15,7 @@ function bundleSource(code: string) {
 
 const getBundleError = async (code: string) => (await bundleSource(code)).problem
 
-it('bundles every protocol and system for the browser', async () => {
+it('bundles every protocol and system for the browser', { tags: 'long' }, async () => {
   const lines = Object.keys(browserModules).map(
     (id, index) => `export * as entry${index} from '${id}'`,
   )

@@ -11,7 +11,9 @@ it('work on the main thread returns its result and propagates its errors', () =>
   expect(() => runWithTimeout(throwing)).toThrow(UsageError)
 })
 
-it('an endless run times out and restores the real clock, timers and Math.random', () => {
+it('an endless run times out and restores the real clock, timers and Math.random', {
+  tags: 'long',
+}, () => {
   const ambient = () => [Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]
   const before = ambient()
   const endless = () => {

@@ -41,7 +41,7 @@ describe('a run that did not finish is never green', () => {
       64,
     ],
     ['through a saved reference', ticking('quit(0)', '', 'const quit = process.exit'), '1', 64],
-  ])('with process.exit %s', async (_where, text, jobs, code) => {
+  ])('with process.exit %s', { tags: 'long' }, async (_where, text, jobs, code) => {
     command.write('exit.ts', text)
     const ended = await command.runInNewProcess(['run', 'exit.ts', '--jobs', jobs, '--no-corpus'])
     expect(ended.out).not.toContain('✓')
@@ -49,7 +49,7 @@ describe('a run that did not finish is never green', () => {
     expect(ended.code).toBe(code)
   })
 
-  it('with Ctrl-C before any run has finished', async () => {
+  it('with Ctrl-C before any run has finished', { tags: 'long' }, async () => {
     command.write('slow.ts', ticking("writeSync(2, '.'); block(60_000)"))
     const args = ['run', 'slow.ts', '--seeds', '2', '--jobs', '2', '--no-corpus']
     const { code, out } = await command.run(args, { onStderr: (kill) => kill('SIGINT') })
@@ -57,7 +57,7 @@ describe('a run that did not finish is never green', () => {
     expect(code).toBe(130)
   })
 
-  it('with a saved failure that still fails, though all seeds pass', async () => {
+  it('with a saved failure that still fails, though all seeds pass', { tags: 'long' }, async () => {
     const unlucky = "holds: [always('lucky', clock, ([{ luck }]) => luck !== 1)]"
     command.write(
       'rare.ts',

@@ -21,7 +21,9 @@ const bugs = [
 const quick = 4
 
 describe('Paxos of three acceptors', () => {
-  it('chooses one value of two proposers in all 18,276 states (up to acceptor symmetry)', async () => {
+  it('chooses one value of two proposers in all 18,276 states (up to acceptor symmetry)', {
+    tags: 'long',
+  }, async () => {
     const all = await loadScenario('two-proposers-three-acceptors')
     expect(verify(all)).toMatchObject({ verdict: 'verified', states: 18_276, depth: 19 })
     // The same, where messages that change nothing are delivered, too.
@@ -34,6 +36,7 @@ describe('Paxos of three acceptors', () => {
 
   it.each(bugs.slice(0, cases(bugs.length, quick)))(
     '%s %s: two values are chosen after %i steps',
+    { tags: 'long' },
     async (_, name, depth) => {
       const { verdict, violations } = verify(await loadScenario(name))
       expect(verdict).toBe('shown')
@@ -56,7 +59,7 @@ describe('Multi-Paxos, without a clock', () => {
     })
   })
 
-  it('P6 is found after 21 steps, and not without the bug', async () => {
+  it('P6 is found after 21 steps, and not without the bug', { tags: 'long' }, async () => {
     const scenario = await loadScenario('leader-learns-from-a-late-catch-up')
     const property = 'a leader learns only its own proposals'
     expect(verify(scenario).violations).toMatchObject([{ property, depth: 21, replays: true }])

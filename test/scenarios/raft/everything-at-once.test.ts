@@ -14,7 +14,9 @@ function countEvents(runs: readonly Run[], of: 'notes' | 'faults'): Map<string, 
   return sums
 }
 
-test(`${seeds} seeds of everything at once: Figure 3, linearizability and liveness after healing`, () => {
+test(`${seeds} seeds of everything at once: Figure 3, linearizability and liveness after healing`, {
+  tags: 'long',
+}, () => {
   const runs = Array.from({ length: seeds }, (_, seed) =>
     simulate(everythingAtOnce, { seed: seed + 1 }),
   )

@@ -22,6 +22,7 @@ const quick = 2
 describe('small clusters of Raft', () => {
   it.each(bugs.slice(0, cases(bugs.length, quick)))(
     '%s %s violates %s after %i steps, and not without the bug',
+    { tags: 'long' },
     async (_, name, property, depth) => {
       const scenario = await loadScenario(name)
       const { verdict, violations } = verify(scenario)
@@ -52,7 +53,9 @@ describe('small clusters of Raft', () => {
     },
   )
 
-  it('without a bug breaks none of the properties of Figure 3 in two elections and one command', async () => {
+  it('without a bug breaks none of the properties of Figure 3 in two elections and one command', {
+    tags: 'long',
+  }, async () => {
     const scenario = await loadScenario('three-servers-two-terms-two-commands')
     const timeouts = { n1: 1, n2: 1, client: 1 }
     expect(verify(scenario, { bounds: { timeouts } })).toMatchObject({

@@ -22,7 +22,9 @@ describe('three-phase commit without a bug', () => {
     expect(seeds.some((seed) => simulate(timeoutsFirst, { seed }).violations.length > 0)).toBe(true)
   })
 
-  it('neither blocks nor splits in a synchronous system in which one of four sites lives (Skeen 1981)', () => {
+  it('neither blocks nor splits in a synchronous system in which one of four sites lives (Skeen 1981)', {
+    tags: 'long',
+  }, () => {
     const all = { verdict: 'verified', states: 9_794, depth: 39 }
     expect(verify(messagesFirst)).toMatchObject(all)
     expect(verify(messagesFirst, { reductions: { sleep: true } })).toMatchObject(all)
@@ -56,11 +58,15 @@ describe('the bugs of three-phase commit, in a synchronous system of three sites
     })
   }
 
-  it.each(bugs)('%s %s violates %s after %i steps', (_, bug, property, depth, restarts) => {
-    expect(verify(createScenario(restarts, bug)).violations).toMatchObject([
-      { property, depth, replays: true },
-    ])
-  })
+  it.each(bugs)(
+    '%s %s violates %s after %i steps',
+    { tags: 'long' },
+    (_, bug, property, depth, restarts) => {
+      expect(verify(createScenario(restarts, bug)).violations).toMatchObject([
+        { property, depth, replays: true },
+      ])
+    },
+  )
 
   it('do not occur in the correct protocol, with or without restarts', () => {
     const states = [

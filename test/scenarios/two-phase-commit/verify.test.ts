@@ -5,7 +5,7 @@ import whileDown from '../../../scenarios/two-phase-commit/verify/blocks-while-t
 import decides from '../../../scenarios/two-phase-commit/verify/decides-if-who-crashes-recovers.ts'
 
 describe('two-phase commit of two participants', () => {
-  it('eventually decides if no node fails, or if crashed nodes recover', () => {
+  it('eventually decides if no node fails, or if crashed nodes recover', { tags: 'long' }, () => {
     expect(verify(decides, { bounds: { crashes: 0 } })).toMatchObject({
       verdict: 'verified',
       states: 237,

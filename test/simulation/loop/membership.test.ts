@@ -357,7 +357,7 @@ it('the model checker rejects membership changes', () => {
   )
 })
 
-it('an explanation names the node that added or removed another', () => {
+it('an explanation names the node that added or removed another', { tags: 'long' }, () => {
   const boss = defineNode<{ has: string | null }, never>('boss', {
     initial: () => ({ has: null }),
     boot(state, ctx) {

@@ -16,7 +16,7 @@ const gossip = defineNode<object, typeof rumour | { type: 'hello' }>('gossip', {
 const storm = { title: 'Storm', nodes: cluster(60, gossip()), until: seconds(10) }
 
 describe('a message storm', () => {
-  it('ends with an error that names the multiplying message type', () => {
+  it('ends with an error that names the multiplying message type', { tags: 'long' }, () => {
     expect(() => simulate(scenario(storm), { seed: 1 })).toThrow(
       expect.objectContaining({
         name: 'UsageError',
@@ -42,7 +42,7 @@ describe('a message storm', () => {
     return scenario({ ...storm, nodes: cluster(5, node()), events: 3_000 })
   }
 
-  it('of large messages ends when they take too much memory', () => {
+  it('of large messages ends when they take too much memory', { tags: 'long' }, () => {
     const testScenario = createHeavyStorm(() => new Uint8Array(1_000_000))
     expect(() => simulate(testScenario, { seed: 1 })).toThrow(
       /'sync' messages .* the limit is 400 MB/,

@@ -58,7 +58,9 @@ test('a timer can aim at the node with the latest output', () => {
   expect(run.triggered!.slice(0, 2).map(({ fault }) => fault)).toEqual([crash('n2'), crash('n1')])
 })
 
-test('a failure replays from its plan, and shrinks to the one timed fault that it needs', () => {
+test('a failure replays from its plan, and shrinks to the one timed fault that it needs', {
+  tags: 'long',
+}, () => {
   const world = createScenario(
     { onOutput: ({ node, value }) => value.count === (node === 'n1' ? 1 : 4) && stop(node) },
     true,

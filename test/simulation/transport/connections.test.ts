@@ -179,7 +179,9 @@ describe('a connection', () => {
     expect(bob.toldAt).toBeLessThanOrEqual(1_900)
   })
 
-  it('never delivers after a newer connection has started, under any faults', () => {
+  it('never delivers after a newer connection has started, under any faults', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const setup = { alice: { again: true }, network: { loss: percent(5) } }

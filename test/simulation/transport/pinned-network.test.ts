@@ -9,7 +9,9 @@ import { type Pin, toPin } from '../../../src/simulation/transport/pinned-networ
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 describe('a pinned network', () => {
-  it('reproduces a run without network randomness if every message is pinned', () => {
+  it('reproduces a run without network randomness if every message is pinned', {
+    tags: 'long',
+  }, () => {
     for (let seed = 1; seed <= 20; seed++) {
       const plan = planOf(rumourWorld, seed)
       const run = simulate(rumourWorld, { plan, recordSent: true, deepHash: true })
@@ -20,7 +22,9 @@ describe('a pinned network', () => {
     }
   })
 
-  it('may pin single messages of a random network without affecting the others', () => {
+  it('may pin single messages of a random network without affecting the others', {
+    tags: 'long',
+  }, () => {
     for (let seed = 1; seed <= 20; seed++) {
       const plan = planOf(rumourWorld, seed)
       const run = simulate(rumourWorld, { plan, recordSent: true, deepHash: true })

@@ -45,7 +45,9 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
       })
     const valueIn = (...merged: unknown[]) => type.value(merged.reduce((a, b) => type.merge(a, b)))
 
-    it('matches its specification, evaluated in one batch or incrementally', () => {
+    it('matches its specification, evaluated in one batch or incrementally', {
+      tags: 'long',
+    }, () => {
       fc.assert(
         fc.property(
           fc.array(fc.tuple(fc.nat(2), fc.nat(2), fc.nat(5), update), { size: 'medium' }),

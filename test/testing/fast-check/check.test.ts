@@ -26,7 +26,7 @@ const usual = (scenario: typeof lock) =>
   })
 
 describe('check', () => {
-  it('explains a failure with a minimal script', async () => {
+  it('explains a failure with a minimal script', { tags: 'long' }, async () => {
     const text = messageOf(() => check(lock, { seed: 1, runs: 100, budget }))
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-check.txt')
   })
@@ -38,7 +38,9 @@ describe('check', () => {
     check(persistentLock, { runs: 20, assert: mutualExclusion })
   })
 
-  it('checks a single property or a function of each run, and resumes from a failing path', () => {
+  it('checks a single property or a function of each run, and resumes from a failing path', {
+    tags: 'long',
+  }, () => {
     const byProperty = messageOf(() => check(lock, { seed: 1, budget, assert: mutualExclusion }))
     expect(byProperty).toMatch(/^✗ mutual exclusion is violated at c\d after /)
     const [, path] = /path: '([^']+)'/.exec(byProperty)!
@@ -50,7 +52,7 @@ describe('check', () => {
     )
   })
 
-  it('reports the message of the assertion along with the violation', () => {
+  it('reports the message of the assertion along with the violation', { tags: 'long' }, () => {
     const assert = (run: Run) => expect(run.violations, 'what is violated').toEqual([])
     const text = messageOf(() => check(lock, { seed: 1, assert }))
     expect(text).toMatch(
@@ -111,7 +113,7 @@ describe('check', () => {
     expect(() => check(lock, { ...options, runs: Number.POSITIVE_INFINITY })).toThrow(/^✗/)
   })
 
-  it('reports a counterexample that meets fc.pre', () => {
+  it('reports a counterexample that meets fc.pre', { tags: 'long' }, () => {
     const assert = (run: Run) => {
       fc.pre(run.plan.faults.length >= 3)
       return run.violations.length === 0
@@ -132,7 +134,9 @@ describe('check', () => {
   })
 })
 
-it('names the scenario file that the test imports, or the one in the file option', () => {
+it('names the scenario file that the test imports, or the one in the file option', {
+  tags: 'long',
+}, () => {
   const scenarioOf = (options: CheckOptions) =>
     parseToken(/replay (lc1_\S+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!)
       .scenario
@@ -144,7 +148,7 @@ describe('the corpus', () => {
   const corpus = mkdtempSync(join(tmpdir(), 'lightcone-corpus-'))
   afterAll(() => rmSync(corpus, { recursive: true }))
 
-  it('saves a new failure on request, and is replayed before any plan', () => {
+  it('saves a new failure on request, and is replayed before any plan', { tags: 'long' }, () => {
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
     const saving = messageOf(() => check(lock, { seed: 1, corpus, file: 'lock', save: true }))
     const [{ path }] = readCorpus(corpus).saved as [SavedFailure]

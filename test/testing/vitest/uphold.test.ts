@@ -47,7 +47,7 @@ describe('a scenario', () => {
     }
   })
 
-  it('that is correct upholds its property in all seeds', () => {
+  it('that is correct upholds its property in all seeds', { tags: 'long' }, () => {
     expect(persistentLock).toUphold(mutualExclusion, { seeds: 50 })
     expect(persistentLock).toUphold('mutual exclusion', { seeds: [51, 60] })
   })
@@ -190,7 +190,7 @@ describe('the corpus', () => {
     return only!.path
   }
 
-  it('saves a new failure, shrunk, on request', () => {
+  it('saves a new failure, shrunk, on request', { tags: 'long' }, () => {
     expect(
       messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file })),
     ).not.toContain(corpus)

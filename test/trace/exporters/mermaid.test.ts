@@ -26,7 +26,9 @@ async function read(lines: Iterable<string>) {
   }
 }
 
-it('Mermaid reads a diagram with all nodes and all events, in order', async () => {
+it('Mermaid reads a diagram with all nodes and all events, in order', {
+  tags: 'long',
+}, async () => {
   const { actors, messages } = await read(mermaidDiagram(events, nodes))
   expect(actors).toEqual(nodes)
   expect(messages.length).toBe(events.length)

@@ -196,6 +196,7 @@ describe('a search in which the order of keys matters', () => {
 
   it.each([0, 2, 4])(
     'finds any key at position %i when there are too many orders to keep them all',
+    { tags: 'long' },
     (position) => {
       const kind = collector(5, (state) => (state.result = Object.keys(state.seen)[position]))
       for (const key of ['n1', 'n5']) {

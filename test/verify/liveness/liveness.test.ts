@@ -409,7 +409,7 @@ describe('a liveness property', () => {
     expect(verify(model, { reductions: { symmetry: false } }).verdict).toBe('violated')
   })
 
-  it('has counterexamples that satisfy the definition of weak fairness', () => {
+  it('has counterexamples that satisfy the definition of weak fairness', { tags: 'long' }, () => {
     let cycles = 0
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
@@ -514,7 +514,7 @@ describe('a liveness property', () => {
     })
   })
 
-  it('has lassos as short as those found by brute force', () => {
+  it('has lassos as short as those found by brute force', { tags: 'long' }, () => {
     const seen = new Set<string>()
     fc.assert(
       fc.property(

@@ -33,7 +33,7 @@ function toStateKey({ nodes, messages }: VisitedState): string {
 }
 
 describe('the search orders', () => {
-  it('visit the same states, steps and terminal states', () => {
+  it('visit the same states, steps and terminal states', { tags: 'long' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.boolean(), (protocol, isReduced) => {
         const search = (order: OrderName) => {
@@ -73,7 +73,9 @@ describe('the search orders', () => {
     )
   })
 
-  it('give the same verdict with replayable counterexamples, and deepening finds shortest ones', () => {
+  it('give the same verdict with replayable counterexamples, and deepening finds shortest ones', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
         const model = createScenario(protocol, { holds: [modesOtherThan(sum)] })
@@ -119,7 +121,7 @@ describe('the search orders', () => {
     )
   })
 
-  it.each(exhaustive)('give the published state counts: %s', (order) => {
+  it.each(exhaustive)('give the published state counts: %s', { tags: 'long' }, (order) => {
     for (const [model, states] of [
       [abdRegister(), 544],
       [paxosRegister(), 16_668],
@@ -127,7 +129,9 @@ describe('the search orders', () => {
       expect(verify(model, { order })).toMatchObject({ verdict: 'verified', states })
   })
 
-  it('need less queue memory with deepening than breadth-first when a level is large', () => {
+  it('need less queue memory with deepening than breadth-first when a level is large', {
+    tags: 'long',
+  }, () => {
     const model = paxosRegister()
     const bytes = (order: OrderName) => {
       const search = new Search(model, model.verify!, {}, {}, (self) =>

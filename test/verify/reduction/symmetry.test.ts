@@ -13,7 +13,9 @@ import { cases } from '../../cases.ts'
 import { createScenario, symmetricProtocol, tableNode } from '../random-protocol.ts'
 
 describe('symmetry', () => {
-  it('gives the same verdict at the same depth, and visits at least one state of each orbit', () => {
+  it('gives the same verdict at the same depth, and visits at least one state of each orbit', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), (protocol, sum) => {
         const ids = protocol.tables.map((_, index) => `n${index + 1}`)

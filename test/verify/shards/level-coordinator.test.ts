@@ -6,7 +6,9 @@ import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts
 import { referenceSearch } from '../reference-search.ts'
 
 describe('breadth-first search', () => {
-  it('visits exactly the states of the reference search, in every kind of network', () => {
+  it('visits exactly the states of the reference search, in every kind of network', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(randomProtocol, (protocol) => {
         const expected = referenceSearch(protocol, 500)
@@ -48,6 +50,7 @@ describe('breadth-first search', () => {
 
   it.each(['idle', 'unheard'] as const)(
     'gives the same verdict and reaches the same node states with the reduction %s',
+    { tags: 'long' },
     (reduction) => {
       let cuts = 0
       fc.assert(

@@ -130,7 +130,7 @@ describe('shards', () => {
     )
   })
 
-  it('merge symmetric states', () => {
+  it('merge symmetric states', { tags: 'long' }, () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), (protocol, half) => {
         const one = createModel(protocol, 2 * half)
@@ -158,7 +158,7 @@ describe('shards', () => {
     )
   })
 
-  it('keep their sleep sets across a checkpoint, and save as many steps', () => {
+  it('keep their sleep sets across a checkpoint, and save as many steps', { tags: 'long' }, () => {
     let saved = 0
     fc.assert(
       fc.property(failingProtocol, fc.nat(5), fc.nat(4), (protocol, sum, every) => {
@@ -175,7 +175,9 @@ describe('shards', () => {
     expect(saved).toBeGreaterThan(100)
   })
 
-  it('give the same findings with sleep sets under symmetry, which checkpoints do not keep', () => {
+  it('give the same findings with sleep sets under symmetry, which checkpoints do not keep', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), fc.nat(4), (protocol, half, every) => {
         const one = createModel(protocol, 2 * half)
@@ -203,15 +205,21 @@ describe('shards', () => {
     )
   })
 
-  it.each([16, 100_000])('hand states to idle shards, in rounds of %d', (pace) => {
-    const shards = new Shards(3, twoPhase(5) as Scenario, {}, {}, [])
-    shards.levels.statesPerRound = pace
-    shards.run(shards.levels.rounds())
-    expect(shards.conclude().states).toBe(8_832)
-    expect(Math.min(...shards.sizes)).toBeGreaterThan(1_000)
-  })
+  it.each([16, 100_000])(
+    'hand states to idle shards, in rounds of %d',
+    { tags: 'long' },
+    (pace) => {
+      const shards = new Shards(3, twoPhase(5) as Scenario, {}, {}, [])
+      shards.levels.statesPerRound = pace
+      shards.run(shards.levels.rounds())
+      expect(shards.conclude().states).toBe(8_832)
+      expect(Math.min(...shards.sizes)).toBeGreaterThan(1_000)
+    },
+  )
 
-  it("support client histories: Stateright's models have 544 and 16,668 states", () => {
+  it("support client histories: Stateright's models have 544 and 16,668 states", {
+    tags: 'long',
+  }, () => {
     expect(verifyWithShards(3, abdRegister())).toMatchObject({ verdict: 'verified', states: 544 })
     expect(verifyWithShards(2, paxosRegister())).toMatchObject({
       verdict: 'verified',

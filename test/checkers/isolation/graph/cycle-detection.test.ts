@@ -70,7 +70,9 @@ function listSimpleCycles(steps: readonly Step[]): Cycle[] {
 }
 
 describe('the search for cycles', () => {
-  it('finds in each component the smallest cycle of every anomaly that no other implies', () => {
+  it('finds in each component the smallest cycle of every anomaly that no other implies', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(randomGraphs, ({ windows, data }) => {
         const history = createHistory(windows)

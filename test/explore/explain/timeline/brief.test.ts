@@ -41,7 +41,9 @@ const gossip = scenario({
   violates: [secret],
 })
 
-it('a failure among twenty gossiping nodes fits in 60 lines, unless full output is requested', () => {
+it('a failure among twenty gossiping nodes fits in 60 lines, unless full output is requested', {
+  tags: 'long',
+}, () => {
   let trials = 0
   const explanation = explain(gossip, planOf(gossip, 1), secret.name, { stop: () => ++trials > 20 })
   const full = explanationText(explanation, { full: true }).split('\n')

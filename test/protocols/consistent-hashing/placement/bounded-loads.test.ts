@@ -112,7 +112,9 @@ test('the order of insertions does not matter', () => {
   )
 })
 
-test('an insertion moves fewer than 1/ε² other keys on average, however many there are', () => {
+test('an insertion moves fewer than 1/ε² other keys on average, however many there are', {
+  tags: 'long',
+}, () => {
   const means = [500, 2_000].map((count) => {
     const options = { balance: 1.25, virtualNodes: 1 }
     let placement = boundedLoads(nodes(20), keys(count), options)

@@ -81,7 +81,9 @@ test('any leader completes a joint configuration, whether or not it began it (§
 })
 
 for (const change of ['joint', 'single-server'] as const)
-  test(`${change}: any change arrives, and any majorities before and after a step overlap (§6; dissertation §4.1)`, () => {
+  test(`${change}: any change arrives, and any majorities before and after a step overlap (§6; dissertation §4.1)`, {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(someServers, someServers, (from, to) => {
         const passed = listTransitions(from, to, change)

@@ -261,7 +261,9 @@ describe('random generators', () => {
   const steps = fc.noBias(fc.array(step, { minLength: 1, maxLength: 2 }))
   const fault = fc.constantFrom('none', 'none', 'crash', 'drop', 'duplicate', 'ordered')
 
-  it('reach in a search whatever they reach in a run, with any reductions and threads', () => {
+  it('reach in a search whatever they reach in a run, with any reductions and threads', {
+    tags: 'long',
+  }, () => {
     let found = 0
     const property = fc.property(steps, steps, fault, fc.nat(), (first, second, kind, seed) => {
       const parts = {

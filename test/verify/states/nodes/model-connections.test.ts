@@ -138,7 +138,7 @@ describe('in a search, a connection', () => {
 })
 
 describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
-  it('a run reproduces every outcome that a search finds', () => {
+  it('a run reproduces every outcome that a search finds', { tags: 'long' }, () => {
     const bounds = { breaks: 1, crashes: 1 }
     const violates = outcomes(script, bounds)
       .filter((_, index) => index % cases(1, 10) === 0)
@@ -154,7 +154,7 @@ describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
     }
   })
 
-  it('a search finds every outcome that runs produce', () => {
+  it('a search finds every outcome that runs produce', { tags: 'long' }, () => {
     const searched = new Set(outcomes(script, { breaks: 2, crashes: 1 }))
     const holds = [
       always(

@@ -17,7 +17,9 @@ const live = liveScenario(raftWorld, null)
 const run = createShownRun('', live.record(planOf(raftWorld, 1)), live)
 const [violation] = run.recording.violations
 
-it('finds when the failure became inevitable, and the most decisive event', async () => {
+it('finds when the failure became inevitable, and the most decisive event', {
+  tags: 'long',
+}, async () => {
   let known: readonly FailureSample[] = []
   for await (const samples of sampleFailureProbability(run, live, async (plans) =>
     plans.map((plan) => live.fails(plan, violation!.property)),
