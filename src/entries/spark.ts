@@ -4,7 +4,8 @@
  * `number`.
  *
  * `eachPartitionCanBeComputed` checks that the driver relies on no cached partition of a lost
- * executor. `resultAtEnd` builds a property of a program's final result.
+ * executor. `resultAtEnd` builds a property of a program's final result. `updatesApplyOnce` checks
+ * that accumulators count each partition once, however often it was computed.
  */
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'

@@ -34,8 +34,8 @@ export interface NodeDefinition {
   /** The persistent arrays and records whose entries are added and removed, but never mutated. */
   readonly entries: readonly string[]
   /**
-   * The state paths of long arrays and records whose writes are tracked incrementally, split into
-   * segments; `*` matches any key.
+   * The long arrays and records in the state whose writes are tracked, so that a snapshot need not
+   * copy them whole. Each is a path, given as a list of keys in which `*` matches any key.
    */
   readonly logs: readonly (readonly string[])[]
   /** Removes on-disk data from the initial state after a disk wipe. */
@@ -78,7 +78,10 @@ export interface NodeDefinition {
    * and refers to all other nodes, so minimizing a failure removes none of them.
    */
   readonly isDriver?: true
-  /** For Node.js programs: runs `handle` without passing the event on to the program. */
+  /**
+   * For Node.js programs: calls `handle`, which dispatches one event to this node, but withholds
+   * that event from the program. `explain` uses it to test whether a failure needs the event.
+   */
   readonly unheard?: <Result>(handle: () => Result) => Result
   /**
    * Creates the formatter of the node's events for failure reports. It is called before the node
@@ -127,7 +130,10 @@ export interface NodeSpec<State = unknown> extends NodeKind<State> {
   readonly options: unknown
   /** Set if the node is absent at the start of the run. */
   readonly isLater?: true
-  /** For a node that a test script plays: the node kind whose `ctx.peers` include it. */
+  /**
+   * For a stub node whose messages a test sends by hand: the kind of node that it stands in for, so
+   * that nodes of that kind list it in `ctx.peers`.
+   */
   readonly peerOf?: string
 }
 

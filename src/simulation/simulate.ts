@@ -23,6 +23,7 @@ import {
 export function simulate(scenario: Scenario, options: SimulationOptions): Run {
   if (options?.record !== true) return runGuarded(scenario, options)
   const result = runGuarded(scenario, { ...options, record: false })
+  // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   const variant = selectVariant(scenario, result.plan)
   return rememberScenario({ ...result, trace: new LazyTrace(variant, result, options) }, variant)
 }

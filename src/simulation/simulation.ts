@@ -140,6 +140,7 @@ export class Simulation {
       )
     if (options.plan !== undefined) validatePlan(scenario, options.plan)
     const plan = withDeterminismGuard(() => options.plan ?? planOf(scenario, options.seed!))
+    // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
     scenario = selectVariant(scenario, plan)
     this.scenario = scenario
     this.plan = plan
@@ -156,6 +157,7 @@ export class Simulation {
     this.rerunOptions =
       messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
 
+    // `scenario.events` is the limit on the number of events.
     this.eventsMax = scenario.events
     this.components = assembleRun(scenario, plan, this.nodes, options)
     this.hosts = this.components.instances

@@ -21,8 +21,8 @@ export function countEntries(entries: Entries): number {
 }
 
 /**
- * A `WatchedLog` as it was after its first `writes` writes. Frozen, so that copies of a run share
- * it.
+ * A `WatchedLog` as it was after its first `writes` writes. Frozen, so that it need not be copied
+ * when the simulation is cloned.
  */
 export class LogVersion {
   readonly log: WatchedLog

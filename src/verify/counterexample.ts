@@ -74,6 +74,7 @@ function findViolationAtEnd(
   { invariants }: CheckedModel,
   property: string,
 ): StepViolation | undefined {
+  // -1 tells `check` that any node may have changed.
   const message = invariants.find(({ name }) => name === property)?.check(vector, -1)
   return message
     ? { property, message }

@@ -218,6 +218,8 @@ class PathFinder implements SuccessorVisitor {
     const { local } = this.system
     const after = transition < 0 ? before : local.transitions.next(transition)
     const { sent, settings } = transition < 0 ? noEffects : local.transitionEffects[transition]!
+    // `local.locals` is the table of interned node states; `toView` looks one up by id, as `{ up,
+    // state }`.
     const isArrival = event.type === 'deliver' || event.type === 'accept'
     this.steps.push({
       ...event,

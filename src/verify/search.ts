@@ -218,6 +218,7 @@ export class Search implements SuccessorVisitor {
       this.recordingGraph?.addStep(blockedBy.within)
       return
     }
+    // -1 tells `check` that any node may have changed.
     for (const target of this.unreachedTargets)
       if (target.check(vector, -1) === null) this.recordReached(target.name)
     this.visited.add(fingerprintHigh, fingerprintLow)

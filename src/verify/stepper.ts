@@ -9,7 +9,10 @@ import { TransitionSystem } from './states/transition-system.ts'
 import { decodeAction, type Happening } from './step.ts'
 import { decodeNodeStates, listInFlight, type NodeStates } from './visited-state.ts'
 
-/** A possible next step, and its effects. */
+/**
+ * A possible next step, and its effects. `Happening` is its event: the type, the node, and the
+ * message, timer or file involved.
+ */
 export interface Choice extends Happening {
   /** The changes to the node's state, one line per field. */
   readonly changes: readonly string[]
@@ -91,12 +94,15 @@ export class Stepper implements SuccessorVisitor {
     const { node } = action
     // A node's vector entry is a configuration id: its local state plus the messages in flight to
     // it.
+    // `local.locals` is the table of interned node states; `toView` looks one up by id, as `{ up,
+    // state }`.
     const view = (stateVector: Int32Array) =>
       local.locals.toView(configurations.getLocal(stateVector[node]!))
     const before = node < 0 || transition < 0 ? null : view(this.current.vector)
     const after = before === null ? null : view(vector)
     const allViolations: StepViolation[] = [...stepViolations]
     for (const property of this.invariants) {
+      // -1 tells `check` that any node may have changed.
       const message = property.check(vector, -1)
       if (message !== null) allViolations.push({ property: property.name, message })
     }

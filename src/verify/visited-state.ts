@@ -36,6 +36,8 @@ export function decodeNodeStates(
 ): NodeStates {
   return Object.fromEntries(
     local.ids.map((id, node) => {
+      // `local.locals` is the table of interned node states; `toView` looks one up by id, as `{ up,
+      // state }`.
       const { up, state } = local.locals.toView(configurations.getLocal(vector[node]!))
       return [id, { up, state }]
     }),

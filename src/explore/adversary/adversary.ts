@@ -80,6 +80,7 @@ export class Adversary {
 
   private getVariant(seed: string): Variant {
     const parameters = drawParameters(this.scenario, seed)
+    // A variant is the scenario rebuilt with particular values of its parameters.
     const key = JSON.stringify(parameters ?? {})
     let variant = this.variants.get(key)
     if (variant === undefined) {

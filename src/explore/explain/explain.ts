@@ -194,6 +194,7 @@ export function explain(
         ? []
         : ['The run is long, so state changes are known only near its faults and its end.']),
     ],
+    // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
     ...(!hasOwnMessage(violation) && {
       statesRead: describeCause(variant, shrunk.plan, violation, vitals),
     }),

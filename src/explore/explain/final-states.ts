@@ -20,6 +20,7 @@ const fieldLength = 80
 export function formatFinalStates(
   nodes: readonly FinalNode[],
   shown: StepGraph['steps'],
+  // The facts gathered about the failure, such as the state that the property read.
   findings: Findings,
 ): string[] {
   const { propertyReads } = findings

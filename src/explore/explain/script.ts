@@ -40,6 +40,7 @@ export function listScriptEntries(plan: Plan): ScriptEntries {
 
 /** Formats a plan as human-readable lines. Removable entries are numbered. */
 export function formatScript(scenario: Scenario, plan: Plan): string[] {
+  // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   scenario = selectVariant(scenario, plan)
   const allNodes = Object.keys(scenario.nodes)
   const nodes = plan.nodes ?? allNodes

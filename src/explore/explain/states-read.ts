@@ -26,7 +26,9 @@ export function describeCause(
   violation: { readonly property: string; readonly message: string },
   vitals?: Int32Array,
 ): string {
+  // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
   if (hasOwnMessage(violation)) return violation.message
+  // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   const scenario = restrictToProperty(selectVariant(declaredScenario, plan), violation.property)
   let lines: readonly string[] = []
   const holds = scenario.holds.map((property) =>

@@ -27,7 +27,10 @@ export function describeExpectation(property: Property | undefined): string {
   return `Expected "${property.name}" to hold ${when}.`
 }
 
-/** Says what happened instead. */
+/**
+ * Says what happened instead. `Findings` holds the facts gathered about the failure, such as the
+ * clients' history and the state that the property read.
+ */
 export function describeOutcome(
   violation: Violation,
   { steps, byEvent }: StepGraph,
@@ -37,6 +40,7 @@ export function describeOutcome(
 ): string {
   if (sentence !== null) return sentence
   const [firstLine = ''] = violation.message.split('\n')
+  // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
   const message = hasOwnMessage(violation)
     ? truncateLine(firstLine.replace(/[.:]$/, ''), 400)
     : null

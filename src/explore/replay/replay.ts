@@ -61,6 +61,7 @@ export function restrictToFailure(
   scenario: Scenario,
   { property, plan, scenario: name }: FailureRecord,
 ): Scenario {
+  // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   scenario = selectVariant(scenario, plan)
   // `holds` lists the required properties, and `violates` those that are expected to fail.
   const properties = [...scenario.holds, ...scenario.violates]

@@ -24,6 +24,7 @@ export interface WhatIf {
  * @throws UsageError if an entry is not in the plan, or a fault does not fit the scenario.
  */
 export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }: WhatIf): Plan {
+  // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   scenario = selectVariant(scenario, plan)
   const entries = listScriptEntries(plan)
   const removedIndexes: Record<keyof ScriptEntries, Set<number>> = {

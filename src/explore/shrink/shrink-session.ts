@@ -74,6 +74,7 @@ export class ShrinkSession {
   /** @throws UsageError when the plan does not violate the property. */
   constructor(scenario: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
     const { vitals } = options
+    // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
     scenario = selectVariant(scenario, plan)
     const initialRun = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
     if (initialRun === null)

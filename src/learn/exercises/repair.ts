@@ -31,6 +31,7 @@ export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
   return {
     worlds: (answer) => ({ world: world(answer) }),
     // In a verdict, `found` is the feedback for the student and `run` an example run.
+    // `grading` holds the grader's options: a salt for the seeds, and the budget for shrinking.
     grade(answer, grading) {
       const scenario = world(answer)
       // `failing` is the shortest failing run, with its inputs in `plan`. `missed` names the

@@ -20,6 +20,7 @@ export function takePiggybackUpdates(member: NodeId, state: Swim, ctx: Ctx): New
   const updates: News[] = []
   // A faulty member (`mustHear`) or, with Lifeguard, a suspect is sent its own status to refute.
   const recipientStatus = state.opinions[member]
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, lifeguard } = ctx.options
   if (
     recipientStatus !== undefined &&

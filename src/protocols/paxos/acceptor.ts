@@ -38,6 +38,7 @@ export const acceptorHandlers = {
    * greater".
    */
   accept(state: Acceptor, { ballot, value }: Messages['accept'], ctx: Ctx): void {
+    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     const { rules, learners } = resolvePaxosOptions(ctx)
     if (!rules.mayAccept(state.promised, ballot)) {
       ctx.reply({ type: 'rejected', ballot, promised: state.promised! })

@@ -65,6 +65,7 @@ function scheduleProposal(ctx: Ctx): void {
 /** Phase 1a: starts a ballot higher than any seen so far. */
 export function propose(state: Proposer, ctx: Ctx, timerKey: string): void {
   if (state.isDone) return
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { acceptors, values, rules } = resolvePaxosOptions(ctx)
   if (state.own === null) {
     if (values.length === 0) return

@@ -65,6 +65,7 @@ export function findTaskWithinLocality(
   if (choice === null || choice.level === null) return choice
   // Machines whose workers are all lost are not worth waiting for.
   if (set.tasks[choice.index]!.near.every(({ machine }) => machines[machine] === 0)) return choice
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, localityWait } = ctx.options
   // When the set began skipping workers, on the monotonic clock (`steadyNow`).
   set.skippingSince ??= ctx.steadyNow

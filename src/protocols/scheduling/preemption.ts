@@ -26,6 +26,7 @@ function computeShares(
     minShare,
     demand: addResources(used, waiting),
   }))
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const shares =
     settings.policy === 'drf'
       ? dominantResourceShares(total, claims).map((share) => computeUsage(share, total, settings))
@@ -39,6 +40,7 @@ function computeShares(
 /**
  * Frees resources for users that have been below their share for too long. Kills tasks of users
  * above their share, youngest first, which wastes the least work.
+ * @param describe Builds the task payload to send to a worker when an attempt is launched.
  */
 export function preempt(scheduler: Scheduler, describe: DescribeTask, ctx: SchedulerContext): void {
   if (scheduler.total.cpus === 0) return

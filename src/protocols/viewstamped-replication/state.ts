@@ -81,6 +81,7 @@ export interface ViewstampedReplica {
   status: Primary | { readonly type: 'backup' } | ViewChange | Recovering
 }
 
+/** `primary` starts a view change, `commit` is the heartbeat, and `recovery` retries recovery. */
 export type Timeout = 'primary' | 'commit' | 'recovery'
 
 export type Ctx = Context<ViewstampedReplicationMessage, ViewstampedReplicationOptions, Timeout>

@@ -43,6 +43,7 @@ export async function checkReproducible(
     explicitPlan,
     until: null,
     exportTo: null,
+    // The worker need not send the text listing of events that `replay` prints.
     transcript: false,
   }
   const runIsolated = () =>

@@ -56,6 +56,7 @@ export async function runAndRenderReport(
       : null)
   const failure =
     explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))
+  // A variant is the scenario rebuilt with particular values of its parameters.
   const shrunk = failure?.plan
     ? recordWithCharts(
         restrictToProperty(selectVariant(scenario, failure.plan), failure.property),

@@ -45,6 +45,7 @@ export default defineScenarioWorker((scenario, task: DiffTask & ThreadTask): Dif
   // A violation ends a run, so both must check the same properties: the saved failure's, if there
   // is one.
   const saved = 'failure' in a ? a.failure : 'failure' in b ? b.failure : null
+  // A variant is the scenario rebuilt with particular values of its parameters.
   const checkedScenario = saved
     ? { ...restrictToFailure(scenario, saved), until: selectVariant(scenario, saved.plan).until }
     : scenario

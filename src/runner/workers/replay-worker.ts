@@ -20,7 +20,7 @@ export interface ReplayTask {
   /** Stop at this point and report the node states. */
   readonly until: Breakpoint | null
   readonly exportTo: ExportTarget | null
-  /** Whether to post the transcript. */
+  /** Whether to post the transcript, the text listing of the run's events, to the parent thread. */
   readonly transcript: boolean
 }
 

@@ -63,6 +63,7 @@ export function withOptionalCallback(work: AnyFunction) {
     if (typeof args.at(-1) !== 'function') return work(...(args as never[]))
     const callback = args.pop() as Callback
     const outcome = toCallbackArgs(() => work(...(args as never[])))
+    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     return currentProcess().scheduleRequest('system', THREAD_POOL_LATENCY, () =>
       callback(...outcome),
     )

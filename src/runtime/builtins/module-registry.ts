@@ -63,6 +63,8 @@ interface BuiltinSpec {
 
 /** Makes a class callable without `new`, like Node.js's classes. */
 function makeCallable<Class extends new (...args: never[]) => object>(target: Class): Class {
+  // `share` returns its argument, registered as common to all processes, so that one program's
+  // changes to it can be reverted.
   return new Proxy(share(target), {
     apply: (_, receiver, args) =>
       receiver instanceof target
@@ -267,6 +269,7 @@ function createTemplate(name: string): Exports {
     else if (typeof value !== 'object' || /^([A-Z_]+|constants|codes|builtinModules)$/.test(key))
       exports[key] = value
   }
+  // Each process copies only the top level, so changes to the values must be tracked.
   return share({ ...exports })
 }
 
@@ -357,8 +360,10 @@ export const getModules = perProcess((owner) => {
   const { launch, host } = owner
   owner.global = createGlobal()
   return new ProgramModules({
+    // The project's files, as the program sees them under `/app`.
     image: launch.image,
     global: owner.global,
+    // The helpers that the program's code calls once the loader has rewritten it.
     runtime,
     getBuiltin: loadBuiltin,
     replacements: launch.replacements,

@@ -66,6 +66,7 @@ export const getStdin = perProcess((owner) => {
   const handleRef = new HandleRef()
   const stdioStream = new stream.Readable({
     read() {
+      // Fixed input arrives after 1 µs, as pending I/O that keeps the process alive.
       if (onLine) handleRef.setActive(true)
       else
         owner.scheduleRequest('system', 1, () => {

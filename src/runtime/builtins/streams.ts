@@ -66,6 +66,8 @@ let web: typeof WebStreams | undefined
 
 /** `node:stream/web`. */
 export function getWebStreams(): typeof WebStreams {
+  // All processes use this library; `share` tracks a program's changes so that they can be
+  // reverted.
   web ??= share(loadSharedLibrary('web-streams-polyfill')) as typeof WebStreams
   return web
 }

@@ -89,6 +89,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
     ]
     if (!isFirst) recordOperation(name, args)
     if (step !== undefined && !step.done) {
+      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
       currentProcess().scheduleRequest('disk', sampleLatency(step.value), advance)
       return
     }

@@ -222,6 +222,7 @@ export class Volume implements MountedFileSystem {
     const root = new Inode('directory', ++this.inodeCount, epoch)
     this.rootInode = root
     for (const folder of [home, '/tmp']) this.install(root, folder.slice(1), 'directory')
+    // Back the program's folder with the project's files on the real disk (`image`).
     this.install(root, imageFolder.slice(1), 'directory').sourcePath = this.launch.image.root
     for (const [path, data] of Object.entries(this.launch.files ?? {})) {
       const names = posix.resolve(home, path).slice(1).split('/')

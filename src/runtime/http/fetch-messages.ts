@@ -13,6 +13,7 @@ let cachedHeadersClass: typeof Headers | undefined
 
 /** Returns the native `Headers` class, which is deterministic but slow to load. */
 export function getNativeHeaders(): typeof Headers {
+  // All processes use this class; `share` tracks a program's changes so that they can be reverted.
   cachedHeadersClass ??= withoutDeterminismGuard(() => share(Headers))
   return cachedHeadersClass
 }

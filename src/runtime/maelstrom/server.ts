@@ -78,6 +78,7 @@ export function createServerNode<State>(
         ),
       )
     else if (dest === INIT_SENDER)
+      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
       owner.scheduleRequest('system', 0, () => handleInitResponse(body))
     else
       ctx.send(

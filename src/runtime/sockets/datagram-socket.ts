@@ -85,6 +85,7 @@ export class DatagramSocket extends EventEmitter {
     const [{ port = this.#remote?.port, host = this.#remote?.address }, callback] =
       parseSocketArgs(args)
     const error = this.#transmit(bytes, parsePort(port), host ?? 'localhost')
+    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     if (callback)
       currentProcess().scheduleRequest('system', SEND_LATENCY, () =>
         (callback as (...result: unknown[]) => void)(error, bytes.length),

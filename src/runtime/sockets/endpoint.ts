@@ -126,6 +126,7 @@ export class Endpoint {
   resume(): void {
     if (this.isReading) return
     this.isReading = true
+    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     if (this.inbox.length > 0) this.owner.scheduleRequest('system', 0, () => this.drainInbox())
   }
 

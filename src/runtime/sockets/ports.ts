@@ -153,6 +153,7 @@ class Ports {
     const send = (packet: Packet) => {
       activity?.noteSent(packet, node, connection)
       if (node !== id) ctx.send(connection, packet)
+      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
       else
         this.owner.scheduleRequest('system', loopbackLatency, () =>
           this.dispatch(packet, id, `${-connection}`),

@@ -233,6 +233,7 @@ export class Socket extends stream.Duplex {
   #dial(remote: SocketAddress, { localPort, localAddress }: SocketOptions): void {
     const owner = this.#owner
     const node = findNodeByAddress(remote.address)
+    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     const fail = (error: Error) =>
       owner.scheduleRequest('system', CONNECT_FAILURE_LATENCY, () => this.destroy(error))
     if (node === undefined) fail(createSocketError('EHOSTUNREACH', 'connect', { ...remote }))

@@ -111,6 +111,7 @@ class MessagePort extends ChannelEnd {
     if (this.#peer === null) return
     for (const port of [this, this.#peer]) {
       port.#peer = null
+      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
       currentProcess().scheduleRequest('system', DELIVERY_LATENCY, () => {
         port.setActive(false)
         port.dispatchEvent(new Event('close'))

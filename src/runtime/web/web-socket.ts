@@ -146,6 +146,7 @@ export class WebSocket extends EventTarget {
     this.dispatchEvent(new Event('open'))
     // Promise callbacks of `open` must be able to add listeners before the first message.
     if (head.length > 0) socket.unshift(head)
+    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
     currentProcess().scheduleRequest('system', 0, () =>
       socket.on('data', (bytes: Buffer) => this.#receive(bytes)).resume(),
     )

@@ -20,7 +20,10 @@ import type { Membership } from './membership.ts'
 import type { SimulatedEnvironment } from './simulated-environment.ts'
 import type { Job, MachineScheduler } from './work-scheduler.ts'
 
-/** The processing time in µs that a `slow` fault multiplies if the scenario sets no `handling`. */
+/**
+ * The time per event in µs that a `slow` fault multiplies, if the scenario sets no processing time
+ * (`handling`).
+ */
 const defaultProcessingTime: Micros = 100
 
 export interface NodeEventsDependencies {

@@ -34,7 +34,7 @@ export class HistoryRecorder {
   private readonly freezes: boolean
 
   /**
-   * @param freezes Whether to freeze completed operations, so that copies of a run can share them.
+   * @param freezes Whether to freeze completed operations, so that cloning need not copy them.
    */
   constructor(freezes = false) {
     this.freezes = freezes

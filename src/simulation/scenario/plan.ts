@@ -89,6 +89,7 @@ export function createPlanWithout(
   const label = toSeedLabel(seed)
   const parameters = drawParameters(declared, label)
   const drawn = parameters && { parameters }
+  // A variant is the scenario rebuilt with particular values of its parameters.
   const scenario = drawn ? selectVariant(declared, drawn) : declared
   const ids = Object.keys(scenario.nodes)
   const faults = drawFaults(scenario, label, omitted)

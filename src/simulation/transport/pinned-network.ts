@@ -22,8 +22,9 @@ export interface Pin {
    */
   readonly over?: Connection
   /**
-   * Pins a connection failure instead of a message: `to` detects it with this reason, `arrivals[0]`
-   * after the connection was opened, and in no other way.
+   * Makes this pin describe the failure of the connection `over`, not a message. `to` is
+   * disconnected with this reason `arrivals[0]` µs after the connection was opened. The resets and
+   * timeouts that would otherwise disconnect `to` are ignored.
    */
   readonly fails?: 'reset' | 'timed out'
 }

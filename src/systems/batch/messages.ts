@@ -60,11 +60,15 @@ export type BatchMessage =
       readonly attempt: AttemptId
       readonly inputs: readonly StoredInput[]
     }
+  // A reduce attempt has fetched all its inputs.
   | { readonly type: 'shuffled'; readonly attempt: AttemptId }
+  // An attempt asks to commit its output file; `canCommit` grants that to one attempt per task.
   | { readonly type: 'commitPending'; readonly attempt: AttemptId }
   | { readonly type: 'canCommit'; readonly attempt: AttemptId }
+  // The job has ended, so workers can delete its data.
   | { readonly type: 'discard'; readonly job: number }
   | { readonly type: 'uncache'; readonly dataset: string }
+  // A worker has dropped these partitions from its cache.
   | { readonly type: 'evicted'; readonly ids: readonly string[] }
   // Between workers.
   | { readonly type: 'fetch'; readonly request: string; readonly inputs: readonly StoredInput[] }
@@ -73,7 +77,8 @@ export type BatchMessage =
       readonly request: string
       readonly chunks: readonly (Chunk | null)[]
     }
-  // From a node to itself.
+  // From a node to itself, when simulated work completes. Stored inputs have been read for another
+  // worker (`served`) or for this one (`readLocally`).
   | {
       readonly type: 'served'
       readonly request: string
@@ -84,6 +89,7 @@ export type BatchMessage =
       readonly request: string
       readonly chunks: readonly (Chunk | null)[]
     }
+  // The attempt's simulated CPU time has elapsed.
   | { readonly type: 'computed'; readonly attempt: AttemptId }
   // A map output has been written to the local disk.
   | { readonly type: 'spilled'; readonly attempt: AttemptId }
@@ -93,6 +99,7 @@ export type BatchMessage =
       readonly splits: readonly (readonly Split[])[]
     }
   | { readonly type: 'outputCommitted'; readonly job: number; readonly files: readonly string[] }
+  // The job's input is missing, or HDFS has refused its output.
   | { readonly type: 'filesRefused'; readonly job: number; readonly error: string }
 
 export type Messages = MessagesByType<BatchMessage>

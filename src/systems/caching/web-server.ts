@@ -161,6 +161,7 @@ function onArrival(state: WebServer, ctx: Ctx): void {
 }
 
 function startWrite(state: WebServer, request: Request, ctx: Ctx): void {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { master, remoteMarkers, rules } = ctx.options
   const marker = master !== null && remoteMarkers ? `${ctx.self}#${++state.lastId}` : null
   const steps = rules.stepsOfWrite()

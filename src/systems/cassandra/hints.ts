@@ -37,6 +37,7 @@ function getWriteTime({ row, storedAt }: Hint, ctx: Ctx): Micros {
 
 /** Sends stored hints to the nodes that are up again. */
 export function deliverHints(state: CassandraNode, ctx: Ctx): void {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { gcGrace, rules } = ctx.options
   for (const [name, hint] of Object.entries(state.hints)) {
     const { node, key, row } = hint

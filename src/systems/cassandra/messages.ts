@@ -174,6 +174,7 @@ export type CassandraMessage =
   | {
       readonly type: 'sync'
       readonly repair: string
+      /** The Merkle leaves that differ; `rows` are the sender's rows in them. */
       readonly leaves: readonly number[]
       readonly rows: Readonly<Record<string, Row>>
     }
@@ -202,6 +203,7 @@ export type CassandraMessage =
   /** A direct probe, which a node must answer before it is marked up again. */
   | { readonly type: 'echo' }
   | { readonly type: 'echoed' }
+  /** The sender's token ring; `ringWanted` asks for it. */
   | { readonly type: 'ring'; readonly ring: Ring }
   | { readonly type: 'ringWanted' }
   // Nodes that join or leave.

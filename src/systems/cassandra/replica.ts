@@ -37,6 +37,7 @@ export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): vo
     schedulePurge(key, row!, ctx)
     return
   }
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { onlyPurgeRepairedTombstones, rules } = ctx.options
   // `repaired` has the digests of rows that a repair found on all replicas. It retries the purge.
   if (

@@ -54,6 +54,7 @@ export interface CassandraNode {
   gossip: Gossip
 }
 
+/** A write stored for the replica `node`, which missed it (hinted handoff). */
 export interface Hint {
   readonly node: NodeId
   readonly key: string
@@ -168,6 +169,10 @@ export interface PaxosRequest {
 
 export type Request = WriteRequest | ReadRequest | PaxosRequest
 
+/**
+ * `timeout` fails a request, `speculate` asks a further replica, `purge` drops a key's expired
+ * tombstones, `back-off` retries Paxos, and `move` advances this node's join or leave.
+ */
 export type Timeout = 'gossip' | 'timeout' | 'speculate' | 'purge' | 'back-off' | 'move'
 
 export type Ctx = Context<CassandraMessage, CassandraSettings, Timeout>

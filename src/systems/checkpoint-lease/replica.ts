@@ -36,6 +36,7 @@ interface Settings {
   readonly takes: Micros
   readonly lease: Micros
   readonly raft: RaftOptions
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

@@ -19,6 +19,7 @@ export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
  */
 export function mayCache(cell: MasterContext, session: SessionId, path: Path): boolean {
   const { changes, underWay } = getFileUsage(cell, path)
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return (
     changes.length === 0 &&
     underWay === 0 &&
@@ -54,6 +55,7 @@ export function invalidateAndPropose(
   cell: MasterContext,
   path: Path,
   change: Change,
+  // What to do once the change is committed.
   purpose: Purpose,
   requester: SessionId | null,
 ): void {

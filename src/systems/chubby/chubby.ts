@@ -211,6 +211,7 @@ function asMaster(
 function getMasterContext(state: ChubbyReplica, ctx: Ctx): MasterContext | null {
   const { master } = state
   const replica = log.at(state)
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (master === null || !ctx.options.rules.mayAnswer(masterUntil(replica) > ctx.steadyNow))
     return null
   // `change` is replicated; `purpose` stays here and says what to do once it is committed.

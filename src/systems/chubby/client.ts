@@ -168,6 +168,7 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   const pending = state.calls[number]
   if (session !== state.session || pending === undefined) return
   state.isAnswered = true
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // The session may have ended, and its locks with it. The call is retried if it has not.
   if (!ctx.options.rules.mayAcceptResult(state.status === 'safe')) return
   delete state.calls[number]

@@ -29,6 +29,7 @@ export function handleCall(cell: MasterContext, message: Messages['call']): void
   // `waiting` is the lowest call number that the client still awaits; lower ones are duplicates.
   lease.waiting = Math.max(lease.waiting, waiting)
   if (isAnswered(lease, message)) return
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // Drop the call while any session has yet to acknowledge the failover; the client retries (§2.9,
   // step 4).
   if (!ctx.options.rules.mayServe(master.unawareCount)) return
@@ -82,6 +83,7 @@ function isCacheableResult(
   return type === 'getContentsAndStat' || (type === 'open' && database.files[path] === undefined)
 }
 
+/** Leaves the requested lock-delay unchanged, unless a deliberate bug overrides it. */
 function applyLockDelayRule(
   request: Messages['call']['request'],
   { lockDelay }: MasterContext['ctx']['options']['rules'],
@@ -134,7 +136,10 @@ function tryServeLocally(
   }
 }
 
-/** Continues after a change has been committed and applied to the database. */
+/**
+ * Continues after a change has been committed and applied to the database. `purpose` is the
+ * continuation stored with its proposal: what to do now, and whom to answer.
+ */
 export function handleCommitted(cell: MasterContext, outcome: Outcome, purpose: Purpose): void {
   if (purpose.type === 'openSession') {
     const session = (outcome as { value: SessionId }).value

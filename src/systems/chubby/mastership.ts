@@ -46,6 +46,7 @@ export function createMaster(epoch: number): Master {
  */
 export function takeOver(cell: MasterContext): void {
   const { master, database, ctx } = cell
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, lease, longLease, busyFrom, sweepAfter } = ctx.options
   // A master with `busyFrom` sessions grants long leases, which is possible only if the cell has
   // ever opened that many.

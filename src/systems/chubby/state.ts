@@ -48,6 +48,7 @@ export interface Master {
 
 export interface Proposal {
   readonly change: Change
+  /** What to do once the change is committed. */
   readonly purpose: Purpose
   /** When the change was last submitted to the log, on the monotonic clock. */
   proposed: Micros
@@ -124,6 +125,11 @@ export type Purpose =
   /** No client waits for the change. */
   | { readonly type: 'upkeep' }
 
+/**
+ * `keepAlive` answers a held KeepAlive, `lease` expires a session, `lockDelay` ends a lock-delay,
+ * `sweep` deletes ephemeral files not reopened since a failover, and `proposeAgain` retries
+ * proposals.
+ */
 export type Timeout = 'keepAlive' | 'lease' | 'lockDelay' | 'sweep' | 'proposeAgain'
 
 export type Ctx = Context<ChubbyMessage, CellSettings, Timeout>

@@ -16,6 +16,7 @@ export interface Addition {
  * replica.
  */
 export function gCounter(rules: Rules = defaultRules): ReplicatedType<Counts, Addition, number> {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return {
     name: 'g-counter',
     initial: {},

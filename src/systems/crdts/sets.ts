@@ -37,6 +37,7 @@ export function gSet(): ReplicatedType<
  * addition wins (Bieniusa et al., "An optimized conflict-free replicated set", 2012).
  */
 export function orSet(
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   rules: Rules = defaultRules,
 ): ReplicatedType<Dotted, SetUpdate, readonly string[]> {
   return {

@@ -104,6 +104,7 @@ export type NameNodeReply =
   | {
       readonly type: 'nameNodeReply'
       readonly client: string
+      /** The id of the call that this answers. */
       readonly id: number
       readonly epoch: number
       readonly result: CallResult | null
@@ -195,6 +196,7 @@ export type HdfsMessage =
   // The edit log.
   | { [Type in JournalCall]: JournalRequest<Type> }[JournalCall]
   | JournalReply
+  /** A checkpoint of the namespace (fsimage), sent to the other NameNode. */
   | { readonly type: 'putImage'; readonly image: Namespace }
 
 export type Messages = MessagesByType<HdfsMessage>

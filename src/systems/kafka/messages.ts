@@ -12,7 +12,10 @@ import type {
   Response,
 } from './requests.ts'
 
-/** KRaft messages. Voters fetch the log; brokers observe its committed prefix. */
+/**
+ * KRaft messages. Voters fetch the log; brokers observe its committed prefix. `end` is the end of
+ * the sender's log.
+ */
 type QuorumMessage =
   | { readonly type: 'vote'; readonly epoch: number; readonly end: Position }
   | { readonly type: 'voted'; readonly epoch: number; readonly isGranted: boolean }
@@ -72,6 +75,10 @@ type ControlMessage =
       readonly type: 'administer'
       readonly command: number
       readonly partition: string
+      /**
+       * The replicas to reassign the partition to, and the leader to elect; `null` if not
+       * requested.
+       */
       readonly replicas: readonly NodeId[] | null
       readonly leader: NodeId | null
       /** Epoch of the `confirmCommand` that this message responds to. */
@@ -79,6 +86,7 @@ type ControlMessage =
     }
   // A new controller asks the operator whether a command is still wanted.
   | { readonly type: 'confirmCommand'; readonly command: number; readonly epoch: number }
+  /** The operator's command with this index is done. */
   | { readonly type: 'administered'; readonly command: number }
 
 /**
@@ -92,6 +100,10 @@ export interface FetchId {
   readonly serial: number
 }
 
+/**
+ * Messages between brokers. `end` is the end of the follower's log in a fetch, and the end of an
+ * epoch in the leader's log in a response.
+ */
 type BrokerMessage =
   | { readonly type: 'replicaFetch'; readonly id: FetchId; readonly end: Position }
   | {

@@ -42,6 +42,7 @@ interface Settings {
    */
   readonly lease: Micros
   readonly renewEvery: Micros
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

@@ -41,6 +41,7 @@ interface Settings {
   readonly ttl: Micros
   readonly lookEvery: Micros
   readonly raft: RaftOptions
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

@@ -75,6 +75,7 @@ function pickRandom({ servers, avoided }: Candidates, ctx: Ctx, except?: NodeId)
 /** A server's load with one more request, divided by its weight. */
 function getCost(state: Balancer, server: NodeId, ctx: Ctx): number {
   const upstream = state.upstreams[server]!
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return (ctx.options.rules.loadOf(upstream) + 1) / upstream.weight
 }
 

@@ -78,9 +78,14 @@ export interface Balancer {
   breaker: { phase: 'closed' | 'open' | 'half-open'; failures: number; probe: number | null }
   /** The last id assigned when the breaker last closed. It ignores the attempts up to that id. */
   breakerClosedAfter: number
+  /** Counters for adaptive client-side throttling: requests made, and those that were accepted. */
   throttle: { requests: number; accepts: number }
 }
 
+/**
+ * `penalty` stops counting an error as load, `sweep` looks for outliers, `ejection` readmits one,
+ * `breaker` ends the breaker's open phase, and `halfLife` halves the `throttle` counters.
+ */
 export const timeouts = [
   'attempt',
   'backoff',

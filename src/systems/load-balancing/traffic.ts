@@ -57,6 +57,7 @@ function resolveTrafficOptions(options: TrafficOptions) {
 }
 
 type Settings = ReturnType<typeof resolveTrafficOptions>
+/** `arrival` sends a request; `second` expires requests and records the last second's goodput. */
 type Timeout = 'arrival' | 'second'
 type Ctx = Context<ServingMessage, Settings, Timeout>
 

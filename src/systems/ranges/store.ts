@@ -62,6 +62,7 @@ type ReplyTarget = { readonly caller: Caller; readonly echo?: number } | null
  * this store lacks.
  */
 const groups = parts('ranges', raft, {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   options: ({ group, rules }: StoreSettings): RaftOptions => ({
     ...group,
     machine: createRangeMachine(rules) as StateMachine,
@@ -114,6 +115,7 @@ function createSplitGroups(state: RangeStore, group: Server, ctx: Ctx): void {
   const applied = getConfigurationAsOf(group, group.lastApplied).voters
   const latest = getCurrentConfiguration(group).voters
   for (const { members: atSplit = applied, ...child } of range.born) {
+    // Returns `atSplit`; a deliberate bug returns `latest`, on which replicas may disagree.
     const members = ctx.options.rules.foundingMembers(atSplit, latest)
     createGroup(state, child, members, group.role.type === 'leader', ctx)
   }
@@ -262,6 +264,7 @@ function createRoute(group: Server, leader: NodeId): Route {
 function requestMerge(source: Range, ctx: Ctx): void {
   const { into, version } = source.merging!
   ctx.broadcast(
+    // Asks the range `into` to absorb `source` by committing the merge.
     { type: 'takeOver', into, version, source: clone(source) },
     ctx.nodes.filter(createStoreFilter(ctx)),
   )

@@ -20,6 +20,7 @@ export interface InstanceOptions {
 
 interface Settings {
   readonly longestTtl: Micros
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

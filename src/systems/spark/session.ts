@@ -17,7 +17,7 @@ export interface SparkApplication extends Submission {
 
 /**
  * The value that a program is resumed with: empty at first, then each action's outcome. Frozen, so
- * that copies of a run can share it.
+ * that it need not be copied when the simulation is cloned to rewind or branch.
  */
 export interface Resumption {
   readonly value: unknown

@@ -48,6 +48,7 @@ export const formatPartitionName = (
 /** The partition name in a cached copy's id. */
 export const getCachedPartitionName = (name: string): string => name.slice(0, name.lastIndexOf('/'))
 
+/** The worker that stores a map output or a cached partition, and the id that it has there. */
 export interface Location {
   readonly worker: NodeId
   readonly id: string

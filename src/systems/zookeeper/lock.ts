@@ -64,6 +64,7 @@ export interface ZookeeperLockOptions extends ZookeeperClientOptions {
 
 interface LockSettings {
   readonly session: ZookeeperClientOptions
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

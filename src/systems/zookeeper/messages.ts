@@ -67,6 +67,7 @@ export type Submission =
   | {
       readonly type: 'request'
       readonly session: SessionId
+      /** The client's sequence number for the request. */
       readonly xid: number
       readonly request: WriteRequest
     }

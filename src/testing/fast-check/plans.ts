@@ -59,6 +59,7 @@ export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc
     choices.length === 0
       ? createPlans(scenario, constraints)
       : fc.record(Object.fromEntries(choices), { noNullPrototype: true }).chain((parameters) => {
+          // A variant is the scenario rebuilt with particular values of its parameters.
           const variant = { ...selectVariant(scenario, { parameters }), swarm: {} }
           return createPlans(variant, constraints).map((plan) => ({ ...plan, parameters }))
         })

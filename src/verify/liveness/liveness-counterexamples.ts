@@ -45,6 +45,7 @@ export function findLivenessViolations(
       lasso.cycle.map(getAction),
     )
     // `check` takes an encoded state (a vector) and returns `null` if the goal holds in it.
+    // -1 tells `check` that any node may have changed.
     const reason = property.check(path.vector, -1) ?? ''
     const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
     // A `stay` goal must hold forever from some moment on, and a `progress` goal infinitely often.

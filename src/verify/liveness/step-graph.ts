@@ -57,6 +57,7 @@ export class StepGraph {
     const id = this.stepStarts.length
     this.stepStarts.push(-1)
     this.stepEnds.push(-1)
+    // -1 tells `check` that any node may have changed.
     for (const { property, holds } of this.goals)
       if (property.check(vector, -1) === null) holds.add(id)
   }

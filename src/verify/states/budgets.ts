@@ -29,6 +29,8 @@ export class Budgets {
     const { ids } = localStates
     this.nodeCount = ids.length
     const { mayCrash, mayFire, timeouts } = bounds
+    // The table of timers also holds pending disk operations, which may always complete. A timer's
+    // value is its label: the name, then a newline and the key if it has one.
     this.mayFire = (timer) =>
       mayFire === undefined ||
       localStates.timers.types[timer] !== actions.timeout ||

@@ -143,6 +143,7 @@ export class CheckedModel {
   /** Returns the violation message for a terminal state, or `null` if it is a valid end state. */
   checkDeadlock(chunk: Int32Array, start: number, length: number): string | null {
     if (this.mayEnd === null) return null
+    // -1 tells `check` that any node may have changed.
     if (this.mayEnd.check(chunk.subarray(start, start + length), -1) === null) return null
     return 'no step is enabled, and the state does not satisfy mayEnd'
   }

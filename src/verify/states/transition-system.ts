@@ -47,7 +47,7 @@ export interface Reductions {
   /**
    * Sleep sets, a partial-order reduction: explore commuting steps in one order only. It visits the
    * same states at the same depths in fewer steps. It applies only to the order `breadth` without
-   * `within`, connections or liveness properties, and runs on one thread.
+   * `within` (a state constraint), connections or liveness properties, and runs on one thread.
    *
    * It does not always pay. Two-phase commit with 8 managers takes 18 % of the steps and two thirds
    * of the CPU cycles in an unordered network, and two thirds of the steps and four fifths of the
@@ -293,6 +293,7 @@ export class TransitionSystem {
   ): void {
     this.begin(vector, start, high, low)
     const idleCount = this.collectSteps(vector, start)
+    // `stayed` counts steps that lead back to the same state.
     if (idleCount > 0 && !this.consumes) visitor.stayed(idleCount)
     const { messageSteps, nodeSteps } = this
     for (let index = 0; index < messageSteps.length; index++)

@@ -192,6 +192,7 @@ export class RunSession {
       // only if the failure reproduces and no run hung or was nondeterministic (`trouble`).
       const canRerun = !interrupted.aborted && outcome.trouble === null && warning === null
       const describe = (failure: Failure) => {
+        // `hasOwnMessage` is false if the predicate only returned `false`, with no description.
         if (!canRerun || hasOwnMessage(failure)) return getMessage(failure)
         const plan = failure.plan ?? planOf(outcome.scenario, failure.seed)
         return describeCause(

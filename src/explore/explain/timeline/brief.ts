@@ -79,6 +79,7 @@ type Line = readonly Step[]
 
 export function createBrief(
   graph: StepGraph,
+  // The facts gathered about the failure, such as the state that the property read.
   findings: Findings,
   nodes: readonly FinalNode[],
 ): Brief {

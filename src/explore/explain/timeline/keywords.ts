@@ -24,6 +24,7 @@ export class Keywords {
   constructor(
     steps: readonly Step[],
     required: ReadonlyMap<Step, readonly StepReason[]>,
+    // The facts gathered about the failure, such as the state that the property read.
     { message, history, offendingOperations, propertyReads }: Findings,
   ) {
     const { weights } = this

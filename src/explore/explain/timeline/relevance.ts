@@ -62,6 +62,7 @@ export function computeRelevance(
   graph: StepGraph,
   dependencies: ReadonlyMap<Step, readonly Dependency[]>,
   required: ReadonlyMap<Step, readonly StepReason[]>,
+  // The facts gathered about the failure, such as the state that the property read.
   findings: Findings,
 ): Relevance {
   const { steps } = graph

@@ -21,7 +21,10 @@ export interface Step extends RecordedEvent {
   readonly reads: Reads | undefined
   /** Its message in full, or an empty string. */
   readonly content: string
-  /** The first copy of a duplicated message, or else the sender's first with equal content. */
+  /**
+   * For a repeated delivery: the first delivery of the same message, or else of one with the same
+   * sender, recipient and content. `undefined` for first deliveries and all other steps.
+   */
   readonly firstDelivery: Step | undefined
   /** The kind of event, with the type of its message or the name of its timer. */
   readonly trigger: string
@@ -51,7 +54,11 @@ const standaloneKinds: ReadonlySet<string> = new Set([
 /** In characters. */
 const contentLength = 2_000
 
-/** Groups a run's events into steps. Events whose changes are unknown are mostly left out. */
+/**
+ * Groups a run's events into steps. In a long run, state changes are recorded for only some events
+ * (`hasKnownChanges`). The others are left out, unless they crash a node, cause the violation,
+ * concern an entry of the fault script or have `children`.
+ */
 export function buildSteps(
   events: readonly RecordedEvent[],
   reads: ReadonlyMap<number, Reads>,

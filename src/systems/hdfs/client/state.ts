@@ -115,6 +115,7 @@ export interface HdfsClient {
 }
 
 export type Message = HdfsMessage | HdfsRequest | HdfsAnswer
+/** `postponed` resumes a delayed call; `watch` checks all timeouts and renews leases. */
 export type Timeout = 'retry' | 'postponed' | 'watch'
 export type Ctx = Context<Message, HdfsClientOptions, Timeout>
 

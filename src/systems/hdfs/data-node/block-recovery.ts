@@ -106,6 +106,7 @@ export function advanceRecovery(state: DataNode, ctx: Ctx, id: BlockId): void {
     sendToNameNodes(state, { type: 'commitBlockSynchronization', block: agreed }, ctx)
     return
   }
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { version, participants } = chooseRecoveredVersion(replicas, ctx.options.rules)
   const block = { ...version, generationStamp: recoveryId }
   state.recoveries[id] = { recoveryId, agreed: block, awaited: participants, replicas: {} }

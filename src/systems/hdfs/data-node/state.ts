@@ -74,5 +74,6 @@ export interface DataNodeSettings extends Settings {
   readonly existing: readonly ExistingBlock[]
 }
 
+/** `report` sends a full block report, `scan` verifies replicas, `recovery` advances a recovery. */
 export type Timeout = 'heartbeat' | 'report' | 'scan' | 'recovery'
 export type Ctx = Context<HdfsMessage, DataNodeSettings, Timeout>

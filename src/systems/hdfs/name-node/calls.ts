@@ -155,6 +155,7 @@ const handlers: {
     const current = getLastBlock(namespace, file)!.generationStamp
     // Whether the client wants a replacement DataNode.
     const count = wantsAnother ? 1 : 0
+    // `rules` holds the correct decisions, unless a deliberate bug overrides one.
     return {
       type: 'stamped',
       generationStamp: ctx.options.rules.stampOfRecovery(current, namespace.generationStamp),

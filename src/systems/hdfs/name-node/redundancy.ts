@@ -43,6 +43,7 @@ function meetsReplication(
   replication: number,
   { options }: Ctx,
 ): boolean {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return (
     nodes.length >= replication &&
     countRacks(nodes, options) >= options.rules.racksNeeded(replication, options.rackCount)

@@ -24,6 +24,7 @@ export const reachesThreshold = ({ reported, total }: BlockCounts): boolean =>
 /** Ends safe mode once the threshold has held for `safeModeExtension`. */
 export function checkSafeMode(state: NameNode, ctx: Ctx): void {
   const { safeMode, isLoaded } = state
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { rules, safeModeExtension } = ctx.options
   if (safeMode === null || !isLoaded) return
   safeMode.endsAt = reachesThreshold(countReportedBlocks(state))

@@ -88,6 +88,7 @@ export interface NameNode {
   starts: number
   /** The last epoch in which it was, or tried to be, the Active. */
   epoch: number
+  /** The last checkpoint of the namespace (fsimage). */
   image: Namespace
   /** The edits since the image, where there are no JournalNodes. */
   edits: Edit[]
@@ -136,6 +137,7 @@ export interface NameNodeSettings extends Settings {
   readonly layout: Readonly<Record<NodeId, readonly Block[]>>
 }
 
+/** `monitor` runs the periodic checks; `resend` repeats an unanswered call to the JournalNodes. */
 export type Timeout = 'monitor' | 'resend'
 export type Ctx = Context<HdfsMessage, NameNodeSettings, Timeout>
 

@@ -54,6 +54,7 @@ function getReadableEnd(
   { readsCommitted }: Messages['fetch' | 'listOffsets'],
   ctx: Ctx,
 ): number {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return readsCommitted
     ? ctx.options.rules.lastStableOffset(log.producers, log.highWatermark)
     : log.highWatermark

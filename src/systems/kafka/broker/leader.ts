@@ -63,6 +63,7 @@ export function handleProduce(
     ctx.reply({ type: 'refused', error: 'notEnoughReplicas', header })
     return
   }
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   // `'next'` for a new batch, an error, or the base offset at which a duplicate was first stored.
   const admission = stamp === null ? 'next' : ctx.options.rules.admission(log.producers, stamp)
   if (admission === 'invalidProducerEpoch' || admission === 'outOfOrderSequence') {

@@ -109,6 +109,7 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
     throw invalid(
       `Expected kafkaConsumer({ protocol: '${parsed.protocol}' }) to have a group, such as group: 'billing', got none.`,
     )
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   return { protocol: 'eager', ...parsed, rules: selectKafkaRules(bug) }
 }
 

@@ -24,6 +24,7 @@ import {
 export interface MemberSettings extends KafkaReadingOptions {
   readonly topics: readonly string[]
   readonly protocol: GroupProtocol
+  /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
 

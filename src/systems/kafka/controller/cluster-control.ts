@@ -35,6 +35,7 @@ function decidePartitionState(
   requested: PartitionChange,
   ctx: Ctx,
 ): PartitionState {
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   const { hasEligibleLeaders, awaitsDisplaced } = ctx.options.rules
   const after = applyPartitionChange(before, requested, {
     isUnfenced: (broker) => isUnfenced(image, broker),

@@ -29,6 +29,7 @@ export interface Member {
   readonly topics: readonly string[]
   readonly epoch: number
   readonly assigned: readonly string[]
+  /** The partitions that it must give up before they are assigned to another member. */
   readonly revoking: readonly string[]
 }
 

@@ -51,6 +51,7 @@ export function initTransactions(
     refuse(local, header, 'concurrentTransactions', ctx)
     return
   }
+  // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   if (current === initialTransaction || ctx.options.rules.fencesProducers)
     decideOutcome(local, producerId, { commits: false, isSameProducer: false }, ctx)
   const { producerEpoch } = getTransaction(local, producerId)
