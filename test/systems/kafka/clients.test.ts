@@ -133,7 +133,9 @@ it('processors of two groups make each result twice, which exactlyOnce finds', (
     },
     { holds: [exactlyOnce(pipeline)] },
   )
-  expect(violations[0]?.message).toMatch(/should produce 200, which was read at \d of invoices-0 and \d/)
+  expect(violations[0]?.message).toMatch(
+    /should produce 200, which was read at \d of invoices-0 and \d/,
+  )
 })
 
 it('unread records are a violation at the end of a run, but not in one that is cut short', () => {
