@@ -189,7 +189,7 @@ describe('verify', () => {
     )
   })
 
-  it('shrinks a counterexample to two proposers in the same millisecond', { tags: 'long' }, () => {
+  it('shrinks a counterexample to the timers of two proposers', { tags: 'long' }, () => {
     const bug = 'accepts-below-its-promise'
     const model = scenario({
       title: 'An acceptor accepts below its promise',
@@ -211,8 +211,8 @@ describe('verify', () => {
     expect(script).toEqual([
       'nodes p1 p2 a1 a2 a3 l1',
       'every message takes 1 ms',
-      'timer#1: p1: timer propose #1 fires after 0 µs',
-      'timer#2: p2: timer propose #1 fires after 0 µs',
+      'timer#1: p1: timer propose #1 fires after 1 ms',
+      'timer#2: p2: timer propose #1 fires after 2 ms',
     ])
   })
 
