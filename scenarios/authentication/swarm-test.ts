@@ -81,7 +81,7 @@ export default scenario(
         changeKeyAfter: [3, 8, 100],
         attacker: ['meddler', 'meddler', 'intrusions'],
         slowDisks: [true, false],
-        nemesis: ['chaos', 'restarts'],
+        nemesis: ['chaos', 'chaos', 'chaos', 'restarts'],
       },
       nodes: {
         ...peers.nodes,
@@ -92,7 +92,7 @@ export default scenario(
       ...(slowDisks ? { storage: { persist: ms(2) } } : {}),
       faults: [
         nemesis === 'chaos'
-          ? chaos({ every: ms(80), lastFor: [ms(5), ms(200)] })
+          ? chaos({ every: ms(30), lastFor: [ms(5), ms(200)] })
           : crashes({ atMost: servers, every: ms(80), downFor: [ms(1), ms(20)] }),
         lateMessages({ every: ms(40), by: [ms(10), ms(300)] }),
         ...(hasMeddler ? [] : [intrusions({ every: ms(10) })]),

@@ -77,6 +77,8 @@ export const swarm = {
   slowDisks: [false, false, true],
   nemesis: [
     'chaos',
+    'chaos',
+    'chaos',
     'crashes',
     'worker crashes',
     'worker pauses',
@@ -106,7 +108,7 @@ export function createWorld(
     downFor: [ms(5), ms(500)],
   })
   const faultsByNemesis: Record<string, Scenario['faults']> = {
-    chaos: [chaos({ nodes: servers, exclude: ['crash'], every: ms(400), lastFor }), workerCrashes],
+    chaos: [chaos({ nodes: servers, exclude: ['crash'], every: ms(150), lastFor }), workerCrashes],
     crashes: [crashes({ nodes: others, atMost: others.length, every: ms(300), downFor: lastFor })],
     'worker crashes': [workerCrashes],
     'worker pauses': [pauses({ nodes: workers, atMost: workers.length, every: ms(200), lastFor })],

@@ -90,7 +90,7 @@ export default scenario(
         rate: [4, 10],
         startUpMs: [0, 300, 1_500],
         slowDisks: [true, false],
-        nemesis: ['chaos', 'restarts'],
+        nemesis: ['chaos', 'chaos', 'chaos', 'restarts'],
       },
       nodes: {
         ...initial,
@@ -112,7 +112,7 @@ export default scenario(
       ...(slowDisks ? { storage: { persist: ms(2) } } : {}),
       faults: [
         nemesis === 'chaos'
-          ? chaos({ every: ms(500), lastFor: [ms(50), ms(1_500)] })
+          ? chaos({ every: ms(250), lastFor: [ms(50), ms(1_500)] })
           : crashes({ nodes: ['scaler', ...to], every: seconds(2), downFor: [ms(1), ms(500)] }),
         lateMessages({ every: ms(200), by: [ms(50), seconds(3)] }),
       ],

@@ -10,6 +10,7 @@ import {
   ms,
   type NodeSpec,
   type Property,
+  partitions,
   pauses,
   percent,
   scenario,
@@ -114,7 +115,10 @@ export default scenario(
     )
     const downFor = [ms(100), seconds(7)] as const
     const faultsByNemesis = {
-      chaos: [chaos({ atMost: 3, every: seconds(1), lastFor: downFor, include: ['clockDrift'] })],
+      chaos: [
+        chaos({ atMost: 3, every: ms(300), lastFor: downFor, include: ['clockDrift'] }),
+        partitions({ every: seconds(1), lastFor: [ms(100), seconds(2)] }),
+      ],
       pipelines: [
         crashes({ nodes: dataNodes, atMost: 2, every: ms(600), downFor }),
         crashes({ nodes: Object.keys(workers), every: seconds(2), downFor: [ms(10), seconds(1)] }),
@@ -151,6 +155,8 @@ export default scenario(
         lossPercent: [0, 2],
         nemesis: [
           ...Object.keys(faultsByNemesis),
+          'chaos',
+          'chaos',
           'chaos',
           'chaos',
           'pipelines',

@@ -157,7 +157,7 @@ export default scenario(
     const to = layers === 'edge' ? ['edge'] : service.client.to
     const faultsByNemesis = {
       chaos: [
-        chaos({ atMost: 3, every: ms(150), lastFor: [ms(10), ms(800)], include: ['clockJump'] }),
+        chaos({ atMost: 3, every: ms(60), lastFor: [ms(10), ms(800)], include: ['clockJump'] }),
       ],
       outages: [
         crashes({
@@ -181,7 +181,7 @@ export default scenario(
         healthChecks: [0, 1, 2, 3],
         outliers: [true, false],
         layers: ['one', 'edge', 'database'],
-        nemesis: Object.keys(faultsByNemesis),
+        nemesis: [...Object.keys(faultsByNemesis), 'chaos', 'chaos'],
       },
       nodes: {
         ...service.nodes,

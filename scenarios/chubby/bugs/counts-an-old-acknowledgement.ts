@@ -22,7 +22,7 @@ export default scenario({
       'c',
     ),
   },
-  network: { latency: uniform(ms(1), ms(5)), loss: percent(5) },
-  until: seconds(8),
+  network: { latency: uniform(ms(1), ms(20)), loss: percent(10) },
+  until: seconds(20),
   violates: safety.filter(({ name }) => name === 'cached copies are current'),
 })
