@@ -182,7 +182,9 @@ describe('serializable under model checking', () => {
     )
   })
 
-  it('depends only on real-time precedence, which the model checker preserves', () => {
+  it('depends only on real-time precedence, which the model checker preserves', {
+    tags: 'long',
+  }, () => {
     const levels = ['serializable', 'strong-session-serializable', 'strict-serializable'] as const
     const sentences = new Set<string>()
     fc.assert(

@@ -89,7 +89,9 @@ describe('lightcone run', () => {
     expect((await command.run(['run', scenario, '--seeds', '3', '--jobs', '1'])).code).toBe(code)
   })
 
-  it('--json prints an object per scenario and failing seed, and the report to standard error', async () => {
+  it('--json prints an object per scenario and failing seed, and the report to standard error', {
+    tags: 'long',
+  }, async () => {
     const { out, err } = await command.run([
       'run',
       'clock/it-ticks-too-often',
@@ -148,7 +150,7 @@ describe('lightcone run', () => {
     )
   })
 
-  it('--check-determinism passes a deterministic scenario', async () => {
+  it('--check-determinism passes a deterministic scenario', { tags: 'long' }, async () => {
     const { code } = await command.run([
       'run',
       'clock/it-draws',
@@ -476,14 +478,18 @@ describe('lightcone check-history', () => {
   it.each([
     ['0', 'txn', 'No transaction read or overwrote what another wrote'],
     ['"nemesis"', 'start', 'The history has no client operations'],
-  ])('exits with 2 if there is nothing to check: process %s, %s', async (process, f, why) => {
-    const event = (type: string) =>
-      `{"process":${process},"type":"${type}","f":"${f}","value":[["r","x",null]]}\n`
-    const args = ['check-history', '-', '--model', 'list-append', '--consistency', 'serializable']
-    const { code, out } = await command.run(args, { input: event('invoke') + event('ok') })
-    expect(code).toBe(2)
-    expect(out).toContain(why)
-  })
+  ])(
+    'exits with 2 if there is nothing to check: process %s, %s',
+    { tags: 'long' },
+    async (process, f, why) => {
+      const event = (type: string) =>
+        `{"process":${process},"type":"${type}","f":"${f}","value":[["r","x",null]]}\n`
+      const args = ['check-history', '-', '--model', 'list-append', '--consistency', 'serializable']
+      const { code, out } = await command.run(args, { input: event('invoke') + event('ok') })
+      expect(code).toBe(2)
+      expect(out).toContain(why)
+    },
+  )
 })
 
 it('run does not load the model checker, protocols or history checkers unless the scenario uses them', {

@@ -73,7 +73,7 @@ describe('the configuration', () => {
       export const result = [size, depth, deep.depth]`,
   }
 
-  it('has paths, relative to the file that declares them', async () => {
+  it('has paths, relative to the file that declares them', { tags: 'long' }, async () => {
     expect(await run(write(aliased))).toEqual([3, 2, 2])
   })
 
@@ -162,7 +162,9 @@ describe('what tsc rejects, but has only one meaning', () => {
 })
 
 describe('nothing stale is run', () => {
-  it('after a change of an import, of its target or of the configuration', async () => {
+  it('after a change of an import, of its target or of the configuration', {
+    tags: 'long',
+  }, async () => {
     const folder = write({
       'main.ts': `export { result } from './value.js'`,
       'value.js': 'export const result = 1',

@@ -112,7 +112,7 @@ it('warns if clients finished before the faults ended', { tags: 'long' }, () => 
   )
 })
 
-it('counts messages in flight on connections', () => {
+it('counts messages in flight on connections', { tags: 'long' }, () => {
   const talker = defineNode<{ to: string | null }, { type: 'word' }, Record<never, never>, 'talk'>(
     'talker',
     {

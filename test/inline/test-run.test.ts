@@ -75,13 +75,14 @@ describe('an async node', () => {
     }),
   )
 
-  it('keeps AsyncLocalStorage values across timers', () =>
+  it('keeps AsyncLocalStorage values across timers', { tags: 'long' }, () =>
     runOnce(async () => {
       const storage = new AsyncLocalStorage<number>()
       const read = () => new Promise((resolve) => setTimeout(() => resolve(storage.getStore()), 1))
       expect(await Promise.all([storage.run(1, read), storage.run(2, read)])).toEqual([1, 2])
       storage.disable()
-    }))
+    }),
+  )
 })
 
 describe('a test', { tags: 'long' }, () => {

@@ -148,7 +148,9 @@ describe('non-blocking, in the model checker', () => {
   const twoPhaseProperty = twoPhaseCommitProperties.nonBlocking()
   const threePhaseProperty = threePhaseCommitProperties.nonBlocking()
 
-  it('is violated by two-phase commit while its coordinator is down, even if it could come back (BHG 1987, §7.4)', () => {
+  it('is violated by two-phase commit while its coordinator is down, even if it could come back (BHG 1987, §7.4)', {
+    tags: 'long',
+  }, () => {
     const { verdict, violations } = verify(
       twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['coordinator'] }),
     )
@@ -172,7 +174,7 @@ describe('non-blocking, in the model checker', () => {
     ).toEqual(['deliver alice', 'deliver bob', 'timeout alice', 'timeout bob'])
   })
 
-  it('holds for two-phase commit if nothing fails, or only a participant', () => {
+  it('holds for two-phase commit if nothing fails, or only a participant', { tags: 'long' }, () => {
     expect(verify(twoPhaseCommit(twoPhaseProperty, {})).verdict).toBe('verified')
     expect(
       verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['alice'] })).verdict,
@@ -188,7 +190,9 @@ describe('non-blocking, in the model checker', () => {
     expect(verify(threeSites(threePhaseProperty, { crashes: 2 })).verdict).toBe('verified')
   })
 
-  it('is violated by three-phase commit if all fail, and one comes back alone', () => {
+  it('is violated by three-phase commit if all fail, and one comes back alone', {
+    tags: 'long',
+  }, () => {
     const { violations } = verify(threeSites(threePhaseProperty, { crashes: 3, restarts: 1 }))
     expect(violations).toMatchObject([{ property: 'non-blocking', replays: true }])
     expect(violations[0]!.message).toMatch(
@@ -257,7 +261,9 @@ function decide(
 describe('AC5, in the model checker', () => {
   const twoPhaseProperty = twoPhaseCommitProperties.allDecideAfterRepair()
 
-  it('holds for two-phase commit whichever node fails, because it requires nothing while a node is down', () => {
+  it('holds for two-phase commit whichever node fails, because it requires nothing while a node is down', {
+    tags: 'long',
+  }, () => {
     expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1 })).verdict).toBe('verified')
     expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, restarts: 0 })).verdict).toBe(
       'verified',

@@ -179,7 +179,7 @@ describe('bank transfers', () => {
     expect((run.states.c as Coordinator).begun).toBe(10)
   })
 
-  it('give the same hash with plain, immutable and recorded states', () => {
+  it('give the same hash with plain, immutable and recorded states', { tags: 'long' }, () => {
     const subject = createBankScenario()
     for (const seed of [1, 2, 3]) {
       const { hash } = simulate(subject, { seed, deepHash: true })

@@ -66,7 +66,7 @@ describe('a crash leaves', () => {
     ])
   })
 
-  it('an empty file where one was renamed before it was synced', () => {
+  it('an empty file where one was renamed before it was synced', { tags: 'long' }, () => {
     const replace = (flush: boolean) =>
       `fs.writeFileSync('b', 'new', { flush: ${flush} }); fs.renameSync('b', 'a');`
     expect(possibleContents(replace(false))).toEqual(['', 'new', 'old'])

@@ -17,7 +17,7 @@ describe.each(solutions)('the workload $workload', (solution) => {
     }
   })
 
-  it.each(solution.bugs)('catches %j', (bug) => {
+  it.each(solution.bugs)('catches %j', { tags: 'long' }, (bug) => {
     const isCaught = (seed: number) =>
       simulate(createScenario(solution, bug), { seed }).violations[0]?.property ===
       solution.property

@@ -105,7 +105,7 @@ describe('a Node.js program', () => {
     expect(runAndGetOutput(singleNodeScenario(program(file)))).toEqual(['found'])
   })
 
-  it('is TypeScript, and its stacks have its lines', () => {
+  it('is TypeScript, and its stacks have its lines', { tags: 'long' }, () => {
     const file = writeTempFile(
       `enum Role { Leader }\ninterface A {\n}\nawait 0\nthrow new Error(Role[0] as string)`,
       'typed.ts',
@@ -185,7 +185,7 @@ describe('the tools of the simulator', () => {
       },
     )
 
-  it('rewind and replay a program', () => {
+  it('rewind and replay a program', { tags: 'long' }, () => {
     const world = singleNodeScenario(counting(), { until: seconds(2) })
     expect(rewind(simulate(world, { seed: 1, record: true }).trace!, ms(1_800))).toEqual({
       n1: { count: 1_800 },

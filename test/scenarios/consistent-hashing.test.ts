@@ -49,7 +49,9 @@ describe.each(files)('%s', (file) => {
 })
 
 describe.each(Object.entries(consistentHashingBugs))('bugs/%s', (bug, { violates }) => {
-  it(`is caught by the property '${violates}' within 10 seeds, and by no other`, async () => {
+  it(`is caught by the property '${violates}' within 10 seeds, and by no other`, {
+    tags: 'long',
+  }, async () => {
     const scenario = await load(`bugs/${bug}.ts`)
     expect(scenario.violates.map(({ name }) => name)).toEqual([violates])
     const { undeclared, shown } = runSeeds(scenario, 10)

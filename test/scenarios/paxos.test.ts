@@ -52,6 +52,7 @@ test(inStep.title, () => {
 
 test.each([consensus, log].map((scenario) => [scenario.title, scenario] as const))(
   'plain, immutable and recorded: %s',
+  { tags: 'long' },
   (_title, scenario) => {
     for (let seed = 1; seed <= cases(3); seed++) {
       const { hash } = simulate(scenario, { seed, deepHash: true })

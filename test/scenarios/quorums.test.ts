@@ -31,13 +31,17 @@ const scenarios: Readonly<Record<keyof typeof quorumBugs, readonly [Scenario, Sc
   'majority-of-those-that-answered': [answered, answeredSmall],
 }
 
-it.each(Object.entries(scenarios))('%s lets two values be chosen', (name, [scenario, small]) => {
-  const { violates } = quorumBugs[name as keyof typeof quorumBugs]
-  const found = seeds.flatMap((seed) => simulate(scenario, { seed }).violations)
-  expect(found.map(({ property }) => property)).toContain(violates)
-  expect(verify(small)).toMatchObject({ verdict: 'shown', violations: [{ replays: true }] })
-  expect(seeds.some((seed) => simulate(small, { seed }).violations.length > 0)).toBe(true)
-})
+it.each(Object.entries(scenarios))(
+  '%s lets two values be chosen',
+  { tags: 'long' },
+  (name, [scenario, small]) => {
+    const { violates } = quorumBugs[name as keyof typeof quorumBugs]
+    const found = seeds.flatMap((seed) => simulate(scenario, { seed }).violations)
+    expect(found.map(({ property }) => property)).toContain(violates)
+    expect(verify(small)).toMatchObject({ verdict: 'shown', violations: [{ replays: true }] })
+    expect(seeds.some((seed) => simulate(small, { seed }).violations.length > 0)).toBe(true)
+  },
+)
 
 it(both.title, () => {
   expect(verify(both).verdict).toBe('verified')

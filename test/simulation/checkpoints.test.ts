@@ -104,7 +104,7 @@ describe('a checkpoint', () => {
     ['messages on their way over connections', oldConnection],
     ['somebody in the network', orderComesAgain],
     ['programs that wait for an answer over a connection', askingOverConnections],
-  ])('preserves %s', (_what, testScenario) => {
+  ])('preserves %s', { tags: 'long' }, (_what, testScenario) => {
     const scenario: Scenario = { ...testScenario, holds: [], violates: [noCrash], reaches: [] }
     const simulation = new Simulation(scenario, { seed: 1, rewindable: true, deepHash: true })
     const checkpoints: Checkpoint[] = []

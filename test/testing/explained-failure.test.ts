@@ -47,14 +47,18 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
   expect(text).toMatch(/ms {2}✗ mutual exclusion\n/)
 })
 
-it('a scenario without a file of its own needs one for the command line, and says so', () => {
+it('a scenario without a file of its own needs one for the command line, and says so', {
+  tags: 'long',
+}, () => {
   const text = explainFailure({ ...failing, file: null }).text()
   expect(withoutTokens(text)).toContain(
     'To see it again, event by event, or with --report run.html as a page, with the scenario exported by default from my-scenario.ts:\n  npx lightcone replay lc1_… my-scenario.ts\n',
   )
 })
 
-it('an undeclared property must be added for the command line, and is passed directly in a test', () => {
+it('an undeclared property must be added for the command line, and is passed directly in a test', {
+  tags: 'long',
+}, () => {
   const text = explainFailure({ ...failing, isDeclared: false }).text()
   expect(text).toContain(
     'event by event, add the property to the holds list of the scenario:\n  npx lightcone replay lc1_',

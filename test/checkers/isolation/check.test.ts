@@ -63,7 +63,9 @@ describe.each(checkers)('a database of %s', (data, check) => {
     )
   })
 
-  it('at read committed is valid at strong read committed and shows only the allowed anomalies', () => {
+  it('at read committed is valid at strong read committed and shows only the allowed anomalies', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(plans, (plan) => {
         const history = runDatabase(plan, data, 'read committed')
@@ -78,7 +80,7 @@ describe.each(checkers)('a database of %s', (data, check) => {
     expect(found).toEqual(new Set(['internal', 'lost-update', 'G-single', 'G2-item']))
   })
 
-  it('without conflict checks loses updates', () => {
+  it('without conflict checks loses updates', { tags: 'long' }, () => {
     expect(
       collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation'),
     ).toContain('lost-update')

@@ -8,7 +8,9 @@ import { histories, subjects } from './random-histories.ts'
 describe.each(subjects)('$name', (subject) => {
   const { model } = subject
 
-  test('the verdict matches the definition on histories with corrupted outputs', () => {
+  test('the verdict matches the definition on histories with corrupted outputs', {
+    tags: 'long',
+  }, () => {
     const seen = { linearizable: 0, 'not-linearizable': 0, unknown: 0 }
     fc.assert(
       fc.property(histories(subject, { most: 7, lies: true }), (history) => {

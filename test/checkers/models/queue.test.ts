@@ -74,7 +74,9 @@ test('the queue decision procedure matches the definition for unique values, and
   expect(seen.no).toBeGreaterThan(cases(300))
 })
 
-test('the dequeues of a drain are linearized in order, regardless of interleaving', () => {
+test('the dequeues of a drain are linearized in order, regardless of interleaving', {
+  tags: 'long',
+}, () => {
   const seen = { yes: 0, no: 0 }
   const drains = fc.tuple(histories, fc.nat({ max: 4 })).map(([history, size]) => {
     const taken = history

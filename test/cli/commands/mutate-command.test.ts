@@ -155,7 +155,7 @@ describe('lightcone mutate', () => {
       /^Expected --only to name files or lines .* such as counting\/counter.ts:\d+, got 'unter.ts'/,
     ],
     [['--sample', '0'], /^Expected --sample to be a number of mutants, 1 or more, got '0'/],
-  ])('exits 64 for %j', async (extraArgs, message) => {
+  ])('exits 64 for %j', { tags: 'long' }, async (extraArgs, message) => {
     const { code, err } = await command.run([
       'mutate',
       'counting/two-count.ts',

@@ -218,7 +218,7 @@ describe('lightcone replay --expect-pass', () => {
     expect(codes).toEqual([0, 1, 1, 0, 1])
   })
 
-  it('exits with 125 if the result cannot be determined', async () => {
+  it('exits with 125 if the result cannot be determined', { tags: 'long' }, async () => {
     command.write('broken.ts', 'export default scenario({ title: \n')
     command.write(
       'lost.ts',
@@ -288,7 +288,7 @@ describe('lightcone explain', () => {
     expect(out).toContain(token)
   })
 
-  it('reports a failure that no longer occurs', async () => {
+  it('reports a failure that no longer occurs', { tags: 'long' }, async () => {
     command.write('mended.ts', createScenarioSource(10, 'count'))
     const { code, out } = await command.run(['explain', token, 'mended.ts'])
     expect([code, out]).toEqual([

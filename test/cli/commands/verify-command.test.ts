@@ -82,7 +82,9 @@ describe('lightcone verify', () => {
     expect(code).toBe(0)
   })
 
-  it('exits 1 with a violation that it explains, and a token that replays it', async () => {
+  it('exits 1 with a violation that it explains, and a token that replays it', {
+    tags: 'long',
+  }, async () => {
     const { code, out } = await command.run(['verify', 'odd/broken.ts'])
     expect(code).toBe(1)
     expect(out).toMatch(/✗ odd\/broken {2}violated 'below 2'/)
@@ -155,7 +157,9 @@ describe('lightcone verify', () => {
     expect(waiting.code).toBe(2)
   })
 
-  it('uses the given search order, and reports random walks as undecided', async () => {
+  it('uses the given search order, and reports random walks as undecided', {
+    tags: 'long',
+  }, async () => {
     for (const order of ['depth', 'deepening']) {
       const { code, out } = await command.run(['verify', 'counters/stay-low', '--order', order])
       expect([out, code]).toEqual([expect.stringMatching(/✓ counters\/stay-low {2}verified/), 0])

@@ -18,15 +18,19 @@ const commands = [
   ['replay', 'ball.ts', '--seed', '1'],
 ]
 
-it.each(commands)('in a terminal, %s has colours', async (...args) => {
+it.each(commands)('in a terminal, %s has colours', { tags: 'long' }, async (...args) => {
   expect((await inTerminal(command, args)).screen).toContain('\x1b[3')
 })
 
-it.each(commands)('in a terminal where NO_COLOR is set, %s has none', async (...args) => {
-  const { screen } = await inTerminal(command, args, { env: { NO_COLOR: '1' } })
-  const text = screen.replaceAll('\r\x1b[2K', '')
-  expect(text).toBe(stripVTControlCharacters(text))
-})
+it.each(commands)(
+  'in a terminal where NO_COLOR is set, %s has none',
+  { tags: 'long' },
+  async (...args) => {
+    const { screen } = await inTerminal(command, args, { env: { NO_COLOR: '1' } })
+    const text = screen.replaceAll('\r\x1b[2K', '')
+    expect(text).toBe(stripVTControlCharacters(text))
+  },
+)
 
 it('in a pipe where FORCE_COLOR is set, there are colours', async () => {
   expect((await command.run(commands[0]!, { env: { FORCE_COLOR: '1' } })).out).toContain('\x1b[3')

@@ -75,7 +75,7 @@ test('delays no message longer than lateMessages does', { tags: 'long' }, () => 
   expect(search(build(faults, ({ delayMax }) => delayMax <= ms(310)))).toBeNull()
 })
 
-test('duplicates no message unless the scenario does', () => {
+test('duplicates no message unless the scenario does', { tags: 'long' }, () => {
   const withDuplicates = (duplicates) =>
     build(
       [restarts, lateMessages({ duplicates, by: [ms(1), seconds(9)] })],
@@ -115,14 +115,16 @@ test('terminates even if every late message changes a role', () => {
   expect(Math.max(...events)).toBeLessThan(20_000)
 })
 
-test("duplicates no message on a link that overrides the network's duplication", () => {
+test("duplicates no message on a link that overrides the network's duplication", {
+  tags: 'long',
+}, () => {
   const base = build([restarts], ({ duplicates }) => duplicates === 0)
   const network = { duplication: 1, links: { 'w>registry': { duplication: 0 } } }
   expect(search({ ...base, network: { duplication: 1 } })).not.toBeNull()
   expect(search({ ...base, network })).toBeNull()
 })
 
-test('delivers nothing over a link that loses every message', () => {
+test('delivers nothing over a link that loses every message', { tags: 'long' }, () => {
   const base = build([restarts, lateMessages()], ({ seen }) => seen.length === 0)
   expect(search({ ...base, network: { links: { 'w>registry': { loss: 1_000_000 } } } })).toBeNull()
 })

@@ -45,7 +45,7 @@ it('ends all faults and delivers all late messages by healAt', { tags: 'long' },
   }
 })
 
-it('lists its decisions in a plan that gives the same client history', () => {
+it('lists its decisions in a plan that gives the same client history', { tags: 'long' }, () => {
   for (const { scenario, run, plan } of record([chaos()], 20))
     expect(simulate(scenario, { plan }).history).toEqual(run.history)
 })

@@ -8,7 +8,7 @@ import { forgetfulVoters } from './forgetful-voters.ts'
 const property = 'one leader a term'
 const own = planOf(forgetfulVoters, 11)
 
-it('finds the failures of the next seeds', () => {
+it('finds the failures of the next seeds', { tags: 'long' }, () => {
   const found = findOtherFailures(forgetfulVoters, own, property)
   expect(found).toHaveLength(4)
   for (const plan of found) {

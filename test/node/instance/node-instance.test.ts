@@ -268,7 +268,9 @@ describe('files', () => {
     [ms(30 * nth) + 1_500, crash('store', { lasts: ms(2) })],
   ])
 
-  it('of checksummed records survive crashes that tear what was not synced', () => {
+  it('of checksummed records survive crashes that tear what was not synced', {
+    tags: 'long',
+  }, () => {
     let tore = 0
     for (let seed = 1; seed <= 50; seed++) {
       const parts = createScenario(logStore({ checksums: true }), torn, { fsync: ms(1) })

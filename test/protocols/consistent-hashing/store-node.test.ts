@@ -92,7 +92,7 @@ describe('the store without planted bugs', () => {
     expect(findFailures(createStressScenario({ faults: chaos() }), 60)).toEqual([])
   })
 
-  it('keeps them with message loss and disks lost one at a time', () => {
+  it('keeps them with message loss and disks lost one at a time', { tags: 'long' }, () => {
     expect(
       findFailures(createStressScenario({ faults: disksLostOneByOne(servers), loss: 5 }), 30),
     ).toEqual([])
@@ -101,7 +101,7 @@ describe('the store without planted bugs', () => {
   // This exercises each step of the argument in handoff.ts: a handoff that waits for one response
   // fewer, receivers that serve before the view is complete, and unnoticed disk loss are each
   // caught by several of 300 seeds.
-  it('keeps them with one third message loss, lost disks and hot keys', () => {
+  it('keeps them with one third message loss, lost disks and hot keys', { tags: 'long' }, () => {
     const subject = scenario({
       title: 'a stress',
       nodes: {
@@ -140,7 +140,9 @@ describe('the store without planted bugs', () => {
     expect(findFailures(subject, 40)).toEqual([])
   })
 
-  it('stays safe by stopping if more disks are lost at once than it tolerates', () => {
+  it('stays safe by stopping if more disks are lost at once than it tolerates', {
+    tags: 'long',
+  }, () => {
     const faults = crashes({
       every: ms(500),
       downFor: [ms(1), ms(300)],
@@ -181,7 +183,7 @@ describe('the store without planted bugs', () => {
     }
   })
 
-  it('gives the same hash with plain, immutable and recorded states', () => {
+  it('gives the same hash with plain, immutable and recorded states', { tags: 'long' }, () => {
     for (const faults of [chaos(), disksLostOneByOne(servers)]) {
       const subject = createStressScenario({ faults })
       for (let seed = 0; seed < 3; seed++) {

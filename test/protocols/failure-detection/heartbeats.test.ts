@@ -2,7 +2,9 @@ import { expect, it } from 'vitest'
 import { detectorTrial, heartbeats } from '../../../src/entries/failure-detection.ts'
 import { cluster, constant, ms, scenario, seconds, simulate, uniform } from '../../../src/index.ts'
 
-it('detects a failure one timeout after the last heartbeat, among a hundred members', () => {
+it('detects a failure one timeout after the last heartbeat, among a hundred members', {
+  tags: 'long',
+}, () => {
   const members = Array.from({ length: 100 }, (_, index) => `n${index + 1}`)
   const subject = scenario({
     title: 'Members go',

@@ -19,7 +19,9 @@ it('is the minimum if no confirmations are expected', () => {
   expect(computeSuspicionTimeout(0, 0, seconds(2), seconds(30))).toBe(seconds(2))
 })
 
-it('keeps a member that receives nothing from getting live members declared faulty', async () => {
+it('keeps a member that receives nothing from getting live members declared faulty', {
+  tags: 'long',
+}, async () => {
   const { default: scenario }: { default: Scenario } = await import(
     '../../../scenarios/failure-detection/who-hears-nothing-doubts-itself.ts'
   )

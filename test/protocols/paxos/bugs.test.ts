@@ -21,10 +21,14 @@ it.each(scenarios)(
   },
 )
 
-it.each(scenarios)('the correct twin of %s is clean', (_name, _violates, scenario) => {
-  for (const { options, definition } of Object.values(scenario.nodes))
-    if (!definition.client) expect(options).toMatchObject({ bug: _name })
-  const twin = correctTwin(scenario)
-  for (let seed = 1; seed <= cases(100); seed++)
-    expect(simulate(twin, { seed }).violations).toEqual([])
-})
+it.each(scenarios)(
+  'the correct twin of %s is clean',
+  { tags: 'long' },
+  (_name, _violates, scenario) => {
+    for (const { options, definition } of Object.values(scenario.nodes))
+      if (!definition.client) expect(options).toMatchObject({ bug: _name })
+    const twin = correctTwin(scenario)
+    for (let seed = 1; seed <= cases(100); seed++)
+      expect(simulate(twin, { seed }).violations).toEqual([])
+  },
+)

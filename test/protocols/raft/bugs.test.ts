@@ -52,7 +52,7 @@ for (const [name, scenario] of Object.entries(scenarios)) {
     expect.unreachable('no seed showed it')
   })
 
-  test(`${id} ${name}: without the bug, seeds are clean`, () => {
+  test(`${id} ${name}: without the bug, seeds are clean`, { tags: 'long' }, () => {
     const twin = correctTwin(scenario, rules)
     for (let seed = 1; seed <= cases(20); seed++)
       expect(simulate(twin, { seed }).violations).toEqual([])

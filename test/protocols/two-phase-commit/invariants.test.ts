@@ -46,7 +46,7 @@ describe('the invariants of two-phase commit', () => {
     expect(verify(subject).violations).toMatchObject([{ property: invariant.name, depth }])
   })
 
-  it('hold in every state when messages are replayed and a node crashes', () => {
+  it('hold in every state when messages are replayed and a node crashes', { tags: 'long' }, () => {
     expect(verify(crashes)).toMatchObject({ verdict: 'verified', states: 1_709 })
   })
 })

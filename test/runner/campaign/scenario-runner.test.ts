@@ -79,7 +79,7 @@ describe('lightcone run --strategy', () => {
     expect(await run(...folders, '--seeds', '3', '--jobs', '2')).toEqual(alone)
   })
 
-  it('random runs the same seeds without the adversary', async () => {
+  it('random runs the same seeds without the adversary', { tags: 'long' }, async () => {
     const [random, adversarial] = await Promise.all([
       run('lamps/blink', '--seeds', '20', '--strategy', 'random'),
       run('lamps/blink', '--seeds', '20'),

@@ -29,7 +29,7 @@ it.each([
     "\nexport { nothing } from 'lightcone/raft'",
     /page: in world\.ts: "nothing" is not exported .*\(line 2, column 10\)\.$/,
   ],
-])('explains why %j cannot be bundled', async (code, message) => {
+])('explains why %j cannot be bundled', { tags: 'long' }, async (code, message) => {
   expect(await getBundleError(code)).toMatch(message)
 })
 

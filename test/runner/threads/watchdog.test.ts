@@ -99,7 +99,7 @@ describe('the watchdog', () => {
     '--no-corpus',
   ]
 
-  it("does not count lightcone's own work after an event", async () => {
+  it("does not count lightcone's own work after an event", { tags: 'long' }, async () => {
     const watchdogBuffer = createWatchdogBuffer()
     new Int32Array(watchdogBuffer).set([7, 0, 1])
     const stalls: unknown[] = []

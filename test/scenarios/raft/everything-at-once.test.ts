@@ -38,7 +38,9 @@ test(`${seeds} seeds of everything at once: Figure 3, linearizability and livene
     expect(faults.get(kind), kind).toBeGreaterThan(0)
 })
 
-test('regression seeds: a server stops redirecting clients to a leader that it no longer hears', () => {
+test('regression seeds: a server stops redirecting clients to a leader that it no longer hears', {
+  tags: 'long',
+}, () => {
   for (const seed of [59, 68, 69, 155, 209])
     expect(simulate(everythingAtOnce, { seed }).violations).toEqual([])
 })
@@ -55,7 +57,7 @@ test("the hash of a seed's run is stable, including states and messages", () => 
   ])
 })
 
-test('plain, immutable and recorded runs have the same hash', () => {
+test('plain, immutable and recorded runs have the same hash', { tags: 'long' }, () => {
   for (const seed of [1, 2, 3]) {
     const plain = simulate(everythingAtOnce, { seed, deepHash: true })
     expect(simulate(everythingAtOnce, { seed, deepHash: true, states: 'immutable' }).hash).toBe(

@@ -17,7 +17,9 @@ describe('two-phase commit of two participants', () => {
     })
   })
 
-  it('T4: blocks if the coordinator fails permanently, with the participants asking each other forever', () => {
+  it('T4: blocks if the coordinator fails permanently, with the participants asking each other forever', {
+    tags: 'long',
+  }, () => {
     const { verdict, violations } = verify(blocks)
     expect(verdict).toBe('shown')
     expect(violations).toMatchObject([{ property: 'every participant decides', replays: true }])
@@ -34,7 +36,9 @@ describe('two-phase commit of two participants', () => {
     expect(round.every(({ type }) => type === 'timeout' || type === 'deliver')).toBe(true)
   })
 
-  it('T4: blocks while the coordinator is down, and decides when it is back', () => {
+  it('T4: blocks while the coordinator is down, and decides when it is back', {
+    tags: 'long',
+  }, () => {
     const { verdict, violations } = verify(whileDown)
     expect(verdict).toBe('shown')
     expect(violations).toMatchObject([{ property: 'non-blocking', depth: 11, replays: true }])

@@ -127,7 +127,7 @@ describe('lateMessages', () => {
   )
   const world = build([lateMessages({ every: ms(20), by: [ms(20), ms(50)] })], { holds: [inOrder] })
 
-  test('reorders messages, and the failure shrinks to one delay', () => {
+  test('reorders messages, and the failure shrinks to one delay', { tags: 'long' }, () => {
     const plans = Array.from({ length: 20 }, (_, seed) => planOf(world, seed))
     const plan = plans.find((plan) => simulate(world, { plan }).verdict === 'violated')
     expect(explain(world, plan, 'in order').plan.faults).toMatchObject([

@@ -278,7 +278,7 @@ describe('properties under membership changes', () => {
     ])
   })
 
-  it('see them also if they only observe changes', () => {
+  it('see them also if they only observe changes', { tags: 'long' }, () => {
     const most = always(
       'most',
       member,

@@ -31,7 +31,7 @@ describe('check', () => {
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-check.txt')
   })
 
-  it('passes when every run does, and runs the requested number of plans', () => {
+  it('passes when every run does, and runs the requested number of plans', { tags: 'long' }, () => {
     let runs = 0
     check(persistentLock, { runs: 7, assert: () => ++runs > 0 })
     expect(runs).toBe(7)
@@ -108,7 +108,7 @@ describe('check', () => {
     expect(runs).toBe(fc.readConfigureGlobal().numRuns)
   })
 
-  it('runs until a failure if the number of runs is unlimited', () => {
+  it('runs until a failure if the number of runs is unlimited', { tags: 'long' }, () => {
     const options = { assert: () => false, corpus: false, budget: 1 } as const
     expect(() => check(lock, { ...options, runs: Number.POSITIVE_INFINITY })).toThrow(/^✗/)
   })
@@ -127,7 +127,7 @@ describe('check', () => {
     expect(() => check(lock, { numRuns: 5 } as never)).toThrow("Did you mean 'runs'?")
   })
 
-  it('fails if fc.pre rejects every plan', () => {
+  it('fails if fc.pre rejects every plan', { tags: 'long' }, () => {
     expect(() => check(persistentLock, { runs: 1, assert: () => fc.pre(false) })).toThrow(
       /too many pre-condition failures/,
     )

@@ -52,7 +52,7 @@ describe('a scenario', () => {
     expect(persistentLock).toUphold('mutual exclusion', { seeds: [51, 60] })
   })
 
-  it('that is broken does not uphold it', () => {
+  it('that is broken does not uphold it', { tags: 'long' }, () => {
     expect(lock).not.toUphold(mutualExclusion)
     expect(
       messageOf(() => expect(persistentLock).not.toUphold(mutualExclusion, { seeds: 9 })),
@@ -108,7 +108,7 @@ describe('a scenario', () => {
 })
 
 describe('a run', () => {
-  it('that fails is explained', async () => {
+  it('that fails is explained', { tags: 'long' }, async () => {
     const run = simulate(lock, { seed: 1 })
     const text = messageOf(() => expect(run).toUphold(mutualExclusion, { budget: seconds(60) }))
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-run.txt')
@@ -136,7 +136,9 @@ describe('a run', () => {
     )
   })
 
-  it('is explained only when the message is read, because fast-check tries many failing runs', () => {
+  it('is explained only when the message is read, because fast-check tries many failing runs', {
+    tags: 'long',
+  }, () => {
     const failing = fc.check(
       fc.property(fc.nat(), (seed) => {
         expect(simulate(lock, { seed })).toUphold(mutualExclusion)
@@ -156,7 +158,7 @@ describe('a saved failure', () => {
     })
   })
 
-  it('fails while the bug exists, and passes once it is fixed', () => {
+  it('fails while the bug exists, and passes once it is fixed', { tags: 'long' }, () => {
     expect(lock).not.toUphold('mutual exclusion', { token })
     expect(persistentLock).toUphold('mutual exclusion', { token })
     expect(messageOf(() => expect(lock).toUphold('mutual exclusion', { token }))).toMatch(
@@ -190,7 +192,7 @@ describe('the corpus', () => {
     return only!.path
   }
 
-  it('saves a new failure, shrunk, on request', { tags: 'long' }, () => {
+  it('saves a new failure, shrunk, on request', () => {
     expect(
       messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file })),
     ).not.toContain(corpus)
@@ -203,7 +205,7 @@ describe('the corpus', () => {
     expect(readCorpus(corpus).saved[0]!.failure.plan.faults).toHaveLength(1)
   })
 
-  it('is replayed before any seed, and names the file that fails', () => {
+  it('is replayed before any seed, and names the file that fails', { tags: 'long' }, () => {
     const text = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 1, corpus, file }))
     expect(text).toContain(`It is a failure that was saved before, as ${path()}.`)
     expect(text).not.toContain('Saved as')

@@ -556,7 +556,7 @@ describe('a liveness property', () => {
     for (const length of lengths.slice(0, cases(6, 4))) expect(seen).toContain(length)
   })
 
-  it('has the same verdict in every search order', () => {
+  it('has the same verdict in every search order', { tags: 'long' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
         const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
@@ -578,7 +578,9 @@ describe('a liveness property', () => {
     )
   })
 
-  it('can become undecided with fewer timeouts, but never gets the opposite verdict', () => {
+  it('can become undecided with fewer timeouts, but never gets the opposite verdict', {
+    tags: 'long',
+  }, () => {
     const seen = new Set<string>()
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
@@ -597,7 +599,7 @@ describe('a liveness property', () => {
     expect(seen).toContain('violated, violated with fewer')
   })
 
-  it('holds in all random runs if it is verified', () => {
+  it('holds in all random runs if it is verified', { tags: 'long' }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.nat(1_000), (protocol, sum, seed) => {
         const model = tableScenario(protocol, modesAre(sum))

@@ -54,7 +54,9 @@ describe('the search orders', () => {
     )
   })
 
-  it('visit everything within a depth bound, even if they first reach it by a longer path', () => {
+  it('visit everything within a depth bound, even if they first reach it by a longer path', {
+    tags: 'long',
+  }, () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(8), (protocol, depth) => {
         const search = (order: OrderName) => {

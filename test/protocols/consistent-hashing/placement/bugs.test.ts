@@ -60,7 +60,7 @@ describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {
   })
 })
 
-test('the correct twin violates none of them', () => {
+test('the correct twin violates none of them', { tags: 'long' }, () => {
   fc.assert(
     fc.property(members, (some) => {
       for (const check of Object.values(checks))

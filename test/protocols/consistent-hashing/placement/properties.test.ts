@@ -134,7 +134,9 @@ describe('jump', () => {
 })
 
 describe('maglev', () => {
-  test('of the default size, a join or leave moves K/n of the keys and less than 1 % besides', () => {
+  test('of the default size, a join or leave moves K/n of the keys and less than 1 % besides', {
+    tags: 'long',
+  }, () => {
     for (const count of [2, 3, 5, 10, 30, 100]) {
       const withMember = maglev(nodes(count))
       const without = withMember.leave('n2')

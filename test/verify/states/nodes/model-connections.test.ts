@@ -186,7 +186,7 @@ it('in a run too, a closed connection that arrives after the next delivers nothi
   expect(simulate(model, { plan }).violations).toHaveLength(1)
 })
 
-it('a counterexample shrinks to the connection that fails', () => {
+it('a counterexample shrinks to the connection that fails', { tags: 'long' }, () => {
   const model = scenario({ ...talk('+AB', { breaks: 1 }), holds: [never('a b timed out|A B')] })
   const { plan, property, replays } = verify(model).violations[0]!
   expect(replays).toBe(true)

@@ -25,7 +25,9 @@ function modulo64(value: bigint): bigint {
   return BigInt.asUintN(64, value)
 }
 
-test('sums, differences and products are those of the integers modulo 2^64', () => {
+test('sums, differences and products are those of the integers modulo 2^64', {
+  tags: 'long',
+}, () => {
   fc.assert(
     fc.property(unsigned, unsigned, (a, b) => {
       expect(word(a).add(word(b)).toBigInt()).toBe(modulo64(a + b))
