@@ -91,7 +91,8 @@ export function getPeer(connection: Connection, self: NodeId): NodeId {
 
 /**
  * Whether a message is passing through limited bandwidth on a connection, in either direction. A
- * message arrives whole, so this stands for the bytes that would restart a socket's timeout.
+ * real socket's read timeout restarts whenever bytes arrive, but a simulated message arrives whole.
+ * A node that models such a timeout can restart it while this returns true.
  */
 export function isTransferring(ctx: object, connection: Connection): boolean {
   // The model checker has no bandwidth, and its context lacks the method.

@@ -152,6 +152,7 @@ export class Simulation {
       plan.until ?? scenario.until,
       scenario.until,
     )
+    // `deepHash` adds payloads and final states to the trace hash, besides the event headers.
     // `vitals` are the watchdog's progress counters.
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
     this.rerunOptions =
@@ -260,7 +261,10 @@ export class Simulation {
     })
   }
 
-  /** Schedules a fault to be injected after `delay` µs. Intended for `watch` hooks. */
+  /**
+   * Schedules a fault to be injected after `delay` µs. Intended for tools that observe the nodes
+   * during the run, through the callback in the simulation option `watch`.
+   */
   strikeLater(delay: Micros, fault: Fault): void {
     this.components.eventList.schedule(this.now + delay, entryKinds.fault, -1, fault)
   }
@@ -335,6 +339,7 @@ export class Simulation {
   private start(): boolean {
     if (this.started) return !this.isFinished
     this.started = true
+    // `isMember`: the node is in the cluster. Nodes that are declared to join later are not yet.
     for (const instance of this.hosts)
       if (instance.isMember && !this.components.checker.stopped)
         this.components.nodeEvents.boot(instance, -1)
@@ -353,11 +358,11 @@ export class Simulation {
       checker,
       observer,
       inFlight,
-      departures,
+      departures, // Outgoing messages held until their sender's writes are durable and it is idle.
       traffic,
       connections,
       faultCoverage,
-      controls,
+      controls, // The handle through which fault triggers and test scripts inject faults.
     } = this.components
     // A run that was stepped until no events remained is complete, even if its last event came
     // before the end time.

@@ -58,8 +58,10 @@ export class Snapshot {
 /**
  * Takes a snapshot of the given fields of a record. Returns `earlier` if nothing has changed.
  *
- * @param entries The fields that hold immutable entries, which are frozen when first seen.
- * @param logs The paths of other arrays and records of immutable entries.
+ * @param entries The top-level fields that the node declares as arrays or records of immutable
+ *   entries. Each entry is frozen when first seen.
+ * @param logs The paths, possibly nested, of such collections that the node declares as growing
+ *   long. They are treated the same here, but elsewhere a proxy may track their writes.
  */
 export function snapshotFields(
   record: Readonly<Fields>,
@@ -174,6 +176,7 @@ const expandedLogVersions = new WeakMap<LogVersion, Snapshot>()
 /** Expands a log version into a snapshot of its entries. Snapshots are returned unchanged. */
 function expandLogVersion(part: object): Snapshot {
   if (!(part instanceof LogVersion)) return part as Snapshot
+  // `entriesAfter(n)` rebuilds the log's whole contents as they were after its first `n` writes.
   if (!expandedLogVersions.has(part))
     expandedLogVersions.set(
       part,

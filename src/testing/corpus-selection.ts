@@ -34,6 +34,9 @@ export interface Selection {
 
 /**
  * The saved failures to replay for a scenario.
+ * @param location where the scenario is defined: `file` is the user's option as written, `paths`
+ *   the real paths of the files known to export it, and `name` its name on the command line and in
+ *   saved failures
  * @param corpus the folder of saved failures, if the user named one
  */
 export function selectSavedFailures(
@@ -46,10 +49,12 @@ export function selectSavedFailures(
   const allRoots = listProjectRoots(location)
   const loaded = findExportedScenarios()
   const { file: fileOption } = location
+  // The files that the user's `file` option resolves to, from each project root.
   const givenPaths =
     fileOption === undefined
       ? []
       : allRoots.flatMap((root) => findScenarioFile(root, fileOption) ?? [])
+  // All files that are taken to define this scenario.
   const ownPaths = [...location.paths, ...givenPaths]
 
   // Whether there is evidence that the file defines another scenario.

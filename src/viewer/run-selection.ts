@@ -24,7 +24,7 @@ export class RunSelection {
   readonly original: ShownRun
   /** The smallest run with the same failure; `null` if the original passes or is that run. */
   readonly shrunk: ShownRun | null
-  /** The run that the failure's steps refer to; `null` without a failure. */
+  /** The run that the failure's explanation describes (shrunk if any); `null` without a failure. */
   readonly explained: ShownRun | null
   private readonly branches = new Map<string, Branch>()
   /** The what-if changes that define the branch. */
@@ -87,6 +87,10 @@ export class RunSelection {
     return this.flightsByEntry.value.from.get(entry) ?? []
   }
 
+  /**
+   * All nodes' states after `step` simulation steps (0 is right after boot); `null` if the run
+   * cannot be replayed. A step handles one event, and may write several entries to the event log.
+   */
   getStatesAfter(step: number): readonly NodeSnapshot[] | null {
     return this.run.value.rewinder?.getSnapshots(step) ?? null
   }

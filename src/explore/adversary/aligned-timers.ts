@@ -35,7 +35,10 @@ export class AlignedTimers implements TimerPolicy {
     this.isRecorded = isRecorded
   }
 
-  /** Returns the delay to use for a timer that is being set. `delay` was drawn from `range`. */
+  /**
+   * Returns the delay to use for a timer that is being set. `delay` was drawn from `range`. `timer`
+   * is the timer's name, and `key` distinguishes a node's timers of the same name.
+   */
   next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay, now: Micros): Micros {
     const isAligned = typeof range !== 'number' && now + range[1] < this.end
     const after = isAligned ? this.alignDelay(delay, range) : delay

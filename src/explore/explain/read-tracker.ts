@@ -7,7 +7,7 @@ export type Reads = Map<string, string>
 
 /** The most fields to record for one node. */
 const readsMax = 200
-/** In characters. */
+/** The length, in characters, to which a formatted value is abbreviated. */
 const valueLength = 50
 
 /** Where a proxy was last reached. */
@@ -15,7 +15,10 @@ interface Position {
   readonly node: string
   /** As in descriptions of changes: `log[2].term`, or `raft.term` in a nested protocol. */
   readonly path: string
-  /** The names that lead from `state.parts` to a nested protocol's state; otherwise `null`. */
+  /**
+   * On the way from `state.parts` to a nested protocol's state, the keys followed so far: the
+   * protocol's name, then its instance id. `null` at any other position.
+   */
   readonly partNames: readonly string[] | null
 }
 

@@ -26,7 +26,10 @@ export interface SiteExercise {
   /** The starter code. */
   readonly start: string
   readonly solution: string
-  /** The grader: a script that sets the globals `judged` and `worlds`. */
+  /**
+   * The grader: a script that defines two global functions of a student's answer. `judged` returns
+   * the verdict, and `worlds` builds the exercise's scenarios, by name.
+   */
   readonly judge: string
 }
 

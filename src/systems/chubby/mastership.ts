@@ -29,13 +29,14 @@ export function createMaster(epoch: number): Master {
     // The number of lease grants and the sessions of the latest ones. Only properties read these.
     grants: 0,
     granted: [],
+    // The number of reads served so far.
     reads: 0,
     files: {},
     // The last file instance number from before the failover.
     inherited: 0,
     // Blocked `acquire` calls.
     waiting: [],
-    // For each running lock-delay timer, the change that ends the delay.
+    // For each running lock-delay timer, the change (a replicated database command) that ends it.
     delayed: {},
   }
 }
@@ -108,6 +109,8 @@ export function expireSession(cell: MasterContext, session: SessionId): void {
   acknowledgeFailover(cell, session)
   // `used` holds the paths that the session has accessed through this master.
   const locks = Object.keys({ ...cell.database.sessions[session]?.locks, ...lease.used })
+  // The first argument is the change to replicate, whose `f` names the database operation. The
+  // second stays on this master and says what to do once the change is committed.
   cell.propose({ f: 'endSession', session }, { type: 'endSession', locks })
   for (const path of Object.keys(lease.used)) {
     removeCacheEntry(cell, path, session)

@@ -42,6 +42,7 @@ export function rangeCluster(
     servers: [...stores, 'driver'],
     stores,
     client: { driver: 'driver', ...bugOption },
+    // `foundingMembersAgree`: all replicas of a key range start with the same set of Raft voters.
     safety: [...raftSafety, raftStatesAgree, eachKeyHasOneRange, foundingMembersAgree],
     liveness: [everyKeyIsServed()],
   }

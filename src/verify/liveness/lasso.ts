@@ -18,6 +18,7 @@ export interface Lasso {
  * Finds the shortest fair lasso (stem plus cycle) in the graph, preferring shorter cycles, or
  * returns `null`. If the cycle search runs out of budget (see `ShortestFairCycles`), returns the
  * best so far, whose stem is still a shortest path to its cycle.
+ * @param heartbeat called periodically, to tell the watchdog that the search is alive
  */
 export function findShortestLasso(
   graph: StepGraph,

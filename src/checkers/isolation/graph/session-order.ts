@@ -1,6 +1,7 @@
 // Adds session order and real-time order to the dependency graph. Each order is encoded as a chain
-// of waypoints (auxiliary vertices, left by zero-length `CONTINUATION` edges), so that it needs
-// O(n) edges instead of O(n²).
+// of waypoints (auxiliary vertices), so that it needs O(n) edges instead of O(n²). An edge out of a
+// waypoint is a `CONTINUATION`: it extends the dependency that entered the waypoint, and does not
+// count towards the length of a cycle.
 
 import type { History } from '../../history.ts'
 import type { Precedes } from './cycle-search.ts'

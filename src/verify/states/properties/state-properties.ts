@@ -87,7 +87,10 @@ export class StateProperty implements CallLog {
     return message
   }
 
-  /** Yields each evaluation so far, so that the symmetry and key-order checks can repeat it. */
+  /**
+   * Yields each evaluation so far, so that it can be repeated to check that its result depends
+   * neither on node names nor on the order of the keys in the states' objects.
+   */
   *calls(): Iterable<Call> {
     const { log, nodes, views } = this
     const repeat: Call['repeat'] = (states) => {
@@ -120,7 +123,8 @@ export function compileGoals(
 ): Goal[] {
   return properties.flatMap(({ name, type, kinds, rule }): Goal[] => {
     if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
-    // A node may be waiting for nodes of any kind.
+    // A `progress` rule checks that no node is stuck waiting. A node may wait for nodes of any
+    // kind, so the rule reads them all (`null`).
     const readKinds = rule.type === 'progress' ? null : kinds
     // `rule` is the property's declarative form; `begin` binds its predicate to the node views.
     const property = new StateProperty(name, readKinds, configurations, ({ nodes }) =>
