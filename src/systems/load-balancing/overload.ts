@@ -26,7 +26,8 @@ function updateBreaker(state: Balancer, attempt: number, isSuccess: boolean, ctx
   const { failures, openFor } = ctx.options.breaker!
   const isProbe = state.breaker.probe === attempt
   // Ignore attempts that were sent before the breaker opened, even if it has closed again since.
-  if (state.breaker.phase === 'closed' ? attempt <= state.breakerClosedAfter : !isProbe) return
+  if (state.breaker.phase === 'closed' ? attempt <= (state.breakerClosedAfter ?? 0) : !isProbe)
+    return
   if (isSuccess) {
     state.breaker = { phase: 'closed', failures: 0, probe: null }
     if (!isProbe) return

@@ -77,7 +77,7 @@ export interface Balancer {
   /** The circuit breaker. `probe` is the id of the one attempt allowed while half-open. */
   breaker: { phase: 'closed' | 'open' | 'half-open'; failures: number; probe: number | null }
   /** The last id assigned when the breaker last closed. It ignores the attempts up to that id. */
-  breakerClosedAfter: number
+  breakerClosedAfter?: number
   /** Counters for adaptive client-side throttling: requests made, and those that were accepted. */
   throttle: { requests: number; accepts: number }
 }
@@ -131,7 +131,6 @@ export function createInitialState({
     healthRound: 0,
     tokens: (budget?.tokens ?? 0) * 1_000_000,
     breaker: { phase: 'closed', failures: 0, probe: null },
-    breakerClosedAfter: 0,
     throttle: { requests: 0, accepts: 0 },
   }
 }
