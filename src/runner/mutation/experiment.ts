@@ -7,6 +7,8 @@ import {
   type ScenarioFile,
 } from '../loader/scenario-files.ts'
 import { tryLoadScenario } from '../loader/scenario-loader.ts'
+import { publicModules } from '../package-paths.ts'
+import { listExportedUnits } from './built-in-code.ts'
 import { type InstrumentedCode, instrumentScenarios } from './instrumented-bundle.ts'
 import { collectTransitiveImports } from './transitive-imports.ts'
 
@@ -18,10 +20,13 @@ export interface MutationTarget extends InstrumentedCode {
 /**
  * Resolves the arguments of `mutate`. For a scenario, the protocols it imports are mutated: the
  * user's if any, else the built-in ones. Any other file is a protocol, and is tested by the
- * project's scenarios that import it.
+ * project's scenarios that import it. An entry point such as `lightcone/kafka` selects that built-in
+ * code, and nothing else.
  * @throws UsageError if an argument matches no file, or no scenario imports a protocol.
  */
 export async function resolveMutationTarget(args: readonly string[]): Promise<MutationTarget> {
+  const entryPoints = args.filter(isEntryPoint)
+  if (entryPoints.length > 0) return await resolveBuiltInTarget(entryPoints, args)
   const named = resolveArguments(args)
   const scenarios = await filterScenarioFiles(named)
   const isProtocol = ({ path, isNamed }: FoundFile) =>
@@ -35,7 +40,7 @@ export async function resolveMutationTarget(args: readonly string[]): Promise<Mu
   const candidates = await filterScenarioFiles(others)
   const { imports } = await instrumentScenarios(candidates, {
     isMutated: () => false,
-    mutatesBuiltIns: false,
+    builtIns: [],
   })
   const importers = candidates.filter(({ path }) => {
     const imported = collectTransitiveImports(path, imports)
@@ -47,18 +52,36 @@ export async function resolveMutationTarget(args: readonly string[]): Promise<Mu
   )
 }
 
+function isEntryPoint(argument: string): boolean {
+  return argument.startsWith('lightcone/') && Object.hasOwn(publicModules, argument)
+}
+
+async function resolveBuiltInTarget(
+  entryPoints: readonly string[],
+  args: readonly string[],
+): Promise<MutationTarget> {
+  const paths = args.filter((argument) => !isEntryPoint(argument))
+  const scenarios = paths.length > 0 ? await filterScenarioFiles(resolveArguments(paths)) : []
+  if (scenarios.length === 0)
+    throw new UsageError(
+      `Expected the scenarios that test ${entryPoints.join(' and ')}, as in: lightcone mutate ${entryPoints[0]} my-scenario.ts`,
+    )
+  const scope = { isMutated: () => false, builtIns: entryPoints.flatMap(listExportedUnits) }
+  return { scenarios, ...(await instrumentScenarios(scenarios, scope)) }
+}
+
 /** @param protocols the files to mutate; empty for all */
 async function instrumentTarget(
   scenarios: readonly ScenarioFile[],
   protocols: readonly string[],
 ): Promise<MutationTarget> {
   const isMutated = (path: string) => protocols.length === 0 || protocols.includes(path)
-  const instrumented = await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: false })
+  const instrumented = await instrumentScenarios(scenarios, { isMutated, builtIns: [] })
   if (instrumented.instrumenter.definesNodes || protocols.length > 0)
     return { scenarios, ...instrumented }
   return {
     scenarios,
-    ...(await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: true })),
+    ...(await instrumentScenarios(scenarios, { isMutated, builtIns: 'all' })),
   }
 }
 

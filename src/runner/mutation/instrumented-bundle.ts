@@ -1,10 +1,16 @@
-import { dirname, sep } from 'node:path'
+import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { rolldown } from 'rolldown'
 import { UsageError } from '../../kernel/errors.ts'
 import { createCompilerPlugin } from '../loader/bundler-plugin.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { browserModules, publicModules, resolveLibraryModule } from '../package-paths.ts'
+import {
+  browserModules,
+  libraryRoot,
+  publicModules,
+  resolveLibraryModule,
+} from '../package-paths.ts'
+import { findBuiltInUnit } from './built-in-code.ts'
 import { Instrumenter } from './instrumentation.ts'
 
 /** One module that contains the scenarios, their protocols and all mutants. */
@@ -20,12 +26,11 @@ export interface InstrumentedCode {
 export interface MutationScope {
   /** Selects among the user's files. */
   readonly isMutated: (path: string) => boolean
-  /** Whether to mutate lightcone's built-in protocols. */
-  readonly mutatesBuiltIns: boolean
+  /** The built-in protocols and systems to mutate, such as `systems/kafka`. */
+  readonly builtIns: readonly string[] | 'all'
 }
 
 const entry = '\0lightcone-mutants'
-const libraryRoot = `${dirname(resolveLibraryModule('index'))}${sep}`
 
 /**
  * Bundles scenario files with their imports and inserts mutants into the selected files. The engine
@@ -37,10 +42,15 @@ const libraryRoot = `${dirname(resolveLibraryModule('index'))}${sep}`
  */
 export async function instrumentScenarios(
   files: readonly ScenarioFile[],
-  { isMutated, mutatesBuiltIns }: MutationScope,
+  { isMutated, builtIns }: MutationScope,
 ): Promise<InstrumentedCode> {
   const instrumenter = new Instrumenter()
   const imports = new Map<string, readonly string[]>()
+  const isInstrumented = (path: string) => {
+    if (!path.startsWith(libraryRoot)) return isMutated(path)
+    const unit = findBuiltInUnit(path)
+    return unit !== null && (builtIns === 'all' || builtIns.includes(unit))
+  }
   const names = files.map((_, index) => `scenario${index}`)
   const code = [
     ...files.map(({ path }, index) => `import * as ${names[index]} from ${JSON.stringify(path)}`),
@@ -61,16 +71,17 @@ export async function instrumentScenarios(
                   `${importer} runs real programs, in which no mutants are planted; leave it out.`,
                 )
               const libraryModule = resolveLibraryModule(publicModules[id]!)
-              return mutatesBuiltIns ? libraryModule : external(libraryModule)
+              return builtIns === 'all' || builtIns.length > 0
+                ? libraryModule
+                : external(libraryModule)
             }
             if (!importer?.startsWith(libraryRoot)) return null
             const found = await this.resolve(id, importer, { skipSelf: true })
-            return found && !isProtocol(found.id) ? external(found.id) : found
+            return found && findBuiltInUnit(found.id) === null ? external(found.id) : found
           },
           load: (id) => (id === entry ? code : null),
           transform(text, path) {
-            const isInstrumented = path.startsWith(libraryRoot) ? isProtocol(path) : isMutated(path)
-            return (isInstrumented ? instrumenter.instrument(path, text) : text)
+            return (isInstrumented(path) ? instrumenter.instrument(path, text) : text)
               .replaceAll('import.meta.url', JSON.stringify(`${pathToFileURL(path)}`))
               .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
           },
@@ -101,9 +112,4 @@ export async function instrumentScenarios(
 /** Marks a module as external, so that it is loaded once and unmodified. */
 function external(path: string) {
   return { id: `${pathToFileURL(path)}`, external: true }
-}
-
-/** Returns true for a built-in protocol, or a build chunk of them. */
-function isProtocol(path: string): boolean {
-  return path.startsWith(libraryRoot) && path.includes(`${sep}protocols${sep}`)
 }
