@@ -1,4 +1,8 @@
 import { cases } from '../cases.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
-itPassesScenarios('authentication', { 'swarm-test': 12, 'letters-under-chaos': cases(500, 4) })
+itPassesScenarios('authentication', {
+  'swarm-test': 12,
+  'retired-key-is-refused': 4,
+  'letters-under-chaos': cases(500, 4),
+})

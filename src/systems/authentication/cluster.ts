@@ -5,7 +5,13 @@ import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { type CorrespondentOptions, correspondent } from './correspondent.ts'
 import type { EndpointOptions } from './endpoint.ts'
-import { authenticity, honestMessagesGetThrough, noReplay } from './properties.ts'
+import {
+  authenticity,
+  honestMessagesGetThrough,
+  noReplay,
+  sendersAdvance,
+  verdictsFollowTheWindow,
+} from './properties.ts'
 
 /** Options of `authenticationCluster`: those of each correspondent, and their number. */
 export interface AuthenticationClusterOptions extends CorrespondentOptions {
@@ -47,7 +53,13 @@ export function authenticationCluster(
     nodes,
     servers: Object.keys(nodes),
     client: { secrets, ...(windowSize !== undefined && { windowSize }) },
-    safety: [authenticity, noReplay, honestMessagesGetThrough],
+    safety: [
+      authenticity,
+      noReplay,
+      honestMessagesGetThrough,
+      sendersAdvance,
+      verdictsFollowTheWindow,
+    ],
     liveness: [channelsRecover],
   }
 }

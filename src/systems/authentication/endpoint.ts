@@ -104,13 +104,25 @@ export function changeKey(endpoint: Endpoint): void {
   endpoint.keyId++
 }
 
+/** Saves one of the two HMACs per message. It is emptied when full, as forgeries can name any id. */
+const derivedKeys = new Map<string, string>()
+const maxDerivedKeys = 1_024
+
+function deriveKey(secret: string, nodeIds: readonly NodeId[]): string {
+  // The lengths keep the cache key unambiguous.
+  const cacheKey = `${nodeIds.map((id) => `${id.length}:${id}`).join('')} ${secret}`
+  if (derivedKeys.size === maxDerivedKeys) derivedKeys.clear()
+  if (!derivedKeys.has(cacheKey)) derivedKeys.set(cacheKey, hmac(secret, nodeIds))
+  return derivedKeys.get(cacheKey)!
+}
+
 function computeTag(
   activeRules: Rules,
   { secrets }: Endpoint,
   { from, to, keyId, number, content }: Omit<Sealed, 'tag'>,
 ): string {
   const boundNodeIds = activeRules.ends(from, to)
-  return hmac(hmac(secrets[keyId]!, boundNodeIds), [
+  return hmac(deriveKey(secrets[keyId]!, boundNodeIds), [
     boundNodeIds,
     activeRules.signedNumber(number),
     content,

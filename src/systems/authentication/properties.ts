@@ -3,7 +3,7 @@
 import { type Answer, createMemoryProperty, type Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { type Correspondent, correspondent } from './correspondent.ts'
-import type { Endpoint, Sealed } from './endpoint.ts'
+import type { Endpoint, Sealed, SealVerdict } from './endpoint.ts'
 
 type Entry = Correspondent['log'][number]
 
@@ -76,5 +76,50 @@ export const honestMessagesGetThrough: Property = defineLogProperty(
     delete monitorState[pendingKey]
     monitorState[channel] = Math.max(highest, number)
     return true
+  },
+)
+
+/**
+ * A sender numbers its messages to each receiver consecutively, also across restarts, and never
+ * returns to an earlier key.
+ */
+export const sendersAdvance: Property = defineLogProperty(
+  'numbers and keys advance',
+  (latest, { fate, sealed: { to, number, keyId } }, { self }) => {
+    if (fate !== 'sent') return null
+    const [lastNumber, lastKeyId] = [latest[`${self} ${to}`] ?? 0, latest[self] ?? 0]
+    latest[`${self} ${to}`] = number
+    latest[self] = keyId
+    return (
+      (number === lastNumber + 1 && keyId >= lastKeyId) ||
+      `${self} sends ${to} number ${number} under key ${keyId}, after number ${lastNumber} and key ${lastKeyId}`
+    )
+  },
+)
+
+/** The verdict on a message with a valid MAC follows from the messages accepted before it. */
+export const verdictsFollowTheWindow: Property = defineLogProperty(
+  'verdicts follow the window',
+  (accepted, { fate, sealed: { from, number, keyId } }, { self, secrets, windowSize }) => {
+    if (fate === 'sent' || fate === 'forged') return null
+    // Per channel, `accepted` has the highest number, each number, and the lowest under each key.
+    const channel = `${from} ${self}`
+    const getFirstUnder = (key: number) =>
+      accepted[`${channel} key ${key}`] ?? Number.POSITIVE_INFINITY
+    const highest = accepted[channel] ?? 0
+    let expected: SealVerdict = 'accepted'
+    if (secrets.some((_, key) => key > keyId && number >= getFirstUnder(key)))
+      expected = 'under a retired key'
+    else if (number <= highest - windowSize) expected = 'too old'
+    else if (`${channel} ${number}` in accepted) expected = 'replayed'
+    else {
+      accepted[channel] = Math.max(highest, number)
+      accepted[`${channel} ${number}`] = 1
+      accepted[`${channel} key ${keyId}`] = Math.min(getFirstUnder(keyId), number)
+    }
+    return (
+      fate === expected ||
+      `${self} finds number ${number} of ${from} under key ${keyId} ${fate}, and it is ${expected}`
+    )
   },
 )

@@ -8,6 +8,7 @@ import {
   seal,
   unseal,
 } from '../../../src/entries/authentication.ts'
+import { hmac } from '../../../src/index.ts'
 
 const endpoint = (self: string) => newEndpoint(self, { secrets: ['old', 'new'] })
 const order = { type: 'pay', amount: 10 }
@@ -56,6 +57,18 @@ it('after a key change, the old key is valid only for earlier numbers', () => {
     'accepted',
   ])
   expect(() => changeKey(alice)).toThrow('list more')
+})
+
+it('a cached key gives the same tag as a derived one, also for ids that concatenate equally', () => {
+  for (const [from, to, secret] of [
+    ['a', 'bc', 'old'],
+    ['ab', 'c', 'old'],
+    ['a', 'bc', 'new'],
+    ['a', 'bc', 'old'],
+  ] as const)
+    expect(seal(newEndpoint(from, { secrets: [secret] }), to, order).tag).toBe(
+      hmac(hmac(secret, [from, to]), [[from, to], 1, order]),
+    )
 })
 
 it('invalid options are rejected', () => {
