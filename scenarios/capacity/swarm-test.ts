@@ -1,5 +1,4 @@
 import {
-  alwaysWithMemory,
   chaos,
   cluster,
   crashes,
@@ -21,45 +20,23 @@ import {
   onlyDrainedServersGo,
   sizeStaysWithin,
 } from 'lightcone/capacity'
-import { backend, balancer, goodputRecovers, traffic } from 'lightcone/load-balancing'
+import {
+  backend,
+  balancer,
+  goodputRecovers,
+  loadBalancingCluster,
+  traffic,
+} from 'lightcone/load-balancing'
+import {
+  confirmationsAreTrue,
+  decisionsFollowTheRule,
+  phasesAreJustified,
+} from './swarm-properties.ts'
 
 const fleetSize = 7
 const min = 2
 const every = ms(500)
 const stabilisation = seconds(2)
-
-/**
- * `size` counts the starting and serving servers. The fleet does not shrink within the
- * stabilisation window after it grew or the autoscaler restarted, measured in polling rounds.
- */
-const shrinkingWaits = alwaysWithMemory(
-  'the fleet shrinks only after the stabilisation window',
-  autoscaler,
-  () => ({ size: 0, boots: 0, roundsSince: 0, round: 0 }),
-  (before, { size, fleet, boots, lastId: round }, { up }) => {
-    const active = Object.values(fleet).filter(
-      (phase) => phase === 'starting' || phase === 'serving',
-    )
-    if (active.length !== size) return `the size is ${size}, with ${active.length} active servers`
-    if (!up) return true
-    const hasShrunk = size < before.size
-    const restartsWindow = size > before.size || boots !== before.boots
-    const roundsSince = restartsWindow ? 0 : before.roundsSince + round - before.round
-    Object.assign(before, { size, boots, round, roundsSince })
-    return !hasShrunk || roundsSince >= 2 || `it shrinks after ${roundsSince} rounds`
-  },
-)
-
-const serverListsAdvance = alwaysWithMemory(
-  'a balancer never returns to an older server list',
-  balancer,
-  (): Record<string, number> => ({}),
-  (versions, { version }, { id }) => {
-    const before = versions[id] ?? 0
-    versions[id] = version
-    return version >= before || `${id} went from version ${before} to ${version}`
-  },
-)
 
 export default scenario(
   {
@@ -67,14 +44,16 @@ export default scenario(
     bug: '',
     initialServers: 2,
     balancers: 2,
-    /** Requests per second, of 200 ms each. */
+    /** Requests per second; a server can handle five. */
     rate: 10,
+    /** More slots make each request take longer, so that the utilisation stays the same. */
+    slots: 1,
     startUpMs: 300,
     slowDisks: false,
     nemesis: 'chaos',
   },
-  ({ bug, initialServers, balancers, rate, startUpMs, slowDisks, nemesis }) => {
-    const server = backend({ work: ms(200) })
+  ({ bug, initialServers, balancers, rate, slots, startUpMs, slowDisks, nemesis }) => {
+    const server = backend({ work: ms(200) * slots, slots })
     const initial = cluster(initialServers, server)
     const spare = cluster(fleetSize - initialServers, later(server), 'spare')
     const servers = Object.keys(initial)
@@ -88,6 +67,7 @@ export default scenario(
         initialServers: [2, 6],
         balancers: [1, 2],
         rate: [4, 10],
+        slots: [1, 1, 2],
         startUpMs: [0, 300, 1_500],
         slowDisks: [true, false],
         nemesis: ['chaos', 'chaos', 'chaos', 'restarts'],
@@ -109,7 +89,7 @@ export default scenario(
         users: traffic({ to, arrivals: evenly(rate), deadline: seconds(1) }),
       } as Record<string, NodeSpec>,
       network: { latency: uniform(ms(1), ms(10)) },
-      ...(slowDisks ? { storage: { persist: ms(2) } } : {}),
+      ...(slowDisks ? { storage: { persist: ms(15) } } : {}),
       faults: [
         nemesis === 'chaos'
           ? chaos({ every: ms(250), lastFor: [ms(50), ms(1_500)] })
@@ -120,8 +100,12 @@ export default scenario(
       until: seconds(16),
       holds: [
         onlyDrainedServersGo,
-        shrinkingWaits,
-        serverListsAdvance,
+        phasesAreJustified(ms(startUpMs)),
+        confirmationsAreTrue,
+        decisionsFollowTheRule({ min, target: 0.6, tolerance: 0.1, stabilisation }),
+        ...loadBalancingCluster().safety.filter(
+          ({ name }) => name === 'balancers follow their options',
+        ),
         sizeStaysWithin(min, fleetSize),
         goodputRecovers({ inARow: 10 }),
         eventually(

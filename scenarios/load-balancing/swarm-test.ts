@@ -1,5 +1,4 @@
 import {
-  alwaysWithMemory,
   chaos,
   crashes,
   exponential,
@@ -41,75 +40,60 @@ interface SentRequest {
 }
 
 /**
- * A balancer reports success only after a server has. After the faults, it replies to each request
- * exactly once and by its deadline. Its attempts keep the `timeout`.
+ * A node reports success only after the one that it calls has. After the faults, a balancer replies
+ * to each request exactly once and by its deadline. Attempts and their calls keep the `timeout`.
  */
-const repliesAreJustified = traceProperty<
-  { requests: Map<string, SentRequest>; successes: Map<string, number> },
-  never,
-  ServingMessage
->('replies are justified and timely', {
-  memory: () => ({ requests: new Map(), successes: new Map() }),
-  onSend({ requests, successes }, { from, to, at, message }) {
-    if (message.type === 'request') {
-      const { id, key, timeLeft } = message
-      const dueAt = at + timeLeft + roundTrip
-      const isAfterFaults = at > healAt + ms(500)
-      requests.set(`${from} ${id}`, { to, key, dueAt, isAfterFaults, replies: 0 })
-      return (
-        (timeLeft > 0 && (from !== 'lb' || timeLeft <= timeout)) || `${from} allows ${timeLeft} µs`
-      )
-    }
-    if (message.type !== 'response' && message.type !== 'reject') return null
-    const request = requests.get(`${to} ${message.id}`)
-    if (request?.to !== from) return `${from} replies to a request that ${to} did not send it`
-    if (message.type === 'response') {
-      const [own, callers] = [`${from} ${request.key}`, `${to} ${request.key}`]
-      successes.set(callers, (successes.get(callers) ?? 0) + 1)
-      successes.set(own, (successes.get(own) ?? 0) - 1)
-      if (isBalancer(from) && successes.get(own)! < 0)
-        return `${from} reports a success for ${request.key} that no server has reported`
-    }
-    if (!request.isAfterFaults || !isBalancer(from)) return true
-    return (++request.replies === 1 && at <= request.dueAt) || `${from} replies late or twice`
-  },
-  atEnd({ requests }, { at }) {
-    for (const [name, { to, dueAt, isAfterFaults, replies }] of requests)
-      if (isAfterFaults && isBalancer(to) && dueAt < at && replies === 0)
-        return `${to} never replies to the request ${name}`
-    return true
+const repliesAreJustified = (hasDatabase: boolean) =>
+  traceProperty<
+    { requests: Map<string, SentRequest>; successes: Map<string, number> },
+    never,
+    ServingMessage
+  >('replies are justified and timely', {
+    memory: () => ({ requests: new Map(), successes: new Map() }),
+    onSend({ requests, successes }, { from, to, at, message }) {
+      if (message.type === 'request') {
+        const { id, key, timeLeft } = message
+        const dueAt = at + timeLeft + roundTrip
+        const isAfterFaults = at > healAt + ms(500)
+        requests.set(`${from} ${id}`, { to, key, dueAt, isAfterFaults, replies: 0 })
+        return (
+          (timeLeft > 0 && ((from !== 'lb' && to !== 'db') || timeLeft <= timeout)) ||
+          `${from} allows ${timeLeft} µs`
+        )
+      }
+      if (message.type !== 'response' && message.type !== 'reject') return null
+      const request = requests.get(`${to} ${message.id}`)
+      if (request?.to !== from) return `${from} replies to a request that ${to} did not send it`
+      if (message.type === 'response') {
+        const [own, callers] = [`${from} ${request.key}`, `${to} ${request.key}`]
+        successes.set(callers, (successes.get(callers) ?? 0) + 1)
+        successes.set(own, (successes.get(own) ?? 0) - 1)
+        const isProxy = isBalancer(from) || (hasDatabase && from !== 'db')
+        if (isProxy && successes.get(own)! < 0)
+          return `${from} reports a success for ${request.key} that no server has reported`
+      }
+      if (!request.isAfterFaults || !isBalancer(from)) return true
+      return (++request.replies === 1 && at <= request.dueAt) || `${from} replies late or twice`
+    },
+    atEnd({ requests }, { at }) {
+      for (const [name, { to, dueAt, isAfterFaults, replies }] of requests)
+        if (isAfterFaults && isBalancer(to) && dueAt < at && replies === 0)
+          return `${to} never replies to the request ${name}`
+      return true
+    },
+  })
+
+/** No node reuses the id of a request or a health check, even after a restart. */
+const idsAreUnique = traceProperty<Set<string>, never, ServingMessage>('ids are unique', {
+  memory: () => new Set(),
+  onSend(used, { from, to, message }) {
+    if (message.type !== 'request' && message.type !== 'healthCheck') return null
+    const id =
+      message.type === 'request' ? `request ${message.id}` : `check ${message.round} of ${to}`
+    const count = used.size
+    return used.add(`${from} ${id}`).size > count || `${from} repeats ${id}`
   },
 })
-
-/** A retry avoids the server that failed if it can, and 'least-load' picks a least loaded one. */
-const choicesFollowThePolicy = alwaysWithMemory(
-  'choices follow the policy',
-  balancer,
-  (): Record<string, { choice: number; failedAt: Record<string, string | null> }> => ({}),
-  (memory, { lastChoice, backingOff, rotation, upstreams, promised }, { id }) => {
-    const before = memory[id]
-    memory[id] = {
-      choice: lastChoice?.id ?? 0,
-      failedAt: Object.fromEntries(
-        Object.entries(backingOff).map(([key, { server }]) => [key, server]),
-      ),
-    }
-    if (lastChoice === null || rotation === null || lastChoice.id === before?.choice) return true
-    const { server, isRetry } = lastChoice
-    if (isRetry) {
-      const retried = Object.entries(before!.failedAt).find(([key]) => !(key in backingOff))
-      return (
-        rotation.servers.length === 1 || retried?.[1] !== server || `${id} retries at ${server}`
-      )
-    }
-    const getLoad = (name: string) => upstreams[name]!.inFlight + upstreams[name]!.recentErrors
-    return (
-      promised.policy !== 'least-load' ||
-      rotation.servers.every((other) => getLoad(server) - 1 <= getLoad(other)) ||
-      `${id} chose ${server}, which is not the least loaded`
-    )
-  },
-)
 
 export default scenario(
   {
@@ -133,6 +117,8 @@ export default scenario(
         healthChecks: { every: ms(100), fall: healthChecks, rise: healthChecks },
       }),
     }
+    const hasWeights =
+      policy === 'weighted' || (servers === 5 && policy !== 'round-robin' && policy !== 'random')
     const service = loadBalancingCluster({
       servers,
       balancer: {
@@ -140,7 +126,7 @@ export default scenario(
         policy: policy as Policy,
         timeout,
         errorPenalty: ms(300),
-        ...(policy === 'weighted' && { weights: { n1: 3, n2: 2 } }),
+        ...(hasWeights && { weights: { n1: 3, n2: 2 } }),
         ...(protection === 'breaker' && { breaker: { failures: 3, openFor: ms(100) } }),
         ...(protection === 'throttling' && { throttling: { halfLife: ms(200) } }),
         ...(outliers && {
@@ -199,8 +185,8 @@ export default scenario(
       holds: [
         ...service.safety,
         ...service.liveness,
-        repliesAreJustified,
-        choicesFollowThePolicy,
+        repliesAreJustified(layers === 'database'),
+        idsAreUnique,
         goodputRecovers({ inARow: 10 }),
       ],
       reaches: [sometimes('a server is found unhealthy'), sometimes('an outlier is ejected')],

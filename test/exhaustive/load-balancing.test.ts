@@ -34,51 +34,56 @@ const settled = (measures: Measures, name: string) => measures[name]!.between(ms
 const latency = (measures: Measures) => settled(measures, 'latency').mean
 const four = mmc({ rate: 280, work, servers: 4 })
 
-test.each<[string, number, Record<string, NodeSpec>, (measures: Measures) => number, number]>([
+/** A figure of one run, and the value that the formula predicts for it. */
+type Comparison = [figure: (measures: Measures) => number, formula: number]
+
+test.each<[string, number, Record<string, NodeSpec>, Comparison[]]>([
   [
     'M/M/1, behind a random choice',
     240,
     balanced(4, 'random'),
-    latency,
-    mmc({ rate: 60, work }).mean,
+    [[latency, mmc({ rate: 60, work }).mean]],
   ],
-  ['M/M/4', 280, { service: backend({ slots: 4 }) }, latency, four.mean],
   [
-    'the 99th percentile of M/M/4',
+    'M/M/4, with its 99th percentile,',
     280,
     { service: backend({ slots: 4 }) },
-    (measures) => settled(measures, 'latency').percentile(99),
-    four.percentile(99),
+    [
+      [latency, four.mean],
+      [(measures) => settled(measures, 'latency').percentile(99), four.percentile(99)],
+    ],
   ],
-  ['M/D/1', 70, { service: backend({ work }) }, latency, mg1Mean({ rate: 70, work, deviation: 0 })],
+  [
+    'M/D/1',
+    70,
+    { service: backend({ work }) },
+    [[latency, mg1Mean({ rate: 70, work, deviation: 0 })]],
+  ],
   [
     'Erlang B',
     200,
     { service: backend({ slots: 3, queue: 0 }) },
-    (measures) => 1 - settled(measures, 'success').mean / 100,
-    erlangB(3, 2),
+    [[(measures) => 1 - settled(measures, 'success').mean / 100, erlangB(3, 2)]],
   ],
   [
     'two choices',
     14_000,
     balanced(200, 'two-choices'),
-    latency,
-    twoChoicesMean({ rate: 14_000, work, servers: 200 }),
+    [[latency, twoChoicesMean({ rate: 14_000, work, servers: 200 })]],
   ],
-])(
-  '%s is within the confidence interval of twenty runs',
-  (title, rate, service, figure, formula) => {
-    const nodes = { users: traffic({ to: ['service'], arrivals: poisson(rate) }), ...service }
-    const world = scenario({ title, nodes, network, until: Math.round(seconds(20_000) / rate) })
-    const estimate = estimateMean(
-      Array.from({ length: 20 }, (_, index) =>
-        figure(simulate(world, { seed: index + 1 }).measures),
-      ),
-    )
+])('%s is within the confidence interval of twenty runs', (title, rate, service, comparisons) => {
+  const nodes = { users: traffic({ to: ['service'], arrivals: poisson(rate) }), ...service }
+  const world = scenario({ title, nodes, network, until: Math.round(seconds(20_000) / rate) })
+  const runs = Array.from(
+    { length: 20 },
+    (_, index) => simulate(world, { seed: index + 1 }).measures,
+  )
+  for (const [figure, formula] of comparisons) {
+    const estimate = estimateMean(runs.map(figure))
     expect(Math.abs(estimate.mean - formula)).toBeLessThan(estimate.error!)
     expect(estimate.error).toBeLessThan(0.04 * formula)
-  },
-)
+  }
+})
 
 test.each([
   [280, false, 0],

@@ -4,7 +4,12 @@ import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { type BackendOptions, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { BalancerClientOptions } from './client.ts'
-import { balancersRecover, healthFollowsChecks, requestsAreAccountedFor } from './invariants.ts'
+import {
+  backendsFollowTheirOptions,
+  balancersRecover,
+  healthFollowsChecks,
+  requestsAreAccountedFor,
+} from './invariants.ts'
 import type { BalancerOptions } from './options.ts'
 import {
   breakerLetsOneTry,
@@ -15,6 +20,7 @@ import {
   retriesStayWithinBudget,
   sharesFollowWeights,
 } from './properties.ts'
+import { balancersFollowTheirOptions } from './transitions.ts'
 
 /** Options of `loadBalancingCluster`. */
 export interface LoadBalancingClusterOptions {
@@ -64,6 +70,8 @@ export function loadBalancingCluster(
       breakerLetsOneTry,
       requestsAreAccountedFor,
       healthFollowsChecks,
+      balancersFollowTheirOptions,
+      backendsFollowTheirOptions,
     ],
     liveness: [balancersRecover],
   }

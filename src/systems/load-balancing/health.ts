@@ -6,7 +6,7 @@ import type { Balancer, Ctx } from './state.ts'
 import type { Upstream } from './upstream.ts'
 
 /** With fewer success rates than this, their mean and deviation are meaningless. */
-const minComparedServers = 5
+export const minComparedServers = 5
 const maxEjectionMultiplier = 10
 
 /** A check fails if it is still unanswered when the next one is due. */

@@ -17,6 +17,7 @@ import type { BalancerSettings } from './options.ts'
 import type { Balancer } from './state.ts'
 
 type BalancerView = ConfiguredNodeView<Balancer, BalancerSettings>
+type BackendView = ConfiguredNodeView<Backend, Required<BackendOptions>>
 
 function checkCounters({ id, state, options }: BalancerView): string | true {
   const attempts = Object.values(state.attempts)
@@ -42,7 +43,7 @@ function checkQueue({
   id,
   state: { running, waiting, jobs },
   options: { slots, queue },
-}: ConfiguredNodeView<Backend, Required<BackendOptions>>): string | true {
+}: BackendView): string | true {
   const isWithinLimits = running <= slots && waiting <= queue
   const isWorkConserving = waiting === 0 || running === slots
   const count = Object.keys(jobs).length
@@ -61,7 +62,33 @@ export const requestsAreAccountedFor: Property = createMemoryProperty(
     observer: () => (_memory, state, node) =>
       'upstreams' in (state as object)
         ? checkCounters(node as BalancerView)
-        : checkQueue(node as Parameters<typeof checkQueue>[0]),
+        : checkQueue(node as BackendView),
+  },
+)
+
+/**
+ * A backend starts no expired request if it `dropsExpired`, and refuses a request at once only if
+ * its queue is full or it has `errors`.
+ */
+export const backendsFollowTheirOptions: Property = createMemoryProperty(
+  'backends follow their options',
+  [backend.kind],
+  {
+    memory: (): Record<NodeId, { dequeued: number; refused: number }> => ({}),
+    observer: () => (memory, _state, node) => {
+      const { id, state, options } = node as BackendView
+      const { jobs, lastJob, waiting, running, received, usage } = state
+      const before = memory[id] ?? { dequeued: 0, refused: 0 }
+      const after = { dequeued: lastJob - waiting, refused: received - lastJob }
+      memory[id] = after
+      // `usage.until` is the backend's clock when it last took requests from its queue.
+      for (let job = before.dequeued + 1; options.dropsExpired && job <= after.dequeued; job++)
+        if (job in jobs && jobs[job]!.deadline <= usage.until)
+          return `${id} starts a request after its deadline`
+      const mayRefuse =
+        options.errors > 0 || (running === options.slots && waiting === options.queue)
+      return after.refused <= before.refused || mayRefuse || `${id} sheds a request that has room`
+    },
   },
 )
 
@@ -102,7 +129,10 @@ export const healthFollowsChecks: Property = {
         for (const [server, target] of targetsByBalancer.get(id) ?? []) {
           const { fall, rise } = options.healthChecks!
           const { checks, wasHealthy } = target
-          target.wasHealthy = state.upstreams[server]!.isHealthy
+          const { isHealthy, owesCheck } = state.upstreams[server]!
+          if (!owesCheck && !checks.at(-1)!.isAnswered)
+            return `${id} takes its latest check of ${server} for answered`
+          target.wasHealthy = isHealthy
           if (!target.wasHealthy) continue
           checkCount++
           // The latest check is still pending, so it is not one of the `fall` that have failed.
@@ -120,13 +150,18 @@ export const healthFollowsChecks: Property = {
 }
 
 /**
- * At the end of the run, each balancer has ended the requests that it had when faults ended
- * (`healAt`), and considers every running server healthy.
+ * At the end of the run, balancers and backends have ended the requests that they had sent when
+ * faults ended (`healAt`), and each balancer considers every running server healthy.
  */
 export const balancersRecover: Property = createRecoveryProperty('balancers recover', (nodes) => {
   const balancers = filterByKind(nodes, balancer)
   const lastIds = balancers.map(({ state }) => state.lastId)
+  const backends = filterByKind(nodes, backend)
+  const lastCallIds = backends.map(({ state }) => state.lastId)
   return () => {
+    for (const [index, { id, state }] of backends.entries())
+      if (Object.keys(state.calling).some((call) => Number(call) <= lastCallIds[index]!))
+        return `${id} still awaits a call from before healAt`
     const running = new Set(nodes.filter(({ up }) => up).map(({ id }) => id))
     for (const [index, { id, state }] of balancers.entries()) {
       const pending = Object.keys({ ...state.attempts, ...state.backingOff })

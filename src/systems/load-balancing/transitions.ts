@@ -1,0 +1,227 @@
+// Two-state invariants of a balancer. A balancer ends at most one attempt and makes at most one
+// choice per event, so comparing its state before and after an event shows what happened. Each
+// check then derives from the options what a protection must have done. None reads a clock.
+
+import type { ConfiguredNodeView, NodeView, Property } from '../../checkers/property.ts'
+import type { NodeId } from '../../node/context.ts'
+import { balancer } from './balancer.ts'
+import { checkChoice, checkRotation } from './choice-checks.ts'
+import { minComparedServers } from './health.ts'
+import type { BalancerSettings } from './options.ts'
+import type { Balancer } from './state.ts'
+
+/** The attempt that an event has ended. */
+interface Outcome {
+  readonly id: number
+  readonly server: NodeId
+  /** The number of attempts made for its request. */
+  readonly attempts: number
+  readonly isSuccess: boolean
+}
+
+interface Step {
+  readonly before: Balancer
+  readonly after: Balancer
+  readonly options: BalancerSettings
+  readonly outcome: Outcome | null
+  /** The breaker's consecutive failures, and the last id assigned when it last opened. */
+  readonly breaker: { failures: number; staleUpTo: number }
+}
+
+const million = 1_000_000
+/** Allows for rounding when a success rate is compared with the outlier threshold. */
+const rateTolerance = 1e-9
+
+function checkRetry({ before, after, options: { retry, budget }, outcome }: Step): string | null {
+  let { tokens } = before
+  if (budget !== null && outcome !== null) {
+    tokens += outcome.isSuccess ? budget.ratio : -million
+    tokens = Math.max(0, Math.min(tokens, budget.tokens * million))
+  }
+  if (after.tokens !== tokens)
+    return `has ${after.tokens / million} tokens, not ${tokens / million}`
+  if (outcome === null || !(outcome.id in after.backingOff)) return null
+  if (outcome.isSuccess || outcome.attempts >= (retry?.attempts ?? 1))
+    return `retries a request after its last attempt`
+  return budget === null || 2 * tokens > budget.tokens * million
+    ? null
+    : `retries with ${tokens / million} of ${budget.tokens} tokens`
+}
+
+function checkBreaker({ before, after, options, outcome, breaker }: Step): string | null {
+  const [from, to] = [before.breaker.phase, after.breaker.phase]
+  let expected = from === 'open' && to === 'half-open' && outcome === null ? to : from
+  if (options.breaker !== null && outcome !== null && outcome.id > breaker.staleUpTo) {
+    breaker.failures = outcome.isSuccess ? 0 : breaker.failures + 1
+    if (outcome.isSuccess) expected = 'closed'
+    else if (from === 'half-open' || breaker.failures >= options.breaker.failures) {
+      expected = 'open'
+      breaker.staleUpTo = after.lastId
+    }
+  }
+  return to === expected ? null : `takes its breaker from ${from} to ${to}, not to ${expected}`
+}
+
+function checkThrottle({ before, after, options, outcome }: Step): string | null {
+  if (options.throttling === null || outcome === null) return null
+  const added = after.throttle.accepts > before.throttle.accepts
+  return added === outcome.isSuccess ? null : `miscounts accepted requests for its throttle`
+}
+
+function checkHealth({ before, after, options: { healthChecks } }: Step): string | null {
+  if (healthChecks === null) return null
+  const isNewRound = after.healthRound !== before.healthRound
+  for (const server of before.servers) {
+    const [old, current] = [before.upstreams[server]!, after.upstreams[server]!]
+    let { isHealthy, contraryChecks } = old
+    if (old.owesCheck && (isNewRound || !current.owesCheck)) {
+      const hasPassed = !isNewRound
+      if (hasPassed === isHealthy) contraryChecks = 0
+      else if (++contraryChecks === healthChecks[hasPassed ? 'rise' : 'fall'])
+        [isHealthy, contraryChecks] = [hasPassed, 0]
+    }
+    if (current.isHealthy !== isHealthy || current.contraryChecks !== contraryChecks)
+      return `miscounts the consecutive health checks of ${server}`
+  }
+  return null
+}
+
+/** For each server that a sweep compares: by how much its success rate is below the threshold. */
+function computeShortfalls({ before, after, options }: Step): Map<NodeId, number> {
+  const { volume, deviations } = options.outliers!
+  const rates = new Map<NodeId, number>()
+  for (const server of before.servers) {
+    const { swept, isEjected } = before.upstreams[server]!
+    const latest = after.upstreams[server]!.swept
+    const successes = latest.succeeded - swept.succeeded
+    const total = successes + latest.failed - swept.failed
+    if (!isEjected && total >= volume) rates.set(server, successes / total)
+  }
+  if (rates.size < minComparedServers) return new Map()
+  const average = (values: number[]) => values.reduce((sum, value) => sum + value) / values.length
+  const mean = average([...rates.values()])
+  const variance = average([...rates.values()].map((rate) => (rate - mean) * (rate - mean)))
+  const threshold = mean - deviations * Math.sqrt(variance)
+  return new Map([...rates].map(([server, rate]) => [server, threshold - rate]))
+}
+
+function checkOutliers(step: Step): string | null {
+  const { before, after, options, outcome } = step
+  if (options.outliers === null) return null
+  const cap = Math.max(1, Math.floor((options.outliers.atMost * after.servers.length) / million))
+  const shortfalls = computeShortfalls(step)
+  for (const [server, old] of Object.entries(before.upstreams)) {
+    const current = after.upstreams[server]!
+    const hasOutcome = outcome?.server === server
+    let failures = old.isEjected && !current.isEjected ? 0 : old.failuresInARow
+    if (hasOutcome) failures = outcome.isSuccess ? 0 : failures + 1
+    if (current.failuresInARow !== failures)
+      return `counts ${current.failuresInARow} of ${failures} consecutive failures at ${server}`
+    if (old.isEjected) continue
+    const keepsFailing = hasOutcome && failures >= options.outliers.failures
+    const shortfall = keepsFailing ? 1 : (shortfalls.get(server) ?? -1)
+    if (current.isEjected && shortfall < -rateTolerance) return `ejects ${server} without cause`
+    if (!current.isEjected && shortfall > rateTolerance && after.ejected < cap)
+      return `does not eject the outlier ${server}`
+  }
+  return null
+}
+
+function checkPenalty({ before, after, options: { policy }, outcome }: Step): string | null {
+  if (outcome === null || (policy !== 'least-load' && policy !== 'two-choices')) return null
+  const { server, isSuccess } = outcome
+  const added = after.upstreams[server]!.recentErrors - before.upstreams[server]!.recentErrors
+  return added === Number(!isSuccess) ? null : `miscounts the recent errors of ${server}`
+}
+
+function checkStep(step: Step): string | null {
+  const { before, after, options } = step
+  return (
+    checkRetry(step) ??
+    checkBreaker(step) ??
+    checkThrottle(step) ??
+    checkHealth(step) ??
+    checkOutliers(step) ??
+    checkPenalty(step) ??
+    checkRotation(after, options) ??
+    checkChoice(before, after, options)
+  )
+}
+
+function findOutcome(before: Balancer, after: Balancer): Outcome | null {
+  for (const id in before.attempts) {
+    if (id in after.attempts) continue
+    const { server, attempts } = before.attempts[id]!
+    const isSuccess = after.succeeded > before.succeeded
+    return { id: Number(id), server: server!, attempts, isSuccess }
+  }
+  return null
+}
+
+/** Copies the parts of the state that the checks read and that a balancer changes in place. */
+function takeSnapshot(state: Balancer): Balancer {
+  const upstreams: Balancer['upstreams'] = {}
+  for (const server in state.upstreams) upstreams[server] = { ...state.upstreams[server]! }
+  const backingOff: Balancer['backingOff'] = {}
+  for (const id in state.backingOff) backingOff[id] = { ...state.backingOff[id]! }
+  const { attempts, breaker, throttle } = state
+  return {
+    ...state,
+    upstreams,
+    backingOff,
+    attempts: { ...attempts },
+    breaker: { ...breaker },
+    throttle: { ...throttle },
+  }
+}
+
+/**
+ * A balancer's retry budget, circuit breaker, throttle, health checks, outlier detection and choice
+ * of server do what its options say.
+ */
+export const balancersFollowTheirOptions: Property = {
+  name: 'balancers follow their options',
+  type: 'always',
+  kinds: [balancer.kind],
+  monitor(nodes) {
+    const previous = new Map<NodeId, Pick<Step, 'before' | 'breaker'>>()
+    let checkCount = 0
+    let violation: string | null = null
+
+    function observe(node: NodeView): string | null {
+      const {
+        id,
+        up,
+        state: after,
+        options,
+      } = node as ConfiguredNodeView<Balancer, BalancerSettings>
+      const last = previous.get(id)
+      const isSameIncarnation = up && last?.before.boots === after.boots
+      const breaker = isSameIncarnation ? last.breaker : { failures: 0, staleUpTo: 0 }
+      if (up) previous.set(id, { before: takeSnapshot(after), breaker })
+      else previous.delete(id)
+      if (!isSameIncarnation) return violation
+      checkCount++
+      const { before } = last
+      const found = checkStep({
+        before,
+        after,
+        options,
+        breaker,
+        outcome: findOutcome(before, after),
+      })
+      if (found !== null) violation ??= `${id} ${found}`
+      return violation
+    }
+
+    return {
+      changed: observe,
+      // A step whose writes are not yet durable must not be merged with the next one. Its violation
+      // is reported with the next change.
+      missed(node) {
+        if (nodes[node.index]?.kind === balancer.kind) observe(node)
+      },
+      exercised: () => checkCount,
+    }
+  },
+}
