@@ -1,5 +1,4 @@
 import {
-  alwaysWithMemory,
   at,
   chaos,
   cluster,
@@ -21,24 +20,15 @@ import {
   type SearchBug,
   sampleDocuments,
   searchCluster,
-  searchLeaf,
   searchRoot,
   searchUsers,
 } from 'lightcone/search'
+import { clicksAreCounted, leavesObeyCancellations, rootKeepsTime } from './swarm-properties.ts'
 
 const documents = sampleDocuments(40)
 const deadline = ms(120)
-
-const clicksAreDurable = alwaysWithMemory(
-  'counted clicks are durable',
-  searchLeaf,
-  (): Record<string, number> => ({}),
-  (counts, { clicks }, { id }) => {
-    const before = counts[id] ?? 0
-    counts[id] = Object.keys(clicks).length
-    return counts[id] >= before || `${id} has ${counts[id]} of its ${before} clicks`
-  },
-)
+const hedgeAfter = ms(10)
+const probationOptions = { slowerThan: ms(40), probeEvery: ms(50), strikes: 3 }
 
 const probationEnds = eventually(
   'probation ends',
@@ -73,8 +63,8 @@ export default scenario(
         work: uniform(ms(1), ms(8)),
         deadline,
         tied: isTied,
-        hedge: isHedged ? { after: ms(10), ...budget } : null,
-        probation: probation ? { slowerThan: ms(40), probeEvery: ms(50) } : null,
+        hedge: isHedged ? { after: hedgeAfter, ...budget } : null,
+        probation: probation ? probationOptions : null,
         spareCategories,
       },
       cluster(
@@ -116,11 +106,17 @@ export default scenario(
         ...search.safety,
         ...search.liveness,
         ...(hasDeadLeaf ? [] : [probationEnds]),
-        clicksAreDurable,
+        clicksAreCounted,
+        leavesObeyCancellations,
+        rootKeepsTime({ deadline, hedgeAfter, probation: probation ? probationOptions : null }),
         resultsAreComplete(ms(200)),
         answeredWithin(deadline + ms(30)),
       ],
-      reaches: [sometimes('a hedge wins'), sometimes('a result is partial')],
+      reaches: [
+        sometimes('a hedge wins'),
+        sometimes('a result is partial'),
+        sometimes('a leaf is back from probation'),
+      ],
     }
   },
 )
