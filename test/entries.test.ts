@@ -50,6 +50,7 @@ const leadingArguments = new Map([
     leaderIsElected viewstampedPrimary everyCassandraOperationReturns everyFileOperationReturns
     everyTransferReturns everyRangeOperationReturns everyKeyIsServed everyStoreOperationReturns
     chubbyCluster zookeeperCluster rangeCluster leaseLockCluster redlockCluster
+    checkpointLeaseCluster
     authenticationCluster cachingCluster crdtCluster loadBalancingCluster
     everyServerIsSynchronized delayMessages lateMessages`),
   ...withArguments('defineNode defineProgram newEndpoint readHistory', 'a'),

@@ -1,73 +1,53 @@
 import {
-  always,
   chaos,
-  cluster,
-  each,
-  eventually,
+  crashes,
   lateMessages,
   ms,
-  part,
   percent,
   scenario,
   seconds,
   sometimes,
   uniform,
 } from 'lightcone'
-import {
-  type CheckpointLeaseBug,
-  checkpointingReplica,
-  oneCheckpointAtATime,
-} from 'lightcone/checkpoint-lease'
-import { raft, raftInvariants } from 'lightcone/raft'
-
-/** Reads a replica's nested Raft server. */
-const log = part('log', raft)
-
-const leaderTakesNoCheckpoint = always(
-  'the leader takes no checkpoint',
-  checkpointingReplica,
-  each(
-    (replica, { id }) =>
-      !replica.isTaking || log.at(replica).role.type !== 'leader' || `${id} leads and takes one`,
-  ),
-)
-
-/** After healing, a checkpoint begins whose predecessor all replicas know to be complete. */
-const checkpointsGoOn = eventually('checkpoints go on', checkpointingReplica, (replicas) =>
-  replicas.some(
-    ({ isTaking, executed }) =>
-      isTaking && replicas.every(({ checkpointed }) => checkpointed === executed - 1),
-  ),
-)
+import { type CheckpointLeaseBug, checkpointLeaseCluster } from 'lightcone/checkpoint-lease'
 
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
     bug: '',
     size: 3,
-    takesMs: 200,
-    leaseMs: 1_000,
+    takesMs: 300,
+    /** By how much a lease is longer than a checkpoint. */
+    spareMs: 400,
     diskMs: 0,
     lossPercent: 0,
   },
-  ({ bug, size, takesMs, leaseMs, diskMs, lossPercent }) => {
-    const replica = checkpointingReplica({
+  ({ bug, size, takesMs, spareMs, diskMs, lossPercent }) => {
+    const lease = ms(takesMs + spareMs)
+    const { nodes, safety, liveness } = checkpointLeaseCluster({
+      servers: size,
       takes: ms(takesMs),
-      lease: ms(leaseMs),
-      electionTimeout: [ms(100), ms(200)],
+      lease,
+      electionTimeout: [ms(120), ms(240)],
+      heartbeat: ms(60),
       ...(bug !== '' && { bug: bug as CheckpointLeaseBug }),
     })
+    const healAt = seconds(2.5)
+    // A checkpoint, the wait for the next grant, and a heartbeat that announces it.
+    const turn = ms(takesMs + 200)
+    // An election, the lease of before, and a turn for each follower. Lost messages waste leases.
+    const recovery = seconds(1) + lease + (size - 1) * (lossPercent > 0 ? 3 * lease : turn)
     return {
       title:
         'Followers take checkpoints one at a time for random sizes and leases, under crashes, partitions and late messages',
       swarm: {
-        size: [2, 3, 3, 3, 5],
-        takesMs: [200, 400],
-        leaseMs: [500, 1_000],
+        size: [2, 2, 3, 3, 3, 3, 4, 5],
+        takesMs: [50, 300, 300],
+        spareMs: [150, 400],
         diskMs: [0, 0, 2],
-        lossPercent: [0, 2],
+        lossPercent: [0, 0, 0, 1],
       },
-      nodes: cluster(size, replica),
+      nodes,
       network: {
         latency: uniform(ms(1), ms(5)),
         loss: percent(lossPercent),
@@ -78,15 +58,17 @@ export default scenario(
         // Leases assume that clocks agree, and that no replica is paused or slow.
         chaos({
           atMost: size,
-          every: ms(200),
+          every: ms(300),
           lastFor: [ms(5), ms(600)],
           exclude: ['pause', 'slow'],
         }),
+        // Restarts and failovers that are over before a lease is.
+        crashes({ atMost: size, every: ms(500), downFor: [ms(1), ms(100)] }),
         lateMessages({ every: ms(100), by: [ms(20), ms(800)] }),
       ],
-      healAt: seconds(3),
-      until: seconds(7),
-      holds: [...raftInvariants, oneCheckpointAtATime, leaderTakesNoCheckpoint, checkpointsGoOn],
+      healAt,
+      until: healAt + recovery,
+      holds: [...safety, ...liveness],
       reaches: [sometimes('a checkpoint is complete')],
     }
   },

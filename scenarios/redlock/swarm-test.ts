@@ -1,8 +1,12 @@
 import {
+  at,
   chaos,
+  clockDrift,
   clockSkews,
   cluster,
+  crash,
   everyWorkerHasItsTurns,
+  faultTrigger,
   fencingTokensIncrease,
   guardedStore,
   lateMessages,
@@ -16,8 +20,16 @@ import {
   uniform,
 } from 'lightcone'
 import { type RedlockBug, redlock, redlockCluster } from 'lightcone/redlock'
+import { grantsAreHonoured } from './grant-properties.ts'
 
 const worker = lockWorker(redlock)
+const every = ms(10)
+
+/** A restart loses the most if the key has just been set. */
+const restartAfterGrant = faultTrigger('an instance restarts after a grant', {
+  onSend: ({ from, message }, { random }) =>
+    message.type === 'set' && random.chance(1, 20) && crash(from, { lasts: ms(1) }),
+})
 
 export default scenario(
   {
@@ -25,23 +37,31 @@ export default scenario(
     bug: '',
     size: 1,
     workers: 3,
+    hasSecondLock: false,
     writes: 4,
-    ttlMs: 300,
+    ttlMs: 200,
+    driftPercent: 1,
+    latencyMs: 5,
     diskMs: 0,
     lossPercent: 0,
   },
-  ({ bug, size, workers, writes, ttlMs, diskMs, lossPercent }) => {
+  (parameters) => {
+    const { bug, size, workers, hasSecondLock, writes, ttlMs, latencyMs, diskMs } = parameters
+    const drift = percent(parameters.driftPercent)
+    const loss = percent(parameters.lossPercent)
     const { nodes, servers, client, safety, liveness } = redlockCluster({
       servers: size,
-      longestTtl: ms(300),
+      longestTtl: ms(200),
       ...(bug !== '' && { bug: bug as RedlockBug }),
     })
-    const service = { ...client, ttl: ms(ttlMs) }
-    const clients = cluster(
-      workers,
-      worker({ service, store: 'store', turns: 5, writes, every: ms(20), thinkTime: [0, ms(100)] }),
-      'w',
-    )
+    const service = { ...client, ttl: ms(ttlMs), driftBound: drift }
+    const plan = { service, turns: 4, writes, every, thinkTime: [0, ms(100)] as const }
+    const clients = {
+      ...cluster(workers, worker({ ...plan, store: 'store' }), 'w'),
+      ...(hasSecondLock
+        ? { other: worker({ ...plan, lock: 'second', store: 'secondStore' }) }
+        : {}),
+    }
     const everyone = [...servers, ...Object.keys(clients)]
     // Only a single instance gives fencing tokens, without which a late write reaches the store.
     const fencing = size === 1 ? [fencingTokensIncrease, mutualExclusionAtStore] : []
@@ -51,18 +71,22 @@ export default scenario(
       swarm: {
         size: [1, 1, 2, 3, 3, 4, 5],
         workers: [2, 3, 4],
-        // Twenty writes outlast a key.
-        writes: [4, 20, 20],
-        ttlMs: [150, 300, 600],
+        hasSecondLock: [false, true],
+        // Thirty writes outlast a key.
+        writes: [4, 30, 30],
+        ttlMs: [100, 200, 400],
+        driftPercent: [1, 1, 20],
+        latencyMs: [5, 5, 20],
         diskMs: [0, 0, 2],
-        lossPercent: [0, 3],
+        lossPercent: [0, 5],
       },
-      nodes: { ...nodes, ...clients, store: guardedStore() },
-      network: {
-        latency: uniform(ms(1), ms(5)),
-        loss: percent(lossPercent),
-        duplication: percent(lossPercent),
-      },
+      nodes: {
+        ...nodes,
+        ...clients,
+        store: guardedStore(),
+        secondStore: guardedStore(),
+      } as typeof nodes,
+      network: { latency: uniform(ms(1), ms(latencyMs)), loss, duplication: loss },
       storage: { persist: ms(diskMs) },
       faults: [
         chaos({
@@ -72,17 +96,27 @@ export default scenario(
           lastFor: [ms(5), ms(400)],
           include: ['clockJump'],
         }),
+        restartAfterGrant,
+        // The worst case within the bound is that keys expire early on every instance.
+        ...servers.map((server) => at(0, clockDrift(server, drift))),
         clockSkews({
+          nodes: Object.keys(clients),
           every: ms(300),
           lastFor: [ms(200), seconds(1)],
           kinds: ['clockDrift'],
-          drift: 10_000,
+          drift,
         }),
         lateMessages({ every: ms(100), by: [ms(20), ms(600)] }),
       ],
-      healAt: seconds(3),
-      until: seconds(30),
-      holds: [...safety, ...fencing, ...liveness, everyWorkerHasItsTurns()],
+      healAt: seconds(2.5),
+      until: seconds(60),
+      holds: [
+        ...safety,
+        grantsAreHonoured({ instances: size, drift, every, persist: ms(diskMs) }),
+        ...fencing,
+        ...liveness,
+        everyWorkerHasItsTurns(),
+      ],
       reaches: [sometimes('a worker loses the lock')],
     }
   },

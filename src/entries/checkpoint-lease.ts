@@ -7,6 +7,10 @@
  */
 export { type CheckpointLeaseBug, checkpointLeaseBugs } from '../systems/checkpoint-lease/bugs.ts'
 export {
+  type CheckpointLeaseClusterOptions,
+  checkpointLeaseCluster,
+} from '../systems/checkpoint-lease/cluster.ts'
+export {
   type CheckpointModel,
   type CheckpointModelOptions,
   checkpointModel,

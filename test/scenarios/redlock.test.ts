@@ -1,3 +1,3 @@
 import { itPassesScenarios } from './passing-scenarios.ts'
 
-itPassesScenarios('redlock', { 'swarm-test': 6 })
+itPassesScenarios('redlock', { 'swarm-test': 6, 'a-minority-is-down': 1 })

@@ -31,7 +31,7 @@ export interface CheckpointingReplicaOptions
   readonly bug?: CheckpointLeaseBug
 }
 
-interface Settings {
+export interface Settings {
   /** Duration of a checkpoint in µs. */
   readonly takes: Micros
   readonly lease: Micros
@@ -85,6 +85,9 @@ function executeLeases(state: CheckpointingReplica, { role, replica }: Server, c
   }
 }
 
+/** The state of a replica's Raft server. */
+export const getRaftServer = (state: CheckpointingReplica): Server => log.at(state)
+
 /** The leader grants the lease to its followers in round-robin order. */
 function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {
   ctx.after(grantInterval, 'grant')
@@ -129,13 +132,15 @@ const definition = defineNode<CheckpointingReplica, Message, Settings, 'grant' |
   },
 )
 
-const checkOptions = is.options<CheckpointingReplicaOptions>({
+export const replicaShape: is.Shape<CheckpointingReplicaOptions> = {
   takes: is.time(),
   lease: is.time(),
   heartbeat: is.time(),
   electionTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   bug: is.anything,
-})
+}
+
+const checkOptions = is.options(replicaShape)
 
 /**
  * A replica of a Raft group whose leader lets one follower at a time take a checkpoint, using

@@ -4,6 +4,7 @@ import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { raftInvariants } from '../../protocols/raft/properties/invariants.ts'
 import { leaderIsElected } from '../../protocols/raft/properties/properties.ts'
 import type { LeaseLockOptions } from './lock.ts'
+import { renewalsAreConfirmed } from './properties.ts'
 import { type LeaseServerOptions, leaseServer, serverShape } from './server.ts'
 
 /** Options of `leaseLockCluster`: those of each server, and their number. */
@@ -15,8 +16,8 @@ export interface LeaseLockClusterOptions extends LeaseServerOptions {
 const checkOptions = is.options<LeaseLockClusterOptions>({ ...serverShape, servers: is.integer() })
 
 /**
- * Creates a lease lock service with the servers `n1`, `n2`, …, and the properties of its Raft
- * group. `client` holds the options for `leaseLock`, including the servers' `ttl`.
+ * Creates a lease lock service with the servers `n1`, `n2`, …, and its properties.
+ * `client` holds the options for `leaseLock`, including the servers' `ttl`.
  * @throws UsageError if an option is invalid.
  */
 export function leaseLockCluster(
@@ -30,7 +31,7 @@ export function leaseLockCluster(
     nodes,
     servers,
     client: { servers, ...(ttl !== undefined && { ttl }), ...(bug && { bug }) },
-    safety: raftInvariants,
+    safety: [...raftInvariants, renewalsAreConfirmed(servers)],
     liveness: [leaderIsElected()],
   }
 }

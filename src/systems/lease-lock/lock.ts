@@ -1,4 +1,4 @@
-import { getField } from '../../data/kind.ts'
+import { getField, setField } from '../../data/kind.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
@@ -91,13 +91,13 @@ const client = defineNode<
         return
       }
       const owner = `${ctx.self}#${++state.attempts}`
-      state.wanted[name] = {
+      setField(state.wanted, name, {
         caller: ctx.caller,
         owner,
         leaseEnd: 0,
         isHeld: false,
         isAnswered: true,
-      }
+      })
       renew(state, ctx, name)
     },
     unlock(state, { name }, ctx) {

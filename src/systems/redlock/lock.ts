@@ -38,7 +38,7 @@ export interface Redlock {
   attempts: number
   current: {
     readonly name: string
-    readonly caller: Caller
+    caller: Caller
     /** The key's value, unique to this attempt. Real clients use a random value. */
     readonly value: string
     /** Start of the attempt, on the monotonic clock. */
@@ -77,9 +77,9 @@ const definition = defineNode<
           `Expected a redlock client to have one lock at a time, got '${name}' beside '${state.current.name}'; use a part for each.`,
         )
       if (state.current?.isHeld) throw createReentryError('redlock', name)
-      // A pending retry would replace this attempt, even after it has succeeded.
-      ctx.cancel('again')
-      startAttempt(state, name, ctx.caller, ctx)
+      // A new attempt would be blocked by the keys of the pending one.
+      if (state.current !== null) state.current.caller = ctx.caller
+      else startAttempt(state, name, ctx.caller, ctx)
     },
     unlock(state, { name }, ctx) {
       if (state.current?.name === name) {

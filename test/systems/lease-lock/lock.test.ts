@@ -31,3 +31,10 @@ it('a request that is repeated while it waits keeps its place, and one for a hel
   expect(received.bob).toMatchObject([{ type: 'locked', token: 2 }])
   expect(violations[0]?.message).toContain('not reentrant')
 })
+
+it("a lock may be called '__proto__'", () => {
+  const { received } = runUsers(leaseLock, service, {
+    ann: { 1000: { ...lock, name: '__proto__' } },
+  })
+  expect(received.ann).toMatchObject([{ type: 'locked', name: '__proto__' }])
+})

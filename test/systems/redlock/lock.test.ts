@@ -109,3 +109,8 @@ it("a deletion from before a client's disk was wiped does not delete its new key
   )
   expect(received.bob).toEqual([])
 })
+
+it('a request that is repeated during an attempt is not blocked by its own key', () => {
+  const { received } = runUsers(redlock, redlockCluster(), { ann: { 100: lockA, 101: lockA } })
+  expect(received.ann).toMatchObject([{ type: 'locked', at: 102 }])
+})
