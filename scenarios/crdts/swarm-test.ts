@@ -2,9 +2,11 @@ import {
   chaos,
   constant,
   crashes,
+  defineNode,
   eventuallyAlways,
   lateMessages,
   ms,
+  part,
   partitions,
   scenario,
   seconds,
@@ -18,8 +20,8 @@ import {
   crdtClient,
   crdtCluster,
   crdtReplica,
+  crdtSession,
   elements,
-  everyAdditionCounts,
   gCounter,
   growth,
   gSet,
@@ -31,6 +33,7 @@ import {
 } from 'lightcone/crdts'
 
 const operations = 10
+const until = seconds(10)
 
 const types: Record<string, [CrdtOptions['data'], CrdtClientOptions['updates']]> = {
   gCounter: [gCounter, growth],
@@ -41,13 +44,75 @@ const types: Record<string, [CrdtOptions['data'], CrdtClientOptions['updates']]>
   orSet: [orSet, elements],
 }
 
-const everyUpdateIsApplied = eventuallyAlways(
-  'every update is acknowledged, and applied once at every replica',
-  { clients: crdtClient, replicas: crdtReplica },
-  ({ clients, replicas }) =>
-    clients.every(({ acknowledged }) => acknowledged.length === operations) &&
-    replicas.every(({ made }) => Object.values(made).flat().length === operations * clients.length),
-)
+interface App {
+  /** How many updates it has requested, in all incarnations. */
+  updateCount: number
+  /** The numbers of the acknowledged updates. */
+  acknowledged: number[]
+  /** Requests of this incarnation that await a response. */
+  pendingCount: number
+  lastRead: unknown
+}
+
+const session = part('session', crdtSession, {
+  options: () => ({ replica: 'n2' }),
+  answered(state: App, response: { type: string; value?: unknown }, _ctx, number?: number) {
+    state.pendingCount--
+    if (response.type === 'updated') state.acknowledged.push(number!)
+    else state.lastRead = response.value
+  },
+})
+
+/** Sends overlapping updates through a session, each tagged with its number, and a late read. */
+const app = defineNode<App, never, Pick<CrdtClientOptions, 'updates'>, 'update' | 'read'>('app', {
+  client: true,
+  initial: () => ({ updateCount: 0, acknowledged: [], pendingCount: 0, lastRead: null }),
+  persistent: ['updateCount', 'acknowledged'],
+  parts: [session],
+  boot(_state, ctx) {
+    ctx.after([0, ms(200)], 'update')
+    ctx.after(until - ms(200) - ctx.now, 'read')
+  },
+  timeout: {
+    update(state, ctx) {
+      if (state.updateCount === operations) return
+      const tag = ++state.updateCount
+      const update = { ...(ctx.options.updates(ctx.random, ctx.self, tag) as object), tag }
+      state.pendingCount++
+      session.ask(state, ctx, { type: 'update', update }, tag)
+      ctx.after([0, ms(400)], 'update')
+    },
+    read(state, ctx) {
+      state.pendingCount++
+      session.ask(state, ctx, { type: 'read' })
+    },
+  },
+})
+
+const checkEnd = (data: CrdtOptions['data']) =>
+  eventuallyAlways(
+    'every request is answered, and every acknowledged update is applied once',
+    { clients: crdtClient, apps: app, replicas: crdtReplica },
+    ({ clients, apps, replicas }) => {
+      const { known, data: merged } = replicas[0]!
+      const tags = Object.values(known).flatMap(
+        ({ update }) => (update as { tag?: number }).tag ?? [],
+      )
+      if (new Set(tags).size < tags.length) return 'an update of a session is applied twice'
+      for (const { acknowledged, pendingCount, lastRead } of apps) {
+        if (pendingCount !== 0) return `a session owes ${pendingCount} responses`
+        if (!acknowledged.every((tag) => tags.includes(tag)))
+          return 'an update of a session is lost'
+        if (JSON.stringify(lastRead) !== JSON.stringify(data().value(merged)))
+          return 'the last read is stale'
+      }
+      return (
+        clients.every(({ acknowledged }) => acknowledged.length === operations) &&
+        Object.keys(known).length === operations * clients.length + tags.length &&
+        replicas.every(({ fresh: pendingDelta }) => pendingDelta === null)
+      )
+    },
+  )
 
 export default scenario(
   {
@@ -78,7 +143,7 @@ export default scenario(
       partitions: [partitions({ every: ms(200), lastFor })],
       restarts: [
         crashes({ atMost: servers, every: ms(150), downFor }),
-        crashes({ nodes: ['client1'], every: seconds(1), downFor }),
+        crashes({ nodes: ['client1', 'app'], every: ms(500), downFor }),
       ],
     }
     return {
@@ -91,7 +156,7 @@ export default scenario(
         slowDisks: [false, false, true],
         nemesis: Object.keys(faultsByNemesis),
       },
-      nodes: { ...crdt.nodes, ...clients },
+      nodes: { ...crdt.nodes, ...clients, app: app({ updates }) },
       network: { latency: lockstep ? constant(ms(2)) : uniform(ms(1), ms(60)) },
       ...(slowDisks ? { storage: { persist: ms(2) } } : {}),
       faults: [
@@ -99,13 +164,8 @@ export default scenario(
         lateMessages({ every: ms(100), by: [ms(20), seconds(1)] }),
       ],
       healAt: seconds(2),
-      until: seconds(10),
-      holds: [
-        ...crdt.safety,
-        ...crdt.liveness,
-        everyUpdateIsApplied,
-        ...(data === pnCounter ? [everyAdditionCounts] : []),
-      ],
+      until,
+      holds: [...crdt.safety, ...crdt.liveness, checkEnd(data)],
     }
   },
 )

@@ -48,6 +48,8 @@ interface PlannedUpdate {
 
 const definition = defineProgram<CrdtClient, CrdtMessage, CrdtClientOptions>('crdt-client', {
   client: true,
+  // Its waits follow the monotonic clock.
+  steady: true,
   initial: () => ({ acknowledged: [], open: null }),
   operations(options, random, { self }) {
     const drawThinkTime = createThinkTimeSampler(options)

@@ -63,6 +63,29 @@ const updatesAreCausal: Property = createMemoryProperty(
   },
 )
 
+/**
+ * A peer applies a delta if it has the previous number. Numbers are therefore never reused, and the
+ * pending delta holds every update that the replica has learned since it took the last number.
+ */
+const deltasHaveNoGaps: Property = createMemoryProperty('deltas have no gaps', [crdtReplica.kind], {
+  /** Each replica's last delta number, and how many updates that number covers. */
+  memory: (): Record<NodeId, { number: number; updateCount: number }> => ({}),
+  observer:
+    () =>
+    (lastDeltas, state, { id, up }) => {
+      if (!up) return null
+      const { made, told: number, fresh: pendingDelta } = state as CrdtReplica
+      let updateCount = -(pendingDelta?.ids.length ?? 0)
+      for (const author in made) updateCount += made[author]!.length
+      const last = lastDeltas[id]
+      if (last === undefined || number > last.number) lastDeltas[id] = { number, updateCount }
+      else if (number < last.number) return `${id} went back from delta ${last.number} to ${number}`
+      else if (updateCount !== last.updateCount)
+        return `${id} has updates that are neither in delta ${number} nor in the next`
+      return true
+    },
+})
+
 /** At the end of the run, every replica has every update that any replica has. */
 const updatesPropagate: Property = createRecoveryProperty(
   'every update reaches every replica',
@@ -89,7 +112,11 @@ export function crdtCluster(options: CrdtClusterOptions): SystemCluster<CrdtSess
     nodes,
     servers: Object.keys(nodes),
     client: { replica: 'n1' },
-    safety: [dataMeansItsUpdates(replica.data), updatesAreCausal],
+    safety: [
+      dataMeansItsUpdates(replica.data),
+      updatesAreCausal,
+      ...(replica.deltas === false ? [] : [deltasHaveNoGaps]),
+    ],
     liveness: [replicasConverge(replica.data), updatesPropagate],
   }
 }

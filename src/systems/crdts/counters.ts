@@ -1,4 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
+import * as is from '../../options/checks.ts'
 import { createSpecification, type ReplicatedType, type Tally } from './replicated-type.ts'
 import { rules as defaultRules, type Rules } from './rules.ts'
 
@@ -20,7 +21,13 @@ export function gCounter(rules: Rules = defaultRules): ReplicatedType<Counts, Ad
   return {
     name: 'g-counter',
     initial: {},
-    delta: (counts, { value }, { replica }) => ({ [replica]: (counts[replica] ?? 0) + value }),
+    delta(counts, { value }, { replica }) {
+      is.ensure(
+        value >= 0,
+        `Expected a gCounter to grow, got an addition of ${value}; use pnCounter.`,
+      )
+      return { [replica]: (counts[replica] ?? 0) + value }
+    },
     merge: (own, other) => mergeCounts(own, other, rules),
     value: sumCounts,
     ...createSpecification(createSumTally),

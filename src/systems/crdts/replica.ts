@@ -131,8 +131,11 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
       const { deltas, gossipEvery } = ctx.options
       const { data, known, fresh: pendingDelta, told: lastSentDelta } = state
       const knows = getVersionVector(state)
-      if (ctx.peers.length === 0) state.fresh = null
-      else if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
+      if (ctx.peers.length === 0) {
+        // As after a crash, skipping a number makes a later peer wait for a full state.
+        if (pendingDelta !== null) state.told++
+        state.fresh = null
+      } else if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
         // With a single peer, avoid randomness so that the scenario can be model-checked.
         const peer = ctx.peers.length === 1 ? ctx.peers[0]! : ctx.randomPeer()
         ctx.send(peer, {
@@ -159,6 +162,8 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
       ctx.after(gossipEvery, 'gossip')
     },
   },
+  // On the monotonic clock, so that a wall clock that jumps back does not suspend gossip.
+  steady: ['gossip'],
 })
 
 export const replicaShape: is.Shape<CrdtOptions> = {

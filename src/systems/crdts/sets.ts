@@ -1,5 +1,6 @@
 // Replicated sets. `f` is the name of an operation, as in Jepsen.
 
+import * as is from '../../options/checks.ts'
 import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
 import {
   createSpecification,
@@ -25,7 +26,10 @@ export function gSet(): ReplicatedType<
   return {
     name: 'g-set',
     initial: [],
-    delta: (_own, { value }) => [value],
+    delta(_own, { f, value }) {
+      is.ensure(f === 'add', `Expected only additions to a gSet, got '${f}'; use orSet.`)
+      return [value]
+    },
     merge: (own, other) => [...new Set([...own, ...other])].sort(),
     value: (own) => own,
     ...createSpecification(createAddWinsTally),

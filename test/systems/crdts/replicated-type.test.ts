@@ -126,3 +126,8 @@ it('a last-writer-wins register orders first writes whose clocks are before the 
     delta(null, { f: 'write', value: replica }, { replica, now })
   expect(value(merge(write('n1', -9), write('n2', -5)))).toBe('n2')
 })
+
+it('grow-only types refuse to shrink', () => {
+  expect(() => gCounter().delta({}, added(-1), by('n1'))).toThrow('pnCounter')
+  expect(() => gSet().delta([], { f: 'remove', value: 'x' } as never, by('n1'))).toThrow('orSet')
+})
