@@ -6,10 +6,13 @@ import {
   constant,
   crash,
   crashes,
+  defineNode,
   each,
+  eventuallyAlways,
   lateMessages,
   ms,
   type NodeSpec,
+  part,
   percent,
   poisson,
   scenario,
@@ -24,6 +27,7 @@ import {
   type Items,
   memcached,
   readersSeeTheLastWrite,
+  type WebServerOptions,
   webServer,
   writersReadTheirWrites,
 } from 'lightcone/caching'
@@ -38,6 +42,62 @@ function checkList({ byKey, count, oldest, newest }: Items, capacity: number): b
   return last === newest && length === count && count === Object.keys(byKey).length
 }
 
+interface Response {
+  readonly type: string
+  readonly key: string
+  readonly version?: number
+  readonly isStale?: boolean
+}
+
+interface App {
+  /** Requests of this incarnation that await a response. */
+  pendingCount: number
+  responses: (Response & { readonly request: string })[]
+}
+
+const web = part('web', webServer, {
+  options: ({ web }: { web: WebServerOptions }) => web,
+  answered(state: App, response: Response, _ctx, request?: string) {
+    state.pendingCount--
+    state.responses.push({ ...response, request: request! })
+  },
+})
+
+/** Loads and stores two keys through a nested web server, until shortly before faults end. */
+const app = defineNode<App, never, { web: WebServerOptions }, 'request'>('app', {
+  client: true,
+  initial: () => ({ pendingCount: 0, responses: [] }),
+  parts: [web],
+  boot: (_state, ctx) => ctx.after(ms(50), 'request'),
+  timeout: {
+    request(state, ctx) {
+      if (ctx.now > seconds(2)) return
+      const type = ctx.random.chance(1, 4) ? 'store' : 'load'
+      const key = ctx.random.pick(['k1', 'k2'])
+      state.pendingCount++
+      web.ask(state, ctx, { type, key }, `${type} ${key}`)
+      ctx.after([0, ms(150)], 'request')
+    },
+  },
+})
+
+const checkResponses = (acceptsStale: boolean, hasFaults: boolean) =>
+  eventuallyAlways(
+    'every request gets one response, with a version of its key',
+    { apps: app, databases: database },
+    ({ apps, databases }) => {
+      const { pendingCount, responses } = apps[0]!
+      const { log } = databases.find(({ isReplica }) => !isReplica)!
+      const wrong = responses.find(({ request, type, key, version, isStale }) => {
+        if (type === 'timedOut') return !hasFaults || !request.endsWith(key)
+        if (request !== `${type === 'stored' ? 'store' : 'load'} ${key}`) return true
+        if (isStale && !acceptsStale) return true
+        return version === 0 ? type === 'stored' : log[version! - 1]?.key !== key
+      })
+      return wrong === undefined ? pendingCount === 0 : `the app got ${JSON.stringify(wrong)}`
+    },
+  )
+
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
@@ -49,6 +109,7 @@ export default scenario(
     layout: 'two regions',
     gutter: true,
     acceptsStale: false,
+    waits: 2,
     slowDisks: false,
     nemesis: 'none',
   },
@@ -70,18 +131,18 @@ export default scenario(
       cache,
       database: { work: uniform(ms(1), ms(40)), replicas: hasFarRegion ? ['replica'] : [] },
     })
-    const load = {
-      arrivals: poisson(35),
-      keys,
-      writes: percent(writePercent),
+    const policy = {
       acceptsStale,
-      waits: 2,
+      waits: parameters.waits,
+      databaseTimeout: ms(400),
       ...(hasGutter && { gutter: ['gutter'] }),
       ...plant('deletes-before-writing'),
     }
+    const load = { ...policy, arrivals: poisson(35), keys, writes: percent(writePercent) }
     const nodes: Record<string, NodeSpec> = {
       ...near.nodes,
       ...cluster(2, webServer({ ...load, ...near.client }), 'web'),
+      app: app({ web: { ...policy, ...near.client } }),
       ...(hasGutter && { gutter: memcached({ ...cache, ttl: ms(150) }) }),
       ...(hasFarRegion && {
         replica: database({
@@ -116,6 +177,7 @@ export default scenario(
         layout: ['one region', 'two regions', 'two regions', 'cold cluster'],
         gutter: [true, false],
         acceptsStale: [false, false, true],
+        waits: [0, 2],
         slowDisks: [true, false],
         nemesis: ['none', 'none', 'chaos', 'chaos', 'restarts', 'restarts', 'dead cache'],
       },
@@ -129,10 +191,11 @@ export default scenario(
       faults: faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
       // Without `healAt`, a dead cache stays down and staleness is bounded from the start.
       ...(nemesis === 'chaos' || nemesis === 'restarts' ? { healAt: seconds(2) } : {}),
-      until: seconds(3),
+      until: ms(3_200),
       holds: [
         ...near.safety,
         ...near.liveness,
+        checkResponses(acceptsStale, nemesis !== 'none'),
         readersSeeTheLastWrite(ms(350)),
         ...(nemesis === 'none' ? [writersReadTheirWrites] : []),
         always(
@@ -141,7 +204,7 @@ export default scenario(
           each(({ items }) => checkList(items, capacity)),
         ),
       ],
-      reaches: [sometimes('a set is refused')],
+      reaches: [sometimes('a set is refused'), sometimes('a reader waits for a fill')],
     }
   },
 )

@@ -69,6 +69,14 @@ it.each<[string, SystemCluster<object>, Record<string, NodeSpec>, Scenario['faul
   ['results are complete', search, {}, [at(ms(500), crash('s2r1', { lasts: ms(100) }))]],
   ['every update reaches every replica', crdt, adder, [at(0, isolate('n3'))]],
   ['updates are durable and causally ordered', crdt, adder, [at(ms(500), wipe('n1'))]],
+  ['deltas have no gaps', crdt, adder, [at(ms(500), wipe('n1', { lasts: 1 }))]],
+  ['databases keep their log', caching, web, [at(ms(500), wipe('db'))]],
+  [
+    'web servers mark, write and delete in order',
+    caching,
+    web,
+    [at(ms(500), wipe('web', { lasts: 1 }))],
+  ],
   ['balancers recover', service, users, [at(0, isolate('n1'))]],
   ['every channel recovers', peers, {}, [at(0, isolate('n1'))]],
 ])("'%s' fails under a fault that breaks it, and only then", (name, cluster, clients, faults) => {
@@ -96,6 +104,13 @@ it.each<
     web,
     'db',
     (state) => Object.assign(state, { log: [] }),
+  ],
+  [
+    'fills are as new as their lease',
+    caching,
+    web,
+    'db',
+    (state) => Object.defineProperty(state, 'versions', { get: () => ({}) }),
   ],
   [
     'requests are accounted for',

@@ -2,6 +2,7 @@ import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { type DatabaseOptions, database } from './database.ts'
+import { databasesKeepTheirLog, fillsAreFresh, webServersKeepTheOrder } from './invariants.ts'
 import { type MemcachedOptions, memcached } from './memcached.ts'
 import {
   invalidationsArrive,
@@ -45,7 +46,14 @@ export function cachingCluster(
     servers: [...caches, 'db'],
     client: { caches, database: 'db' },
     // A fill is the database read and cache `set` that follow a cache miss.
-    safety: [noStaleSet, oneFillAtATime, readsReturnWrittenVersions],
+    safety: [
+      noStaleSet,
+      oneFillAtATime,
+      readsReturnWrittenVersions,
+      databasesKeepTheirLog,
+      fillsAreFresh,
+      webServersKeepTheOrder,
+    ],
     liveness: [invalidationsArrive],
   }
 }

@@ -170,11 +170,13 @@ export function readersSeeTheLastWrite(within: Micros): Property {
 
 /** A read returns version 0 or a version that was written to its own key. */
 export const readsReturnWrittenVersions: Property = {
-  ...createMemoryProperty('reads return written versions', [webServer.kind], {
+  // A nested web server is shown only the nodes of the listed kinds.
+  ...createMemoryProperty('reads return written versions', [database.kind, webServer.kind], {
     memory: () => ({}),
     observer(nodes) {
       const databases = filterByKind(nodes, database)
       return (_memory, state, { id }) => {
+        if ('log' in (state as Database | WebServer)) return null
         const { lastRead } = state as WebServer
         if (lastRead === null || lastRead.version === 0) return null
         const { key, version } = lastRead
