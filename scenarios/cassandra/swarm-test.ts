@@ -5,6 +5,8 @@ import {
   chaos,
   cluster,
   crashes,
+  defineNode,
+  defineProgram,
   delayMessages,
   eventuallyAlways,
   isolate,
@@ -13,12 +15,15 @@ import {
   linearizable,
   ms,
   type NodeSpec,
+  part,
   partitions,
   percent,
+  type Random,
   racks,
   scenario,
   seconds,
   sometimes,
+  traceProperty,
   uniform,
   type Workload,
 } from 'lightcone'
@@ -38,7 +43,8 @@ import {
   quorumReadsSeeQuorumWrites,
 } from 'lightcone/cassandra'
 
-const healAt = ms(2_500)
+/** No write may arrive later than this. */
+const gcGrace = seconds(3)
 
 /** Levels at which every read overlaps every write. `LOCAL` and `EACH` need two sites. */
 const levels: Record<string, CassandraClientOptions> = {
@@ -55,6 +61,7 @@ const slowSteps: Record<string, readonly string[]> = {
   none: [],
   write: ['mutation', 'paxosPropose'],
   commit: ['mutation', 'readRepair', 'paxosCommit', 'stream'],
+  prepare: ['paxosPrepare', 'ring'],
   reply: ['mutated', 'readResponse', 'paxosAccepted', 'paxosPromise'],
 }
 
@@ -75,17 +82,119 @@ function createWorkload(keys: number, serial: boolean): Workload<CassandraInput>
   }
 }
 
+const allLevels = [
+  'ANY',
+  'ONE',
+  'TWO',
+  'THREE',
+  'QUORUM',
+  'ALL',
+  'LOCAL_ONE',
+  'LOCAL_QUORUM',
+  'EACH_QUORUM',
+] as const
+
+interface Statement {
+  readonly type: string
+  readonly [field: string]: unknown
+}
+
+/** Any statement at any level, on keys of two columns that the other clients do not use. */
+function drawStatement(
+  random: Random,
+  value: string,
+  serial: 'SERIAL' | 'LOCAL_SERIAL',
+): Statement {
+  const key = `row ${random.int(1, 3)}`
+  const consistency = random.pick(allLevels)
+  const set = { [random.pick(['a', 'b'])]: random.chance(1, 4) ? null : value }
+  return random.pick<Statement>([
+    { type: 'update', key, set, consistency },
+    { type: 'update', key, set, consistency },
+    { type: 'delete', key, consistency },
+    { type: 'select', key, consistency },
+    { type: 'update', key: 'serial row', set, if: { a: null }, serial, consistency },
+    { type: 'select', key: 'serial row', consistency: serial },
+  ])
+}
+
+interface App {
+  /** Statements of this incarnation that await a response. */
+  pendingCount: number
+}
+
+const driver = part('driver', cassandraClient, {
+  options: () => ({ servers: ['n1', 'n2', 'n3'], attempts: 2, timeout: ms(300) }),
+  answered(state: App) {
+    state.pendingCount--
+  },
+})
+
+/** Queues statements at a nested driver for two seconds. */
+const app = defineNode<App, never, { serial: 'SERIAL' | 'LOCAL_SERIAL' }, 'next'>('app', {
+  client: true,
+  initial: () => ({ pendingCount: 0 }),
+  parts: [driver],
+  boot: (_state, ctx) => ctx.after(ms(50), 'next'),
+  timeout: {
+    next(state, ctx) {
+      state.pendingCount++
+      driver.ask(state, ctx, drawStatement(ctx.random, `app ${ctx.now}`, ctx.options.serial))
+      if (ctx.now < seconds(2)) ctx.after([0, ms(300)], 'next')
+    },
+  },
+})
+
+/** Writes with datagrams, which the network may duplicate. The coordinator assigns timestamps. */
+const caller = defineProgram<object, Statement>('caller', {
+  client: true,
+  initial: () => ({}),
+  *run(_state, ctx) {
+    for (let number = 1; number <= 6; number++) {
+      yield* ctx.sleep(ms(200))
+      const write = { type: 'update', key: 'calls', set: { number }, consistency: 'ONE' } as const
+      yield* ctx.call('n2', write, ms(100))
+    }
+  },
+})
+
+/** For the time that a coordinator waits for its disk. */
+const slack = ms(50)
+
+type Row = CassandraNode['rows'][string]
+
+const writesAreSentInTime = traceProperty<
+  Map<unknown, number>,
+  never,
+  { type: string; key: string; row: Row }
+>('a call runs once, and no hint outlives the grace period', {
+  memory: () => new Map(),
+  onSend(timestamps, { at, from, message: { type, key, row } }) {
+    if (key !== 'calls' || (type !== 'mutation' && type !== 'hint')) return null
+    for (const { value, timestamp } of Object.values(row.cells)) {
+      if (at - timestamp > gcGrace + slack) return `${from} sends an expired hint`
+      if ((timestamps.get(value) ?? timestamp) !== timestamp) return `call ${value} runs twice`
+      timestamps.set(value, timestamp)
+    }
+    return true
+  },
+})
+
 /** Repairs and streaming leave each live value on `count` nodes, and no other value anywhere. */
 function checkReplicas(servers: readonly CassandraNode[], count: number): true | string {
   const values = new Map<string, unknown[]>()
-  for (const { rows } of servers)
-    for (const [key, { cells }] of Object.entries(rows)) {
-      const value = cells.value?.value ?? null
-      if (value !== null) values.set(key, [...(values.get(key) ?? []), value])
-    }
-  for (const [key, copies] of values)
+  for (const { rows, requests } of servers) {
+    if (Object.keys(requests).length > 0) return 'a request never ends'
+    for (const [key, { cells }] of Object.entries(rows))
+      for (const [column, { value }] of Object.entries(cells)) {
+        const name = `${column} of ${key}`
+        if (value !== null && key !== 'system.ring')
+          values.set(name, [...(values.get(name) ?? []), value])
+      }
+  }
+  for (const [name, copies] of values)
     if (copies.length !== count || new Set(copies).size > 1)
-      return `${key} has ${copies.join(', ')}`
+      return `${name} is ${copies.join(', ')}`
   return true
 }
 
@@ -122,8 +231,7 @@ export default scenario(
       gossipEvery: ms(150),
       phiThreshold: 3,
       hintedHandoff: parameters.hints,
-      // No write may arrive later than this, and late messages arrive by `healAt`.
-      gcGrace: seconds(3),
+      gcGrace,
       onlyPurgeRepairedTombstones: true,
     }
     const size = hasSites ? 6 : parameters.size
@@ -173,12 +281,14 @@ export default scenario(
         diskMs: [0, 0, 0, 2],
         lossPercent: [0, 2, 10],
         nemesis: ['chaos', 'chaos', 'partitions', 'crashes', 'late messages', 'outage'],
-        slowStep: ['none', 'none', 'write', 'commit', 'commit', 'reply'],
+        slowStep: ['none', 'none', 'write', 'commit', 'commit', 'prepare', 'reply'],
       },
       nodes: {
         ...store.nodes,
         ...(joins && { joiner: later(cassandra({ ...options, bootstrap: true })) }),
         ...clients,
+        app: app({ serial: hasSites ? 'LOCAL_SERIAL' : 'SERIAL' }),
+        caller: caller(),
         // It reads the keys only after the repairs, and after tombstones have been purged.
         auditor: cassandraClient({
           ...clientOptions,
@@ -239,10 +349,11 @@ export default scenario(
         ),
         lateMessages({ every: ms(nemesis === 'late messages' ? 20 : 100), by: [ms(20), ms(600)] }),
         ...(parameters.clientCrashes
-          ? [crashes({ nodes: ['c1'], every: seconds(1), downFor: [ms(10), ms(200)] })]
+          ? [crashes({ nodes: ['c1', 'app'], every: seconds(1), downFor: [ms(10), ms(200)] })]
           : []),
       ],
-      healAt,
+      // An outage lasts until its first hints have expired.
+      healAt: nemesis === 'outage' ? ms(3_800) : ms(2_500),
       until: seconds(9),
       holds: [
         ...store.safety,
@@ -252,11 +363,21 @@ export default scenario(
         ...(isAtomic ? [monotonicQuorumReads, linearizable(casRegisterModel())] : []),
         ...(serial ? [missedWritesNeverAppear] : []),
         everyCassandraOperationReturns(),
+        writesAreSentInTime,
+        eventuallyAlways(
+          'every statement gets one response',
+          app,
+          ([state]) => state!.pendingCount === 0,
+        ),
         eventuallyAlways('replicas converge', cassandra, (states) =>
           checkReplicas(states, replication + west.length),
         ),
       ],
-      reaches: [sometimes('a read repairs a replica')],
+      reaches: [
+        sometimes('a read repairs a replica'),
+        sometimes('a node is taken to be down'),
+        sometimes('a tombstone goes'),
+      ],
     }
   },
 )

@@ -61,7 +61,7 @@ export const cassandraBugs = {
       'While a node joins, each coordinator picks replicas from its own version of the ring.',
     violates: 'linearizability',
     // `mayGoOn`: whether a ring change may take its next step.
-    rules: { isSameRing: () => true, mayGoOn: () => true },
+    rules: { isSameRing: () => true, mayGoOn: () => true, readsPendingReplicas: () => false },
   },
   'repeats-a-compare-and-set': {
     id: 'CA10',

@@ -3,12 +3,16 @@ import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { cassandra } from './cassandra.ts'
+import { responsesHaveQuorums } from './invariants/coordinators.ts'
+import { transactionsFollowPaxos } from './invariants/paxos.ts'
+import { replicasKeepTheirRows, replicasStoreWhatTheyAcknowledge } from './invariants/replicas.ts'
+import { ringChangesAreOrdered } from './invariants/ring-changes.ts'
 import {
   acceptorsKeepPromises,
   hintsAreDelivered,
   ringChangesEnd,
   ringsAgree,
-} from './invariants.ts'
+} from './invariants/states.ts'
 import { type CassandraOptions, cassandraShape } from './options.ts'
 import { newerWritesStay } from './properties.ts'
 import type { CassandraNode } from './state.ts'
@@ -43,7 +47,16 @@ export function cassandraCluster<const Count extends number = 3>(
     nodes,
     servers,
     client: { servers },
-    safety: [newerWritesStay, ringsAgree, acceptorsKeepPromises],
+    safety: [
+      newerWritesStay,
+      ringsAgree,
+      acceptorsKeepPromises,
+      replicasKeepTheirRows,
+      replicasStoreWhatTheyAcknowledge,
+      responsesHaveQuorums,
+      transactionsFollowPaxos,
+      ringChangesAreOrdered,
+    ],
     liveness: [ringChangesEnd, hintsAreDelivered],
   }
 }

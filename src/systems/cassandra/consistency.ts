@@ -23,6 +23,9 @@ export const consistencies = [
  */
 export type Consistency = (typeof consistencies)[number]
 
+export const readsOneReplica = (consistency: Consistency): boolean =>
+  consistency === 'ANY' || consistency === 'ONE' || consistency === 'LOCAL_ONE'
+
 /** `count` responses are required from `site`, or from any site if it is `null`. */
 export interface AckRequirement {
   readonly site: string | null
@@ -33,8 +36,8 @@ const majority = (replicas: number) => Math.floor(replicas / 2) + 1
 
 /**
  * Returns the responses that a consistency level requires, given each site's replication factor and
- * the coordinator's `site`. Each pending replica (one that gets writes but no reads during a join
- * or leave) adds one, so that a write is visible under both the old and the new ring.
+ * the coordinator's `site`. Each pending replica (one that gains or loses the key in a join or
+ * leave) adds one, so that a write is visible under both the old and the new ring.
  */
 export function requiredAcks(
   consistency: Consistency,

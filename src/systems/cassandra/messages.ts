@@ -166,6 +166,8 @@ export type CassandraMessage =
       readonly request: string
       readonly ballot: Ballot
       readonly promised: Ballot
+      /** It rejects a late prepare, and may have accepted a write with that ballot before. */
+      readonly mayHaveAccepted?: true
     }
   // Repair, by Merkle trees.
   /** Asks for the Merkle tree of the sender's primary range. `repair` is the repair's id. */

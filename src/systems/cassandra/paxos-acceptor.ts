@@ -24,6 +24,18 @@ function mayPromise({ promised }: PaxosRegisters, ballot: Ballot): boolean {
   )
 }
 
+/** How many ballots of accepted writes a replica remembers per key. */
+const ACCEPTED_BALLOTS_MAX = 8
+
+const getAcceptedBallots = ({ acceptedBallots = {} }: CassandraNode, key: string) =>
+  getField(acceptedBallots, key) ?? []
+
+const includesBallot = (ballots: readonly Ballot[], ballot: Ballot) =>
+  ballots.some((other) => compareBallots(other, ballot) === 0)
+
+const mayBeForgotten = (recent: readonly Ballot[], ballot: Ballot) =>
+  recent.length === ACCEPTED_BALLOTS_MAX && compareBallots(ballot, recent[0]!) < 0
+
 /** Promises to accept no lower ballot, and replies with the key's Paxos state and row. */
 export function handlePrepare(
   state: CassandraNode,
@@ -34,7 +46,15 @@ export function handlePrepare(
   if (!checkRingEpoch(state, epoch, ctx)) return
   const registers = getField(state.paxos, key) ?? emptyRegisters
   if (!mayPromise(registers, ballot)) {
-    ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
+    const rejection = {
+      type: 'paxosRejected',
+      request,
+      ballot,
+      promised: registers.promised!,
+    } as const
+    const recent = getAcceptedBallots(state, key)
+    const mayHaveAccepted = includesBallot(recent, ballot) || mayBeForgotten(recent, ballot)
+    ctx.reply(mayHaveAccepted ? { ...rejection, mayHaveAccepted } : rejection)
     return
   }
   const { accepted, committed } = registers
@@ -49,9 +69,6 @@ export function handlePrepare(
   })
 }
 
-/** How many ballots of accepted writes a replica remembers per key. */
-const ACCEPTED_BALLOTS_MAX = 8
-
 /**
  * Accepts a proposal unless a higher ballot is promised. A coordinator whose write every replica
  * rejects runs the statement again, so a rejection must prove that the replica never accepted the
@@ -63,8 +80,8 @@ export function handlePropose(state: CassandraNode, message: ProposalRequest, ct
   if (!checkRingEpoch(state, epoch, ctx)) return
   const { ballot } = proposal
   const registers = getField(state.paxos, key) ?? emptyRegisters
-  const recent = getField(state.acceptedBallots ?? {}, key) ?? []
-  const isDuplicate = recent.some((other) => compareBallots(other, ballot) === 0)
+  const recent = getAcceptedBallots(state, key)
+  const isDuplicate = includesBallot(recent, ballot)
   if (mayPromise(registers, ballot)) {
     const { committed } = registers
     setField(state.paxos, key, { promised: ballot, accepted: proposal, committed })
@@ -75,11 +92,7 @@ export function handlePropose(state: CassandraNode, message: ProposalRequest, ct
         [...recent, ballot].slice(-ACCEPTED_BALLOTS_MAX),
       )
   } else if (!isDuplicate) {
-    const mayBeForgotten =
-      proposal.row !== null &&
-      recent.length === ACCEPTED_BALLOTS_MAX &&
-      compareBallots(ballot, recent[0]!) < 0
-    if (!mayBeForgotten)
+    if (proposal.row === null || !mayBeForgotten(recent, ballot))
       ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
     return
   }

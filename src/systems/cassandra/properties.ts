@@ -234,21 +234,26 @@ interface WriteTimes {
    * of their key, column and value (`write`).
    */
   readonly held: Record<string, { timestamp: Micros; writtenAt: Micros; write: string }>
+  /** Each replica's rows at its last check. Rows are immutable, so the same one is skipped. */
+  readonly checked: Record<string, CassandraNode['rows']>
 }
 
 /** No replica overwrites a newer write with an older one, even if that has a new timestamp. */
 export const newerWritesStay: Property = alwaysWithMemory(
   'a newer write stays',
   cassandra,
-  (): WriteTimes => ({ issued: {}, first: {}, held: {} }),
-  ({ issued, first, held }, { rows, requests }, { id }) => {
+  (): WriteTimes => ({ issued: {}, first: {}, held: {}, checked: {} }),
+  ({ issued, first, held, checked }, { rows, requests }, { id }) => {
     for (const request of Object.values(requests)) {
       if (request.type === 'read') continue
       const row = request.type === 'write' ? request.row : request.proposal?.row
       for (const { timestamp } of Object.values(row?.cells ?? {})) issued[timestamp] = true
     }
-    for (const [key, { cells }] of Object.entries(rows))
-      for (const [column, { value, timestamp }] of Object.entries(cells)) {
+    const unchanged = checked[id] ?? {}
+    const changedKeys = Object.keys(rows).filter((key) => rows[key] !== unchanged[key])
+    if (changedKeys.length > 0) checked[id] = { ...rows }
+    for (const key of changedKeys)
+      for (const [column, { value, timestamp }] of Object.entries(rows[key]!.cells)) {
         const cellId = `${id} ${key.length} ${key} ${column}`
         const before = held[cellId]
         if (value === null || before?.timestamp === timestamp) continue

@@ -1,5 +1,11 @@
 import type { NodeId } from '../../node/context.ts'
-import { type AckRequirement, type Consistency, isMet, requiredAcks } from './consistency.ts'
+import {
+  type AckRequirement,
+  type Consistency,
+  isMet,
+  readsOneReplica,
+  requiredAcks,
+} from './consistency.ts'
 import type { Messages } from './messages.ts'
 import type { LocateNode } from './ring.ts'
 import { digestRow, emptyRow, liveColumns, mergeRows, type Row } from './rows.ts'
@@ -52,8 +58,15 @@ export function sendRead(
   const { key, consistency } = readRequest
   const locate = createNodeLocator(ctx)
   const placement = getLayout(state.ring!, ctx)
-  const up = findLiveReplicas(state, key, ctx)
-  readRequest.needs = requiredAcks(consistency, placement.factors, locate(ctx.self).site)
+  const up = findLiveReplicas(state, readRequest, ctx)
+  const pending = listPendingReplicas(state, readRequest, ctx)
+  readRequest.needs = requiredAcks(
+    consistency,
+    placement.factors,
+    locate(ctx.self).site,
+    pending,
+    locate,
+  )
   readRequest.responses = {}
   if (readRequest.repaired !== null)
     readRequest.abandonedRepairs = (readRequest.abandonedRepairs ?? 0) + 1
@@ -71,11 +84,26 @@ export function sendRead(
   ctx.after(ctx.options.speculativeRetry, 'speculate', requestId)
 }
 
-/** The replicas that serve reads of the key (`natural`) and are not marked down. */
-function findLiveReplicas(state: CassandraNode, key: string, ctx: Ctx): NodeId[] {
-  return getLayout(state.ring!, ctx)
-    .replicasOf(key)
-    .natural.filter((node) => isUp(state, node))
+/**
+ * The pending replicas of a join or leave that take part in a read. A read of several replicas
+ * includes them as a write does, so that its result is on enough replicas of both rings. Otherwise
+ * it could return an unfinished write that a later read under the other ring misses.
+ */
+function listPendingReplicas(
+  state: CassandraNode,
+  { key, consistency }: ReadRequest,
+  ctx: Ctx,
+): readonly NodeId[] {
+  if (readsOneReplica(consistency) || !ctx.options.rules.readsPendingReplicas()) return []
+  return getLayout(state.ring!, ctx).replicasOf(key).pending
+}
+
+/** The replicas that serve the read and are not marked down. */
+function findLiveReplicas(state: CassandraNode, readRequest: ReadRequest, ctx: Ctx): NodeId[] {
+  const { natural } = getLayout(state.ring!, ctx).replicasOf(readRequest.key)
+  return [...natural, ...listPendingReplicas(state, readRequest, ctx)].filter((node) =>
+    isUp(state, node),
+  )
 }
 
 function sortByProximity(
@@ -189,7 +217,7 @@ export function retrySpeculatively(state: CassandraNode, ctx: Ctx, requestId: st
   if (readRequest?.type !== 'read') return
   const { key, repaired, responses } = readRequest
   const { epoch } = state.ring!
-  for (const node of findLiveReplicas(state, key, ctx)) {
+  for (const node of findLiveReplicas(state, readRequest, ctx)) {
     if (!readRequest.sentTo.includes(node)) readRequest.sentTo.push(node)
     if (repaired === null) {
       if ((responses[node]?.row ?? null) === null)

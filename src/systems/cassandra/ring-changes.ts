@@ -35,13 +35,15 @@ export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
     if (!requestOutstandingAcks(state, ring, ctx)) proposeRing(state, computeNextRing(ring), ctx)
   } else {
     const type = getDesiredChange(state, ring, ctx)
-    if (type === null) {
+    // The operator may switch this node off once it is done, so a member must have the last ring.
+    if (state.hasLeft && moving.commands.length > 0 && moving.knownTo.length === 0)
+      ctx.broadcast({ type: 'ring', ring }, ring.members)
+    else if (type === null) {
       for (const { caller, command } of moving.commands)
         respond(caller, { type: 'done', command }, ctx)
       moving.commands = []
       return
-    }
-    if (ring.moving === null)
+    } else if (ring.moving === null)
       proposeRing(
         state,
         { ...ring, epoch: ring.epoch + 1, moving: { node: ctx.self, type, reads: 'old' } },
@@ -138,7 +140,11 @@ export function handleRingKnown(
   { epoch }: Messages['ringKnown'],
   ctx: Ctx,
 ): void {
-  recordAck(state, 'knownTo', epoch, ctx)
+  if (!state.hasLeft) recordAck(state, 'knownTo', epoch, ctx)
+  else if (epoch >= state.ring!.epoch && state.moving.knownTo.length === 0) {
+    state.moving.knownTo.push(ctx.from)
+    advanceRingChange(state, ctx)
+  }
 }
 
 export function handleStreamAck(

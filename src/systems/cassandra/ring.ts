@@ -50,8 +50,8 @@ export interface NodeLocation {
 export type LocateNode = (node: NodeId) => NodeLocation
 
 /**
- * The replicas of a key. The first natural replica is the primary. Pending replicas receive writes
- * but serve no reads.
+ * The replicas of a key. The first natural replica is the primary. Pending replicas are those of
+ * the other ring during a join or leave; they serve a read only together with natural ones.
  */
 export interface Replicas {
   readonly natural: readonly NodeId[]
@@ -161,11 +161,15 @@ export class ReplicaLayout {
   /** The placement before and after the join or leave; the same if there is none. */
   readonly old: Topology
   readonly next: Topology
-  private readonly ring: Ring
+  /** The site of each member, and of a node that is joining. */
+  readonly sites: ReadonlyMap<NodeId, string>
+  readonly ring: Ring
   private readonly replicaCache = new Map<string, Replicas>()
 
   constructor(ring: Ring, locate: LocateNode, settings: RingSettings) {
     this.ring = ring
+    const nodes = [...ring.members, ...membersAfterMove(ring)]
+    this.sites = new Map(nodes.map((node) => [node, locate(node).site]))
     this.old = getTopology(ring.members, locate, settings)
     this.next =
       ring.moving === null ? this.old : getTopology(membersAfterMove(ring), locate, settings)

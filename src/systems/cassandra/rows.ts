@@ -42,7 +42,7 @@ export function createUpdate(columns: Columns, timestamp: Micros, now: Micros): 
 /** Merges two rows cell by cell. Returns `row` itself if `other` adds nothing. */
 export function mergeRows(row: Row, other: Row): Row {
   const deletion =
-    (other.deletion?.timestamp ?? -1) > (row.deletion?.timestamp ?? -1)
+    (other.deletion?.timestamp ?? -Infinity) > (row.deletion?.timestamp ?? -Infinity)
       ? other.deletion
       : row.deletion
   const cells: Record<string, Cell> = {}

@@ -17,6 +17,8 @@ export const rules = {
   isSameRing: (own: number, epoch: number): boolean => own === epoch,
   /** A join or leave proceeds only when all members know its previous step. */
   mayGoOn: (unawareMemberCount: number): boolean => unawareMemberCount === 0,
+  /** During a join or leave, a read of several replicas includes the pending ones. */
+  readsPendingReplicas: (): boolean => true,
   /** With `onlyPurgeRepairedTombstones` a tombstone stays until all replicas have it. */
   mayPurge: (isRepaired: boolean): boolean => isRepaired,
   /** A read returns only after read repair has put the result on enough replicas. */

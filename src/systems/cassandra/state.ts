@@ -210,6 +210,10 @@ export function getLayout(ring: Ring, ctx: Ctx): ReplicaLayout {
   return layout
 }
 
+/** For properties, which cannot locate nodes: a ring's placement, if a node has needed it. */
+export const findLayout = (ring: Ring | null): ReplicaLayout | undefined =>
+  ring === null ? undefined : layouts.get(ring)
+
 export function createNodeLocator(ctx: Ctx): LocateNode {
   return (node) => {
     const { site, rack } = ctx.locate(node)

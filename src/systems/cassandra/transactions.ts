@@ -77,7 +77,7 @@ function prepare(
   // The keepers are the fixed replicas of the system key that stores the ring.
   const { keepers } = state.ring!
   const placement = getLayout(state.ring!, ctx)
-  // Pending replicas get writes but no reads during a join or leave. They vote too.
+  // The pending replicas of a join or leave vote too.
   const { natural, pending } = isSystemKey(key)
     ? { natural: keepers, pending: [] }
     : placement.replicasOf(key)
@@ -288,6 +288,8 @@ export function handleRejected(
   if (transaction === null) return
   const { refusedBy, sentTo } = transaction
   if (mayTakeEffect(transaction)) {
+    // The proposal can overtake its prepare, whose rejection then says nothing about the write.
+    if (message.mayHaveAccepted) return
     if (!refusedBy.includes(ctx.from)) refusedBy.push(ctx.from)
     if (refusedBy.length < sentTo.length) {
       timeOutIfIndeterminate(state, request, transaction, ctx)

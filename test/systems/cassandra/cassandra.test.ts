@@ -14,6 +14,7 @@ import {
   casRegisterModel,
   casWorkload,
   cluster,
+  constant,
   crash,
   defineNode,
   defineProgram,
@@ -23,11 +24,14 @@ import {
   linearizable,
   ms,
   pause,
+  type Scenario,
+  Simulation,
   scenario,
   seconds,
   simulate,
   wipe,
 } from '../../../src/index.ts'
+import { hashRing } from '../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
 
 type Message = { readonly type: string; readonly [field: string]: unknown }
 type Parts = Partial<Parameters<typeof scenario>[0] & object>
@@ -49,8 +53,8 @@ function runScript(steps: readonly (Message | number)[], { nodes, ...parts }: Pa
     until: seconds(8),
     ...parts,
   })
-  const { violations } = simulate(script, { seed: 1 })
-  return { replies, violations }
+  const { violations, history } = simulate(script, { seed: 1 })
+  return { replies, violations, history }
 }
 
 /** A node that sends one message to `n1` at a given time. */
@@ -60,6 +64,16 @@ const sender = (time: number, message: Message) =>
     boot: (_state, ctx) => ctx.after(time, 'send'),
     timeout: { send: (_state, ctx) => ctx.send('n1', message) },
   })()
+
+/** A key from whose token the nodes follow in this order; the first three are its replicas. */
+function findKey(order: readonly string[]): string {
+  const ring = hashRing(
+    order.map((id) => ({ id })),
+    { virtualNodes: 16 },
+  )
+  const keys = Array.from({ length: 1_000 }, (_, index) => `k${index}`)
+  return keys.find((key) => `${ring.place(key, order.length)}` === `${order}`)!
+}
 
 const consistency = 'QUORUM'
 const write = { type: 'update', key: 'k', set: { value: 1 }, consistency }
@@ -121,6 +135,70 @@ describe('a coordinator', () => {
       holds: [linearizable(casRegisterModel())],
     })
     expect(simulate(joining, { seed: 238 }).violations).toEqual([])
+  })
+
+  it('does not take the rejection of a late prepare for that of its proposal', () => {
+    const where = ({ ballot, proposal }: Message) =>
+      JSON.stringify(ballot ?? proposal).includes('"n1.1"')
+    const late = (type: string, to: string[], by: number) =>
+      at(0, delayMessages({ type, to, where, by: ms(by), count: 1 }))
+    const { nodes } = cassandraCluster({ servers: 4 })
+    const key = findKey(['n2', 'n3', 'n4', 'n1'])
+    const { replies } = runScript([{ ...write, key, if: { value: null } }], {
+      nodes: {
+        ...nodes,
+        // Its serial read finishes the write that only n3 has accepted.
+        reader: cassandraClient({
+          servers: ['n3'],
+          serial: true,
+          operations: 1,
+          thinkTime: [ms(50), ms(50)],
+          workload: { name: 'read', next: () => ({ f: 'read', key }), isRead: () => true },
+        }),
+      },
+      network: { latency: constant(ms(1)) },
+      faults: [
+        late('paxosPrepare', ['n3'], 100),
+        late('paxosPropose', ['n2', 'n4'], 200),
+        late('paxosAccepted', ['n1'], 1_000),
+      ],
+    })
+    expect(replies).toEqual([{ type: 'timedOut' }])
+  })
+
+  it('leaves what a quorum read returns during a join on a quorum of the new replicas', () => {
+    // The joiner takes the key from n1. The first read asks n1 and n2, the second n3 and the joiner.
+    const key = findKey(['joiner', 'n2', 'n3', 'n1'])
+    const options = { hintedHandoff: false }
+    const reader = cassandraClient({
+      servers: ['n3'],
+      operations: 1,
+      thinkTime: [seconds(3), seconds(3)],
+      workload: {
+        name: 'reads',
+        next: () => ({ f: 'read', key }),
+        isRead: () => true,
+      },
+    })
+    const { replies, history } = runScript(
+      [ms(500), { ...write, key, consistency: 'ONE' }, { type: 'select', key, consistency }],
+      {
+        nodes: {
+          ...cassandraCluster(options).nodes,
+          joiner: later(cassandra({ ...options, bootstrap: true })),
+          reader,
+        },
+        network: { latency: constant(ms(1)) },
+        faults: [
+          at(1, addNode('joiner')),
+          // The write comes after n1 and n2 have streamed, and reaches only them.
+          at(0, delayMessages({ type: 'stream', from: ['n3'], by: seconds(1) })),
+          at(0, delayMessages({ type: 'mutation', to: ['n3', 'joiner'], by: seconds(9) })),
+        ],
+      },
+    )
+    expect(replies[1]).toEqual({ type: 'selected', columns: { value: 1 } })
+    expect(history[0]!.output).toBe(1)
   })
 
   it.each([
@@ -200,6 +278,21 @@ it('a repair of a single node ends', () => {
     nodes: { n2: sender(1, { type: 'echo' }), n3: sender(1, { type: 'echo' }) },
   })
   expect(replies).toEqual([{ type: 'done', command: 1 }])
+})
+
+it('a node can be switched off as soon as it reports that it has left', () => {
+  const { nodes, liveness } = cassandraCluster({ servers: 4 })
+  const operator = nodetool({ commands: [{ after: 0, node: 'n4', command: 'decommission' }] })
+  const leaving = scenario({
+    title: 'A node leaves',
+    nodes: { ...nodes, operator },
+    faults: [{ when: (states) => states.operator.done.length > 0, fault: crash('n4') }],
+    until: seconds(8),
+    holds: liveness,
+  })
+  const simulation = new Simulation(leaving, { seed: 1 })
+  expect(simulation.run().violations).toEqual([])
+  expect(simulation.states.n1.ring?.members).toEqual(['n1', 'n2', 'n3'])
 })
 
 describe('a client', () => {
@@ -291,6 +384,7 @@ describe('the properties', () => {
   it.each([
     ['rings agree', { leave }, at(seconds(4), wipe('n2', { lasts: 1 }))],
     ['acceptors keep their promises', { serial }, at(seconds(4), wipe('n2', { lasts: 1 }))],
+    ['replicas keep their rows and hints', { serial }, at(seconds(4), wipe('n2', { lasts: 1 }))],
     ['ring changes end', { leave }, at(0, isolate('n2'))],
     ['nodes are seen up and get their hints', { serial }, at(0, isolate('n2'))],
   ])("include '%s', which can fail", (name, clients, fault) => {
@@ -304,4 +398,20 @@ describe('the properties', () => {
     })
     expect(simulate(broken, { seed: 1 }).violations).toMatchObject([{ property: name }])
   })
+})
+
+it.each([
+  ['replicas store what they acknowledge', 'delivers-hints-as-new-writes'],
+  ['replicas store what they acknowledge', 'coordinators-use-their-own-ring'],
+  ['ring changes take their steps in order', 'coordinators-use-their-own-ring'],
+  ['responses meet their consistency level', 'counts-hints'],
+  ['responses meet their consistency level', 'repairs-behind-the-answer'],
+  ['transactions follow Paxos', 'overlooks-accepted-proposals'],
+])("'%s' detects the bug %s", { tags: 'long' }, async (name, bug) => {
+  const url = new URL(`../../../scenarios/cassandra/bugs/${bug}.ts`, import.meta.url)
+  const module: { default: Scenario } = await import(/* @vite-ignore */ url.href)
+  const holds = cassandraCluster().safety.filter((property) => property.name === name)
+  const world = { ...module.default, holds, violates: [] }
+  const fails = (seed: number) => simulate(world, { seed }).violations[0]?.property === name
+  expect([1, 2, 3, 4, 5, 6, 7, 8, 9, 10].some(fails)).toBe(true)
 })

@@ -1,15 +1,15 @@
 // Properties of the servers alone. They hold whatever consistency levels the clients use.
 
-import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
-import { createEndOfRunProperty } from '../../checkers/end-of-run.ts'
-import { type Answer, filterByKind, type Property } from '../../checkers/property.ts'
-import { equal } from '../../data/equal.ts'
-import { formatValue } from '../../data/format.ts'
-import { compareBallots } from '../../protocols/paxos/ballot.ts'
-import { cassandra } from './cassandra.ts'
-import type { PaxosRegisters } from './messages.ts'
-import type { Ring } from './ring.ts'
-import type { CassandraNode } from './state.ts'
+import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
+import { createEndOfRunProperty } from '../../../checkers/end-of-run.ts'
+import { type Answer, filterByKind, type Property } from '../../../checkers/property.ts'
+import { equal } from '../../../data/equal.ts'
+import { formatValue } from '../../../data/format.ts'
+import { compareBallots } from '../../../protocols/paxos/ballot.ts'
+import { cassandra } from '../cassandra.ts'
+import type { PaxosRegisters } from '../messages.ts'
+import type { Ring } from '../ring.ts'
+import type { CassandraNode } from '../state.ts'
 
 /**
  * All nodes that know an epoch have the same ring for it, and no node returns to an earlier one.
