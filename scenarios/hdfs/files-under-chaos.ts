@@ -4,12 +4,10 @@ import {
   hdfsCluster,
   hdfsLiveness,
   hdfsReads,
-  hdfsSafety,
   hdfsUser,
-  singleWriter,
 } from 'lightcone/hdfs'
 
-const { nodes, machines, client } = hdfsCluster({
+const { nodes, machines, client, safety } = hdfsCluster({
   racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'], r3: ['d5'] },
   standby: true,
   heartbeat: ms(500),
@@ -32,7 +30,7 @@ export default scenario({
   faults: [chaos({ every: seconds(1), lastFor: [ms(100), seconds(8)] })],
   healAt: seconds(14),
   until: seconds(45),
-  holds: [...hdfsSafety, singleWriter, ...hdfsReads, ...hdfsLiveness, everyRequestIsAnswered],
+  holds: [...safety, ...hdfsReads, ...hdfsLiveness, everyRequestIsAnswered],
   reaches: [
     sometimes('a Standby takes over'),
     sometimes('a pipeline breaks'),

@@ -2,14 +2,13 @@ import {
   at,
   chaos,
   cluster,
+  crash,
   crashes,
   diskFaults,
-  type History,
   lateMessages,
   megabytes,
   ms,
   type NodeSpec,
-  type Property,
   partitions,
   pauses,
   percent,
@@ -21,16 +20,20 @@ import {
 } from 'lightcone'
 import {
   everyRequestIsAnswered,
-  type HdfsAnswer,
   type HdfsOptions,
-  type HdfsRequest,
+  type HdfsStep,
   hdfsCluster,
   hdfsReads,
   hdfsUser,
 } from 'lightcone/hdfs'
+import {
+  archive,
+  nothingIsLeftBehind,
+  nothingIsRecovered,
+  unsharedFilesAreIntact,
+} from './swarm-properties.ts'
 
 const healAt = seconds(10)
-const archive = ['a', 'b', 'c', 'd']
 
 const layouts: Record<string, HdfsOptions['racks']> = {
   'one rack': { r1: ['d1', 'd2', 'd3', 'd4'] },
@@ -38,35 +41,32 @@ const layouts: Record<string, HdfsOptions['racks']> = {
   'three racks': { r1: ['d1', 'd2'], r2: ['d3', 'd4'], r3: ['d5'] },
 }
 
-/**
- * Each user puts, renames and deletes files of its own, so no such call may be refused as if it had
- * run twice or its predecessor had been lost. Reads of the archive return its records.
- */
-function checkOwnFiles(history: History<HdfsRequest, HdfsAnswer>): string | null {
-  const existing = new Set<string>()
-  for (const { process, input, output } of history) {
-    if (!('path' in input) || input.path.startsWith('/logs') || output === undefined) continue
-    const { type, path } = input
-    const why = output.type === 'refused' ? output.why : null
-    if (why === 'exists' || (why === 'notFound' && (existing.has(path) || path === '/archive')))
-      return `the ${type} of ${path} by ${process} is refused with '${why}'`
-    if (output.type === 'records' && `${output.records}` !== `${archive}`)
-      return `${process} reads ${output.records} from ${path}`
-    if (why === null && type === 'put') existing.add(path)
-    if (why === null && type === 'rename') existing.add(input.to)
-  }
-  return null
-}
+const journal = '/logs/own'
 
-const ownFilesAreIntact: Property = {
-  name: 'unshared files are intact',
-  type: 'history',
-  kinds: [],
-  monitor: () => ({
-    ended: ({ history }) => checkOwnFiles(history as History<HdfsRequest, HdfsAnswer>),
-    exercised: () => 1,
-  }),
-}
+/** Uses the requests that `operations` does not generate, and reads right after each flush. */
+const ownerScript: HdfsStep[] = [
+  { type: 'create', path: journal },
+  ...[0, 1, 2].flatMap((round): HdfsStep[] => [
+    { type: 'write', path: journal, records: [`x${round}`, `y${round}`], bytes: megabytes(2) },
+    { type: 'hflush', path: journal },
+    { type: 'read', path: journal },
+    // The second pause is longer than the hard limit, so the lease must be renewed.
+    round === 1 ? seconds(5) : ms(300),
+  ]),
+  { type: 'close', path: journal },
+  { type: 'put', path: '/own/a', records: [1, 2, 3], bytes: megabytes(3) },
+  { type: 'put', path: '/own/a', records: [4], bytes: megabytes(1), overwrite: true },
+  { type: 'rename', path: '/own/a', to: '/own/b' },
+  { type: 'read', path: '/own/b' },
+  { type: 'delete', path: '/own/b' },
+  { type: 'read', path: '/own/b' },
+]
+
+/** Keeps replicas being copied and deleted while the faults last. */
+const adminScript = [2, 3, 2, 3, 2, 3].flatMap((replication): HdfsStep[] => [
+  ms(1_200),
+  { type: 'setReplication', path: '/archive', replication },
+])
 
 export default scenario(
   {
@@ -84,6 +84,7 @@ export default scenario(
     nemesis: 'chaos',
   },
   ({ bug, standby, layout, packetsPerBlock, users, nemesis, lossPercent, ...parameters }) => {
+    const isCalm = nemesis === 'none'
     const damagesDisk = nemesis === 'wipe' || nemesis === 'bit rot'
     const hdfs = hdfsCluster({
       ...(bug !== '' && { bug: bug as NonNullable<HdfsOptions['bug']> }),
@@ -98,7 +99,7 @@ export default scenario(
       recheck: ms(100),
       timeout: seconds(2),
       softLimit: seconds(2),
-      hardLimit: seconds(4),
+      hardLimit: seconds(nemesis === 'lost writers' ? 6 : 4),
       safeModeExtension: ms(500),
       copyTimeout: seconds(3),
       failoverAfter: seconds(1),
@@ -109,12 +110,16 @@ export default scenario(
     const dataNodes = hdfs.servers.filter((node) => node.startsWith('d'))
     const masters = hdfs.servers.filter((node) => !dataNodes.includes(node))
     const nameNodes = hdfs.client.nameNodes
-    const workers = cluster(users, hdfsUser({ hdfs: hdfs.client, operations: 5 }), 'u')
-    const reads = ['/logs/a', '/logs/b', '/archive'].map(
+    const workers = {
+      ...cluster(users, hdfsUser({ hdfs: hdfs.client, operations: 4 }), 'u'),
+      owner: hdfsUser({ hdfs: hdfs.client, script: ownerScript }),
+    }
+    const reads = ['/logs/a', '/logs/b', journal, '/archive'].map(
       (path) => ({ type: 'read', path }) as const,
     )
     const downFor = [ms(100), seconds(7)] as const
     const faultsByNemesis = {
+      none: [],
       chaos: [
         chaos({ atMost: 3, every: ms(300), lastFor: downFor, include: ['clockDrift'] }),
         partitions({ every: seconds(1), lastFor: [ms(100), seconds(2)] }),
@@ -133,6 +138,33 @@ export default scenario(
           lastFor: [seconds(1), seconds(5)],
         }),
       ],
+      // Short restarts and isolations of the masters force one recovery of the journal after another.
+      journals: [
+        crashes({ nodes: masters, atMost: 3, every: ms(500), downFor: [ms(5), ms(700)] }),
+        partitions({ nodes: masters.concat('d1'), every: ms(400), lastFor: [ms(300), seconds(2)] }),
+      ],
+      // Writers stall past the lease limits, and return while their blocks are being recovered.
+      'stalled writers': [
+        pauses({
+          nodes: Object.keys(workers),
+          atMost: 2,
+          every: ms(700),
+          lastFor: [seconds(2), seconds(6)],
+        }),
+        chaos({ nodes: dataNodes, atMost: 2, every: ms(700), lastFor: downFor }),
+      ],
+      // Writers die together with a DataNode, which is still down when their leases expire.
+      'lost writers': [
+        ...Object.keys(workers).map((node) => at(seconds(1), crash(node, { lasts: ms(100) }))),
+        at(seconds(1), crash('d4')),
+      ],
+      // A NameNode restarts while most DataNodes are down.
+      outage: [
+        ...nameNodes.map((node) => at(seconds(3), crash(node, { lasts: ms(500) }))),
+        ...dataNodes.map((node, index) =>
+          at(seconds(3), crash(node, { lasts: seconds(1 + index) })),
+        ),
+      ],
       racks: [chaos({ nodes: dataNodes, by: 'rack', every: seconds(1), lastFor: downFor })],
       // A pipeline may shrink to one node, so disks are damaged only while no other DataNode fails.
       wipe: [at(seconds(4), wipe('d2', { lasts: seconds(1) }))],
@@ -142,32 +174,33 @@ export default scenario(
     }
     return {
       title:
-        'HDFS keeps its guarantees for random layouts and loads, while nodes, racks and disks fail',
+        'HDFS keeps its guarantees for random layouts and loads while nodes, racks or one disk fail',
       swarm: {
-        standby: [true, false],
+        standby: [true, true, false],
         layout: Object.keys(layouts),
         replication: [2, 3, 3],
         packetsPerBlock: [2, 4, 16],
         checkpointEdits: [10, 1_000],
         decommission: [false, false, true],
-        users: [2, 3],
+        users: [2, 2, 3],
         slowDisks: [true, false],
         lossPercent: [0, 2],
         nemesis: [
           ...Object.keys(faultsByNemesis),
           'chaos',
           'chaos',
-          'chaos',
-          'chaos',
           'pipelines',
           'pipelines',
+          'stalled writers',
           'failovers',
-          'failovers',
+          'journals',
+          'bit rot',
         ],
       },
       nodes: {
         ...hdfs.nodes,
         ...workers,
+        admin: hdfsUser({ hdfs: hdfs.client, script: adminScript }),
         // It reads during the faults, and again once abandoned files have been closed.
         auditor: hdfsUser({
           hdfs: hdfs.client,
@@ -175,6 +208,7 @@ export default scenario(
             seconds(3),
             ...(parameters.decommission ? [{ type: 'decommission', node: 'd1' } as const] : []),
             ...reads,
+            ...(isCalm ? [] : [{ type: 'recoverLease', path: '/logs/b' } as const]),
             seconds(3),
             ...reads,
             seconds(10),
@@ -184,27 +218,32 @@ export default scenario(
       } as Record<string, NodeSpec>,
       machines: hdfs.machines,
       hardware: parameters.slowDisks ? { disk: megabytes(10) } : {},
+      ...(parameters.slowDisks ? { storage: { persist: ms(2) } } : {}),
       network: {
         latency: uniform(ms(1), ms(20)),
-        loss: percent(lossPercent / 4),
+        loss: percent(isCalm ? 0 : lossPercent / 4),
         duplication: percent(lossPercent),
         connections: { keepAlive: seconds(10) },
       },
-      faults: [
-        ...faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
-        lateMessages({
-          ...(damagesDisk && { nodes: masters }),
-          every: ms(500),
-          by: [ms(100), seconds(4)],
-        }),
-      ],
+      faults: isCalm
+        ? []
+        : [
+            ...faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
+            lateMessages({
+              ...(damagesDisk && { nodes: masters }),
+              every: ms(500),
+              by: [ms(100), seconds(4)],
+            }),
+          ],
       healAt,
-      until: seconds(45),
+      until: seconds(isCalm || damagesDisk ? 30 : 45),
       holds: [
         ...hdfs.safety,
         ...hdfs.liveness,
         ...hdfsReads,
-        ownFilesAreIntact,
+        unsharedFilesAreIntact,
+        nothingIsLeftBehind,
+        nothingIsRecovered(isCalm),
         everyRequestIsAnswered,
       ],
       reaches: [sometimes('a pipeline breaks')],

@@ -5,7 +5,6 @@ import {
   haltonPi,
   invertedIndex,
   mapReduceCluster,
-  mapReduceSafety,
   outputAtEnd,
   teraGen,
   teraSort,
@@ -47,7 +46,7 @@ export default scenario({
   healAt: seconds(8),
   until: seconds(60),
   holds: [
-    ...mapReduceSafety(hadoop),
+    ...hadoop.safety,
     everyJobSucceeds,
     outputAtEnd('TeraValidate confirms the sort', hadoop, '/sorted', (sorted) => {
       const { isSorted, checksum } = teraValidate(sorted)

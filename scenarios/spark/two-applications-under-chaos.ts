@@ -1,10 +1,5 @@
 import { chaos, ms, scenario, seconds, sometimes } from 'lightcone'
-import {
-  everyApplicationSucceeds,
-  type SparkContext,
-  sparkCluster,
-  sparkSafety,
-} from 'lightcone/spark'
+import { everyApplicationSucceeds, type SparkContext, sparkCluster } from 'lightcone/spark'
 import { generateLines, range } from '../big-data/sample-data.ts'
 
 function* words(sc: SparkContext) {
@@ -61,6 +56,6 @@ export default scenario({
   faults: [chaos({ every: ms(700), lastFor: [ms(10), seconds(4)] })],
   healAt: seconds(8),
   until: seconds(60),
-  holds: [...sparkSafety(spark), everyApplicationSucceeds],
+  holds: [...spark.safety, everyApplicationSucceeds],
   reaches: [sometimes('a stage runs again'), sometimes('a cached partition is evicted')],
 })

@@ -7,6 +7,10 @@ import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { type Block, createBacklog, cutPacket, enqueue, type Packet, withPacket } from './blocks.ts'
 import { createDataNode } from './data-node/data-node.ts'
 import type { DataNode, ExistingBlock } from './data-node/state.ts'
+import { commandsAreJustified } from './invariants/commands.ts'
+import { editsAreValid } from './invariants/edits.ts'
+import { journalNodesKeepPromises, repliesAreDurable } from './invariants/journal.ts'
+import { replicasKeepTheirRecords, servedRecordsAreValid } from './invariants/replicas.ts'
 import { createJournalNode, type JournalNode } from './journal-node.ts'
 import { isFree } from './name-node/directories.ts'
 import { createNameNode } from './name-node/name-node.ts'
@@ -80,7 +84,15 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
       ]),
     ]),
     servers: [...nameNodes, ...journalNodes, ...dataNodes],
-    safety: journalNodes.length > 0 ? [...hdfsSafety, singleWriter] : hdfsSafety,
+    safety: [
+      ...hdfsSafety,
+      ...(journalNodes.length > 0 ? [singleWriter, journalNodesKeepPromises] : []),
+      repliesAreDurable,
+      editsAreValid,
+      commandsAreJustified(settings),
+      replicasKeepTheirRecords,
+      servedRecordsAreValid,
+    ],
     liveness: hdfsLiveness,
     machines: racks(options.racks),
     client: { nameNodes, packetSize, heartbeat, timeout, softLimit },

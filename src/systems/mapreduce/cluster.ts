@@ -8,10 +8,11 @@ import {
   createBatchCluster,
 } from '../batch/cluster.ts'
 import { type MapReduceBug, mapReduceBugs } from './bugs.ts'
+import { createMapReduceInvariants } from './invariants.ts'
 import { getInputPaths, type MapReduceJob, mapReduceJob } from './job.ts'
 import { masterNode } from './master.ts'
 import { everyJobSucceeds, mapReduceSafety } from './properties.ts'
-import type { MapReduceCluster } from './state.ts'
+import type { MapReduceCluster, MapReduceSettings } from './state.ts'
 import { workerNode } from './worker.ts'
 
 /** Options of `mapReduceCluster`. */
@@ -55,7 +56,8 @@ export function mapReduceCluster(options: MapReduceOptions): MapReduceCluster & 
     }
     return [masterNode(settings), workerNode(settings)]
   })
-  const safety = mapReduceSafety({ ...cluster, jobs })
+  const invariants = createMapReduceInvariants(cluster.nodes.master.options as MapReduceSettings)
+  const safety = [...mapReduceSafety({ ...cluster, jobs }), ...invariants]
   return { ...cluster, jobs, safety, liveness: [everyJobSucceeds] }
 }
 

@@ -10,9 +10,11 @@ import {
 import { type SparkBug, sparkBugs } from './bugs.ts'
 import { driverNode } from './driver.ts'
 import { executorNode } from './executor.ts'
+import { createSparkInvariants } from './invariants.ts'
 import type { SparkCluster } from './nodes.ts'
 import { everyApplicationSucceeds, sparkSafety } from './properties.ts'
 import type { SparkApplication } from './session.ts'
+import type { SparkSettings } from './state.ts'
 
 /** Options of `sparkCluster`. */
 export interface SparkOptions extends BatchClusterOptions {
@@ -84,5 +86,7 @@ export function sparkCluster(options: SparkOptions): SparkCluster & BatchSystem 
     }
     return [driverNode(settings), executorNode(settings)]
   })
-  return { ...cluster, safety: sparkSafety(cluster), liveness: [everyApplicationSucceeds] }
+  const invariants = createSparkInvariants(cluster.nodes.driver.options as SparkSettings)
+  const safety = [...sparkSafety(cluster), ...invariants]
+  return { ...cluster, safety, liveness: [everyApplicationSucceeds] }
 }

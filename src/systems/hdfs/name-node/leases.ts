@@ -12,7 +12,7 @@ import { checkRedundancy, discardBlocks } from './redundancy.ts'
 import { type Ctx, isServingWrites, type NameNode } from './state.ts'
 
 /** The holder of a lease under recovery. No client has this name. */
-const recoveryLeaseHolder = 'NameNode'
+export const recoveryLeaseHolder = 'NameNode'
 
 /** A block recovery is restarted after this many heartbeats. */
 const recoveryTimeoutHeartbeats = 30

@@ -118,8 +118,8 @@ const replicaKey = (node: string, { id, generationStamp, length }: Block): strin
   `${node} ${id} ${generationStamp} ${length}`
 
 /**
- * When a file is closed, every DataNode that the NameNode lists for a block has finalized that
- * version of it.
+ * When a file is closed, the NameNode lists DataNodes for each block, and all of them have finalized
+ * that version of it.
  */
 export const closedFileReadsBack: Property = createAuditLogProperty(
   'a closed file reads back',
@@ -129,6 +129,7 @@ export const closedFileReadsBack: Property = createAuditLogProperty(
     if (entry.type === 'finalized') finalized[replicaKey(node.id, entry.block)] = true
     if (entry.type !== 'completed') return null
     const { block } = entry
+    if (block.locations.length === 0) return `${node.id} completes ${block.id} without a replica`
     const lacking = block.locations.find((location) => !finalized[replicaKey(location, block)])
     return (
       lacking === undefined ||
