@@ -27,13 +27,13 @@ import {
 const secrets = ['first', 'second', 'third']
 
 /** Seals well-formed messages in the name of n1, with a guessed secret or under the wrong key id. */
-const impostor = defineNode<object, Sealed, object, 'forge'>('impostor', {
+const impostor = defineNode<object, Sealed, { known: readonly string[] }, 'forge'>('impostor', {
   client: true,
   initial: () => ({}),
   boot: (_state, ctx) => ctx.after(ms(5), 'forge'),
   timeout: {
     forge(_state, ctx) {
-      const secret = ctx.random.pick(['a guess', ...secrets])
+      const secret = ctx.random.pick(['a guess', ...ctx.options.known])
       const endpoint = newEndpoint('n1', { secrets: [secret] })
       endpoint.sent.n2 = ctx.random.int(0, 100)
       const keyId = (secrets.indexOf(secret) + 1) % secrets.length
@@ -129,7 +129,8 @@ export default scenario(
       },
       nodes: {
         ...peers.nodes,
-        impostor: impostor(),
+        // `intrusions` could correct the key id of a message with a real secret, and make it valid.
+        impostor: impostor({ known: hasRelay ? secrets : [] }),
         ...(hasRelay && { mallory: attacker === 'meddler' ? meddler() : tamperer() }),
       } as Record<string, NodeSpec>,
       network: { latency: uniform(ms(1), ms(30)) },

@@ -1,8 +1,8 @@
 // Properties of the swarm test. They assume one autoscaler, and that disks are not lost.
 
-import type { Micros, Property } from 'lightcone'
+import { alwaysWithMemory, type Micros, type Property } from 'lightcone'
 import { type Autoscaler, autoscaler } from 'lightcone/capacity'
-import { type Balancer, balancer, type ServingMessage } from 'lightcone/load-balancing'
+import { type Balancer, backend, balancer, type ServingMessage } from 'lightcone/load-balancing'
 import { defineStepProperty } from '../load-balancing/step-property.ts'
 
 type Fleet = Autoscaler['fleet']
@@ -104,6 +104,19 @@ export const confirmationsAreTrue: Property = defineStepProperty<Balancer, Servi
         return hidden === undefined || `${id} has not reported that it awaits ${hidden.server}`
       },
     }
+  },
+)
+
+/** A server that is added again has kept the boot counter from which its request ids derive. */
+export const serversKeepTheirDisks: Property = alwaysWithMemory(
+  'servers keep their disks',
+  backend,
+  (): Record<string, { startedAt: Micros; boots: number }> => ({}),
+  (starts, { warmAt: startedAt, boots }, { id, up }) => {
+    const before = starts[id]
+    if (!up || before?.startedAt === startedAt) return true
+    starts[id] = { startedAt, boots }
+    return boots > (before?.boots ?? 0) || `${id} has forgotten its earlier starts`
   },
 )
 

@@ -31,6 +31,7 @@ import {
   confirmationsAreTrue,
   decisionsFollowTheRule,
   phasesAreJustified,
+  serversKeepTheirDisks,
 } from './swarm-properties.ts'
 
 const fleetSize = 7
@@ -102,12 +103,20 @@ export default scenario(
         onlyDrainedServersGo,
         phasesAreJustified(ms(startUpMs)),
         confirmationsAreTrue,
+        serversKeepTheirDisks,
         decisionsFollowTheRule({ min, target: 0.6, tolerance: 0.1, stabilisation }),
         ...loadBalancingCluster().safety.filter(
           ({ name }) => name === 'balancers follow their options',
         ),
         sizeStaysWithin(min, fleetSize),
         goodputRecovers({ inARow: 10 }),
+        eventually(
+          'only the servers in use exist',
+          { autoscaler, backend },
+          ({ autoscaler: [scaler], backend: existing }) =>
+            existing.length === scaler!.size ||
+            `${existing.length} servers exist for ${scaler!.size}`,
+        ),
         eventually(
           'the size fits the load, and no server is left starting or draining',
           autoscaler,

@@ -14,6 +14,7 @@ import {
   uniform,
 } from 'lightcone'
 import {
+  type Balancer,
   backend,
   balancer,
   goodputRecovers,
@@ -24,6 +25,7 @@ import {
   type ServingMessage,
   traffic,
 } from 'lightcone/load-balancing'
+import { defineStepProperty } from './step-property.ts'
 
 const healAt = seconds(2)
 const timeout = ms(150)
@@ -95,6 +97,26 @@ const idsAreUnique = traceProperty<Set<string>, never, ServingMessage>('ids are 
   },
 })
 
+/** The edge has no `timeout`, so only a rejection that is not final lets it retry. */
+const onlyOneLayerRetries = defineStepProperty<Balancer, ServingMessage>(
+  'only one layer retries',
+  balancer,
+  () => {
+    const retriable = new Set<string>()
+    return {
+      onSend({ to, message }) {
+        if (to === 'edge' && message.type === 'reject' && !message.isFinal)
+          retriable.add(`${message.id}`)
+        return true
+      },
+      onChange: ({ id, state }) =>
+        id !== 'edge' ||
+        Object.keys(state.backingOff).every((attempt) => retriable.has(attempt)) ||
+        'the edge retries a request that lb has retried',
+    }
+  },
+)
+
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
@@ -128,9 +150,16 @@ export default scenario(
         errorPenalty: ms(300),
         ...(hasWeights && { weights: { n1: 3, n2: 2 } }),
         ...(protection === 'breaker' && { breaker: { failures: 3, openFor: ms(100) } }),
-        ...(protection === 'throttling' && { throttling: { halfLife: ms(200) } }),
+        // After an outage a throttle admits about one request per half-life, at random. A short
+        // one makes recovery before `until` all but certain.
+        ...(protection === 'throttling' && { throttling: { halfLife: ms(50) } }),
         ...(outliers && {
-          outliers: { failures: 2, every: ms(300), ejectFor: ms(100), atMost: percent(50) },
+          outliers: {
+            failures: 2,
+            every: ms(300),
+            ejectFor: ms(100),
+            atMost: percent(servers === 3 ? 10 : 50),
+          },
         }),
       },
       backend: {
@@ -187,6 +216,7 @@ export default scenario(
         ...service.liveness,
         repliesAreJustified(layers === 'database'),
         idsAreUnique,
+        onlyOneLayerRetries,
         goodputRecovers({ inARow: 10 }),
       ],
       reaches: [sometimes('a server is found unhealthy'), sometimes('an outlier is ejected')],

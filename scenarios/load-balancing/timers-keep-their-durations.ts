@@ -110,6 +110,26 @@ const failuresAreForgotten = defineStepProperty<Balancer, ServingMessage>(
   },
 )
 
+/** A sweep for outliers has recorded the outcomes up to each multiple of `outliers.every`. */
+const sweepsAreRegular = defineStepProperty<Balancer, ServingMessage>(
+  'sweeps are regular',
+  balancer,
+  () => {
+    let [period, endedBefore, ended] = [0, 0, 0]
+    return {
+      onSend: () => true,
+      onChange({ state }, now) {
+        if (Math.floor(now / outliers.every) > period) [period, endedBefore] = [period + 1, ended]
+        ended = state.sent - state.inFlight
+        let swept = 0
+        for (const upstream of Object.values(state.upstreams))
+          swept += upstream.swept.succeeded + upstream.swept.failed
+        return now % outliers.every === 0 || swept >= endedBefore || `sweep ${period} is missing`
+      },
+    }
+  },
+)
+
 /** The far site is used exactly while fewer than 70 % of the near one's servers are usable. */
 const nearSiteIsPreferred = defineStepProperty<Balancer, ServingMessage>(
   'the near site is preferred',
@@ -147,10 +167,11 @@ const deadlinesPropagate = defineStepProperty<Balancer, ServingMessage>(
           requests.set(message.id, { dueAt: at + latency + message.timeLeft, attempts: 0 })
         if (from !== 'lb') return true
         if (message.type === 'request') newAttempt = message
-        if (message.type !== 'reject' || message.reason === 'breaker open') return true
+        if (message.type !== 'reject') return true
         const { dueAt, attempts } = requests.get(message.id)!
-        if (!message.isFinal) return 'lb lets its caller retry what it has retried'
+        if (attempts > 0 && !message.isFinal) return 'lb lets its caller retry what it has retried'
         return (
+          message.reason === 'breaker open' ||
           attempts === retry.attempts ||
           dueAt - at <= retry.backoffMax ||
           `lb gives up after ${attempts} attempts, with ${dueAt - at} µs left`
@@ -207,6 +228,7 @@ export default scenario({ hasSites: true }, ({ hasSites }) => {
       ...service.safety.filter(({ name }) => name.endsWith('follow their options')),
       timersAreKept,
       failuresAreForgotten,
+      sweepsAreRegular,
       deadlinesPropagate,
       ...(hasSites ? [nearSiteIsPreferred] : []),
     ],

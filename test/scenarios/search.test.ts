@@ -1,4 +1,8 @@
 import { cases } from '../cases.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
-itPassesScenarios('search', { 'swarm-test': 12, 'searches-under-chaos': cases(500, 4) })
+itPassesScenarios('search', {
+  'swarm-test': 12,
+  'cancelled-queries-free-their-leaf': 4,
+  'searches-under-chaos': cases(500, 4),
+})

@@ -24,10 +24,11 @@ export function checkRotation(
 /** A new choice follows the policy, and a retry avoids the server that failed if it can. */
 export function checkChoice(
   before: Balancer,
-  { lastChoice, rotation, attempts, backingOff, servers }: Balancer,
+  { lastChoice, rotation, attempts, backingOff, servers, sent }: Balancer,
   { policy, ringOf }: BalancerSettings,
 ): string | null {
-  if (lastChoice === null || lastChoice.id === before.lastChoice?.id) return null
+  if (lastChoice === null || lastChoice.id === before.lastChoice?.id)
+    return sent === before.sent ? null : 'sends an attempt without recording its choice'
   const { id, server, passed } = lastChoice
   const retried = Object.keys(before.backingOff).find((attempt) => !(attempt in backingOff))
   const failedAt = retried === undefined ? null : before.backingOff[retried]!.server
@@ -35,6 +36,9 @@ export function checkChoice(
   const candidates = others.length > 0 ? others : rotation!.servers
   if (!candidates.includes(server)) return `chose ${server}, which is not one of [${candidates}]`
   if (policy === 'bounded-hash') {
+    const weight = candidates.reduce((sum, other) => sum + before.upstreams[other]!.weight, 0)
+    if (lastChoice.weight !== weight)
+      return `spreads its load over a weight of ${lastChoice.weight}, not ${weight}`
     const ring = ringOf(servers)
     let index = ring.successor(ring.position(attempts[id]!.key))
     const getOwner = () => ring.nodes[ring.ownerOf(index)]!
