@@ -6,6 +6,8 @@ itPassesScenarios('ranges', {
   'a-range-merges-while-a-replica-lags': 4,
   'a-range-moves-replica-by-replica': 2,
   'a-range-splits-under-writes': 2,
+  'a-range-splits-while-it-moves': 1,
+  'the-result-of-a-merge-is-late': 1,
   'busy-ranges-split-and-spread': 2,
   'ranges-under-chaos': 4,
   'swarm-test': 6,

@@ -5,8 +5,15 @@ import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { raftSafety, raftStatesAgree } from '../../protocols/raft/properties/properties.ts'
 import type { RoutingOptions } from './client.ts'
 import { type PlacementDriverOptions, placementDriver } from './driver.ts'
+import { rangesHandOverTheirKeys } from './handover.ts'
 import { type RangeStoreOptions, storeShape } from './options.ts'
-import { eachKeyHasOneRange, everyKeyIsServed, foundingMembersAgree } from './properties.ts'
+import {
+  eachKeyHasOneRange,
+  everyKeyIsServed,
+  foundingMembersAgree,
+  mergedRangesAreRemoved,
+  tombstonesAreKept,
+} from './properties.ts'
 import { rangeStore } from './store.ts'
 
 /** Options of `rangeCluster`: those of each store, their number, and those of the driver. */
@@ -43,7 +50,14 @@ export function rangeCluster(
     stores,
     client: { driver: 'driver', ...bugOption },
     // `foundingMembersAgree`: all replicas of a key range start with the same set of Raft voters.
-    safety: [...raftSafety, raftStatesAgree, eachKeyHasOneRange, foundingMembersAgree],
-    liveness: [everyKeyIsServed()],
+    safety: [
+      ...raftSafety,
+      raftStatesAgree,
+      eachKeyHasOneRange,
+      foundingMembersAgree,
+      rangesHandOverTheirKeys,
+      tombstonesAreKept,
+    ],
+    liveness: [everyKeyIsServed(), mergedRangesAreRemoved],
   }
 }

@@ -4,6 +4,7 @@ import { defineNode } from '../../node/define-node.ts'
 import { ignore } from '../../node/ignore.ts'
 import { withParsedOptions } from '../../node/parsed-options.ts'
 import * as is from '../../options/checks.ts'
+import { getFirstRequestNumber } from '../../problems/request-ids.ts'
 import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import { selectRules } from './bugs.ts'
 import type { DriverOrder, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
@@ -100,8 +101,10 @@ const definition = defineNode<
 >('placement-driver', {
   initial: () => ({ routes: [], reports: {}, lastMove: undefined }),
   persistent: ['lastMove'],
-  boot(_state, ctx) {
-    const { steps = [], draws = 0 } = ctx.options
+  boot(state, ctx) {
+    const { steps = [], draws = 0, numbered } = ctx.options
+    // If the disk was wiped, skip the numbers of earlier moves, which ranges would take for retries.
+    if (numbered) state.lastMove ??= getFirstRequestNumber(ctx)
     for (const [index, { at }] of steps.entries())
       if (at >= ctx.now) ctx.after(at - ctx.now, 'step', String(index))
     if (draws > 0) ctx.after(getInterval(ctx), 'draw', String(draws))

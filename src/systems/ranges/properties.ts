@@ -1,11 +1,12 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import type { Property } from '../../checkers/property.ts'
+import { filterByKind, type Property } from '../../checkers/property.ts'
 import { equal } from '../../data/equal.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
+import { createRecoveryProperty } from '../../problems/recovery-property.ts'
 import { type KeySpan, spansOverlap } from './routes.ts'
-import { getRange, listGroups, rangeStore } from './store.ts'
+import { getRange, hasGroup, listGroups, rangeStore } from './store.ts'
 
 interface ObservedRange extends KeySpan {
   readonly id: string
@@ -100,3 +101,41 @@ export function everyKeyIsServed(options: { readonly within?: Micros } = {}): Pr
     options,
   )
 }
+
+/**
+ * A store never forgets that a range was merged away. It has deleted the group's log and votes, and
+ * must not join that group again.
+ */
+export const tombstonesAreKept: Property = alwaysWithMemory(
+  'tombstones are kept',
+  rangeStore,
+  // By store and merged range: whether the store has removed its replica.
+  () => ({}) as Record<NodeId, Record<string, boolean>>,
+  (memory, store, { id: storeId }) => {
+    const isRemoved = (memory[storeId] ??= {})
+    for (const id in isRemoved)
+      if (store.over[id] === undefined) return `${storeId} forgets that ${id} was merged away`
+    for (const id in store.over) {
+      const isPresent = hasGroup(store, id)
+      if (isPresent && isRemoved[id]) return `${storeId} has a replica of ${id} again`
+      isRemoved[id] = !isPresent
+    }
+    return true
+  },
+)
+
+/** Liveness: stores remove the ranges that they knew to be merged away when faults ended. */
+export const mergedRangesAreRemoved: Property = createRecoveryProperty(
+  'merged ranges are removed',
+  (nodes) => {
+    const stores = filterByKind(nodes, rangeStore)
+    const tombstones = stores.map(({ state }) => Object.keys(state.over))
+    return () => {
+      for (const [index, { id, up, state }] of stores.entries()) {
+        const left = tombstones[index]!.find((range) => hasGroup(state, range))
+        if (up && left !== undefined) return `${id} still has a replica of ${left}`
+      }
+      return true
+    }
+  },
+)

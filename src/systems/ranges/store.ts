@@ -9,9 +9,9 @@ import type { StateMachine } from '../../problems/state-machine.ts'
 import { getConfigurationAsOf, getCurrentConfiguration } from '../../protocols/raft/log.ts'
 import type { AdministratorResponse } from '../../protocols/raft/messages.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
-import { raft } from '../../protocols/raft/raft.ts'
 import { seedInitialSnapshot } from '../../protocols/raft/snapshots.ts'
 import type { Server } from '../../protocols/raft/state.ts'
+import { rangeGroup } from './group.ts'
 import type { DriverOrder, RangeRequest, RangeResponse, RangesMessage } from './messages.ts'
 import { type RangeStoreOptions, resolveRangeStoreOptions, type StoreSettings } from './options.ts'
 import {
@@ -61,7 +61,7 @@ type ReplyTarget = { readonly caller: Caller; readonly echo?: number } | null
  * `changed` runs after each of its events, and `missing` when a message arrives for a group that
  * this store lacks.
  */
-const groups = parts('ranges', raft, {
+const groups = parts('ranges', rangeGroup, {
   // `rules` holds the correct decisions, unless a deliberate bug overrides one.
   options: ({ group, rules }: StoreSettings): RaftOptions => ({
     ...group,
@@ -105,6 +105,9 @@ export function getRange({ replica }: Server): Range {
 export function listGroups(state: RangeStore): readonly Server[] {
   return groups.ids(state).map((id) => groups.at(state, id)!)
 }
+
+export const hasGroup = (state: RangeStore, id: string): boolean =>
+  groups.at(state, id) !== undefined
 
 /**
  * Creates Raft groups for split-off ranges. Replicas apply a split at different times, some from a

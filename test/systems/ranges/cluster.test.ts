@@ -15,6 +15,7 @@ import {
   ms,
   seconds,
   simulate,
+  wipe,
 } from '../../../src/index.ts'
 import { foundingMembersAgree } from '../../../src/systems/ranges/properties.ts'
 import { createRange } from '../../../src/systems/ranges/range.ts'
@@ -144,4 +145,14 @@ it.each([
     null,
     expect.stringContaining(message),
   ])
+})
+
+it('a driver whose disk was wiped can still move a range', () => {
+  const steps = [
+    { at: seconds(1), type: 'move', key: '', members: ['s2'] },
+    { at: seconds(3), type: 'move', key: '', members: ['s3'] },
+  ] as const
+  const wiped = at(seconds(2), wipe('driver', { lasts: ms(10) }))
+  const { states } = run({ replicas: 1, placement: { steps } }, {}, wiped)
+  expect((states.driver as PlacementDriver).routes[0]!.members).toEqual(['s3'])
 })
