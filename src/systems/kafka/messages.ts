@@ -145,7 +145,7 @@ type BrokerMessage =
 
 /**
  * Messages between application nodes and a `kafkaProducer`, and the records that a `kafkaConsumer`
- * forwards.
+ * delivers.
  */
 export type KafkaApplicationMessage =
   | { readonly type: 'send'; readonly key?: string; readonly value: unknown }
@@ -157,7 +157,7 @@ export type KafkaApplicationMessage =
       readonly partition: string
       readonly records: readonly ConsumedRecord[]
     }
-  /** With `manualAck`: the `records` that end at `offset` have been processed. */
+  /** With `deliverTo` or `manualAck`: the `records` that end at `offset` have been processed. */
   | { readonly type: 'recordsProcessed'; readonly partition: string; readonly offset: number }
 
 export type Message =

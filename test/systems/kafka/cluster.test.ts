@@ -32,7 +32,7 @@ const { nodes, safety } = kafkaCluster({ topics: { orders: {} }, initialRebalanc
 const shop = kafkaProducer({ topic: 'orders', records: 5, thinkTime: [ms(200), ms(200)] })
 const topics = ['orders']
 
-it('forwarded records are resent until they are processed', () => {
+it('delivered records are resent until they are processed', () => {
   const offsets = new Set<number>()
   const application = defineNode<object, KafkaApplicationMessage>('application', {
     initial: () => ({}),
@@ -43,7 +43,7 @@ it('forwarded records are resent until they are processed', () => {
       },
     },
   })
-  const consumer = kafkaConsumer({ topics, group: 'g', forwardTo: 'application', manualAck: true })
+  const consumer = kafkaConsumer({ topics, group: 'g', deliverTo: 'application' })
   const lossy = scenario({
     title: 'A lossy link to the application',
     nodes: { ...nodes, shop, consumer, application: application() },
@@ -52,6 +52,12 @@ it('forwarded records are resent until they are processed', () => {
   })
   expect(simulate(lossy, { seed: 1 }).violations).toEqual([])
   expect([...offsets]).toEqual([0, 1, 2, 3, 4])
+})
+
+it.each([{ manualAck: false }, { forwardTo: 'other' }])('deliverTo refuses %j', (options) => {
+  expect(() => kafkaConsumer({ topics, deliverTo: 'application', ...options })).toThrow(
+    expect.objectContaining({ code: 'invalid-value' }),
+  )
 })
 
 it('records that were not processed before a crash are delivered again', () => {

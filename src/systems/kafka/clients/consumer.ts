@@ -49,14 +49,20 @@ export interface KafkaConsumerOptions extends KafkaClientOptions, KafkaReadingOp
    */
   readonly stopAt?: Micros
   /**
-   * An application node to which all `records` are forwarded, as datagrams that may be lost unless
-   * `manualAck` is set. A consumer that is a part (embedded in another node) gives them to that
-   * parent node instead.
+   * An application node that gets all `records` at least once. It must reply `recordsProcessed`:
+   * until then the records are resent every second, their offset is not committed, and their
+   * partition delivers no more. A consumer that is a part (embedded in another node) needs no
+   * `deliverTo`, because it gives its records to that parent node.
+   */
+  readonly deliverTo?: NodeId
+  /**
+   * An application node to which each batch of `records` is sent once, as a datagram.
+   * @deprecated Loses records if the datagram is lost or the node is down. Use `deliverTo`.
    */
   readonly forwardTo?: NodeId
   /**
-   * Commit the offset of `records`, and fetch more from their partition, only after the application
-   * has sent `recordsProcessed`. Forwarded records are resent every second until then.
+   * For a part: commit the offset of `records`, and fetch more from their partition, only after the
+   * parent has sent `recordsProcessed`.
    * @defaultValue false
    */
   readonly manualAck?: boolean
@@ -84,7 +90,7 @@ export interface KafkaConsumer extends Member {
 type Settings = KafkaConsumerOptions & MemberSettings
 
 function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
-  const { bug, ...parsed } = withoutUndefined(
+  const { bug, deliverTo, ...parsed } = withoutUndefined(
     is.options<typeof options>(
       {
         topics: is.list(checkName, { min: 1, distinct: true }),
@@ -96,6 +102,7 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
         fetchFrom: is.string(),
         processing: is.time({ min: 0 }),
         stopAt: is.time({ min: 0 }),
+        deliverTo: is.string(),
         forwardTo: is.string(),
         manualAck: is.boolean(),
         measure: is.string(),
@@ -109,8 +116,13 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
     throw invalid(
       `Expected kafkaConsumer({ protocol: '${parsed.protocol}' }) to have a group, such as group: 'billing', got none.`,
     )
+  if (deliverTo !== undefined && (parsed.forwardTo !== undefined || parsed.manualAck === false))
+    throw invalid(
+      `Expected kafkaConsumer({ deliverTo: '${deliverTo}' }) to have neither forwardTo nor manualAck: false, because it delivers to one node and always waits for recordsProcessed.`,
+    )
+  const delivery = deliverTo === undefined ? {} : { forwardTo: deliverTo, manualAck: true }
   // `rules` holds the correct decisions, unless a deliberate bug overrides one.
-  return { protocol: 'eager', ...parsed, rules: selectKafkaRules(bug) }
+  return { protocol: 'eager', ...parsed, ...delivery, rules: selectKafkaRules(bug) }
 }
 
 /** How long forwarded records wait for `recordsProcessed` before they are sent again. */
@@ -140,7 +152,7 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
     if (getParentAddress(ctx) !== null) state.clientId = state.correlation
     else if (manualAck && forwardTo === undefined)
       throw invalid(
-        `Expected ${ctx.self}, a kafkaConsumer({ manualAck }), to be a part or to have forwardTo, so that someone can acknowledge its records.`,
+        `Expected ${ctx.self}, a kafkaConsumer({ manualAck }), to be a part or to have deliverTo, so that someone can acknowledge its records.`,
       )
     if (fetchFrom !== undefined) is.oneOf(state.brokers)(fetchFrom, `fetchFrom of ${ctx.self}`)
     const partitions = listTopicPartitions(state, topics, ctx)
