@@ -9,12 +9,17 @@ import {
   metadataLogMatching,
   oneControllerAnEpoch,
 } from './properties/replication.ts'
+import { responsesMatchTheLog } from './properties/responses/responses.ts'
+import { brokersFollowTheMetadata } from './properties/rules/broker-metadata.ts'
+import { metadataChangesAreLegal } from './properties/rules/metadata-changes.ts'
+import { controllersFollowKRaft } from './properties/rules/quorum.ts'
+import { replicasFollowTheProtocol } from './properties/rules/replicas.ts'
 
 /**
  * Creates a Kafka cluster: the nodes of `kafka(options)` and their properties. Clients find the
  * brokers by name, so `client` (the options to pass to them) is empty. An unclean election may lose
- * committed records, so if a topic allows one, `safety` covers only the controllers and the
- * consumer groups.
+ * committed records, so if a topic allows one, `safety` covers only the metadata and the
+ * ownership of partitions in consumer groups.
  * @throws UsageError if an option is invalid.
  */
 export function kafkaCluster<
@@ -29,12 +34,23 @@ export function kafkaCluster<
   const mayLoseRecords = Object.values(options.topics).some((topic) => topic?.uncleanLeaderElection)
   const replication = mayLoseRecords
     ? [metadataLogMatching, oneControllerAnEpoch]
-    : [...kafkaInvariants, readConsistency]
+    : [...kafkaInvariants, readConsistency, responsesMatchTheLog]
+  // Earlier versions of replication have other rules.
+  const rules =
+    (options.replication ?? 'kip-966') === 'kip-966'
+      ? [metadataChangesAreLegal, ...(mayLoseRecords ? [] : [replicasFollowTheProtocol])]
+      : []
   return {
     nodes,
     servers: Object.keys(nodes),
     client: {},
-    safety: [...replication, oneOwnerForEachPartition],
+    safety: [
+      ...replication,
+      ...rules,
+      controllersFollowKRaft,
+      brokersFollowTheMetadata,
+      oneOwnerForEachPartition,
+    ],
     liveness: [partitionsRecover],
   }
 }

@@ -1,11 +1,13 @@
 import {
   type Answer as CheckResult,
+  type ConfiguredNodeView,
   filterByKind,
   type NodeView,
   type Property,
   toViolationMessage,
   type WatchedNodes,
 } from '../../../checkers/property.ts'
+import type { TraceMonitor } from '../../../checkers/trace-property.ts'
 import { formatValue } from '../../../data/format.ts'
 import type { NodeKind } from '../../../node/context.ts'
 import type { KafkaBroker } from '../broker/state.ts'
@@ -13,7 +15,9 @@ import type { KafkaController } from '../controller/state.ts'
 import type { GroupRecord } from '../coordinators/state.ts'
 import { kafkaBroker, kafkaController } from '../kafka.ts'
 import { type Entry, read } from '../log/log.ts'
+import type { Message } from '../messages.ts'
 import { applyEntry, createEmptyImage } from '../metadata.ts'
+import type { Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
 
 const emptyList: readonly never[] = []
@@ -107,6 +111,8 @@ interface PropertyChecks {
   readonly partition?: (partition: string, node: NodeView) => CheckResult | null
   /** Called when a node of one of the extra kinds has changed. */
   readonly node?: (node: NodeView) => CheckResult | null
+  /** Called for each message that any node sends. */
+  readonly send?: (message: Message, sender: WatchedNodes[number], to: string) => CheckResult | null
   readonly end?: () => CheckResult | null
 }
 
@@ -122,11 +128,12 @@ export function createCommitProperty(
     type: 'always',
     kinds: [...new Set([kafkaBroker.kind, kafkaController.kind, ...kinds])],
     optionalKinds: kinds,
-    monitor(nodes) {
+    monitor(nodes): TraceMonitor {
       const run = filterByKind(nodes, kafkaBroker)[0] ?? nodes
       const tracker = trackers.get(run) ?? new CommitTracker(nodes)
       trackers.set(run, tracker)
-      const { partition: checkPartition, node: checkNode, end } = createChecks(tracker, nodes)
+      const { partition: checkPartition, node: checkNode, send, end } = createChecks(tracker, nodes)
+      const nodesById = new Map(send && nodes.map((node) => [node.id, node]))
       const lastChecked = nodes.map((): readonly string[] => emptyList)
       // How many checks had something to check, so that a vacuously true property can be reported.
       let exercised = 0
@@ -140,23 +147,39 @@ export function createCommitProperty(
           const node = view as WatchedNodes[number]
           const { index } = node
           const partitions = tracker.observe(node)
-          if (checkPartition === undefined)
-            return checkNode !== undefined && kinds.includes(node.kind)
+          let message =
+            checkNode !== undefined && kinds.includes(node.kind)
               ? toViolation(checkNode(node))
               : null
-          if (partitions === lastChecked[index]) return null
+          if (checkPartition === undefined || partitions === lastChecked[index]) return message
           lastChecked[index] = partitions
-          let message: string | null = null
           for (const partition of partitions)
             message ??= toViolation(checkPartition(partition, node))
           return message
         },
+        ...(send && {
+          onSend({ from, to, message }) {
+            const sender = nodesById.get(from)!
+            // A handler's messages are reported before its change of state.
+            tracker.observe(sender)
+            return toViolation(send(message as Message, sender, to))
+          },
+        }),
         ended: () => toViolation(end?.() ?? null),
         exercised: () => exercised,
       }
     },
   }
 }
+
+/** Like `createCommitProperty`, for checks that include `send`. */
+export function createMessageProperty(...args: Parameters<typeof createCommitProperty>): Property {
+  return { ...createCommitProperty(...args), readsTrace: true }
+}
+
+/** The options with which a broker or controller runs. */
+export const getSettings = (node: NodeView): Settings =>
+  (node as ConfiguredNodeView<unknown, Settings>).options
 
 export function formatEntry({ kind, value, offset, epoch }: Entry): string {
   return `${kind === 'data' ? formatValue(value) : `the ${kind} entry`} (offset ${offset}, epoch ${epoch})`

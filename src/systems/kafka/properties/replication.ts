@@ -10,7 +10,7 @@ import { type Entry, findEpochEnd, type Log, read } from '../log/log.ts'
 import { type CommitTracker, createCommitProperty, formatEntry } from './commit-tracker.ts'
 
 /** Whether a log contains an entry, or did before cleaning. Offset and epoch identify an entry. */
-function containsEntry(log: Log | undefined, { offset, epoch }: Entry): boolean {
+export function containsEntry(log: Log | undefined, { offset, epoch }: Entry): boolean {
   if (log === undefined) return false
   const end = findEpochEnd(log, epoch)
   return end?.epoch === epoch && offset < end.offset

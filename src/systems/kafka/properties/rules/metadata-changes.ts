@@ -1,0 +1,201 @@
+// Checks each committed metadata entry against the requests that brokers have sent and the rules of
+// KIP-966. ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas. The
+// checker shares no decision with the controller, so that it does not share its bugs.
+
+import type { Answer } from '../../../../checkers/property.ts'
+import { kafkaController } from '../../kafka.ts'
+import type { Entry } from '../../log/log.ts'
+import type { Message, Messages } from '../../messages.ts'
+import {
+  applyEntry,
+  createEmptyImage,
+  type MetadataImage,
+  type PartitionState,
+  type Registration,
+} from '../../metadata.ts'
+import { getTopicSettings, type Settings } from '../../options.ts'
+import { createMessageProperty, getSettings } from '../commit-tracker.ts'
+
+/** An entry's change to one broker's registration. */
+interface BrokerChange {
+  readonly broker: string
+  readonly type: 'registered' | 'reregistered' | 'unfenced' | 'fenced'
+}
+
+function classifyChange(
+  before: Registration | undefined,
+  after: Registration,
+): BrokerChange['type'] {
+  if (before === undefined) return 'registered'
+  if (before.brokerEpoch !== after.brokerEpoch) return 'reregistered'
+  return after.isFenced ? 'fenced' : 'unfenced'
+}
+
+interface Transition {
+  readonly partition: string
+  readonly before: PartitionState
+  readonly after: PartitionState
+  readonly cause: BrokerChange | null
+}
+
+class MetadataChecker {
+  private readonly image = createEmptyImage()
+  /** By partition and the partition epoch that they build on. */
+  private readonly proposals = new Map<string, Messages['alterPartition']>()
+  /** Each broker with the broker epochs that its heartbeats have named. */
+  private readonly heartbeats = new Set<string>()
+  /** By broker: the incarnation that was unfenced last. */
+  private readonly incarnations = new Map<string, number>()
+  /** By partition: the brokers that a registration has removed from the ELR (`displaced.ts`). */
+  private readonly displaced = new Map<string, string[]>()
+
+  recordMessage(message: Message, from: string): void {
+    if (message.type === 'alterPartition')
+      this.proposals.set(`${message.partition} ${message.partitionEpoch}`, message)
+    else if (message.type === 'brokerHeartbeat')
+      this.heartbeats.add(`${from} ${message.brokerEpoch}`)
+  }
+
+  checkEntry(entry: Entry, settings: Settings): Answer {
+    const { image } = this
+    const delta = entry.value as MetadataImage
+    let cause: BrokerChange | null = null
+    for (const [broker, registration] of Object.entries(delta.brokers)) {
+      cause = { broker, type: classifyChange(image.brokers[broker], registration) }
+      const result = this.checkRegistration(cause, registration)
+      if (result !== true) return result
+    }
+    const previous = { ...image.partitions }
+    applyEntry(image, entry)
+    // A broker's change may require a change of any partition.
+    for (const partition in cause === null ? delta.partitions : image.partitions) {
+      const before = previous[partition]
+      const after = image.partitions[partition]!
+      let result = this.checkState(after)
+      if (result === true && before !== undefined)
+        result = this.checkTransition({ partition, before, after, cause }, settings)
+      if (result !== true) return `metadata entry ${entry.offset}, ${partition}: ${result}`
+    }
+    if (cause?.type === 'unfenced')
+      this.incarnations.set(cause.broker, image.brokers[cause.broker]!.incarnation)
+    return true
+  }
+
+  private checkRegistration({ broker, type }: BrokerChange, after: Registration): Answer {
+    const before = this.image.brokers[broker]
+    if (type === 'unfenced')
+      return (
+        this.heartbeats.has(`${broker} ${after.brokerEpoch}`) ||
+        `${broker} was unfenced without a heartbeat of broker epoch ${after.brokerEpoch}`
+      )
+    if (!after.isFenced) return `${broker} was unfenced by its registration`
+    if (type === 'fenced' || before === undefined) return true
+    if (!before.isFenced) return `${broker} was registered again while its session was alive`
+    if (before.incarnation === after.incarnation)
+      return `one incarnation of ${broker} was registered twice in a row`
+    return after.brokerEpoch > before.brokerEpoch || `the broker epoch of ${broker} went back`
+  }
+
+  private isFenced(broker: string): boolean {
+    return this.image.brokers[broker]?.isFenced ?? true
+  }
+
+  private checkState({ leader, isr, elr, replicas }: PartitionState): Answer {
+    const unfit = isr.find((broker) => this.isFenced(broker) || !replicas.includes(broker))
+    if (unfit !== undefined) return `${unfit} is in the ISR, but is fenced or has no replica`
+    if (leader !== null) return isr.includes(leader) || `the leader ${leader} is not in the ISR`
+    const idle = [...isr, ...elr].find((broker) => !this.isFenced(broker))
+    return idle === undefined || `there is no leader, although ${idle} could lead`
+  }
+
+  private checkTransition(transition: Transition, settings: Settings): Answer {
+    const { partition, before, after, cause } = transition
+    if (after !== before && after.partitionEpoch !== before.partitionEpoch + 1)
+      return 'the partition epoch did not increase by one'
+    const losesReplica = before.replicas.some((broker) => !after.replicas.includes(broker))
+    const needsNewEpoch = after.leader !== before.leader || losesReplica
+    if (after.leaderEpoch < before.leaderEpoch + (needsNewEpoch ? 1 : 0))
+      return 'the leader epoch did not increase'
+    if (losesReplica && after.isr.length < after.minIsr)
+      return 'a reassignment ended with too few replicas in sync'
+    const proposal =
+      cause === null ? this.proposals.get(`${partition} ${before.partitionEpoch}`) : undefined
+    for (const broker of before.isr) {
+      if (after.isr.includes(broker) || this.isFenced(broker) || !after.replicas.includes(broker))
+        continue
+      if (proposal?.isr.includes(broker) ?? true)
+        return `${broker} left the ISR without a request for this partition epoch`
+    }
+    const elected = after.isr.some((broker) => before.isr.includes(broker)) ? null : after.leader
+    for (const broker of after.isr) {
+      if (before.isr.includes(broker) || broker === elected) continue
+      const joining = proposal?.joining
+      if (
+        joining?.broker !== broker ||
+        joining.brokerEpoch !== this.image.brokers[broker]!.brokerEpoch
+      )
+        return `${broker} joined the ISR without a request for this partition epoch and broker epoch`
+    }
+    const { uncleanLeaderElection } = getTopicSettings(settings, partition)
+    return this.checkEligibility(transition, elected, uncleanLeaderElection)
+  }
+
+  /** `elected` is a new leader from outside the ISR. */
+  private checkEligibility(
+    { partition, before, after, cause }: Transition,
+    elected: string | null,
+    allowsUncleanElection: boolean,
+  ): Answer {
+    let candidates = [...before.isr, ...before.elr]
+    let displaced = this.displaced.get(partition) ?? []
+    if (cause?.type === 'reregistered' && before.elr.includes(cause.broker)) {
+      candidates = candidates.filter((broker) => broker !== cause.broker)
+      displaced = [...displaced, cause.broker]
+    } else if (cause?.type === 'unfenced' && displaced.includes(cause.broker)) {
+      const { broker } = cause
+      displaced = displaced.filter((other) => other !== broker)
+      if (this.incarnations.get(broker) === this.image.brokers[broker]!.incarnation)
+        candidates.push(broker)
+    }
+    const isUnclean = elected !== null && !candidates.includes(elected)
+    if (isUnclean && !allowsUncleanElection) {
+      const [better] = [...candidates, ...displaced]
+      if (better !== undefined) return `${elected} was elected, although ${better} may have more`
+      if (elected !== before.lastKnownLeader) return `${elected} is not the last known leader`
+    }
+    const isEligible = (broker: string) =>
+      !isUnclean &&
+      after.isr.length < after.minIsr &&
+      after.replicas.includes(broker) &&
+      !after.isr.includes(broker)
+    this.displaced.set(partition, displaced.filter(isEligible))
+    const expected = candidates.filter(isEligible).sort().join(', ')
+    const actual = [...after.elr].sort().join(', ')
+    return actual === expected || `the ELR is [${actual}] instead of [${expected}]`
+  }
+}
+
+/**
+ * Epochs increase, the ISR changes only by fencing or at its leader's current request, and only
+ * replicas that have every committed record are eligible to lead.
+ */
+export const metadataChangesAreLegal = createMessageProperty(
+  'metadata changes are legal',
+  [kafkaController],
+  ({ metadata }) => {
+    const checker = new MetadataChecker()
+    let checkedCount = 0
+    return {
+      node(node) {
+        let result: Answer | null = null
+        while (checkedCount < metadata.length && typeof result !== 'string')
+          result = checker.checkEntry(metadata[checkedCount++]!, getSettings(node))
+        return result
+      },
+      send(message, { id }) {
+        checker.recordMessage(message, id)
+        return null
+      },
+    }
+  },
+)
