@@ -98,6 +98,17 @@ const checkResponses = (acceptsStale: boolean, hasFaults: boolean) =>
     },
   )
 
+/** Request ids count up, so a low one is old. A second takes about a hundred of them. */
+const webServersKeepServing = eventuallyAlways(
+  'web servers complete their reads and writes',
+  webServer,
+  each(({ reads, writes, lastRead, lastId }) =>
+    [lastRead?.id ?? -Infinity, ...Object.keys({ ...reads, ...writes })].every(
+      (id) => lastId - Number(id) < 150,
+    ),
+  ),
+)
+
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
@@ -196,6 +207,7 @@ export default scenario(
         ...near.safety,
         ...near.liveness,
         checkResponses(acceptsStale, nemesis !== 'none'),
+        webServersKeepServing,
         readersSeeTheLastWrite(ms(350)),
         ...(nemesis === 'none' ? [writersReadTheirWrites] : []),
         always(

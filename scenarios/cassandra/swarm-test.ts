@@ -354,7 +354,8 @@ export default scenario(
       ],
       // An outage lasts until its first hints have expired.
       healAt: nemesis === 'outage' ? ms(3_800) : ms(2_500),
-      until: seconds(9),
+      // The auditor needs over 7 s, and longer for each read that times out.
+      until: seconds(10),
       holds: [
         ...store.safety,
         ...store.liveness,
