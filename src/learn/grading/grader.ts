@@ -6,7 +6,7 @@ import { type CompiledAnswer, compileAnswer } from './answer-compiler.ts'
 import { type AnswerFiles, ENTRY_FILE } from './answer-files.ts'
 import type { ExerciseFolder } from './exercise-folder.ts'
 import { bundleJudge, createAttemptScript } from './sandbox-bundles.ts'
-import type { SandboxPool } from './sandbox-pool.ts'
+import { type SandboxPool, SandboxStartError } from './sandbox-pool.ts'
 
 /** An attempt's verdict and console output. */
 export interface Attempt {
@@ -46,7 +46,7 @@ export class Grader {
    * Grades an answer. Each part of a lab runs in its own sandbox, so that an infinite loop costs
    * only that part's points.
    * @param files the answer, or the error that occurred while reading it
-   * @throws UsageError if the judge is broken or has no such part.
+   * @throws UsageError if the judge is broken or has no such part, or no sandbox starts.
    */
   async grade(
     exercise: ExerciseFolder,
@@ -68,6 +68,7 @@ export class Grader {
         if (missing === undefined) return result
         return { ...result, verdict: createFailure(`It does not export '${missing}'.`) }
       } catch (error) {
+        if (error instanceof SandboxStartError && !signal?.aborted) throw error
         return { verdict: createFailure(error), printed: [] }
       }
     }

@@ -1,3 +1,4 @@
+import { UsageError } from '../../kernel/errors.ts'
 import { Sandbox } from './sandbox.ts'
 
 export interface PoolOptions {
@@ -9,6 +10,9 @@ export interface PoolOptions {
    */
   readonly reuse?: boolean
 }
+
+/** A failure of the machine, which says nothing about the answer that was to be graded. */
+export class SandboxStartError extends UsageError {}
 
 /** Runs scripts in sandboxes, in the order in which they are submitted. */
 export class SandboxPool {
@@ -24,7 +28,7 @@ export class SandboxPool {
 
   /**
    * Runs a script as {@link Sandbox.run} does.
-   * @throws Error also if `signal` aborts.
+   * @throws Error also if `signal` aborts, and SandboxStartError if no sandbox starts.
    */
   async run(script: string, cpuSecondsMax: number, signal?: AbortSignal): Promise<string> {
     if (this.freeSlots > 0) this.freeSlots--
@@ -33,7 +37,7 @@ export class SandboxPool {
     const stop = () => sandbox?.stop()
     try {
       signal?.throwIfAborted()
-      sandbox = await (this.idle.pop() ?? Sandbox.start())
+      sandbox = await (this.idle.pop() ?? Sandbox.start()).catch(throwStartError)
       signal?.throwIfAborted()
       signal?.addEventListener('abort', stop)
       return await sandbox.run(script, cpuSecondsMax)
@@ -61,4 +65,10 @@ export class SandboxPool {
     for (const result of await Promise.allSettled(this.idle.splice(0)))
       if (result.status === 'fulfilled') result.value.stop()
   }
+}
+
+function throwStartError({ message }: Error): never {
+  throw new SandboxStartError(
+    `Could not start the process in which answers are graded (${message}). Check this machine's limits on memory and processes, or use fewer --jobs.`,
+  )
 }

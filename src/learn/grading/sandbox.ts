@@ -30,6 +30,7 @@ export class Sandbox {
       env: {},
       stdio: 'pipe',
     })
+    this.child.on('error', ({ message }) => this.stop(message))
     // Ignore EPIPE from a process that has exited.
     this.child.stdin.on('error', () => {})
     this.child.stderr.resume()
