@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BuiltCommand } from '../built-command.ts'
 
@@ -191,6 +192,22 @@ describe('lightcone mutate', () => {
     const { code, err } = await command.run(['mutate', 'counting/broken.ts', ...quick])
     expect(err).toMatch(/fails without mutations, in seed 1 \(each is told once\)/)
     expect(code).toBe(1)
+  })
+
+  it('mutates only the built-in system whose entry point is named', { tags: 'long' }, async () => {
+    const scenario = resolve('scenarios/lease-lock/swarm-test.ts')
+    const { out } = await command.run([
+      ...['mutate', 'lightcone/lease-lock', scenario],
+      ...['--seeds', '1', '--sample', '3', '--jobs', '1', '--json'],
+    ])
+    // The lock is built on Raft, which is not mutated.
+    expect(out.match(/systems\/lease-lock\//g)).toHaveLength(3)
+  })
+
+  it('exits 64 for an entry point without scenarios', async () => {
+    const { code, err } = await command.run(['mutate', 'lightcone/kafka'])
+    expect(err).toContain('Expected the scenarios that test lightcone/kafka')
+    expect(code).toBe(64)
   })
 
   it('exits 64 for a protocol that no scenario imports', async () => {
