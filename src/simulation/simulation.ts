@@ -192,6 +192,11 @@ export class Simulation {
     return this.statesView
   }
 
+  /** The client operations so far. It is the live history, not a copy. */
+  get history(): History {
+    return this.components.recorder.history.getHistory()
+  }
+
   /** The journal, if the run is recorded. */
   get journal(): Journal | null {
     return this.components.recorder.journal

@@ -8,6 +8,8 @@ import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { AllowedFaults, hasAimableFaults } from './allowed-faults.ts'
 import { GuidedRun, type GuidedRunOptions } from './guided-run.ts'
+import { listTurns, type StrategyKind } from './strategy/strategy.ts'
+import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 
 /** The outcome of a guided run. */
 export interface GuidedRunResult {
@@ -41,6 +43,8 @@ export class Adversary {
   private readonly until: Micros | undefined
   /** By the JSON of their parameters. */
   private readonly variants = new Map<string, Variant>()
+  /** The kinds of strategy, which runs use in rotation; `null` before the first run. */
+  private turns: readonly StrategyKind[] | null = null
 
   /** @param until An earlier end time for each run, in µs. */
   constructor(scenario: Scenario, until?: Micros) {
@@ -58,7 +62,10 @@ export class Adversary {
     const seed = `game ${runNumber}`
     const { scenario, checked, allowedFaults } = this.getVariant(seed)
     const until = Math.min(this.until ?? scenario.until, scenario.until)
-    const guided = new GuidedRun(checked, allowedFaults, seed, { ...options, until }, false)
+    const progress = options.vitals && { vitals: options.vitals }
+    this.turns ??= this.planTurns(progress)
+    const identity = { seed, kind: this.turns.at((runNumber - 1) % this.turns.length)! }
+    const guided = new GuidedRun(checked, allowedFaults, identity, { ...options, until }, false)
     const run = guided.execute()
     const result = { events: run.events, faultCoverage: run.perils ?? [], failingRun: null }
     const checksLiveness = !hasEndlessFaults(scenario) && !guided.mayPreventRecovery
@@ -66,8 +73,7 @@ export class Adversary {
       checksLiveness || !scenario.holds.some((one) => one.name === property && isLiveness(one))
     if (!run.violations.some(isFinding)) return result
 
-    const progress = options.vitals && { vitals: options.vitals }
-    const recorded = new GuidedRun(checked, allowedFaults, seed, { ...progress, until }, true)
+    const recorded = new GuidedRun(checked, allowedFaults, identity, { ...progress, until }, true)
     // A run that stops just short of the end skips the final checks that assume progress.
     const endsAt = checksLiveness ? run.endedAt : Math.min(run.endedAt, scenario.until - 1)
     const plan = {
@@ -76,6 +82,14 @@ export class Adversary {
     }
     const replayed = simulate(scenario, { plan, ...progress })
     return replayed.violations.some(isFinding) ? { ...result, failingRun: replayed } : result
+  }
+
+  /** Profiles one variant for all, since a swarm may have as many variants as runs. */
+  private planTurns(options: Pick<GuidedRunOptions, 'vitals'> = {}): StrategyKind[] {
+    const { scenario, allowedFaults } = this.getVariant(profileSeed)
+    if (!hasAimableFaults(scenario)) return ['mixed']
+    const until = Math.min(this.until ?? scenario.until, allowedFaults.context.until)
+    return listTurns(allowedFaults, profileTraffic(scenario, allowedFaults, { ...options, until }))
   }
 
   private getVariant(seed: string): Variant {

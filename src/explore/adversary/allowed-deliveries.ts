@@ -33,6 +33,8 @@ export class AllowedDeliveries {
    * more, so it is then not allowed.
    */
   readonly limitsPartitions: boolean
+  /** Whether the scenario draws any fault that loses, delays or duplicates messages. */
+  readonly canDisturbMessages: boolean
   private readonly scenario: Scenario
   private readonly nodes: readonly string[]
   private readonly network: Network
@@ -53,6 +55,7 @@ export class AllowedDeliveries {
     this.network = new Network(nodes, network, 'link limits', locations)
     this.faults = faults
     this.limitsPartitions = limitsPartitions
+    this.canDisturbMessages = faults.some(({ type }) => /^(?:partition|degrade|delay)$/.test(type))
     const isServer = (id: string) => !scenario.nodes[id]!.definition.client
     const [first, last] = [nodes.findIndex(isServer), nodes.findLastIndex(isServer)]
     const behaviour =

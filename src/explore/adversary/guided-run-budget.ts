@@ -18,7 +18,7 @@ const guidedEventCost = 2
 const budgetFraction = 0.35
 
 /** The extra budget (allowance) with the default number of seeds: two or more CPU seconds. */
-const defaultAllowance = 1_000_000
+const defaultAllowance = 700_000
 const defaultSeeds = 100
 /** Beyond this many seeds, the allowance grows in proportion to them. */
 const proportionalSeedsMin = 1_000

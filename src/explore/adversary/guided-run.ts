@@ -34,11 +34,10 @@ import { MessageClassifier } from './message-classifier.ts'
 import { lost, MessageRules } from './message-rules.ts'
 import { Nemesis } from './nemesis.ts'
 import { RoleTracker } from './role-tracker.ts'
-import type { RunContext } from './run-context.ts'
-import { parseGuidedRunNumber } from './run-name.ts'
+import type { OutgoingMessage, RunContext } from './run-context.ts'
 import { StaleMessages } from './stale-messages.ts'
 import type { Signal } from './step-selector.ts'
-import { drawStrategy, type Strategy } from './strategy.ts'
+import { drawStrategy, type Strategy, type StrategyKind } from './strategy/strategy.ts'
 
 /**
  * An earlier end time in µs, progress counters for a watchdog (`vitals`), and whether to track
@@ -69,20 +68,24 @@ export class GuidedRun implements DeliveryPolicy {
   /** Whether a message was sent over a connection, which a lossy partition cannot affect. */
   private usesConnections = false
 
-  /** @param isRecorded Whether `toPlan` will be called. */
+  /**
+   * @param identity Its seed label and its kind of strategy, which determine the run.
+   * @param isRecorded Whether `toPlan` will be called.
+   */
   constructor(
     scenario: Scenario,
     allowedFaults: AllowedFaults,
-    seed: string,
+    identity: { readonly seed: string; readonly kind: StrategyKind },
     options: GuidedRunOptions,
     isRecorded: boolean,
   ) {
+    const { seed, kind } = identity
     const random = new Random(`${seed}/adversary`)
     // The time at which the tactics stop; 0 if the scenario has no faults that they could use.
     const end = hasAimableFaults(scenario)
       ? Math.min(allowedFaults.context.until, options.until ?? scenario.until)
       : 0
-    const strategy = drawStrategy(random, allowedFaults, end, parseGuidedRunNumber(seed) ?? 0)
+    const strategy = drawStrategy(kind, random, allowedFaults, end)
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
     const simulation = new Simulation(scenario, {
@@ -114,7 +117,7 @@ export class GuidedRun implements DeliveryPolicy {
     this.counts = new LinkMessageCounter(nodes.length)
     this.arrivals = new ChangedArrivals(isRecorded)
     this.scheduler = new FaultScheduler(context, strategy.allowsRecovery)
-    this.staleMessages = phases.some(({ staleMessages }) => staleMessages !== null)
+    this.staleMessages = phases.some(({ staleMessages }) => staleMessages !== undefined)
       ? new StaleMessages(context, this.arrivals)
       : null
     this.lossyPartition = lossyPartition && new LossyPartition(context, lossyPartition)
@@ -131,10 +134,13 @@ export class GuidedRun implements DeliveryPolicy {
   execute(): Run {
     const { context, scheduler } = this
     const { simulation } = context
-    for (const { until, nemeses, messageRules, staleMessages, timers } of this.strategy.phases) {
+    for (const phase of this.strategy.phases) {
+      const { until, messageRules, staleMessages = null, timers = null } = phase
+      // A nemesis has no kinds of fault if the scenario allows none of its own.
+      const nemeses = phase.nemeses?.filter(({ kinds }) => kinds.length > 0) ?? []
       this.nemeses = nemeses.map((nemesis) => new Nemesis(context, nemesis, scheduler))
       this.signals = nemeses.flatMap(({ steps }) => steps.signals)
-      this.rules = messageRules && new MessageRules(context, messageRules)
+      this.rules = messageRules ? new MessageRules(context, messageRules) : null
       this.staleMessages?.setStrategy(staleMessages)
       this.timers.strategy = timers
       simulation.runUntil(until)
@@ -167,9 +173,7 @@ export class GuidedRun implements DeliveryPolicy {
     if (from === to || now >= this.context.end) return null
     const messageClass = this.observeSend(from, to, message, now)
     const sent = { from, to, message, call, nth, messageClass, sentAt: now }
-    const isCut = this.isCut(from, to, now)
-    const isLost = this.staleMessages?.onSend(sent, isCut, this.roles.epochs[from]!) ?? isCut
-    const decision = isLost ? lost : (this.rules?.decide(sent) ?? null)
+    const decision = this.decide(sent)
     if (decision !== null) this.arrivals.decide(sent, decision.arrivals)
     return decision
   }
@@ -180,13 +184,14 @@ export class GuidedRun implements DeliveryPolicy {
     if (now < this.context.end) this.observeSend(from, to, message, now)
   }
 
-  /** Whether a fault that was injected earlier, or just now, loses a message that is being sent. */
-  private isCut(from: number, to: number, now: Micros): boolean {
-    if (this.lossyPartition?.loses(from, to, now)) return true
-    return (
-      this.nemeses.some((nemesis) => nemesis.interrupts(from, now)) &&
-      this.context.allowedFaults.deliveries.getLimits(from, to).canLose
-    )
+  private decide(sent: OutgoingMessage): DeliveryDecision | null {
+    const { from, to, sentAt } = sent
+    let byFault = this.lossyPartition?.loses(from, to, sentAt) ? lost : null
+    for (const nemesis of this.nemeses) byFault ??= nemesis.decide(sent)
+    const isCut = byFault === lost
+    // The reply to a stale message may pass a cut.
+    if (this.staleMessages?.onSend(sent, isCut, this.roles.epochs[from]!) ?? isCut) return lost
+    return (isCut ? null : byFault) ?? this.rules?.decide(sent) ?? null
   }
 
   /** Reports a message to the nemeses, and returns its class (a number for its type). */
@@ -250,6 +255,9 @@ export class GuidedRun implements DeliveryPolicy {
 
   private reportStep(signal: Signal, detail: number, node: number, now: Micros): void {
     const lossyPartition = this.usesConnections ? null : this.lossyPartition
-    for (const nemesis of this.nemeses) nemesis.onStep(signal, detail, node, now, lossyPartition)
+    for (const nemesis of this.nemeses)
+      if (nemesis.onStep(signal, detail, node, now, lossyPartition))
+        for (const other of this.nemeses)
+          if (other !== nemesis) other.onStep('fault', 0, node, now, lossyPartition)
   }
 }

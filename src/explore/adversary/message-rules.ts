@@ -1,5 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { DeliveryDecision } from '../../simulation/transport/pinned-network.ts'
+import { Quota } from './quota.ts'
 import { drawDuration, drawOneIn, type OutgoingMessage, type RunContext } from './run-context.ts'
 
 /**
@@ -28,9 +29,6 @@ export interface MessageRuleStrategy {
 /** The decision to drop a message. */
 export const lost: DeliveryDecision = { arrivals: [] }
 
-/** Replies to duplicates get duplicated too. This limit ends that exponential growth. */
-const duplicatesMax = 150
-
 /**
  * Loses, delays or duplicates groups of messages, such as those of one type on one link, for a
  * while. Random loss almost never removes every retry of one message while all others arrive; a
@@ -41,11 +39,13 @@ export class MessageRules {
   private readonly strategy: MessageRuleStrategy
   private readonly actionsByGroup = new Map<number, MessageAction | null>()
   private periodEnd: Micros = 0
-  private duplicatesLeft = duplicatesMax
+  /** Replies to duplicates get duplicated too. The quota ends that exponential growth. */
+  private readonly duplicates: Quota
 
   constructor(context: RunContext, strategy: MessageRuleStrategy) {
     this.context = context
     this.strategy = strategy
+    this.duplicates = new Quota(40, 150, context.end)
   }
 
   /** Returns `null` to leave the message to the network. */
@@ -64,7 +64,9 @@ export class MessageRules {
     const late = Math.min(latency + extraDelay, limits.delayMax, end - sentAt)
     if (late <= latency) return null
     if (action !== 'duplicate') return { arrivals: [late] }
-    return this.duplicatesLeft-- > 0 ? { arrivals: [latency, late] } : null
+    if (!this.duplicates.isAvailable(sentAt)) return null
+    this.duplicates.use()
+    return { arrivals: [latency, late] }
   }
 
   private drawDelay(): Micros {

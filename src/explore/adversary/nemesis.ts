@@ -1,9 +1,19 @@
+import type { History } from '../../checkers/history.ts'
 import type { Span } from '../../faults/generator.ts'
 import type { Micros } from '../../kernel/time.ts'
+import type { DeliveryDecision } from '../../simulation/transport/pinned-network.ts'
 import type { AimedFaultKind } from './allowed-faults.ts'
 import type { FaultScheduler, ScheduledFault } from './fault-scheduler.ts'
 import type { LossyPartition } from './lossy-partition.ts'
-import { delayMin, drawDuration, drawOneIn, type RunContext } from './run-context.ts'
+import { lost } from './message-rules.ts'
+import { Quota } from './quota.ts'
+import {
+  delayMin,
+  drawDuration,
+  drawOneIn,
+  type OutgoingMessage,
+  type RunContext,
+} from './run-context.ts'
 import { type Signal, type StepSelection, StepSelector } from './step-selector.ts'
 
 /**
@@ -11,6 +21,12 @@ import { type Signal, type StepSelection, StepSelector } from './step-selector.t
  * sender since the last fault (probably a leader), or `any`.
  */
 export type TargetChoice = 'actor' | 'busiest' | 'any'
+
+/**
+ * What happens to a message that is sent just before a fault hits its sender. It is `lost` as if
+ * the fault had come in the middle of a broadcast, or arrives `late`, from a dead incarnation.
+ */
+export type LastMessageFate = 'arrive' | 'lost' | 'late'
 
 export interface NemesisStrategy {
   /** Which steps of the servers, such as sends or state changes, trigger a fault. */
@@ -31,10 +47,17 @@ export interface NemesisStrategy {
    */
   readonly followsUpOneIn: number
   /**
-   * Whether a fault that follows a send at once also loses that message and the rest of the step's
-   * messages, as if it had come in the middle of a broadcast.
+   * If a fault follows a send at once, each of these is drawn for that message and for the rest of
+   * the step's messages.
    */
-  readonly interruptsSends: boolean
+  readonly lastMessages: readonly LastMessageFate[]
+  /** How long after the end of the fault a `late` message arrives, in µs. */
+  readonly lateBy: Span
+  /**
+   * After this many faults in which no client operation succeeded, it waits for one. Further faults
+   * would only keep the system from doing anything that could go wrong.
+   */
+  readonly faultsWithoutProgressMax: number
   /** Whether each fault ends the previous one, whose target then returns with stale state. */
   readonly isRolling: boolean
 }
@@ -55,8 +78,11 @@ export class Nemesis {
   /** No fault is injected before this time, in µs. */
   private readyAt: Micros = 0
   private lastFaultAt: Micros
-  /** The index of the node whose sends are lost, and the instant in µs at which they are. */
-  private interrupted = { node: -1, at: -1 }
+  private readonly quota: Quota
+  /** The faults since a client operation last succeeded, and when the first of them began, in µs. */
+  private withoutProgress = { faults: 0, since: 0 }
+  /** The last step that triggered a fault of its own node, and the end of that fault, in µs. */
+  private interrupted = { node: -1, at: -1, until: -1 }
   /** Until when steps count as right after a fault, in µs, and how many more faults may follow. */
   private followUp = { until: 0, left: 0 }
 
@@ -68,11 +94,22 @@ export class Nemesis {
     this.servers = context.isServer.flatMap((isServer, index) => (isServer ? index : []))
     this.sendCounts = new Int32Array(context.nodes.length)
     this.lastFaultAt = context.simulation.now
+    this.quota = new Quota(30, 120, context.end)
   }
 
-  /** Whether a fault has cut off the messages that the node sends at this instant. */
-  interrupts(node: number, now: Micros): boolean {
-    return this.interrupted.at === now && this.interrupted.node === node
+  /** Decides the delivery of a message whose sender is about to be hit; `null` for any other. */
+  decide({ from, to, sentAt }: OutgoingMessage): DeliveryDecision | null {
+    const { node, at, until } = this.interrupted
+    if (at !== sentAt || node !== from) return null
+    const { random, allowedFaults, end } = this.context
+    const { canLose, canDelay, delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
+    const fate = random.pick(this.strategy.lastMessages)
+    if (fate === 'lost' && canLose) return lost
+    if (fate !== 'late' || !canDelay) return null
+    const wanted = until - sentAt + drawDuration(random, ...this.strategy.lateBy)
+    const delay = Math.min(wanted, delayMax, end - sentAt)
+    // A normal latency of the link, drawn from a random 32-bit word.
+    return delay > behaviour.latency(random.word()) ? { arrivals: [delay] } : null
   }
 
   countSend(node: number): void {
@@ -80,7 +117,7 @@ export class Nemesis {
   }
 
   /**
-   * Reacts to a server's step.
+   * Reacts to a server's step, and returns whether it injected a fault.
    * @param signal The kind of step.
    * @param detail Tells steps of that kind apart, for example by the type of the message sent.
    * @param lossyPartition If given, it emulates `partition` faults by losing messages.
@@ -91,34 +128,46 @@ export class Nemesis {
     actor: number,
     now: Micros,
     lossyPartition: LossyPartition | null,
-  ): void {
+  ): boolean {
     const isDue =
       this.selector.select(signal, detail, now) || now - this.lastFaultAt > this.strategy.idleMax
-    if (isDue && now >= this.readyAt) {
-      if (this.injectFault(actor, now, lossyPartition)) this.followUp.left = followUpsMax
-    } else if (
+    if (isDue && now >= this.readyAt && this.quota.isAvailable(now) && !this.awaitsProgress(now)) {
+      const isInjected = this.injectFault(actor, now, lossyPartition)
+      if (isInjected) this.followUp.left = followUpsMax
+      return isInjected
+    }
+    const followsUp =
       signal === 'send' &&
       now < this.followUp.until &&
       this.followUp.left > 0 &&
       drawOneIn(this.context.random, this.strategy.followsUpOneIn) &&
       this.injectFault(actor, now, lossyPartition)
-    )
-      this.followUp.left--
+    if (followsUp) this.followUp.left--
+    return followsUp
+  }
+
+  private awaitsProgress(now: Micros): boolean {
+    const { faults, since } = this.withoutProgress
+    if (faults > 0 && isStalled(this.context.simulation.history, since))
+      return faults >= this.strategy.faultsWithoutProgressMax
+    this.withoutProgress = { faults: 0, since: now }
+    return false
   }
 
   private injectFault(actor: number, now: Micros, lossyPartition: LossyPartition | null): boolean {
     const { context, scheduler, previous } = this
     const { random, nodes, allowedFaults } = context
-    const { kinds, durations, cooldown, isRolling, interruptsSends } = this.strategy
+    const { kinds, durations, cooldown, isRolling } = this.strategy
     const kind = random.pick(kinds)
     const target = this.selectTarget(kind, actor)
     this.lastFaultAt = now
     this.sendCounts.fill(0)
     const template = random.pick(allowedFaults.listTemplates(kind, nodes[target]!))
     let at = now + this.drawDelay(actor, now)
+    let lasts: Micros
     if (lossyPartition !== null && template.fault.type === 'partition') {
       const [min, max] = durations
-      const lasts = drawDuration(random, min, Math.min(max, template.limits.durations[1]))
+      lasts = drawDuration(random, min, Math.min(max, template.limits.durations[1]))
       lossyPartition.begin(template.fault.cut, target, at, lasts)
     } else {
       if (isRolling && previous !== null) {
@@ -130,9 +179,12 @@ export class Nemesis {
       const fault = scheduler.inject(template, at, durations)
       if (fault === null) return false
       this.previous = { target, fault }
-      this.followUp.until = at + fault.lasts + 2 * allowedFaults.deliveries.typicalLatency
+      lasts = fault.lasts
+      this.followUp.until = at + lasts + 2 * allowedFaults.deliveries.typicalLatency
     }
-    if (interruptsSends && target === actor) this.interrupted = { node: actor, at: now }
+    if (target === actor) this.interrupted = { node: actor, at: now, until: at + lasts }
+    this.quota.use()
+    this.withoutProgress.faults++
     this.readyAt = at + random.int(0, cooldown)
     return true
   }
@@ -174,4 +226,16 @@ export class Nemesis {
         return choice satisfies never
     }
   }
+}
+
+/** The number of recent operations that `isStalled` reads. */
+const recentOperationCount = 16
+
+/** Whether a client waits or has failed, and none has succeeded since the given time in µs. */
+function isStalled(history: History, since: Micros): boolean {
+  const recent = history.slice(-recentOperationCount)
+  return (
+    recent.some(({ outcome }) => outcome !== 'ok') &&
+    !recent.some(({ outcome, returnedAt = 0 }) => outcome === 'ok' && returnedAt > since)
+  )
 }

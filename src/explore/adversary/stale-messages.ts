@@ -1,6 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { ChangedArrivals } from './changed-arrivals.ts'
 import { type ArchivedMessage, MessageArchive } from './message-archive.ts'
+import { Quota } from './quota.ts'
 import {
   delayMin,
   drawDuration,
@@ -60,9 +61,6 @@ export const archiveOnly: StaleMessageStrategy = {
   losesRequestOneIn: 0,
 }
 
-/** A late message may change a role, which triggers another burst. This limit ends that feedback. */
-const lateDeliveriesMax = 600
-
 /** The most stale replies to one request. */
 const staleRepliesMax = 3
 
@@ -91,11 +89,15 @@ export class StaleMessages {
     null
   /** When an isolated server gets its next burst, in µs. */
   private nextBurstAt: Micros = 0
-  private deliveriesLeft = lateDeliveriesMax
+  /** A late message may change a role, which triggers another burst. The quota damps that. */
+  private readonly burstQuota: Quota
+  /** By class of the reply, so that heartbeats leave enough for rare requests. */
+  private readonly replyQuotas: Quota[] = []
 
   constructor(context: RunContext, arrivals: ChangedArrivals) {
     this.context = context
     this.arrivals = arrivals
+    this.burstQuota = new Quota(60, 300, context.end)
     this.archive = new MessageArchive(context.nodes.length)
     this.lateArrivals = context.nodes.map(() => new Set())
   }
@@ -164,13 +166,13 @@ export class StaleMessages {
     const { random, simulation } = this.context
     const { burstMax, isBurstOneClass: isOneClass, burstSpread } = this.strategy
     const { now } = simulation
-    if (this.deliveriesLeft === 0) return
+    if (!this.burstQuota.isAvailable(now)) return
     const count = random.int(1, burstMax)
     const includesOutgoing = random.chance(1, 2)
     const isSelected = ({ from, to }: OutgoingMessage) =>
       to === node || (includesOutgoing && from === node)
     for (const archived of this.archive.sample(random, isSelected, { count, isOneClass, now }))
-      this.deliver(archived, drawDuration(random, burstSpread / 15, burstSpread))
+      this.deliver(archived, drawDuration(random, burstSpread / 15, burstSpread), this.burstQuota)
   }
 
   /** May answer a message with earlier replies to its class. Returns whether it did. */
@@ -183,8 +185,11 @@ export class StaleMessages {
     this.getsStaleReplies[messageClass] ??= drawOneIn(random, answersClassOneIn)
     if (replyClass === undefined || !this.getsStaleReplies[messageClass]) return false
     const last = this.lastRequest?.sent
-    if (last?.sentAt !== sentAt || last.from !== from || last.messageClass !== messageClass)
-      this.lastRequest = { sent, isAnswered: drawOneIn(random, answersRequestOneIn) }
+    const quota = (this.replyQuotas[replyClass] ??= new Quota(20, 80, this.context.end))
+    if (last?.sentAt !== sentAt || last.from !== from || last.messageClass !== messageClass) {
+      const isAnswered = quota.isAvailable(sentAt) && drawOneIn(random, answersRequestOneIn)
+      this.lastRequest = { sent, isAnswered }
+    }
     if (!this.lastRequest!.isAnswered) return false
     const { typicalLatency } = allowedFaults.deliveries
     const candidates = this.archive
@@ -192,7 +197,7 @@ export class StaleMessages {
       .filter(({ expiresAt }) => expiresAt > sentAt)
     return random
       .sample(candidates, staleRepliesMax)
-      .map((reply) => this.deliver(reply, delayMin + random.int(0, typicalLatency)))
+      .map((reply) => this.deliver(reply, delayMin + random.int(0, typicalLatency), quota))
       .includes(true)
   }
 
@@ -206,16 +211,15 @@ export class StaleMessages {
   }
 
   /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */
-  private deliver(archived: ArchivedMessage, delay: Micros): boolean {
+  private deliver(archived: ArchivedMessage, delay: Micros, quota: Quota): boolean {
     const { random, simulation, allowedFaults } = this.context
     const { sent, expiresAt, wasDelivered } = archived
     const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
     // `behaviour.latency` maps a random 32-bit word to one of the link's normal latencies.
     const arrival = Math.max(simulation.now + delay, sent.sentAt + behaviour.latency(random.word()))
-    if (this.deliveriesLeft === 0 || arrival > expiresAt || (wasDelivered && !canDuplicate))
-      return false
+    if (arrival > expiresAt || (wasDelivered && !canDuplicate)) return false
     archived.wasDelivered = true
-    this.deliveriesLeft--
+    quota.use()
     simulation.deliverLater(arrival - simulation.now, sent)
     this.arrivals.add(sent, arrival)
     this.lateArrivals[sent.to]!.add(arrival)

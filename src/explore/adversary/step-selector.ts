@@ -11,8 +11,9 @@ import { drawOneIn } from './run-context.ts'
  * - `disk`: it used its disk (the operation and the file)
  * - `restart`: it started again after a crash
  * - `event`: it handled any event
+ * - `fault`: its step has just triggered a fault of another family
  */
-export type Signal = 'send' | 'state' | 'role' | 'disk' | 'restart' | 'event'
+export type Signal = 'send' | 'state' | 'role' | 'disk' | 'restart' | 'event' | 'fault'
 
 export interface StepSelection {
   readonly signals: readonly Signal[]

@@ -111,7 +111,7 @@ test('terminates even if every late message changes a role', () => {
   })
   const adversary = new Adversary(testScenario)
   const events = Array.from({ length: 30 }, (_, run) => adversary.run(run + 1).events)
-  expect(Math.max(...events)).toBeGreaterThan(600)
+  expect(Math.max(...events)).toBeGreaterThan(100)
   expect(Math.max(...events)).toBeLessThan(20_000)
 })
 

@@ -17,7 +17,7 @@ function countRuns(scenario: Scenario, seeds: number, effort?: SearchEffort): nu
 }
 
 it('follows the default 100 seeds with hundreds of runs, and a few seeds with fewer', () => {
-  expect(countRuns(plainRaft(), 100)).toBeGreaterThan(300)
+  expect(countRuns(plainRaft(), 100)).toBeGreaterThan(200)
   expect(countRuns(plainRaft(), 50)).toBeLessThan(50)
   expect(countRuns(plainRaft(), 15)).toBeLessThan(6)
   expect(countRuns(plainRaft(), 100, 'light')).toBeLessThan(50)

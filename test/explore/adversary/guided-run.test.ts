@@ -13,6 +13,7 @@ import {
 import { expect, it } from 'vitest'
 import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
 import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
+import { listTurns } from '../../../src/explore/adversary/strategy/strategy.ts'
 import { filterByBudget } from '../../../src/faults/budget.ts'
 import { plainRaft } from './scenarios.ts'
 
@@ -23,8 +24,10 @@ const servers = ['n1', 'n2', 'n3']
 function record(faults: Scenario['faults'], count: number) {
   const scenario = { ...plainRaft(undefined, faults), healAt, until: seconds(2), holds: [] }
   const allowedFaults = new AllowedFaults(scenario)
+  const turns = listTurns(allowedFaults, { hasDatagrams: true, settlesEarly: false })
   return Array.from({ length: count }, (_, number) => {
-    const guided = new GuidedRun(scenario, allowedFaults, `game ${number}`, {}, true)
+    const identity = { seed: `game ${number}`, kind: turns[number % turns.length] }
+    const guided = new GuidedRun(scenario, allowedFaults, identity, {}, true)
     const run = guided.execute()
     return { scenario, run, plan: guided.toPlan(run) }
   })

@@ -1,0 +1,173 @@
+// Tactics that keep to one family of bugs for a whole guided run. A bug needs several steps to go
+// right, and unrelated faults disturb one of them too often.
+import type { AimedFaultKind } from '../allowed-faults.ts'
+import type { MessageAction, RuleScope } from '../message-rules.ts'
+import type { LastMessageFate, NemesisStrategy, TargetChoice } from '../nemesis.ts'
+import { archiveOnly } from '../stale-messages.ts'
+import type { Signal, StepSelection } from '../step-selector.ts'
+import { never, type TacticDrawer } from './tactic-drawer.ts'
+import { simultaneousTimers, type Tactics } from './tactics.ts'
+
+/** The ways to take a server away, best first. A `split` lets clients reach both sides. */
+export const outageKinds: readonly AimedFaultKind[] = ['split', 'isolation', 'pause', 'crash']
+
+/** Cuts off one probable leader after another, while clients can still reach it. */
+export function drawFailovers(drawer: TacticDrawer): Tactics {
+  const { random, timeScale } = drawer
+  const outages: NemesisStrategy = {
+    ...drawer.drawOutages(true),
+    kinds: outageKinds.filter((kind) => drawer.allowedFaults.allows(kind)).slice(0, 1),
+    targets: ['busiest'],
+    delayMax: 0,
+    cooldown: timeScale * random.pick([0, 4, 8, 8]),
+  }
+  return {
+    nemeses: [outages],
+    ...(random.chance(1, 2) && { timers: { distinctDelays: 4, unalignedOneIn: 8 } }),
+  }
+}
+
+/** Cuts off one server after another, and delivers messages from earlier terms and requests. */
+export function drawStaleMessages(drawer: TacticDrawer): Tactics {
+  return { nemeses: [drawIsolations(drawer)], staleMessages: drawer.drawStaleMessages() }
+}
+
+/**
+ * Restarts a server at the moment at which another is cut off. It may have forgotten what it
+ * acknowledged, and receives the replies that were meant for its earlier incarnations.
+ */
+export function drawRestartsAtFailovers(drawer: TacticDrawer): Tactics {
+  const { random, latency } = drawer
+  const outages: NemesisStrategy = {
+    ...drawIsolations(drawer),
+    targets: random.pick<TargetChoice[]>([['any'], ['busiest', 'any']]),
+  }
+  const restarts: NemesisStrategy = {
+    ...drawQuickRestarts(drawer, {
+      signals: ['fault'],
+      eligibleOneIn: 1,
+      selectsOneIn: random.pick([1, 1, 2]),
+      damping: 'none',
+      memory: 0,
+    }),
+    targets: ['any'],
+    delayMax: latency * random.pick([0, 3]),
+    followsUpOneIn: 0,
+  }
+  return {
+    nemeses: [outages, restarts],
+    staleMessages: {
+      ...drawer.drawStaleMessages(),
+      archivesClassOneIn: 1,
+      burstsAtChangeOneIn: 0,
+      burstsAtRestartOneIn: random.pick([0, 1, 1]),
+      isolatedBurstInterval: never,
+      answersClassOneIn: random.pick([1, 1, 2]),
+      answersRequestOneIn: random.pick([1, 1, 2]),
+    },
+  }
+}
+
+/** Makes candidates race, restarts servers briefly, and repeats old messages at role changes. */
+export function drawRacingRestarts(drawer: TacticDrawer): Tactics {
+  const { random, latency } = drawer
+  const restarts = drawQuickRestarts(drawer, {
+    ...drawer.drawFrequentSteps(2, 7),
+    signals: ['state', 'disk'],
+    eligibleOneIn: 1,
+  })
+  return {
+    nemeses: [{ ...restarts, faultsWithoutProgressMax: never }],
+    staleMessages: {
+      ...archiveOnly,
+      burstMax: 4,
+      burstSpread: 4 * latency,
+      burstsAtChangeOneIn: 1,
+    },
+    timers: { distinctDelays: 1, unalignedOneIn: random.pick([8, 16]) },
+  }
+}
+
+/** Crashes a server at steps that are seldom taken, such as those of a checkpoint. */
+export function drawRareSteps(drawer: TacticDrawer): Tactics {
+  const { random, timeScale } = drawer
+  const steps: StepSelection = {
+    signals: random.pick<Signal[]>([['disk'], ['disk', 'send'], ['send', 'role', 'disk']]),
+    eligibleOneIn: 1,
+    selectsOneIn: random.pick([1, 2, 2, 3]),
+    damping: random.pick(['first', 'first', 'recency'] as const),
+    memory: 8 * timeScale,
+  }
+  return { nemeses: [{ ...drawer.drawRestarts('rare'), steps, delayMax: 0 }] }
+}
+
+/** Restarts a server right after it has sent a message, which arrives once the server is back. */
+export function drawDeadSenders(drawer: TacticDrawer): Tactics {
+  const { random, latency, timeScale } = drawer
+  const restarts: NemesisStrategy = {
+    ...drawQuickRestarts(drawer, {
+      signals: ['send'],
+      eligibleOneIn: random.pick([2, 3]),
+      selectsOneIn: random.pick([1, 1, 2]),
+      damping: random.pick(['count', 'recency', 'none'] as const),
+      memory: Math.ceil(timeScale / 4),
+    }),
+    cooldown: random.pick([0, 1, 1]) * Math.ceil(timeScale / 2),
+    followsUpOneIn: 0,
+    lastMessages: random.pick<LastMessageFate[]>([
+      ['late'],
+      ['late', 'lost'],
+      ['late', 'late', 'lost'],
+    ]),
+  }
+  return {
+    nemeses: [restarts],
+    messageRules: { ...drawer.drawAsynchrony(), actions: ['delay'], delayMax: 8 * latency },
+    ...(random.chance(1, 2) && { timers: simultaneousTimers }),
+  }
+}
+
+/** Loses all messages of some types on some links, for longer than a timeout. */
+export function drawLostTypes(drawer: TacticDrawer): Tactics {
+  const { random, timeScale } = drawer
+  return {
+    messageRules: {
+      ...drawer.drawMessageRules(),
+      scope: random.pick<RuleScope>(['class and link', 'class and link', 'class and receiver']),
+      ruleOneIn: random.pick([2, 3]),
+      actions: random.pick<MessageAction[]>([
+        ['lose'],
+        ['lose'],
+        ['lose', 'lose', 'delay'],
+        ['lose', 'lose', 'delay', 'duplicate'],
+      ]),
+      periodMax: timeScale * random.pick([2, 4, 8]),
+    },
+  }
+}
+
+/** Makes candidates race in a network that delays or loses half of the messages. */
+export function drawRaces(drawer: TacticDrawer): Tactics {
+  return { messageRules: drawer.drawAsynchrony(), timers: simultaneousTimers }
+}
+
+function drawIsolations(drawer: TacticDrawer): NemesisStrategy {
+  return {
+    ...drawer.drawOutages(true),
+    kinds: drawer.drawKinds(['split'], ['isolation']),
+    cooldown: drawer.timeScale * drawer.random.pick([1, 4, 8]),
+  }
+}
+
+/** Crashes that follow their step at once, and are over before the next message arrives. */
+function drawQuickRestarts(drawer: TacticDrawer, steps: StepSelection): NemesisStrategy {
+  const { latency } = drawer
+  return {
+    ...drawer.drawRestarts('frequent'),
+    steps,
+    kinds: drawer.drawKinds(['crash']),
+    durations: [Math.ceil(latency / 50), Math.ceil(latency / 3)],
+    delayMax: 0,
+    lastMessages: ['arrive'],
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * Draws the parameters of each tactic of a guided run (a run that observes the nodes and aims its
+ * faults). All times derive from the network's latency and a guess at the protocol's timeouts.
+ *
+ * A field `xOneIn` of n means that x has probability 1/n; 0 means never. A value that is repeated
+ * in a list of choices is picked more often.
+ */
+import { drawLogUniform } from '../../../faults/generator.ts'
+import type { Random } from '../../../kernel/random.ts'
+import type { Micros } from '../../../kernel/time.ts'
+import type { AimedFaultKind, AllowedFaults } from '../allowed-faults.ts'
+import type { LossyPartitionStrategy } from '../lossy-partition.ts'
+import type { MessageAction, MessageRuleStrategy, RuleScope } from '../message-rules.ts'
+import type { LastMessageFate, NemesisStrategy, TargetChoice } from '../nemesis.ts'
+import type { StaleMessageStrategy } from '../stale-messages.ts'
+import type { Signal, StepSelection } from '../step-selector.ts'
+
+export const never = Number.POSITIVE_INFINITY
+
+export class TacticDrawer {
+  readonly random: Random
+  readonly allowedFaults: AllowedFaults
+  /** The network's median latency in µs. */
+  readonly latency: Micros
+  /** A guess at the protocol's timeouts, in µs. */
+  readonly timeScale: Micros
+
+  constructor(random: Random, allowedFaults: AllowedFaults, timeScale: Micros) {
+    this.random = random
+    this.allowedFaults = allowedFaults
+    this.latency = allowedFaults.deliveries.typicalLatency
+    this.timeScale = timeScale
+  }
+
+  /** Restarts shorter than a timeout, so that a node loses its volatile state in mid-exchange. */
+  drawRestarts(frequency: 'frequent' | 'rare'): NemesisStrategy {
+    const { random, latency, timeScale } = this
+    return {
+      steps: frequency === 'frequent' ? this.drawFrequentSteps(2, 7) : this.drawRareSteps(),
+      kinds: this.drawKinds(['crash'], ['crash'], ['crash', 'wipe'], ['crash', 'crash', 'pause']),
+      targets: ['actor'],
+      durations: [Math.ceil(latency / 50), Math.ceil(latency * random.pick([0.2, 0.2, 0.2, 4]))],
+      delayMax: latency * random.pick([0, 0, 0, 0, 3]),
+      cooldown: 0,
+      idleMax: never,
+      followsUpOneIn: random.pick([0, 2, 4]),
+      lastMessages: random.pick<LastMessageFate[]>([
+        ['arrive'],
+        ['arrive'],
+        ['lost'],
+        ['late', 'lost'],
+      ]),
+      faultsWithoutProgressMax: random.pick([1, 2, 3, never]),
+      isRolling: false,
+      lateBy: [2 * latency, 2 * timeScale],
+    }
+  }
+
+  /**
+   * Faults that outlast a timeout, so that the other nodes move on without their target.
+   * @param isMain Whether they are the main tactic, and therefore frequent and long.
+   */
+  drawOutages(isMain: boolean): NemesisStrategy {
+    const { random, latency, timeScale } = this
+    // Larger clusters have more events per round, and must still make progress between faults.
+    const size = this.allowedFaults.context.nodes.length
+    return {
+      steps:
+        isMain || random.chance(1, 2)
+          ? this.drawFrequentSteps(size + 1, 10 * size)
+          : this.drawRareSteps(),
+      kinds: this.drawKinds(
+        ['isolation'],
+        ['isolation'],
+        ['isolation'],
+        ['isolation'],
+        ['partition'],
+        ['partition'],
+        ['crash'],
+        ['partition', 'crash', 'pause', 'pause', 'clog'],
+      ),
+      targets: random.pick<TargetChoice[]>([
+        ['actor', 'actor', 'busiest', 'any'],
+        ['busiest'],
+        ['busiest', 'busiest', 'busiest', 'actor'],
+      ]),
+      durations: [timeScale * (isMain ? 8 : random.pick([1, 4])), 8 * timeScale],
+      delayMax: random.pick([0, 0, 3 * latency, isMain ? 0 : Math.floor(timeScale / 2)]),
+      cooldown: timeScale * random.pick([0, 0, 0, 1, 8]),
+      idleMax: timeScale * random.pick([1, 2, 4, 4]),
+      followsUpOneIn: 0,
+      lastMessages: [random.pick(['arrive', 'lost'] as const)],
+      faultsWithoutProgressMax: random.pick([1, 2, 3, 4, never]),
+      isRolling: true,
+      lateBy: [2 * latency, 2 * timeScale],
+    }
+  }
+
+  /** Returns `null` if the scenario allows only the partitions that it draws itself. */
+  drawLossyPartition(): LossyPartitionStrategy | null {
+    const { random, timeScale } = this
+    if (this.allowedFaults.deliveries.limitsPartitions) return null
+    return {
+      sparesLinkOneIn: random.pick([0, 0, 3]),
+      staggerMax: Math.floor(timeScale * random.pick([0, 0, 0, 0.5, 1.5])),
+    }
+  }
+
+  /** Delays or loses half of the messages, for long enough that later ones overtake them. */
+  drawAsynchrony(): MessageRuleStrategy {
+    const { random, latency, timeScale } = this
+    return {
+      ...this.drawMessageRules(),
+      scope: random.pick<RuleScope>(['class and link', 'message']),
+      ruleOneIn: 2,
+      actions: random.pick<MessageAction[]>([
+        ['delay'],
+        ['lose', 'delay'],
+        ['lose', 'lose', 'delay'],
+        ['lose', 'lose', 'delay'],
+      ]),
+      delayMax: random.pick([8 * latency, 8 * latency, timeScale]),
+    }
+  }
+
+  /** Selects one in `min` to `max` of the steps that change something. */
+  drawFrequentSteps(min: number, max: number): StepSelection {
+    const { random } = this
+    const signals = random.pick<Signal[]>([['state', 'disk'], ['state', 'role', 'disk'], ['send']])
+    const countsSends = signals.includes('send')
+    return {
+      signals,
+      eligibleOneIn: countsSends ? 2 : 1,
+      selectsOneIn: drawLogUniform(random, min, max),
+      damping: 'none',
+      memory: this.timeScale,
+    }
+  }
+
+  private drawRareSteps(): StepSelection {
+    const { random } = this
+    const signals = random.pick<Signal[]>([
+      ['send'],
+      ['send', 'disk', 'restart'],
+      ['state', 'disk'],
+      ['role', 'disk', 'restart'],
+      ['event', 'restart'],
+    ])
+    const isUniform = signals.includes('event')
+    return {
+      signals,
+      eligibleOneIn: isUniform ? 1 : random.pick([1, 1, 3]),
+      selectsOneIn: drawLogUniform(random, 2, 7),
+      damping: isUniform ? 'recency' : random.pick(['first', 'count', 'recency'] as const),
+      memory: this.timeScale * random.pick([1, 4]),
+    }
+  }
+
+  drawMessageRules(): MessageRuleStrategy {
+    const { random, latency, timeScale } = this
+    return {
+      scope: random.pick<RuleScope>([
+        'class and link',
+        'class and link',
+        'class and receiver',
+        'class',
+        'link',
+        'message',
+      ]),
+      ruleOneIn: random.pick([2, 3, 5]),
+      actions: random.pick<MessageAction[]>([
+        ['lose'],
+        ['delay'],
+        ['hold'],
+        ['duplicate'],
+        ['lose', 'delay'],
+        ['lose', 'duplicate'],
+        ['lose', 'delay', 'duplicate'],
+        ['lose', 'delay', 'hold', 'duplicate'],
+      ]),
+      periodMax: timeScale * random.pick([1, 3, 8]),
+      delayMax: random.pick([8 * latency, timeScale, 4 * timeScale]),
+      includesClients: this.allowedFaults.context.nodes.length === 1 || random.chance(1, 3),
+    }
+  }
+
+  drawStaleMessages(): StaleMessageStrategy {
+    const { random, latency, timeScale } = this
+    return {
+      archivesClassOneIn: random.pick([1, 1, 1, 3]),
+      withholdsOneIn: random.pick([0, 0, 2, 4]),
+      burstMax: random.pick([2, 6, 20]),
+      isBurstOneClass: random.chance(1, 2),
+      burstSpread: random.pick([latency, Math.ceil(timeScale / 5)]),
+      burstsAtChangeOneIn: random.pick([0, 1, 2, 4]),
+      burstsAtRestartOneIn: random.pick([0, 1, 4]),
+      isolatedBurstInterval: Math.ceil(timeScale * random.pick([0.3, 1, never])),
+      losesReplyOneIn: random.pick([0, 0, 2, 3]),
+      answersClassOneIn: random.pick([0, 1, 1, 3]),
+      answersRequestOneIn: random.pick([1, 2, 6]),
+      losesRequestOneIn: random.pick([0, 1, 2]),
+    }
+  }
+
+  /**
+   * Picks one of the lists, reduced to the fault kinds that the scenario allows. A `wipe` is a
+   * crash that erases the disk, and a `clog` holds messages back.
+   */
+  drawKinds(...choices: AimedFaultKind[][]): AimedFaultKind[] {
+    const allowed = choices
+      .map((kinds) => kinds.filter((kind) => this.allowedFaults.allows(kind)))
+      .filter(({ length }) => length > 0)
+    return allowed.length === 0 ? [] : this.random.pick(allowed)
+  }
+}

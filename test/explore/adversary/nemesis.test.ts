@@ -1,0 +1,85 @@
+import { always, chaos, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
+import { expect, it } from 'vitest'
+import { AllowedFaults } from '../../../src/explore/adversary/allowed-faults.ts'
+import { GuidedRun } from '../../../src/explore/adversary/guided-run.ts'
+
+/** `n1` tells `n2` every 100 ms how often it has started. */
+const server = defineNode('server', {
+  initial: () => ({ boots: 0, latest: 0, hasHeardOlder: false }),
+  persistent: ['boots'],
+  boot(state, ctx) {
+    state.boots++
+    if (ctx.self === 'n1') ctx.after(ms(100), 'announce')
+  },
+  timeout: {
+    announce(state, ctx) {
+      ctx.send('n2', { type: 'boots', boots: state.boots })
+      ctx.after(ms(100), 'announce')
+    },
+  },
+  on: {
+    boots(state, { boots }) {
+      state.hasHeardOlder ||= boots < state.latest
+      state.latest = boots
+    },
+  },
+})
+
+/** Invokes an operation at the start, and completes it after 1 s. */
+const client = defineNode('client', {
+  client: true,
+  initial: () => ({ operation: -1 }),
+  boot(state, ctx) {
+    state.operation = ctx.invoke({ f: 'read' })
+    ctx.after(seconds(1), 'complete')
+  },
+  timeout: { complete: ({ operation }, ctx) => ctx.complete(operation, null) },
+})
+
+const testScenario = scenario({
+  title: 'Two servers that count their starts',
+  nodes: { n1: server(), n2: server(), client: client() },
+  faults: [chaos({ nodes: ['n1'] }), chaos({ exclude: ['crash', 'pause'] })],
+  until: seconds(2),
+  holds: [always('no message is stale', server, (all) => !all.some((one) => one.hasHeardOlder))],
+})
+const allowedFaults = new AllowedFaults(testScenario)
+
+/** Crashes `n1` after every send, and returns the plan that repeats the run. */
+function crashAtSends(overrides) {
+  const kind = (drawer) => ({
+    nemeses: [
+      {
+        ...drawer.drawRestarts('frequent'),
+        steps: { signals: ['send'], eligibleOneIn: 1, selectsOneIn: 1, damping: 'none', memory: 0 },
+        kinds: ['crash'],
+        durations: [ms(1), ms(1)],
+        delayMax: 0,
+        followsUpOneIn: 0,
+        lastMessages: ['arrive'],
+        lateBy: [ms(10), ms(400)],
+        faultsWithoutProgressMax: Number.POSITIVE_INFINITY,
+        ...overrides,
+      },
+    ],
+  })
+  const guided = new GuidedRun(testScenario, allowedFaults, { seed: 'game 1', kind }, {}, true)
+  return guided.toPlan(guided.execute())
+}
+
+it('delivers the last messages of a crashed server after those of its next incarnation', () => {
+  const isViolated = (plan) => simulate(testScenario, { plan }).violations.length > 0
+  expect(isViolated(crashAtSends({}))).toBe(false)
+  expect(isViolated(crashAtSends({ lastMessages: ['late'] }))).toBe(true)
+})
+
+it('waits for a client operation to succeed before it injects more faults', () => {
+  const countFaults = ({ faults }) => [
+    faults.filter(({ at }) => at < seconds(1)).length,
+    faults.filter(({ at }) => at >= seconds(1)).length,
+  ]
+  expect(countFaults(crashAtSends({}))[0]).toBeGreaterThan(5)
+  const [whileStalled, afterwards] = countFaults(crashAtSends({ faultsWithoutProgressMax: 2 }))
+  expect(whileStalled).toBe(2)
+  expect(afterwards).toBeGreaterThan(5)
+})

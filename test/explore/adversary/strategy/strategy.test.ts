@@ -1,0 +1,49 @@
+import { chaos, cluster, crashes, defineNode, ms, pauses, scenario, seconds } from 'lightcone'
+import { expect, it } from 'vitest'
+import { AllowedFaults } from '../../../../src/explore/adversary/allowed-faults.ts'
+import { listTurns } from '../../../../src/explore/adversary/strategy/strategy.ts'
+import { profileTraffic } from '../../../../src/explore/adversary/strategy/traffic-profile.ts'
+
+const greeter = defineNode('greeter', {
+  initial: () => ({}),
+  boot: (_state, ctx) => ctx.after(ms(10), 'greet'),
+  timeout: {
+    greet(_state, ctx) {
+      ctx.broadcast({ type: 'hello' })
+      if (ctx.options.repeats) ctx.after(ms(100), 'greet')
+    },
+  },
+  on: { hello() {} },
+})
+
+/** Returns the names of the strategies, in the order of their turns. */
+function listNames(faults, { servers = 3, repeats = true } = {}) {
+  const nodes = cluster(servers, greeter({ repeats }))
+  const testScenario = scenario({ title: 'Greetings', nodes, faults, until: seconds(1) })
+  const allowedFaults = new AllowedFaults(testScenario)
+  const traffic = profileTraffic(testScenario, allowedFaults, { until: seconds(1) })
+  return listTurns(allowedFaults, traffic).map((kind) => (kind === 'mixed' ? kind : kind.name))
+}
+
+it('tries every strategy before it repeats one', () => {
+  const names = listNames([chaos()])
+  expect(new Set(names.slice(0, 9))).toEqual(new Set(names))
+  expect(new Set(names).size).toBe(9)
+})
+
+it('leaves out the strategies that cannot act', () => {
+  const restarts = ['mixed', 'drawRacingRestarts', 'drawRareSteps']
+  expect(new Set(listNames([chaos()], { servers: 1 }))).toEqual(new Set(restarts))
+  expect(new Set(listNames([crashes({ every: ms(200), downFor: [ms(1), ms(50)] })]))).toEqual(
+    new Set([...restarts, 'drawFailovers']),
+  )
+  expect(new Set(listNames([pauses({ every: ms(200), lastFor: [ms(1), ms(50)] })]))).toEqual(
+    new Set(['mixed', 'drawFailovers']),
+  )
+})
+
+it('prefers races if the nodes fall silent early', () => {
+  const share = (names) => names.filter((name) => name === 'drawRaces').length / names.length
+  expect(share(listNames([chaos()]))).toBeLessThan(0.1)
+  expect(share(listNames([chaos()], { repeats: false }))).toBeGreaterThan(0.5)
+})
