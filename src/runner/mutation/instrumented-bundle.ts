@@ -18,6 +18,8 @@ export interface InstrumentedCode {
   /** The module's source. It exports the array `scenarios`. */
   readonly code: string
   readonly instrumenter: Instrumenter
+  /** Whether mutants apply in client nodes too, where a built-in system's client library runs. */
+  readonly mutatesClients: boolean
   /** Each file's direct imports, by path. */
   readonly imports: ReadonlyMap<string, readonly string[]>
 }
@@ -95,7 +97,8 @@ export async function instrumentScenarios(
     })
     try {
       const { output } = await build.generate({ format: 'es', codeSplitting: false })
-      return { code: output[0].code, instrumenter, imports }
+      const mutatesClients = builtIns !== 'all' && builtIns.length > 0
+      return { code: output[0].code, instrumenter, mutatesClients, imports }
     } finally {
       await build.close()
     }

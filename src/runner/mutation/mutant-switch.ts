@@ -14,8 +14,11 @@ export class MutantSwitch {
   /** The enabled mutant's ID; 0 for none. */
   activeMutant = 0
   private isInHandler = false
+  private readonly mutatesClients: boolean
 
-  constructor(mutantCount: number) {
+  /** @param mutatesClients Whether clients count as part of the system under test. */
+  constructor(mutantCount: number, mutatesClients: boolean) {
+    this.mutatesClients = mutatesClients
     this.reached = new Uint8Array(mutantCount + 1)
     const globals = globalThis as { [MUTANT_SWITCH_NAME]?: (mutant: number) => boolean }
     globals[MUTANT_SWITCH_NAME] = (mutant) => {
@@ -25,12 +28,12 @@ export class MutantSwitch {
     }
   }
 
-  /**
-   * Returns the scenario with its non-client nodes wrapped so that mutants apply in their handlers.
-   */
+  /** Returns the scenario with its nodes wrapped so that mutants apply in their handlers. */
   wrapScenario(scenario: Scenario): Scenario {
     const wrapNode = (spec: NodeSpec) =>
-      spec.definition.client ? spec : { ...spec, definition: this.wrapDefinition(spec.definition) }
+      spec.definition.client && !this.mutatesClients
+        ? spec
+        : { ...spec, definition: this.wrapDefinition(spec.definition) }
     const wrapNodes = (nodes: Scenario['nodes']) =>
       Object.fromEntries(Object.entries(nodes).map(([id, spec]) => [id, wrapNode(spec)]))
     const { nodes, versions, variable } = scenario

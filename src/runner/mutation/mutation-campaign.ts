@@ -108,7 +108,7 @@ export class MutationCampaign {
   }
 
   private async run<Task, Result>(task: Task): Promise<Result | AbortedTask> {
-    const { code, instrumenter } = this.instrumented
+    const { code, instrumenter, mutatesClients } = this.instrumented
     const { stall, signal } = this.options
     const watchdogBuffer = createWatchdogBuffer()
     const controller = new AbortController()
@@ -120,7 +120,8 @@ export class MutationCampaign {
       controller.abort()
     })
     try {
-      const fullTask = { ...task, code, mutants: instrumenter.mutants.length, watchdogBuffer }
+      const mutants = instrumenter.mutants.length
+      const fullTask = { ...task, code, mutants, mutatesClients, watchdogBuffer }
       return await (await this.pool).run(fullTask, { signal: controller.signal })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY')
@@ -137,7 +138,7 @@ export class MutationCampaign {
   }
 }
 
-type CommonTaskFields = Pick<BaselineTask, 'code' | 'mutants' | 'watchdogBuffer'>
+type CommonTaskFields = Pick<BaselineTask, 'code' | 'mutants' | 'mutatesClients' | 'watchdogBuffer'>
 
 /** A task whose thread had to be terminated. */
 interface AbortedTask {

@@ -19,6 +19,7 @@ interface CodeTask {
   readonly code: string
   /** The number of mutants in the code. */
   readonly mutants: number
+  readonly mutatesClients: boolean
   /** Progress counters shared with the watchdog. */
   readonly watchdogBuffer: SharedArrayBuffer
 }
@@ -60,12 +61,12 @@ let cachedModule: {
 } | null = null
 
 /** Creates a runner with fresh module state. */
-async function createRunner({ code, mutants }: CodeTask): Promise<MutantRunner> {
+async function createRunner({ code, mutants, mutatesClients }: CodeTask): Promise<MutantRunner> {
   if (cachedModule?.code !== code)
     cachedModule = {
       code,
       reload: await createReloadableModule(code),
-      mutantSwitch: new MutantSwitch(mutants),
+      mutantSwitch: new MutantSwitch(mutants, mutatesClients),
     }
   const { scenarios } = await cachedModule.reload()
   return new MutantRunner(scenarios as readonly Scenario[], cachedModule.mutantSwitch)

@@ -204,6 +204,14 @@ describe('lightcone mutate', () => {
     expect(out.match(/systems\/lease-lock\//g)).toHaveLength(3)
   })
 
+  it('mutates the client library of a built-in system', { tags: 'long' }, async () => {
+    const { out } = await command.run([
+      ...['mutate', 'lightcone/caching', resolve('scenarios/caching/swarm-test.ts')],
+      ...['--seeds', '1', '--only', 'web-server.ts', '--sample', '8', '--jobs', '1', '--json'],
+    ])
+    expect(JSON.parse(out.trim().split('\n').at(-1)).killed).toBeGreaterThan(0)
+  })
+
   it('exits 64 for an entry point without scenarios', async () => {
     const { code, err } = await command.run(['mutate', 'lightcone/kafka'])
     expect(err).toContain('Expected the scenarios that test lightcone/kafka')
