@@ -1,8 +1,8 @@
 import {
-  chaos,
+  at,
   clockSkews,
-  clogs,
   cluster,
+  degrade,
   everyWorkerHasItsTurns,
   fencingTokensIncrease,
   guardedStore,
@@ -12,7 +12,6 @@ import {
   ms,
   mutualExclusionAtStore,
   oneHolderAtATime,
-  partitions,
   percent,
   registerModel,
   registerWorkload,
@@ -28,46 +27,52 @@ import {
   chubbyLock,
   everyFileOperationReturns,
 } from 'lightcone/chubby'
-import { candidate, candidateProperties } from './primary-candidate.ts'
+import { fileOwner, listOwnerProperties } from './file-owner.ts'
+import { candidate, candidateProperties, clientLeasesEndFirst } from './primary-candidate.ts'
+import { listEchoes, listFaults } from './swarm-faults.ts'
 
 const worker = lockWorker(chubbyLock)
+const healAt = seconds(3)
 
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
     bug: '',
     size: 3,
-    isBusy: false,
+    busyFrom: 1_000,
+    retryMs: 100,
     load: 'all',
     thinkMs: 100,
-    writes: 4,
+    writes: 3,
     lockDelayMs: 0,
+    ephemeral: true,
     diskMs: 0,
     lossPercent: 0,
-    nemesis: 'chaos',
+    echoMs: 0,
+    nemesis: 'restarts',
   },
-  ({ bug, size, isBusy, load, thinkMs, writes, lockDelayMs, diskMs, lossPercent, nemesis }) => {
+  (parameters) => {
+    const { bug, size, busyFrom, retryMs, load, thinkMs, writes, lockDelayMs } = parameters
+    const { ephemeral, diskMs, lossPercent, echoMs, nemesis } = parameters
     const { nodes, servers, client, safety, liveness } = chubbyCluster({
       servers: size,
       lease: ms(400),
       longLease: ms(1_000),
-      busyFrom: isBusy ? 2 : 1_000,
+      busyFrom,
       masterLease: ms(300),
-      sweepAfter: seconds(1),
+      sweepAfter: ms(500),
       ...(bug !== '' && { bug: bug as ChubbyBug }),
     })
-    const session = { ...client, gracePeriod: seconds(1), retryEvery: ms(100) }
+    const session = { ...client, gracePeriod: seconds(1), retryEvery: ms(retryMs) }
     const lockDelay = ms(lockDelayMs)
+    const thinkTime = [0, ms(thinkMs)] as const
     const has = (kind: string) => load === 'all' || load === kind
     const count = load === 'all' ? 1 : 3
     const workload = registerWorkload({ keys: 1 })
     const clients = {
-      ...(has('files') &&
-        cluster(
-          count,
-          chubbyFileClient({ ...session, workload, operations: 25, thinkTime: [0, ms(thinkMs)] }),
-          'c',
-        )),
+      ...(has('registers') &&
+        cluster(count, chubbyFileClient({ ...session, workload, operations: 20, thinkTime }), 'c')),
+      ...(has('owners') && cluster(2, fileOwner({ session, thinkTime }), 'o')),
       ...(has('locks') &&
         cluster(
           count,
@@ -75,73 +80,74 @@ export default scenario(
             service: { ...session, lockDelay },
             lock: '/locks/store',
             store: 'store',
-            turns: writes > 4 ? 1 : 4,
+            turns: writes > 3 ? 1 : 3,
             writes,
           }),
           'w',
         )),
-      ...(has('candidates') && cluster(count, candidate({ session, lockDelay }), 'p')),
+      ...(has('candidates') && cluster(count, candidate({ session, lockDelay, ephemeral }), 'p')),
     }
-    const everyone = [...servers, ...Object.keys(clients)]
+    const clientIds = Object.keys(clients)
+    const loss = percent(lossPercent)
     return {
       title:
         'Chubby keeps caches and locks consistent for random options, sizes and loads, under chaos, late messages and clock faults',
       swarm: {
-        size: [1, 3, 3, 3, 5],
-        isBusy: [true, false],
-        load: ['files', 'files', 'locks', 'locks', 'candidates', 'candidates', 'all'],
-        thinkMs: [5, 20, 150],
-        // Twenty writes outlast a lease, which must then be renewed.
-        writes: [4, 20],
-        lockDelayMs: [0, 0, 300],
-        diskMs: [0, 0, 0, 2],
+        size: [1, 1, 1, 1, 3, 3, 3, 3, 3, 5],
+        busyFrom: [2, 4, 1_000, 1_000],
+        retryMs: [100, 250],
+        load: [
+          'registers',
+          'registers',
+          'owners',
+          'owners',
+          'locks',
+          'candidates',
+          'candidates',
+          'candidates',
+          'all',
+        ],
+        thinkMs: [10, 50, 150],
+        // Twelve writes outlast a lease, which must then be renewed.
+        writes: [3, 12],
+        lockDelayMs: [0, 800, 800],
+        ephemeral: [true, false],
+        diskMs: [2, 0, 0, 0],
         lossPercent: [0, 2, 5],
-        // Without other faults, clients make more calls for late messages to interfere with.
-        nemesis: ['chaos', 'chaos', 'clogs', 'late messages only'],
+        echoMs: [0, 0, 60, 700],
+        nemesis: [
+          'chaos',
+          'chaos',
+          'restarts',
+          'restarts',
+          'dead clients',
+          'clogs',
+          'delays',
+          'delays',
+        ],
       },
-      nodes: { ...nodes, ...clients, store: guardedStore() },
-      network: {
-        latency: uniform(ms(1), ms(5)),
-        loss: percent(lossPercent),
-        duplication: percent(lossPercent),
-      },
+      nodes: { ...nodes, ...clients, store: guardedStore() } as typeof nodes,
+      network: { latency: uniform(ms(1), ms(5)) },
       storage: { persist: ms(diskMs) },
       faults: [
-        ...(nemesis === 'chaos'
-          ? [
-              chaos({
-                nodes: everyone,
-                atMost: everyone.length,
-                every: ms(300),
-                lastFor: [ms(5), ms(1_200)],
-                include: ['clockJump'],
-              }),
-              partitions({
-                nodes: everyone,
-                every: seconds(1),
-                lastFor: [ms(300), ms(1_200)],
-                shapes: ['isolate'],
-              }),
-            ]
-          : []),
-        // Held messages make grants and invalidations arrive after a lease has ended.
-        ...(nemesis === 'clogs'
-          ? [clogs({ nodes: everyone, every: ms(200), lastFor: [ms(400), ms(1_200)] })]
-          : []),
+        at(0, degrade({ loss, duplication: loss })),
+        ...listFaults(nemesis, servers, clientIds),
+        ...(echoMs > 0 ? listEchoes(clientIds[0]!, ms(echoMs)) : []),
         clockSkews({
           every: ms(300),
           lastFor: [ms(200), seconds(1)],
           kinds: ['clockDrift'],
           drift: 10_000,
         }),
-        lateMessages({ every: ms(100), by: [ms(20), seconds(1)] }),
+        lateMessages({ every: ms(200), by: [ms(20), seconds(1)] }),
       ],
-      healAt: seconds(3),
-      until: seconds(10),
+      healAt,
+      until: healAt + seconds(5),
       holds: [
         ...safety,
         ...liveness,
-        ...(has('files') ? [linearizable(registerModel()), everyFileOperationReturns()] : []),
+        ...(has('registers') ? [linearizable(registerModel()), everyFileOperationReturns()] : []),
+        ...(has('owners') ? listOwnerProperties(healAt + seconds(3)) : []),
         ...(has('locks')
           ? [
               oneHolderAtATime,
@@ -151,6 +157,7 @@ export default scenario(
             ]
           : []),
         ...(has('candidates') ? candidateProperties : []),
+        ...(has('candidates') && nemesis !== 'chaos' && diskMs === 0 ? [clientLeasesEndFirst] : []),
       ],
       reaches: [sometimes('a session is in jeopardy'), sometimes('a session ends')],
     }

@@ -1,7 +1,10 @@
 import {
-  chaos,
+  at,
   cluster,
-  crashes,
+  degrade,
+  delayMessages,
+  each,
+  eventuallyAlways,
   everyWorkerHasItsTurns,
   fencingTokensIncrease,
   guardedStore,
@@ -10,7 +13,6 @@ import {
   ms,
   mutualExclusionAtStore,
   orderedSequential,
-  partitions,
   percent,
   registerWorkload,
   scenario,
@@ -21,13 +23,17 @@ import {
 import {
   everyStoreOperationReturns,
   type ZookeeperBug,
+  zookeeper,
   zookeeperCluster,
   zookeeperLock,
   zookeeperStoreClient,
 } from 'lightcone/zookeeper'
 import { counterProperties, counterUser } from './counter-user.ts'
+import { listMemberProperties, member } from './group-member.ts'
+import { listFaults } from './swarm-faults.ts'
 
 const worker = lockWorker(zookeeperLock)
+const healAt = seconds(4)
 
 export default scenario(
   {
@@ -37,11 +43,16 @@ export default scenario(
     snapCount: 4,
     sessionMs: 600,
     load: 'all',
-    writes: 4,
+    writes: 3,
     diskMs: 0,
     lossPercent: 0,
+    connectionMs: 1_000,
+    echoMs: 0,
+    nemesis: 'chaos',
   },
-  ({ bug, size, snapCount, sessionMs, load, writes, diskMs, lossPercent }) => {
+  (parameters) => {
+    const { bug, size, snapCount, sessionMs, load, writes, diskMs, lossPercent } = parameters
+    const { connectionMs, echoMs, nemesis } = parameters
     const planted = bug === '' ? {} : { bug: bug as ZookeeperBug }
     const { nodes, servers, client, safety, liveness } = zookeeperCluster({
       servers: size,
@@ -69,61 +80,71 @@ export default scenario(
             service: { ...session, ...planted },
             lock: '/locks/store',
             store: 'store',
-            turns: writes > 4 ? 1 : 4,
+            turns: writes > 3 ? 1 : 4,
             writes,
           }),
           'w',
         )),
       ...(has('counter') && cluster(count, counterUser(session), 'u')),
+      ...(has('members') && cluster(2, member(session), 'm')),
     }
     // A store client that restarts forgets its last zxid, so its reads could go back.
-    const everyone = [...servers, ...Object.keys(clients).filter((id) => !id.startsWith('c'))]
+    const crashable = [...servers, ...Object.keys(clients).filter((id) => !id.startsWith('c'))]
+    const clientCount = Object.keys(clients).length
+    const loss = percent(lossPercent)
     return {
       title:
         'ZooKeeper keeps its guarantees for random options, sizes and loads, under chaos, late messages and clock faults',
       swarm: {
-        size: [1, 2, 3, 3, 3, 5],
+        size: [1, 2, 3, 3, 3, 3, 4, 5],
         snapCount: [2, 8, 1_000],
-        sessionMs: [600, 2_000],
-        load: ['znodes', 'znodes', 'locks', 'locks', 'counter', 'counter', 'all'],
-        writes: [4, 20],
+        sessionMs: [600, 600, 900, 2_000],
+        load: [
+          'znodes',
+          'znodes',
+          'locks',
+          'locks',
+          'counter',
+          'counter',
+          'members',
+          'members',
+          'all',
+        ],
+        writes: [3, 14],
         diskMs: [0, 0, 0, 2],
         lossPercent: [0, 0, 1],
+        connectionMs: [300, 1_000, 1_000],
+        echoMs: [0, 300, 900],
+        nemesis: ['failovers', 'held requests', 'chaos'],
       },
       nodes: { ...nodes, ...clients, store: guardedStore() },
-      network: {
-        latency: uniform(ms(1), ms(5)),
-        loss: percent(lossPercent),
-        duplication: percent(lossPercent),
-      },
+      network: { latency: uniform(ms(1), ms(5)), connections: { timeout: ms(connectionMs) } },
       storage: { persist: ms(diskMs) },
       faults: [
-        chaos({
-          nodes: everyone,
-          atMost: everyone.length,
-          every: ms(300),
-          lastFor: [ms(5), seconds(1)],
-          include: ['clockJump', 'clockDrift'],
-        }),
-        partitions({
-          nodes: [...servers, ...Object.keys(clients)],
-          every: seconds(1),
-          lastFor: [ms(200), seconds(1)],
-          shapes: ['isolate'],
-        }),
-        crashes({ nodes: servers, atMost: size, every: seconds(1), downFor: [ms(5), ms(300)] }),
+        at(0, degrade({ loss, duplication: loss })),
+        // Old votes elect leaders that discovery must reject.
+        ...(echoMs > 0
+          ? [at(0, delayMessages({ type: 'zab.notification', duplicate: true, by: ms(echoMs) }))]
+          : []),
+        ...listFaults(nemesis, servers, crashable, [...servers, ...Object.keys(clients)]),
         lateMessages({ every: ms(150), by: [ms(20), seconds(1)] }),
       ],
-      healAt: seconds(4),
-      until: seconds(14),
+      healAt,
+      until: healAt + seconds(7),
       holds: [
         ...safety,
         ...liveness,
+        eventuallyAlways(
+          'abandoned sessions expire',
+          zookeeper,
+          each(({ tree }) => Object.keys(tree.sessions).length === clientCount),
+        ),
         ...(has('znodes') ? [orderedSequential(), everyStoreOperationReturns()] : []),
         ...(has('locks')
           ? [fencingTokensIncrease, mutualExclusionAtStore, everyWorkerHasItsTurns()]
           : []),
         ...(has('counter') ? counterProperties : []),
+        ...(has('members') ? listMemberProperties(healAt + seconds(5)) : []),
       ],
       reaches: [sometimes('a session expires'), sometimes('a leader steps down')],
     }

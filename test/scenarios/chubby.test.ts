@@ -7,6 +7,7 @@ itPassesScenarios('chubby', {
   'a-primary-writes-its-name-into-its-lock': 10,
   'a-master-dies-and-nobody-notices': 3,
   'sessions-outlive-their-leases': 3,
+  'a-result-arrives-after-a-failover': 4,
   'a-grace-period-ends': 3,
   'a-write-waits-for-who-is-cut-off': 5,
   'a-late-write-is-refused-by-its-sequencer': 3,

@@ -55,6 +55,8 @@ export interface PendingCall {
   readonly sequencer?: Sequencer
   /** Whether the response may be cached: no invalidation has happened since the call was sent. */
   mayKeep: boolean
+  /** For an `open`: the masters of earlier epochs that it was sent to, if any. */
+  earlierMasters?: readonly NodeId[]
 }
 
 interface Handle {

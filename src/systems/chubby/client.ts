@@ -164,26 +164,35 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
   // The session may have ended, and its locks with it. The call is retried if it has not.
   if (!ctx.options.rules.mayAcceptResult(state.status === 'safe')) return
   delete state.calls[number]
-  const { caller, request, mayKeep } = pending
+  const { caller, instance, request, mayKeep, earlierMasters } = pending
   const { path, type } = request
   if (invalidatesCache(request)) invalidate(state, path)
   const hasPendingChange = Object.values(state.calls).some(
     (other) => other.request.path === path && invalidatesCache(other.request),
   )
-  if (isCacheable && mayKeep && !hasPendingChange && state.status === 'safe')
+  // The file may have been closed or opened again since the call began.
+  const isForCurrentHandle = type === 'open' || instance === state.handles[path]?.instance
+  if (isCacheable && mayKeep && !hasPendingChange && isForCurrentHandle && state.status === 'safe')
     state.copies[path] = { type, outcome }
-  // Reopening a file after a failover keeps the existing handle.
-  if (request.type === 'open' && 'value' in outcome && caller !== null) {
+  // Reopening a file after a failover keeps the existing handle, and a later `close` has already
+  // dropped the handle of this `open`.
+  if (request.type === 'open' && 'value' in outcome && caller !== null && !isClosing(state, path)) {
     // A cached result for the previous handle may say that its file is gone.
     if (state.handles[path]?.instance !== outcome.value) delete state.copies[path]
     state.handles[path] = { instance: outcome.value as number, request, caller }
-    // A late result from the previous master: the current one does not know of this handle.
-    if (ctx.from !== state.master) reopen(state, request, ctx)
+    // The result may be from an earlier epoch; the current master then does not know this handle.
+    if (earlierMasters?.includes(ctx.from)) reopen(state, request, ctx)
   }
   for (const [next, { request: other }] of Object.entries(state.calls))
     if (other.path === path && isLockRequest(other) === isLockRequest(request))
       sendCall(state, Number(next), ctx)
   if (caller !== null) ctx.replyTo(caller, toResponse(request, outcome))
+}
+
+function isClosing({ calls }: ChubbyClient, path: Path): boolean {
+  return Object.values(calls).some(
+    ({ request }) => request.type === 'close' && request.path === path,
+  )
 }
 
 /** Tells a new master that the file is open. */
@@ -236,6 +245,10 @@ function followMaster(state: ChubbyClient, { master, epoch }: Messages['master']
   if (epoch < state.epoch) return
   state.isAnswered = true
   const isNew = epoch > state.epoch
+  if (isNew && state.session !== null)
+    for (const pending of Object.values(state.calls))
+      if (pending.request.type === 'open' && pending.caller !== null)
+        pending.earlierMasters = [...(pending.earlierMasters ?? []), state.master!]
   if (isNew) Object.assign(state, { master, epoch, heard: 0 })
   if (state.session === null) ctx.send(master, { type: 'openSession', sent: ctx.steadyNow })
   else if (isNew) sendAll(state, ctx)

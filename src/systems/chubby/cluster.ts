@@ -3,13 +3,11 @@ import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import { multiPaxosInvariants } from '../../protocols/paxos/multi/invariants.ts'
 import { chubby } from './chubby.ts'
+import { clientInvariants } from './invariants/clients.ts'
+import { locksAreConsistent } from './invariants/locks.ts'
+import { masterInvariants } from './invariants/master.ts'
 import { type ChubbyClientOptions, type ChubbyOptions, cellShape } from './options.ts'
-import {
-  cachedCopiesAreCurrent,
-  chubbySafety,
-  failoverIsAcknowledgedFirst,
-  masterServes,
-} from './properties.ts'
+import { chubbySafety, failoverIsAcknowledgedFirst, masterServes } from './properties.ts'
 
 /** Options of `chubbyCluster`: those of each replica, and their number. */
 export interface ChubbyClusterOptions extends ChubbyOptions {
@@ -36,8 +34,10 @@ export function chubbyCluster(
     client: { servers, ...(driftBound !== undefined && { driftBound }), ...(bug && { bug }) },
     safety: [
       ...chubbySafety,
-      cachedCopiesAreCurrent,
       failoverIsAcknowledgedFirst,
+      ...clientInvariants,
+      ...masterInvariants,
+      locksAreConsistent,
       ...multiPaxosInvariants(count),
     ],
     liveness: [masterServes],

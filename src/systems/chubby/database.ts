@@ -27,7 +27,7 @@ export interface LockHistory {
   lockDelay: Micros
   /** Whether the lock-delay is running. */
   isDelayed: boolean
-  /** How often a running lock-delay began again, because another shared holder expired. */
+  /** Distinguishes the lock-delays of one generation, whose shared holders expire one by one. */
   delayRestarts?: number
 }
 
@@ -128,15 +128,9 @@ export const chubbyDatabase: StateMachine<Database, Change, Outcome> = {
       case 'endSession':
         endSession(database, change.session)
         return createSuccess(null)
-      case 'endLockDelay': {
-        const lock = findLock(database, change.path)
-        if (
-          lock?.lockGeneration === change.lockGeneration &&
-          lock.delayRestarts === change.delayRestarts
-        )
-          lock.isDelayed = false
+      case 'endLockDelay':
+        endLockDelay(database, change)
         return createSuccess(null)
-      }
       case 'discard':
         if (database.files[change.path]?.instance === change.instance) remove(database, change.path)
         return createSuccess(null)
@@ -318,6 +312,16 @@ function endSession(database: Database, session: SessionId): void {
     // Also if other shared holders remain, since they may release the lock at any time.
     file.isDelayed = file.lockDelay > 0
   }
+}
+
+function endLockDelay(database: Database, end: Extract<Change, { f: 'endLockDelay' }>): void {
+  const lock = findLock(database, end.path)
+  if (lock?.lockGeneration !== end.lockGeneration || lock.delayRestarts !== end.delayRestarts)
+    return
+  lock.isDelayed = false
+  // A remaining holder may start another delay, which a retry of this change must not end.
+  if (database.files[end.path]?.mode === 'shared')
+    lock.delayRestarts = (lock.delayRestarts ?? 0) + 1
 }
 
 /** Whether the lock is still held in the sequencer's mode and generation. */

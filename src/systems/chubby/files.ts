@@ -154,7 +154,10 @@ export function handleCommitted(cell: MasterContext, outcome: Outcome, purpose: 
   // `underWay` counts the file's proposed but uncommitted changes.
   if (purpose.type === 'discard') getFileUsage(cell, purpose.path).underWay--
   if (purpose.type === 'call') respondToCall(cell, outcome, purpose.call)
-  if (purpose.type === 'endSession') beginLockDelays(cell, purpose.locks)
+  if (purpose.type === 'endSession') {
+    beginLockDelays(cell, purpose.locks)
+    for (const path of purpose.locks) discardIfUnopened(cell, path)
+  }
   grantWaitingLocks(cell)
 }
 

@@ -32,12 +32,23 @@ export function discardIfUnopened(cell: MasterContext, path: Path): void {
     getFileUsage(cell, path).openedBy.length > 0 ||
     listPendingChanges(cell, path).some(
       (change) => change.f === 'call' && change.request.type === 'open',
-    )
+    ) ||
+    isUsedByEndingSession(cell, path)
   )
     return
   // `f` names the database operation.
   const change = { f: 'discard', path, instance: file.instance } as const
   invalidateAndPropose(cell, path, change, { type: 'discard', path }, null)
+}
+
+/**
+ * A failover may commit a deletion but not the earlier proposal that ends a session. That session
+ * would then go on without its file, so the deletion waits for the commit.
+ */
+function isUsedByEndingSession({ master }: MasterContext, path: Path): boolean {
+  return Object.values(master.proposals).some(
+    ({ purpose }) => purpose.type === 'endSession' && purpose.locks.includes(path),
+  )
 }
 
 /**

@@ -48,7 +48,7 @@ export function beginLockDelays(
   for (const path of paths) {
     const lock = findLock(database, path)
     if (!lock?.isDelayed) continue
-    // `delayRestarts` counts how often the delay began again because another shared holder expired.
+    // `delayRestarts` distinguishes the delays of a generation that has several shared holders.
     const { lockGeneration, delayRestarts } = lock
     const end: Change = {
       f: 'endLockDelay',

@@ -6,13 +6,11 @@ import { always } from '../../checkers/always.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { each } from '../../checkers/each.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
+import type { Property } from '../../checkers/property.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
-import { chubby, getDatabase } from './chubby.ts'
-import { chubbyClient } from './client.ts'
-import type { ChubbyClient } from './client-state.ts'
-import type { SessionId, Stat } from './messages.ts'
+import { chubby } from './chubby.ts'
+import type { SessionId } from './messages.ts'
 import type { ChubbyReplica } from './state.ts'
 
 /** Each epoch has one master, which serves no reads once a later master exists (§2.2). */
@@ -76,47 +74,6 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
   },
 )
 
-/**
- * While a session lives, its master knows of every file that the client caches, and the cached
- * contents are the current ones (§2.7).
- */
-export const cachedCopiesAreCurrent: Property = {
-  ...createMemoryProperty('cached copies are current', [chubby.kind, chubbyClient.kind], {
-    memory: () => ({}),
-    observer(nodes) {
-      const replicas = filterByKind(nodes, chubby)
-      const clients = filterByKind(nodes, chubbyClient)
-      return () => {
-        let result: true | null = null
-        for (const { id, state: client } of clients)
-          for (const { state: replica } of replicas) {
-            if (replica.master?.epoch !== client.epoch) continue
-            const problem = findStaleCopy(client, replica)
-            if (problem !== null) return `${id} ${problem}`
-            result = true
-          }
-        return result
-      }
-    },
-  }),
-  optionalKinds: [chubbyClient.kind],
-}
-
-function findStaleCopy({ session, copies }: ChubbyClient, replica: ChubbyReplica): string | null {
-  const { sessions, unaware, files } = replica.master!
-  if (session === null || sessions[session] === undefined || unaware[session]) return null
-  for (const [path, { outcome }] of Object.entries(copies)) {
-    if (!files[path]?.cachedBy.includes(session))
-      return `caches ${path}, but the master would not invalidate that copy`
-    if ('refused' in outcome) continue
-    const cached = (outcome.value as Stat).contentGeneration
-    const current = getDatabase(replica).files[path]?.contentGeneration
-    if (cached !== current)
-      return `caches generation ${cached} of ${path}, but the master has ${current ?? 'no such file'}`
-  }
-  return null
-}
-
 /** A new master serves no reads until every session has acknowledged it or expired (§2.9). */
 export const failoverIsAcknowledgedFirst: Property = always(
   'failover is acknowledged first',
@@ -139,5 +96,5 @@ export const masterServes: Property = eventually(
     'no replica is the master, or it waits for sessions to acknowledge the failover',
 )
 
-/** The safety properties of a cell's master. `chubbyCluster` adds those of caches and Paxos. */
+/** The safety properties of a cell's master. `chubbyCluster` adds those in `invariants/` and of Paxos. */
 export const chubbySafety: readonly Property[] = [oneMasterAtATime, leasesAreNeverShortened]

@@ -120,7 +120,7 @@ export type Purpose =
     }
   | { readonly type: 'call'; readonly call: Call }
   | { readonly type: 'discard'; readonly path: Path }
-  /** `locks` are the locks that the session may hold by then. */
+  /** `locks` are the files that the session may have locked or opened by then. */
   | { readonly type: 'endSession'; readonly locks: readonly Path[] }
   /** No client waits for the change. */
   | { readonly type: 'upkeep' }

@@ -2,9 +2,9 @@ import { cluster } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import type { ZookeeperClientOptions } from './client.ts'
+import { serverInvariants } from './invariants.ts'
 import type { ZookeeperOptions } from './options.ts'
 import {
-  ephemeralsHaveSessions,
   fifoClientOrder,
   notificationBeforeChange,
   oneLiveSessionPerLock,
@@ -13,6 +13,7 @@ import {
 import { zabInvariants } from './zab/invariants.ts'
 import { zabShape } from './zab/options.ts'
 import { everyServerIsSynchronized } from './zab/properties.ts'
+import { quorumInvariants } from './zab/quorum-invariants.ts'
 import { zookeeper } from './zookeeper.ts'
 
 /** Options of `zookeeperCluster`: those of each server, and their number. */
@@ -39,9 +40,10 @@ export function zookeeperCluster(
     client: { servers },
     safety: [
       ...zabInvariants,
+      ...quorumInvariants,
       fifoClientOrder,
       treesAgree,
-      ephemeralsHaveSessions,
+      ...serverInvariants,
       // `optionalKinds`: these properties do not require the scenario to have their node kinds.
       { ...notificationBeforeChange, optionalKinds: notificationBeforeChange.kinds },
       { ...oneLiveSessionPerLock, optionalKinds: oneLiveSessionPerLock.kinds },

@@ -165,6 +165,11 @@ export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = 
   },
 )
 
+/** The lock client's current session; `null` while it has none. */
+export function getSessionId(state: ZookeeperLocks): SessionId | null {
+  return session.at(state).session
+}
+
 function startLockAttempt(state: ZookeeperLocks, name: string, caller: Caller, ctx: Ctx): void {
   const guid = `${ctx.self}-${ctx.random.bits().toString(16)}-lock-`
   state.places[name] = { caller, guid, created: null, session: null, isHeld: false }

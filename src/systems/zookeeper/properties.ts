@@ -1,5 +1,3 @@
-import { always } from '../../checkers/always.ts'
-import { each } from '../../checkers/each.ts'
 import {
   createMemoryProperty,
   filterByKind,
@@ -84,18 +82,6 @@ export const treesAgree: Property = sameLogSameState(zookeeper, {
   lastApplied: ({ applied }) => applied,
   applied: ({ tree }) => tree,
 })
-
-/** An ephemeral znode exists only as long as the session that created it. */
-export const ephemeralsHaveSessions: Property = always(
-  'ephemeral znodes have sessions',
-  zookeeper,
-  each(({ tree: { znodes, sessions } }: ZookeeperServer, { id }) => {
-    for (const [path, { owner }] of Object.entries(znodes))
-      if (owner !== null && sessions[owner] === undefined)
-        return `${id} has ${path}, though its session ${owner} has ended`
-    return true
-  }),
-)
 
 /**
  * Of the `zookeeperLock` clients that believe they hold a lock, at most one has a live session. The

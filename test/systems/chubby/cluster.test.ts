@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { chubbyClient, chubbyCluster, chubbyLock } from '../../../src/entries/chubby.ts'
+import {
+  type ChubbyReplica,
+  chubbyClient,
+  chubbyCluster,
+  chubbyLock,
+} from '../../../src/entries/chubby.ts'
 import { at, clog, crash, delayMessages, isolate, ms, seconds } from '../../../src/index.ts'
 import { runUsers, type Script } from '../scripted-user.ts'
 
@@ -100,6 +105,21 @@ describe('an ephemeral file', () => {
     expect(bob!.at).toBeGreaterThan(4_200)
   })
 
+  it("is not deleted before the end of its last user's session is committed", () => {
+    const trio = chubbyCluster({ servers: 3, lease: ms(500) })
+    const { states } = runUsers(
+      chubbyClient,
+      trio,
+      { ann: { 3000: ephemeral } },
+      [at(ms(3_100), crash('ann')), ...trio.servers.map((id) => at(ms(3_100), isolate(id)))],
+      ms(4_200),
+    )
+    const proposals = trio.servers.flatMap((id) =>
+      Object.values((states[id] as ChubbyReplica).master?.proposals ?? {}),
+    )
+    expect(proposals).toMatchObject([{ change: { f: 'endSession' } }])
+  })
+
   it('is not deleted under a client that opens it while the deletion waits for invalidations', () => {
     const { bob } = run(
       {
@@ -144,6 +164,33 @@ it('a client reads a file that was created again once it has opened it again', (
     bob: { 1100: open, 1150: { type: 'delete', path }, 1200: create },
   })
   expect(ann).toMatchObject({ value: { instance: 3 } })
+})
+
+it('a client does not cache what it read through a handle that it has replaced', () => {
+  const { ann } = run({
+    ann: { 1000: create, 1400: open, 1401: read, 1500: read },
+    bob: { 1100: open, 1150: { type: 'delete', path }, 1200: create },
+  })
+  expect(ann).toMatchObject({ value: { instance: 3 } })
+})
+
+it('a file is closed after a close that began while it was being opened again', () => {
+  const { ann } = run({ ann: { 1000: create, 1100: open, 1101: close, 1200: read } })
+  expect(ann).toMatchObject({ why: `${path} is not open` })
+})
+
+it('a late result of an open is reported to its master, which has since restarted', () => {
+  const { received } = runUsers(
+    chubbyClient,
+    chubbyCluster({ servers: 1, masterLease: ms(400) }),
+    { ann: { 1000: create }, bob: { 4500: open, 4600: write('new') } },
+    [
+      at(ms(990), delayMessages({ type: 'returned', by: seconds(2), lasts: ms(50) })),
+      at(ms(1_050), crash('n1', { lasts: ms(10) })),
+      at(ms(1_050), delayMessages({ type: 'call', by: seconds(9), lasts: seconds(2) })),
+    ],
+  )
+  expect(received.ann).toMatchObject([{ type: 'done' }, { type: 'modified' }])
 })
 
 it('a dead client delays a new master by one normal lease if the cell was never busy', () => {

@@ -111,3 +111,16 @@ it('a late copy of a tryAcquire that was refused does not take the lock', () => 
   ask(ann, { type: 'release', path })
   expect(ask(bob, { type: 'tryAcquire', path }, 9)).toEqual({ refused: 'locked' })
 })
+
+it("the retried end of a shared holder's lock-delay does not end that of the next", () => {
+  const { database, apply, ask, ann, bob } = cell()
+  for (const session of [ann, bob])
+    ask(session, { type: 'acquire', path, mode: 'shared', lockDelay })
+  const end = { f: 'endLockDelay', path, lockGeneration: 1 } as const
+  apply({ f: 'endSession', session: ann })
+  apply(end)
+  expect(database.files[path]!.isDelayed).toBe(false)
+  apply({ f: 'endSession', session: bob })
+  apply(end)
+  expect(database.files[path]!.isDelayed).toBe(true)
+})

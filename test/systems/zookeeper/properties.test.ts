@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { oneLiveSessionPerLock } from '../../../src/entries/zookeeper.ts'
 import type { Property } from '../../../src/index.ts'
-import { ephemeralsHaveSessions, treesAgree } from '../../../src/systems/zookeeper/properties.ts'
+import { treesAgree } from '../../../src/systems/zookeeper/properties.ts'
 import { applyTransaction, createTree, type Tree } from '../../../src/systems/zookeeper/tree.ts'
 
 /** Shows a property the given nodes one after the other, and returns its first complaint. */
@@ -36,13 +36,4 @@ it('oneLiveSessionPerLock fails for two holders only if both sessions are alive'
 
 it('treesAgree fails for different trees after the same transactions', () => {
   expect(check(treesAgree, createServer('s'), createServer('t'))).toContain('after entry 2')
-})
-
-it('ephemeralsHaveSessions fails for a znode that outlives its session', () => {
-  const server = createServer('s')
-  const { tree } = server[1]
-  const request = { type: 'create', path: '/a', data: '', ephemeral: true } as const
-  applyTransaction(tree, [1, 2], { type: 'request', session: 's', xid: 1, request })
-  delete tree.sessions.s
-  expect(check(ephemeralsHaveSessions, server)).toContain('its session s has ended')
 })
