@@ -88,7 +88,9 @@ export const swarm = {
     'paused committers',
     'late crashes',
     'late crashes',
+    'HDFS outage',
     'dead worker',
+    'frozen worker',
     'master crash',
   ],
 }
@@ -142,7 +144,9 @@ function jobsEndAsExpected(expectedErrors: readonly (RegExp | null)[], nemesis: 
     type: 'eventually',
     kinds: [],
     monitor(nodes) {
-      const members = nodes.filter(({ kind }) => !kind.startsWith('hdfs'))
+      const members = nodes.filter(
+        ({ id, kind }) => !kind.startsWith('hdfs') && !(nemesis === 'frozen worker' && id === 'w1'),
+      )
       return {
         ended: ({ isCutShort }) =>
           isCutShort ? null : check(members.map(({ state }) => state) as [Master]),
@@ -190,6 +194,12 @@ function createFaults({ workers, servers }: Cluster, nemesis: string): Scenario[
         fault: createFault(worker),
       })),
     )
+  const hasMapOutput = ({ w1 }: Record<string, unknown>) =>
+    Object.keys((w1 as BatchWorker).mapOutputs).length > 0
+  const isAboutToWrite = (states: Record<string, unknown>) =>
+    workers
+      .flatMap((worker) => Object.values((states[worker] as BatchWorker).attempts))
+      .some(({ phase, task }) => phase === 'computing' && task.output.to === 'file')
   const faultsByNemesis: Record<string, () => Scenario['faults']> = {
     none: () => [],
     chaos: () => [
@@ -217,6 +227,11 @@ function createFaults({ workers, servers }: Cluster, nemesis: string): Scenario[
       whenAttempt(isCommitting, (worker) => pause(worker, { lasts: seconds(2) })),
     'late crashes': () => whenAttempt(isFinishingJob, (worker) => wipe(worker, { lasts: ms(50) })),
     'dead worker': () => (workers.length > 1 ? [at(ms(900), crash('w1'))] : []),
+    'frozen worker': () => (workers.length > 1 ? [{ when: hasMapOutput, fault: pause('w1') }] : []),
+    'HDFS outage': () =>
+      others
+        .filter((node) => /^d\d/.test(node))
+        .map((node) => ({ when: isAboutToWrite, fault: crash(node, { lasts: seconds(3) }) })),
     'master crash': () => [crashes({ nodes: [master!], every: seconds(2), downFor: lastFor })],
   }
   return faultsByNemesis[nemesis]!()
@@ -230,8 +245,8 @@ export function createWorld(
   { cluster, expectedErrors }: { cluster: Cluster; expectedErrors: readonly (RegExp | null)[] },
   { slowDisks, nemesis }: { readonly slowDisks: boolean; readonly nemesis: string },
 ) {
-  // Without `healAt` a dead worker never restarts, so its output must be recomputed elsewhere.
-  const heals = nemesis !== 'dead worker' && nemesis !== 'none'
+  // Without `healAt` a dead or frozen worker never returns, so its output must be recomputed.
+  const heals = !['none', 'dead worker', 'frozen worker'].includes(nemesis)
   return {
     nodes: cluster.nodes,
     machines: cluster.machines,

@@ -64,6 +64,20 @@ export const nothingIsRecovered = (isFaultless: boolean) =>
     },
   })
 
+const failures = ['pipelineFailed', 'blockMissing', 'leaseLost']
+
+/** No request that begins at `time` or later fails for lack of DataNodes or of its lease. */
+export const requestsSucceedFrom = (time: number) =>
+  traceProperty('requests succeed when enough nodes are up', {
+    memory: () => ({}),
+    atEnd(_memory, { history }) {
+      for (const { process, input, output, invokedAt } of history as HdfsHistory)
+        if (invokedAt! >= time && output?.type === 'refused' && failures.includes(output.why))
+          return `the ${input.type} of ${process} is refused with '${output.why}'`
+      return true
+    },
+  })
+
 function findLeftover(active: NameNode, id: string, state: DataNode): string | null {
   const { blocks, files, excluded } = active.namespace
   const [busy] = Object.keys({ ...state.receivers, ...state.recoveries, ...state.temporary })

@@ -30,6 +30,7 @@ import {
   archive,
   nothingIsLeftBehind,
   nothingIsRecovered,
+  requestsSucceedFrom,
   unsharedFilesAreIntact,
 } from './swarm-properties.ts'
 
@@ -62,6 +63,12 @@ const ownerScript: HdfsStep[] = [
   { type: 'read', path: '/own/b' },
 ]
 
+/** Reads the logs while their pipelines are being recovered. */
+const followerScript = Array.from({ length: 16 }, (_, index): HdfsStep[] => [
+  ms(300),
+  { type: 'read', path: index % 2 === 0 ? journal : '/logs/a' },
+]).flat()
+
 /** Keeps replicas being copied and deleted while the faults last. */
 const adminScript = [2, 3, 2, 3, 2, 3].flatMap((replication): HdfsStep[] => [
   ms(1_200),
@@ -85,6 +92,8 @@ export default scenario(
   },
   ({ bug, standby, layout, packetsPerBlock, users, nemesis, lossPercent, ...parameters }) => {
     const isCalm = nemesis === 'none'
+    // No message is lost or late and at most one DataNode fails, so every request must succeed.
+    const isMild = isCalm || nemesis === 'one DataNode'
     const damagesDisk = nemesis === 'wipe' || nemesis === 'bit rot'
     const hdfs = hdfsCluster({
       ...(bug !== '' && { bug: bug as NonNullable<HdfsOptions['bug']> }),
@@ -120,6 +129,7 @@ export default scenario(
     const downFor = [ms(100), seconds(7)] as const
     const faultsByNemesis = {
       none: [],
+      'one DataNode': [crashes({ nodes: ['d4'], every: ms(700), downFor: [ms(10), seconds(1)] })],
       chaos: [
         chaos({ atMost: 3, every: ms(300), lastFor: downFor, include: ['clockDrift'] }),
         partitions({ every: seconds(1), lastFor: [ms(100), seconds(2)] }),
@@ -138,7 +148,7 @@ export default scenario(
           lastFor: [seconds(1), seconds(5)],
         }),
       ],
-      // Short restarts and isolations of the masters force one recovery of the journal after another.
+      // Short restarts and partitions force one recovery of the journal after another.
       journals: [
         crashes({ nodes: masters, atMost: 3, every: ms(500), downFor: [ms(5), ms(700)] }),
         partitions({ nodes: masters.concat('d1'), every: ms(400), lastFor: [ms(300), seconds(2)] }),
@@ -172,6 +182,11 @@ export default scenario(
         diskFaults({ nodes: ['d2'], kinds: ['bit-rot'], every: seconds(1), lastFor: downFor }),
       ],
     }
+    const lateness = lateMessages({
+      ...(damagesDisk && { nodes: masters }),
+      every: ms(500),
+      by: [ms(100), seconds(4)],
+    })
     return {
       title:
         'HDFS keeps its guarantees for random layouts and loads while nodes, racks or one disk fail',
@@ -195,11 +210,28 @@ export default scenario(
           'failovers',
           'journals',
           'bit rot',
+          'one DataNode',
         ],
       },
       nodes: {
         ...hdfs.nodes,
         ...workers,
+        follower: hdfsUser({
+          hdfs: hdfs.client,
+          script: [
+            ...followerScript,
+            ...(isMild ? [] : [{ type: 'recoverLease', path: '/logs/b' } as const]),
+          ],
+        }),
+        // It needs a working cluster after the faults have ended.
+        latecomer: hdfsUser({
+          hdfs: hdfs.client,
+          script: [
+            seconds(20),
+            { type: 'put', path: '/last', records: [1, 2, 3], bytes: megabytes(3) },
+            { type: 'read', path: '/last' },
+          ],
+        }),
         admin: hdfsUser({ hdfs: hdfs.client, script: adminScript }),
         // It reads during the faults, and again once abandoned files have been closed.
         auditor: hdfsUser({
@@ -208,7 +240,6 @@ export default scenario(
             seconds(3),
             ...(parameters.decommission ? [{ type: 'decommission', node: 'd1' } as const] : []),
             ...reads,
-            ...(isCalm ? [] : [{ type: 'recoverLease', path: '/logs/b' } as const]),
             seconds(3),
             ...reads,
             seconds(10),
@@ -221,22 +252,16 @@ export default scenario(
       ...(parameters.slowDisks ? { storage: { persist: ms(2) } } : {}),
       network: {
         latency: uniform(ms(1), ms(20)),
-        loss: percent(isCalm ? 0 : lossPercent / 4),
+        loss: percent(isMild ? 0 : lossPercent / 4),
         duplication: percent(lossPercent),
         connections: { keepAlive: seconds(10) },
       },
-      faults: isCalm
-        ? []
-        : [
-            ...faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
-            lateMessages({
-              ...(damagesDisk && { nodes: masters }),
-              every: ms(500),
-              by: [ms(100), seconds(4)],
-            }),
-          ],
+      faults: [
+        ...faultsByNemesis[nemesis as keyof typeof faultsByNemesis],
+        ...(isMild ? [] : [lateness]),
+      ],
       healAt,
-      until: seconds(isCalm || damagesDisk ? 30 : 45),
+      until: seconds(isCalm ? 35 : 45),
       holds: [
         ...hdfs.safety,
         ...hdfs.liveness,
@@ -244,6 +269,7 @@ export default scenario(
         unsharedFilesAreIntact,
         nothingIsLeftBehind,
         nothingIsRecovered(isCalm),
+        requestsSucceedFrom(isMild ? 0 : healAt + seconds(10)),
         everyRequestIsAnswered,
       ],
       reaches: [sometimes('a pipeline breaks')],

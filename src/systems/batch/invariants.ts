@@ -6,11 +6,12 @@ import { alwaysStep } from '../../checkers/always-step.ts'
 import {
   type Answer,
   filterByKind,
+  type NodeView,
   type Property,
   type WatchedNodes,
 } from '../../checkers/property.ts'
+import { createSendProperty } from '../../checkers/send-property.ts'
 import type { NodeId, NodeKind } from '../../node/context.ts'
-import { defineInvariant } from '../../problems/invariant.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import type { HdfsMessage } from '../hdfs/messages.ts'
 import { findEntry } from '../hdfs/name-node/directories.ts'
@@ -41,9 +42,9 @@ interface Writer {
  * deleted, the temporary one first.
  */
 function commitsAreFenced(master: NodeKind<BatchMaster>): Property {
-  return defineInvariant<BatchMaster, BatchMessage | HdfsMessage>(
+  return createSendProperty<BatchMessage | HdfsMessage>(
     'commits are exclusive and fenced',
-    master,
+    [master.kind],
     (nodes) => {
       const writers = new Map<AttemptId, Writer>()
       const writersByPath = new Map<string, Writer>()
@@ -136,22 +137,34 @@ function checkWorker(id: NodeId, { master, attempts, cache }: BatchWorker, size:
   return total <= size || `${id} caches ${total} bytes, more than ${size}`
 }
 
-/** A worker stores map output before it reports it, and its counters and cache are accurate. */
+/**
+ * A worker stores map output before it reports it, reports failed fetches only for missing input,
+ * and keeps accurate counters.
+ */
 function workersAreConsistent(worker: NodeKind<BatchWorker>, cacheSize: number): Property {
-  return defineInvariant<BatchWorker, BatchMessage>('workers are consistent', worker, (nodes) => {
+  return createSendProperty<BatchMessage>('workers are consistent', [worker.kind], (nodes) => {
     const outputIds = new Map<AttemptId, string>()
+    const getWorker = (id: NodeId) => nodes.find((node) => node.id === id)!.state as BatchWorker
     return {
-      onChange: ({ id, state }) => checkWorker(id, state, cacheSize),
+      onChange: ({ id, state }: NodeView<BatchWorker>) => checkWorker(id, state, cacheSize),
       onSend({ from, message }) {
         if (message.type === 'launch') {
           const { output } = message.task as BatchTask
           if (output.to === 'disk') outputIds.set(message.attempt, output.id)
         }
+        if (message.type === 'fetchFailed') {
+          const attempt = getWorker(from).attempts[message.attempt]
+          return (
+            (attempt?.phase === 'reading' &&
+              message.inputs.every(({ slot }) => attempt.chunks[slot] === null)) ||
+            `${from} reports a failed fetch of input that ${message.attempt} does not lack`
+          )
+        }
         if (message.type !== 'statusUpdate') return null
         const id = outputIds.get(message.attempt)
         if (id === undefined || (message.report as Report<unknown>).type !== 'succeeded')
           return null
-        const { mapOutputs } = nodes.find((node) => node.id === from)!.state as BatchWorker
+        const { mapOutputs } = getWorker(from)
         return id in mapOutputs || `${from} reports the map output ${id} before it is on its disk`
       },
     }

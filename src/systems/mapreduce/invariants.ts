@@ -1,7 +1,7 @@
 // White-box invariants of the MapReduce master. Sections are those of Dean and Ghemawat 2004.
 
-import type { Answer, Property } from '../../checkers/property.ts'
-import { defineInvariant } from '../../problems/invariant.ts'
+import type { Answer, NodeView, Property } from '../../checkers/property.ts'
+import { createSendProperty } from '../../checkers/send-property.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
 import type { BatchMessage, Report } from '../batch/messages.ts'
@@ -15,36 +15,32 @@ import { mapReduceWorker } from './worker.ts'
  * fetches of that very output count against it, and enough of them make it run again.
  */
 function mapOutputsAreTracked(jobs: readonly MapReduceJob[]): Property {
-  return defineInvariant<MapReduceMaster, BatchMessage>(
-    'map outputs are tracked',
-    mapReduceMaster,
-    () => {
-      const failedFetches = new Map<string, number>()
-      return {
-        onSend({ message }) {
-          if (message.type === 'fetchFailed')
-            for (const { id } of message.inputs)
-              failedFetches.set(id, (failedFetches.get(id) ?? 0) + 1)
-          return null
-        },
-        onChange({ state }) {
-          for (const { job, sets, mapOutputs } of Object.values(state.running)) {
-            if (getReducerCount(jobs[job]!) === 0 || !(sets.map in state.scheduler.sets)) continue
-            const answer = checkOutputLocations(state, sets.map, mapOutputs, true)
-            if (answer !== true) return answer
-            for (const { id, failedFetches: blamed } of mapOutputs.filter((output) => !!output)) {
-              if (blamed > (failedFetches.get(id) ?? 0))
-                return `the map output ${id} is blamed for a failed fetch of another`
-              // At most two attempts of each reducer are shuffling.
-              if (blamed >= Math.max(3, getReducerCount(jobs[job]!)))
-                return `the map output ${id} is still in use after ${blamed} failed fetches`
-            }
+  return createSendProperty<BatchMessage>('map outputs are tracked', [mapReduceMaster.kind], () => {
+    const failedFetches = new Map<string, number>()
+    return {
+      onSend({ message }) {
+        if (message.type === 'fetchFailed')
+          for (const { id } of message.inputs)
+            failedFetches.set(id, (failedFetches.get(id) ?? 0) + 1)
+        return null
+      },
+      onChange({ state }: NodeView<MapReduceMaster>) {
+        for (const { job, sets, mapOutputs } of Object.values(state.running)) {
+          if (getReducerCount(jobs[job]!) === 0 || !(sets.map in state.scheduler.sets)) continue
+          const answer = checkOutputLocations(state, sets.map, mapOutputs, true)
+          if (answer !== true) return answer
+          for (const { id, failedFetches: blamed } of mapOutputs.filter((output) => !!output)) {
+            if (blamed > (failedFetches.get(id) ?? 0))
+              return `the map output ${id} is blamed for a failed fetch of another`
+            // At most two attempts of each reducer are shuffling.
+            if (blamed >= Math.max(3, getReducerCount(jobs[job]!)))
+              return `the map output ${id} is still in use after ${blamed} failed fetches`
           }
-          return true
-        },
-      }
-    },
-  )
+        }
+        return true
+      },
+    }
+  })
 }
 
 /**
@@ -52,9 +48,9 @@ function mapOutputsAreTracked(jobs: readonly MapReduceJob[]): Property {
  * a record is skipped only after two attempts have thrown on it (§4.6).
  */
 function failuresAreCounted(maxAttempts: number): Property {
-  return defineInvariant<MapReduceMaster, BatchMessage>(
+  return createSendProperty<BatchMessage>(
     'task failures are counted',
-    mapReduceMaster,
+    [mapReduceMaster.kind],
     (nodes) => {
       const master = nodes.find(({ kind }) => kind === mapReduceMaster.kind)!
       /** By job and task name: the record on which each failed attempt threw. */

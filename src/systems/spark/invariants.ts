@@ -1,8 +1,9 @@
 // White-box invariants of the Spark driver. They read every running application per event, so their
 // cost grows with the number of partitions.
 
-import type { Answer, Property } from '../../checkers/property.ts'
-import { defineInvariant } from '../../problems/invariant.ts'
+import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
+import type { Answer, NodeView, Property } from '../../checkers/property.ts'
+import { createSendProperty } from '../../checkers/send-property.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
 import type { BatchMessage, Report } from '../batch/messages.ts'
@@ -11,7 +12,15 @@ import { sparkDriver } from './driver.ts'
 import { sparkExecutor } from './executor.ts'
 import { addSums, type Lineage } from './lineage.ts'
 import { getSessionAfter } from './session.ts'
-import type { Application, Location, SparkDriver, SparkSettings, SparkTask } from './state.ts'
+import {
+  type Application,
+  formatPartitionName,
+  type Location,
+  type SparkDriver,
+  type SparkSettings,
+  type SparkTask,
+  type TaskFacts,
+} from './state.ts'
 
 function checkRunningApplications(
   { applications, outcomes }: SparkDriver,
@@ -32,7 +41,7 @@ const getRdds = ({ job, resumptions }: Application, { jobs, parallelism }: Spark
  * a whole host at once, and only if the host is lost or a fetch of registered output has failed.
  */
 function mapOutputsAreTracked(settings: SparkSettings): Property {
-  return defineInvariant<SparkDriver, BatchMessage>('map outputs are tracked', sparkDriver, () => {
+  return createSendProperty<BatchMessage>('map outputs are tracked', [sparkDriver.kind], () => {
     const failedIds = new Set<string>()
     /** By application: its registered outputs after the previous event, by shuffle. */
     const registered = new Map<number, (readonly [shuffle: number, Location])[]>()
@@ -64,7 +73,7 @@ function mapOutputsAreTracked(settings: SparkSettings): Property {
         if (message.type === 'fetchFailed') for (const { id } of message.inputs) failedIds.add(id)
         return null
       },
-      onChange({ state }) {
+      onChange({ state }: NodeView<SparkDriver>) {
         const hasLostWorker = lostWorkers !== state.scheduler.lostWorkers
         lostWorkers = state.scheduler.lostWorkers
         return checkRunningApplications(state, (application) => {
@@ -105,8 +114,11 @@ function findDerivedData(
 
 /** While an indeterminate stage runs, nothing is left that derives from an earlier run of it. */
 function rollbacksAreComplete(settings: SparkSettings): Property {
-  return defineInvariant('rollbacks are complete', sparkDriver, () => ({
-    onChange: ({ state }) =>
+  return alwaysWithMemory(
+    'rollbacks are complete',
+    sparkDriver,
+    () => ({}),
+    (_memory, state) =>
       checkRunningApplications(state, (application) => {
         for (const { name, shuffle } of Object.values(application.stages)) {
           if (shuffle === null) continue
@@ -118,20 +130,20 @@ function rollbacksAreComplete(settings: SparkSettings): Property {
         }
         return true
       }),
-  }))
+  )
 }
 
 /**
  * Each accumulator is the sum of one update per partition, also after failed actions. Only attempts
  * that threw count against a task, and it gets no attempt after `maxAttempts` of them.
  */
-function reportsAreCounted({ maxAttempts }: SparkSettings): Property {
-  return defineInvariant<SparkDriver, BatchMessage>(
+function reportsAreCounted(settings: SparkSettings): Property {
+  return createSendProperty<BatchMessage>(
     'task reports are counted',
-    sparkDriver,
+    [sparkDriver.kind],
     (nodes) => {
       const driver = nodes.find(({ kind }) => kind === sparkDriver.kind)!
-      const taskNames = new Map<AttemptId, string>()
+      const tasks = new Map<AttemptId, SparkTask>()
       const throwCounts = new Map<string, number>()
       const checkedSums = new Map<number, unknown>()
 
@@ -146,28 +158,44 @@ function reportsAreCounted({ maxAttempts }: SparkSettings): Property {
         )
       }
 
-      function checkLaunch({ name, attempt, job }: SparkTask): Answer {
-        taskNames.set(attempt, name)
+      /** A partition that depends on chance needs an update, even empty, to replace an old one. */
+      function checkUpdates({ name, job, steps }: SparkTask, { updates }: TaskFacts): Answer {
+        const application = (driver.state as SparkDriver).applications[job]
+        if (application === undefined) return true
+        const rdds = getRdds(application, settings)
+        const omitted = steps.find(
+          (step) =>
+            'parents' in step &&
+            rdds[step.rdd]!.dependsOnChance &&
+            !(formatPartitionName(job, step) in updates),
+        )
+        return omitted === undefined || `${name} reports no update for RDD ${omitted.rdd}`
+      }
+
+      function checkLaunch(task: SparkTask): Answer {
+        const { name, attempt, job } = task
+        tasks.set(attempt, task)
         const { scheduler, applications } = driver.state as SparkDriver
         const running = scheduler.attempts[attempt]
         if (running === undefined) return true
         const counted = applications[job]!.stages[running.set]!.failures[running.index] ?? 0
         const thrown = throwCounts.get(name) ?? 0
         return (
-          (counted <= thrown && counted < maxAttempts) ||
+          (counted <= thrown && counted < settings.maxAttempts) ||
           `${name} runs with ${counted} failures, after ${thrown} attempts threw`
         )
       }
 
       return {
-        onChange: ({ state }) => checkRunningApplications(state, checkSums),
+        onChange: ({ state }: NodeView<SparkDriver>) => checkRunningApplications(state, checkSums),
         onSend({ message }) {
           if (message.type === 'launch') return checkLaunch(message.task as SparkTask)
           if (message.type !== 'statusUpdate') return null
-          const name = taskNames.get(message.attempt)!
-          if ((message.report as Report<unknown>).type === 'failed')
-            throwCounts.set(name, (throwCounts.get(name) ?? 0) + 1)
-          return null
+          const task = tasks.get(message.attempt)!
+          const report = message.report as Report<TaskFacts>
+          if (report.type === 'failed')
+            throwCounts.set(task.name, (throwCounts.get(task.name) ?? 0) + 1)
+          return report.type === 'succeeded' ? checkUpdates(task, report.facts) : null
         },
       }
     },

@@ -1,9 +1,9 @@
 // A white-box invariant of the NameNode's decisions about DataNodes. It judges each decision by the
 // reports that the NameNode had at the time, and counts them without the NameNode's own functions.
 
-import type { Property } from '../../../checkers/property.ts'
+import type { NodeView, Property } from '../../../checkers/property.ts'
+import { createSendProperty } from '../../../checkers/send-property.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { defineInvariant } from '../../../problems/invariant.ts'
 import type { BlockId } from '../blocks.ts'
 import type { DataNodeCommand, HdfsMessage } from '../messages.ts'
 import { recoveryLeaseHolder } from '../name-node/leases.ts'
@@ -71,7 +71,7 @@ interface Previous {
  * recovers a block under a new stamp, without its lease and without silent nodes.
  */
 export function commandsAreJustified(settings: Settings): Property {
-  return defineInvariant<NameNode, HdfsMessage>('every command is justified', nameNode, () => {
+  return createSendProperty<HdfsMessage>('every command is justified', [nameNode.kind], () => {
     /** The full reports sent so far, as DataNode, NameNode and epoch. */
     const reports = new Set<string>()
     const previous = new Map<NodeId, Previous>()
@@ -119,7 +119,7 @@ export function commandsAreJustified(settings: Settings): Property {
           reports.add(`${from} ${to} ${message.epoch}`)
         return null
       },
-      onChange({ id, state }) {
+      onChange({ id, state }: NodeView<NameNode>) {
         const before = previous.get(id) ?? {
           queued: {},
           decommissioned: new Set(),

@@ -1,11 +1,11 @@
 // A white-box invariant of the namespace. It replays each Active's edits on a copy of the namespace,
 // and checks every edit against the state that precedes it.
 
-import type { Answer, Property } from '../../../checkers/property.ts'
+import type { Answer, NodeView, Property } from '../../../checkers/property.ts'
+import { createSendProperty } from '../../../checkers/send-property.ts'
 import { clone } from '../../../data/clone.ts'
 import { equal } from '../../../data/equal.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { defineInvariant } from '../../../problems/invariant.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Call, HdfsMessage } from '../messages.ts'
 import { recoveryLeaseHolder } from '../name-node/leases.ts'
@@ -75,9 +75,9 @@ function checkChange(change: NamespaceChange, { namespace, recoveryIds }: Replay
  * The Active changes its namespace only through edits, and not in safe mode. It executes a call at
  * most once and only for the lease holder, and never lowers a block's stamp or length.
  */
-export const editsAreValid: Property = defineInvariant<NameNode, HdfsMessage>(
+export const editsAreValid: Property = createSendProperty<HdfsMessage>(
   'every edit is valid',
-  nameNode,
+  [nameNode.kind],
   () => {
     /** By client and call id. */
     const calls = new Map<string, Call>()
@@ -136,7 +136,8 @@ export const editsAreValid: Property = defineInvariant<NameNode, HdfsMessage>(
           calls.set(`${message.client} ${message.id}`, message.call)
         return null
       },
-      onChange: ({ id, state }) => (state.role === 'active' ? checkActive(id, state) : null),
+      onChange: ({ id, state }: NodeView<NameNode>) =>
+        state.role === 'active' ? checkActive(id, state) : null,
     }
   },
 )

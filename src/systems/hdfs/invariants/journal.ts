@@ -1,9 +1,14 @@
 // White-box invariants of the edit log: what the JournalNodes promise, and what a NameNode must
 // have made durable before it acts.
 
-import { type Answer, filterByKind, type Property } from '../../../checkers/property.ts'
+import {
+  type Answer,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../../checkers/property.ts'
+import { createSendProperty } from '../../../checkers/send-property.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { defineInvariant } from '../../../problems/invariant.ts'
 import { type JournalNode, journalNode } from '../journal-node.ts'
 import type { HdfsMessage, JournalRequest, Messages, Segment } from '../messages.ts'
 import { nameNode } from '../name-node/name-node.ts'
@@ -34,16 +39,16 @@ function checkSegments(before: readonly Segment[], after: readonly Segment[]): s
  * A JournalNode keeps its promise and its segments, also across a crash, and admits only requests of
  * the promised epoch. Finalized segments agree.
  */
-export const journalNodesKeepPromises: Property = defineInvariant<JournalNode, HdfsMessage>(
+export const journalNodesKeepPromises: Property = createSendProperty<HdfsMessage>(
   'JournalNodes keep their promises',
-  journalNode,
+  [journalNode.kind],
   () => {
     const previous = new Map<NodeId, { promisedEpoch: number; segments: Segment[] }>()
     const finalizedEnds = new Map<number, string>()
     /** By NameNode and round. */
     const requests = new Map<string, JournalRequest>()
     return {
-      onChange({ id, state: { promisedEpoch, segments } }) {
+      onChange({ id, state: { promisedEpoch, segments } }: NodeView<JournalNode>) {
         const before = previous.get(id) ?? { promisedEpoch: 0, segments: [] }
         if (promisedEpoch < before.promisedEpoch)
           return `${id} forgets its promise of epoch ${before.promisedEpoch}`
@@ -97,9 +102,9 @@ const readOnlyCalls = ['locate', 'list', 'renewLease', 'leaveSafeMode']
  * a majority has confirmed its epoch since the call was made. Each epoch has one Active, which a
  * majority has promised, and a restart loses neither the epoch nor durable edits.
  */
-export const repliesAreDurable: Property = defineInvariant<NameNode, HdfsMessage>(
+export const repliesAreDurable: Property = createSendProperty<HdfsMessage>(
   'NameNodes act on durable state',
-  nameNode,
+  [nameNode.kind],
   (nodes) => {
     const journals = filterByKind(nodes, journalNode)
     const isMajority = (count: number) => 2 * count > journals.length
@@ -156,7 +161,7 @@ export const repliesAreDurable: Property = defineInvariant<NameNode, HdfsMessage
           ? checkReply(from, message)
           : null
       },
-      onChange({ id, state: { epoch, role, image, edits, segment } }) {
+      onChange({ id, state: { epoch, role, image, edits, segment } }: NodeView<NameNode>) {
         const before = previous.get(id) ?? { epoch: 0, txid: 0, isActive: false }
         const txid = edits.at(-1)?.txid ?? image.lastTxid
         const isActive = role === 'active'

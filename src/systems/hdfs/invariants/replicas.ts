@@ -1,9 +1,15 @@
 // White-box invariants of DataNodes. They compare all replicas of a node with those before the
 // event, so their cost per event grows with the number of replicas.
 
-import { type Answer, filterByKind, type Property } from '../../../checkers/property.ts'
-import type { NodeId } from '../../../node/context.ts'
-import { defineInvariant } from '../../../problems/invariant.ts'
+import {
+  type Answer,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../../checkers/property.ts'
+import { createSendProperty } from '../../../checkers/send-property.ts'
+import { getPeer } from '../../../node/connection.ts'
+import type { Connection, NodeId } from '../../../node/context.ts'
 import { areIntact, type BlockId, countRecords, endOffset } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'
@@ -43,9 +49,9 @@ function checkReceivers({ receivers, replicas }: DataNode): string | null {
  * and it disappears only with its disk or by order of the latest Active. Once a DataNode has
  * acknowledged a record, the whole pipeline and every later version of the block have it.
  */
-export const replicasKeepTheirRecords: Property = defineInvariant<DataNode, HdfsMessage>(
+export const replicasKeepTheirRecords: Property = createSendProperty<HdfsMessage>(
   'replicas keep acknowledged records',
-  dataNode,
+  [dataNode.kind],
   (nodes) => {
     const dataNodes = filterByKind(nodes, dataNode)
     const previous = new Map(
@@ -124,7 +130,7 @@ export const replicasKeepTheirRecords: Property = defineInvariant<DataNode, Hdfs
     }
 
     return {
-      onChange({ id, state, up }) {
+      onChange({ id, state, up }: NodeView<DataNode>) {
         const violation = checkNode(id, state, up)
         return violation === null || `${id} ${violation}`
       },
@@ -146,16 +152,27 @@ export const replicasKeepTheirRecords: Property = defineInvariant<DataNode, Hdfs
   },
 )
 
+/** Under a later stamp, or after a restart, a replica that is being written may yet be truncated. */
+function mayServe(
+  { generationStamp, state }: Replica,
+  { block, isUnderConstruction }: Messages['readBlock'],
+): boolean {
+  return isUnderConstruction
+    ? generationStamp === block.generationStamp && state !== 'RWR'
+    : generationStamp >= block.generationStamp
+}
+
 /**
  * A reader gets the length that it asked for or, while the block is written, at least that and only
  * records that some replica has made visible. Copies have valid checksums.
  */
-export const servedRecordsAreValid: Property = defineInvariant<DataNode, HdfsMessage>(
+export const servedRecordsAreValid: Property = createSendProperty<HdfsMessage>(
   'DataNodes serve only valid records',
-  dataNode,
+  [dataNode.kind],
   () => {
     /** By reader and DataNode: the number of unanswered requests; `request` is `null` if they overlap. */
     const reads = new Map<string, { count: number; request: Messages['readBlock'] | null }>()
+    const accepted = new Set<Connection>()
     const visibleMax = new Map<BlockId, number>()
 
     function checkRead(node: NodeId, reader: NodeId, { packets }: Messages['blockData']): Answer {
@@ -177,10 +194,18 @@ export const servedRecordsAreValid: Property = defineInvariant<DataNode, HdfsMes
     }
 
     return {
-      onChange({ state: { replicas } }) {
+      onChange({ id: node, state }: NodeView<DataNode>) {
+        const { replicas } = state
         for (const id in replicas)
           if (replicas[id]!.visible > (visibleMax.get(id) ?? 0))
             visibleMax.set(id, replicas[id]!.visible)
+        for (const connection in state.reads) {
+          if (accepted.has(connection)) continue
+          accepted.add(connection)
+          const request = reads.get(`${getPeer(connection, node)} ${node}`)?.request
+          if (request && !mayServe(replicas[request.block.id]!, request))
+            return `${node} serves ${request.block.id} from a replica of the wrong stamp or state`
+        }
         return null
       },
       onSend({ from, to, message }) {
