@@ -76,6 +76,9 @@ export const swarm = {
     'none',
     'chaos',
     'chaos',
+    'chaos',
+    'chaos',
+    'chaos',
     'crashes',
     'worker crashes',
     'worker crashes',
@@ -203,7 +206,7 @@ function createFaults({ workers, servers }: Cluster, nemesis: string): Scenario[
   const faultsByNemesis: Record<string, () => Scenario['faults']> = {
     none: () => [],
     chaos: () => [
-      chaos({ nodes: servers, exclude: ['crash'], every: ms(150), lastFor }),
+      chaos({ nodes: servers, exclude: ['crash'], atMost: 3, every: ms(150), lastFor }),
       workerCrashes,
     ],
     crashes: () => [

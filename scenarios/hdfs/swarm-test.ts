@@ -204,6 +204,7 @@ export default scenario(
           ...Object.keys(faultsByNemesis),
           'chaos',
           'chaos',
+          'chaos',
           'pipelines',
           'pipelines',
           'stalled writers',
