@@ -127,11 +127,12 @@ export default scenario(
       (path) => ({ type: 'read', path }) as const,
     )
     const downFor = [ms(100), seconds(7)] as const
+    const include = ['clockDrift'] as const
     const faultsByNemesis = {
       none: [],
       'one DataNode': [crashes({ nodes: ['d4'], every: ms(700), downFor: [ms(10), seconds(1)] })],
       chaos: [
-        chaos({ atMost: 3, every: ms(300), lastFor: downFor, include: ['clockDrift'] }),
+        chaos({ atMost: 3, every: ms(300), lastFor: downFor, include }),
         partitions({ every: seconds(1), lastFor: [ms(100), seconds(2)] }),
       ],
       pipelines: [
@@ -139,7 +140,7 @@ export default scenario(
         crashes({ nodes: Object.keys(workers), every: seconds(2), downFor: [ms(10), seconds(1)] }),
       ],
       failovers: [
-        chaos({ nodes: masters, atMost: 2, every: seconds(1), lastFor: downFor }),
+        chaos({ nodes: masters, atMost: 2, every: seconds(1), lastFor: downFor, include }),
         crashes({ nodes: nameNodes, every: seconds(3), downFor: [ms(10), seconds(3)] }),
         pauses({
           nodes: [...nameNodes, 'u1'],
@@ -161,7 +162,7 @@ export default scenario(
           every: ms(700),
           lastFor: [seconds(2), seconds(6)],
         }),
-        chaos({ nodes: dataNodes, atMost: 2, every: ms(700), lastFor: downFor }),
+        chaos({ nodes: dataNodes, atMost: 2, every: ms(700), lastFor: downFor, include }),
       ],
       // Writers die together with a DataNode, which is still down when their leases expire.
       'lost writers': [
