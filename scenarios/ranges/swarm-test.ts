@@ -48,6 +48,16 @@ const restartDuringMerge = faultTrigger('a store restarts during a merge', {
     crash(from, { lasts: ms(5) }),
 })
 
+/** The other founders then get the new range's vote request before they know of the split. */
+const crashAfterSplit = faultTrigger('the first store to apply a split crashes', {
+  times: 1,
+  onSend({ from, message }, { random }) {
+    // A nested protocol's message travels in an envelope.
+    const { term, isTransfer } = (message.message ?? {}) as { term?: number; isTransfer?: boolean }
+    return isTransfer && term === 1 && random.chance(1, 2) && crash(from, { lasts: ms(700) })
+  },
+})
+
 export default scenario(
   {
     /** A planted bug, to measure how soon it is found. */
@@ -139,6 +149,7 @@ export default scenario(
         lateMessages({ every: ms(100), by: [ms(20), ms(800)] }),
         at(0, delayMessages({ type: parameters.repeated, duplicate: true, by: ms(250) })),
         restartDuringMerge,
+        crashAfterSplit,
         // A bank client coordinates its transactions, so its crash would leave accounts locked.
         ...(isBank
           ? []

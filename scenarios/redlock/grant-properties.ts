@@ -18,6 +18,8 @@ interface Attempt {
   /** By instance, the earliest time at which its grant may expire. */
   readonly expiries: Map<string, Micros>
   isReleased: boolean
+  /** The worker's turn under this attempt, once it has written. */
+  turn?: string
 }
 
 interface Assumptions {
@@ -46,11 +48,14 @@ export function grantsAreHonoured({ instances, drift, every, persist }: Assumpti
     memory: createMemory,
     onSend({ attemptsByValue, attemptsByWorker, grants, writeTimesByTurn }, { from, at, message }) {
       if (message.type === 'write') {
+        const current = attemptsByWorker.get(from)!
+        current.turn ??= message.turn
+        if (current.turn !== message.turn) return `${from} gets the lock twice for ${current.value}`
         const previous = writeTimesByTurn.get(message.turn)
         writeTimesByTurn.set(message.turn, at)
         // A paused worker cannot know that its lock has expired.
         if (previous === undefined || Math.abs(at - previous - every) > every / 50) return null
-        const { expiries, isReleased } = attemptsByWorker.get(from)!
+        const { expiries, isReleased } = current
         const valid = [...expiries.values()].filter((end) => end + persist + ms(1) > at).length
         if (isReleased) return `${from} writes after it has released its keys`
         return 2 * valid > instances || `${from} writes with ${valid} of ${instances} valid grants`

@@ -64,7 +64,7 @@ export default scenario(
     }
     const everyone = [...servers, ...Object.keys(clients)]
     // Only a single instance gives fencing tokens, without which a late write reaches the store.
-    const fencing = size === 1 ? [fencingTokensIncrease, mutualExclusionAtStore] : []
+    const fencing = size === 1 ? [mutualExclusionAtStore] : []
     return {
       title:
         'Redlock has one holder at a time for random sizes and loads, under chaos, late messages and clock faults',
@@ -113,6 +113,7 @@ export default scenario(
       holds: [
         ...safety,
         grantsAreHonoured({ instances: size, drift, every, persist: ms(diskMs) }),
+        fencingTokensIncrease,
         ...fencing,
         ...liveness,
         everyWorkerHasItsTurns(),
