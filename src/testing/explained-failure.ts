@@ -77,7 +77,9 @@ export function explainFailure(
     text(palette = plainPalette, saved) {
       const [headline, ...rest] = explanationText(explanation).trimEnd().split('\n\n')
       if (!explanation.minimal)
-        rest.push('With more time it may get smaller: { budget: seconds(30) }.')
+        rest.push(
+          `With more time it may get smaller: { budget: seconds(${Math.max(30, 3 * Math.ceil(budget / seconds(1)))}) }.`,
+        )
       if (saved?.isNew) rest.push(`Saved as ${saved.path}, which is replayed first from now on.`)
       const replayHints = saved
         ? [

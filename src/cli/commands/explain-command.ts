@@ -103,7 +103,7 @@ export async function explainCommand(
   const command = formatCommand('replay', encodeToken(record))
   const budgetHint = explanation.minimal
     ? ''
-    : '\n\nWith more time it may get smaller: --budget 60s.'
+    : `\n\nWith more time it may get smaller: --budget ${Math.max(60, 3 * Math.ceil(budgetMs / 1000))}s.`
   const text = explanationText(explanation, { full: options.full === true }) + budgetHint
   const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY
   console.log(`${wrapIndented(text, width)}\n\nTo see it again:\n  ${command}`)

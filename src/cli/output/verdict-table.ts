@@ -261,6 +261,13 @@ export function formatFailureReport(
   })
 }
 
+/** Says how to get at the failure of a guided run, which cannot be replayed unless it is saved. */
+export function formatUnsavedHint({ batch }: ScenarioOutcome): string[] {
+  return firstFailures(batch).some(({ plan }) => plan)
+    ? ['  To replay or explain an adversarial run, run again without --no-corpus, which saves it.']
+    : []
+}
+
 /**
  * If at most 1% of the seeds fail, `explain` is unlikely to find other failures itself, so pass it
  * some.

@@ -35,7 +35,7 @@ import {
   listTestResults,
   type RunReport,
 } from '../../output/run-report.ts'
-import { formatFailureReport, getStatus } from '../../output/verdict-table.ts'
+import { formatFailureReport, formatUnsavedHint, getStatus } from '../../output/verdict-table.ts'
 import { requireReportName, writeReport } from '../../pages/html-report.ts'
 import { formatAnnotations } from '../../reporters/github-actions.ts'
 import { formatJunit } from '../../reporters/junit.ts'
@@ -189,7 +189,9 @@ export class RunSession {
       : await checkFailuresReproduce(outcomes, { until, stall })
     const failures = outcomes.map((outcome, index) => {
       const saved =
-        options.corpus === false ? [] : saveFailures([outcome], replayed, options.corpus)
+        options.corpus === false
+          ? formatUnsavedHint(outcome)
+          : saveFailures([outcome], replayed, options.corpus)
       const warning = replayWarnings[index] ?? null
       // Describing the cause reruns the plan (the run's inputs) without a watchdog. That is safe
       // only if the failure reproduces and no run hung or was nondeterministic (`trouble`).
