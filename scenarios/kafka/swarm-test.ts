@@ -86,12 +86,11 @@ const createHastyProducer = (topic: string) =>
 const rotateLeader = (partition: string, interval: number, ...leaders: string[]): KafkaCommand[] =>
   leaders.map((leader, index) => ({ at: ms(1_500) + index * interval, partition, leader }))
 
-const commandsAreRun = (operator: string, count: number) =>
-  eventually(
-    `the commands of ${operator} are run`,
-    kafkaAdmin,
-    each(({ done }, { id }) => id !== operator || done === count),
-  )
+const commandsAreRun = eventually(
+  'the three commands of each operator are run',
+  kafkaAdmin,
+  each(({ done }) => done === 3),
+)
 
 const features: Record<string, (load: Load) => Feature> = {
   replication: ({ burst }) => ({
@@ -117,7 +116,7 @@ const features: Record<string, (load: Load) => Feature> = {
       }),
     },
     victims: ['impatient', 'reader'],
-    holds: [everySendReturns, commandsAreRun('operator', 3)],
+    holds: [everySendReturns, commandsAreRun],
   }),
   failovers: ({ burst }) => ({
     topics: { events: {} },
@@ -154,7 +153,7 @@ const features: Record<string, (load: Load) => Feature> = {
       victims: ['member1', 'member2'],
       // It is expelled, and returns with an outdated claim and outdated offsets.
       faults: [at(ms(2_800), pause('member1', { lasts: ms(1_500) }))],
-      holds: [everySendReturns, groupsConverge],
+      holds: [everySendReturns, groupsConverge, commandsAreRun],
     }
   },
   transactions() {
