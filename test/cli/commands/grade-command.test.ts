@@ -52,6 +52,17 @@ describe('a course with a lab', { tags: 'long' }, () => {
     })
   })
 
+  it('stops without grades if the sandbox cannot start', async () => {
+    command.write('missing-node.cjs', "process.execPath = 'missing-node'")
+    const { code, err } = await command.runInNewProcess(
+      ['grade', 'class', ...course, '--csv', 'none.csv'],
+      { env: { NODE_OPTIONS: '--require ./missing-node.cjs' } },
+    )
+    expect(err).toContain('Could not start the process in which answers are graded')
+    expect(code).toBe(64)
+    expect(readdirSync(command.folder)).not.toContain('none.csv')
+  })
+
   it('gives an empty submission no points on Gradescope', async () => {
     command.write('empty/notes.txt', '')
     const { code } = await command.run(['grade', 'empty', ...course, '--gradescope', 'zero.json'])

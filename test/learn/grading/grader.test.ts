@@ -4,8 +4,6 @@ import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { readCourse } from '../../../src/learn/grading/course-folder.ts'
 import { validateExercise } from '../../../src/learn/grading/course-validation.ts'
-import { Grader } from '../../../src/learn/grading/grader.ts'
-import { SandboxPool } from '../../../src/learn/grading/sandbox-pool.ts'
 import { useGrader } from '../../course/exercise-suite.ts'
 import { courseFiles, solution } from './counting-course.ts'
 
@@ -23,18 +21,6 @@ const grade = async (target, source: string, options = {}) =>
 const withStatement = (code: string) => solution.replace('state.unused = 0', code)
 
 describe('the grader', { tags: 'long' }, () => {
-  it('gives no verdict if the sandbox cannot start', async () => {
-    const { execPath } = process
-    process.execPath = join(folder, 'missing-node')
-    try {
-      await expect(
-        new Grader(new SandboxPool({ jobs: 1 })).grade(exercise, { 'index.ts': solution }),
-      ).rejects.toThrow(/Could not start the process .*ENOENT/)
-    } finally {
-      process.execPath = execPath
-    }
-  })
-
   const reply = (count: string) => `ctx.reply({ type: 'pong', count: ${count} })`
   const handlers = (count: string) =>
     `defineNode('server', { initial: () => ({ shared }), on: { ping(state, _, ctx) { ${reply(count)} } } })`
