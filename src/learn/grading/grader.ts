@@ -130,6 +130,7 @@ function findMissingExport(
 }
 
 function throwBrokenJudge({ name }: ExerciseFolder, error: Error): never {
+  if (error instanceof SandboxStartError) throw error
   throw new UsageError(`The judge of ${name} cannot be loaded: ${error.message}`)
 }
 
