@@ -25,7 +25,7 @@ const noLeaseExpires = traceProperty('no lease expires', {
 
 export default scenario({
   title: 'With one of three servers down, workers renew their leases and release the lock in turn',
-  nodes: { ...nodes, ...cluster(3, worker, 'w'), store: guardedStore() } as typeof nodes,
+  nodes: { ...nodes, ...cluster(3, worker, 'w'), store: guardedStore() },
   // The clients try n1 first.
   faults: [at(0, crash('n1'))],
   until: ms(6_500),

@@ -93,7 +93,7 @@ export default scenario(
         ...clients,
         store: guardedStore(),
         secondStore: guardedStore(),
-      } as typeof nodes,
+      },
       network: { latency: uniform(ms(1), ms(latencyMs)), loss, duplication: loss },
       storage: { persist: ms(diskMs) },
       faults: [

@@ -24,7 +24,7 @@ const { nodes, client, safety, liveness } = rangeCluster({
 
 export default scenario({
   title: 'A range splits while it moves to other stores and its leader restarts: both parts serve',
-  nodes: { ...nodes, client: rangeClient(client) } as typeof nodes,
+  nodes: { ...nodes, client: rangeClient(client) },
   network: { latency: constant(ms(1)) },
   faults: [
     // The new members catch up while the split is uncommitted.

@@ -18,7 +18,7 @@ const worker = lockWorker(redlock)({ service: client, store: 'store', thinkTime:
 
 export default scenario({
   title: 'With two of five instances down, workers pass the lock on without waiting for an expiry',
-  nodes: { ...nodes, ...cluster(3, worker, 'w'), store: guardedStore() } as typeof nodes,
+  nodes: { ...nodes, ...cluster(3, worker, 'w'), store: guardedStore() },
   // Workers that start together split the instances, and must delete their keys to try again.
   network: { latency: uniform(ms(1), ms(5)) },
   faults: [at(0, crash('r4')), at(0, crash('r5'))],

@@ -147,3 +147,14 @@ export interface NodeFactory<State, Options> extends NodeKind<State> {
     ...options: Record<never, never> extends Options ? [options?: Options] : [options: Options]
   ): NodeSpec<State>
 }
+
+declare const unlistedIds: unique symbol
+
+/**
+ * Marks a record of nodes whose ids are known only at run time, so that a scenario accepts any id.
+ * TypeScript drops an index signature when a record is spread beside named nodes, but keeps this
+ * property, which exists only in the type.
+ */
+export interface UnlistedIds {
+  readonly [unlistedIds]?: NodeSpec
+}

@@ -1,11 +1,11 @@
 import type { Property } from '../checkers/property.ts'
 import type { NodeId } from '../node/context.ts'
-import type { NodeSpec } from '../node/definition.ts'
+import type { NodeSpec, UnlistedIds } from '../node/definition.ts'
 
 /** What the cluster function of every system returns, such as `hdfsCluster` or `kafkaCluster`. */
 export interface SystemCluster<Client> {
   /** The system's nodes, to be spread into a scenario's `nodes`. */
-  readonly nodes: Readonly<Record<NodeId, NodeSpec>>
+  readonly nodes: Readonly<Record<NodeId, NodeSpec>> & UnlistedIds
   /** The ids of `nodes`, for example as the targets of faults. */
   readonly servers: readonly NodeId[]
   /**

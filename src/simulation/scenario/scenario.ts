@@ -4,7 +4,7 @@ import type { FaultGenerator } from '../../faults/generator.ts'
 import type { FaultTrigger } from '../../faults/trigger.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NetworkOptions } from '../../network/network.ts'
-import type { NodeSpec } from '../../node/definition.ts'
+import type { NodeSpec, UnlistedIds } from '../../node/definition.ts'
 import type { Hardware } from '../../node/hardware.ts'
 import type { ClockOptions } from '../../node/instance/clock.ts'
 import type { MachineOptions } from '../../node/machine.ts'
@@ -29,6 +29,9 @@ export interface MeasureOptions {
 
 export type Nodes = Readonly<Record<string, NodeSpec>>
 
+/** `N`, with an index signature if it includes nodes whose ids are known only at run time. */
+type AllNodes<N extends Nodes> = keyof UnlistedIds extends keyof N ? N & Nodes : N
+
 /** The states of a scenario's nodes, by name. */
 export type StatesOfNodes<N extends Nodes> = {
   readonly [Id in keyof N]: N[Id] extends NodeSpec<infer State> ? State : never
@@ -48,7 +51,7 @@ export interface ScenarioParts<N extends Nodes> {
   readonly title: string
   readonly nodes: N
   /** The machines, with their nodes, racks and sites. By default each node has its own machine. */
-  readonly machines?: Readonly<Record<string, MachineOptions<keyof N & string>>>
+  readonly machines?: Readonly<Record<string, MachineOptions<keyof AllNodes<N> & string>>>
   /** CPU cores, and the bandwidth of network interfaces, disks and rack uplinks. */
   readonly hardware?: Hardware
   readonly network?: NetworkOptions
@@ -58,7 +61,7 @@ export interface ScenarioParts<N extends Nodes> {
    */
   readonly storage?: Partial<StorageLatencies>
   /** Initial clock offset and drift, by node id. By default clocks are exact. */
-  readonly clocks?: { readonly [Id in keyof N]?: ClockOptions }
+  readonly clocks?: { readonly [Id in keyof AllNodes<N>]?: ClockOptions }
   /**
    * Processing time per event, in µs.
    * @defaultValue 0
@@ -66,7 +69,7 @@ export interface ScenarioParts<N extends Nodes> {
   readonly handling?: Micros
   /** Built-in metrics and the warm-up period. */
   readonly measures?: MeasureOptions
-  readonly faults?: readonly FaultSource<keyof N & string, StatesOfNodes<N>>[]
+  readonly faults?: readonly FaultSource<keyof AllNodes<N> & string, StatesOfNodes<AllNodes<N>>>[]
   /** Other versions of nodes, by the names that `upgrade` faults use. */
   readonly versions?: Nodes
   /**
@@ -86,7 +89,7 @@ export interface ScenarioParts<N extends Nodes> {
    * maps the states to one of a small set of strings. The default keeps booleans, short strings,
    * nulls and the relative order of counters.
    */
-  readonly abstract?: (states: StatesOfNodes<N>) => string
+  readonly abstract?: (states: StatesOfNodes<AllNodes<N>>) => string
   /** Safety and liveness properties that every run must satisfy. */
   readonly holds?: readonly Property[]
   /** Properties that some run is expected to violate, to demonstrate a bug. */
@@ -94,7 +97,7 @@ export interface ScenarioParts<N extends Nodes> {
   /** `sometimes` properties that at least one run must satisfy. */
   readonly reaches?: readonly Property[]
   /** Bounds for model checking with `verify`, which replace `faults` and `network` there. */
-  readonly verify?: VerifyBounds<keyof N & string, StatesOfNodes<N>>
+  readonly verify?: VerifyBounds<keyof AllNodes<N> & string, StatesOfNodes<AllNodes<N>>>
   /**
    * Values for the scenario's parameters, from which each seed picks its own:
    * `{ servers: [3, 5], preVote: [false, true] }`. `verify` uses the defaults.
