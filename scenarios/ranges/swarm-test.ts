@@ -156,7 +156,8 @@ export default scenario(
           : [crashes({ nodes: ['c1', 'app'], atMost: 1, every: seconds(1), downFor })]),
       ],
       healAt,
-      until: seconds(isBank ? 8 : 6.5),
+      // Placement by load never stops, and an operation may wait for an election after each move.
+      until: seconds((isBank ? 8 : 6.5) + (parameters.placement === 'by load' ? 2.5 : 0)),
       holds: [
         ...safety,
         ...liveness,
