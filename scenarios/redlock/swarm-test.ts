@@ -19,7 +19,7 @@ import {
   sometimes,
   uniform,
 } from 'lightcone'
-import { type RedlockBug, redlock, redlockCluster } from 'lightcone/redlock'
+import { type RedlockBug, redlock, redlockCluster, redlockInstance } from 'lightcone/redlock'
 import { grantsAreHonoured } from './grant-properties.ts'
 
 const worker = lockWorker(redlock)
@@ -40,6 +40,8 @@ export default scenario(
     hasSecondLock: false,
     writes: 4,
     ttlMs: 200,
+    /** By how much each instance's `longestTtl` is shorter than the previous one's. */
+    ttlStepMs: 0,
     driftPercent: 1,
     latencyMs: 5,
     diskMs: 0,
@@ -49,10 +51,14 @@ export default scenario(
     const { bug, size, workers, hasSecondLock, writes, ttlMs, latencyMs, diskMs } = parameters
     const drift = percent(parameters.driftPercent)
     const loss = percent(parameters.lossPercent)
+    const options = { longestTtl: ms(200), ...(bug !== '' && { bug: bug as RedlockBug }) }
     const { nodes, servers, client, safety, liveness } = redlockCluster({
+      ...options,
       servers: size,
-      longestTtl: ms(200),
-      ...(bug !== '' && { bug: bug as RedlockBug }),
+    })
+    const otherInstances = servers.slice(1).map((id, index) => {
+      const longestTtl = options.longestTtl - ms((index + 1) * parameters.ttlStepMs)
+      return [id, redlockInstance({ ...options, longestTtl })] as const
     })
     const service = { ...client, ttl: ms(ttlMs), driftBound: drift }
     const plan = { service, turns: 4, writes, every, thinkTime: [0, ms(100)] as const }
@@ -75,6 +81,7 @@ export default scenario(
         // Thirty writes outlast a key.
         writes: [4, 30, 30],
         ttlMs: [100, 200, 400],
+        ttlStepMs: [0, 30],
         driftPercent: [1, 1, 20],
         latencyMs: [5, 5, 20],
         diskMs: [0, 0, 2],
@@ -82,10 +89,11 @@ export default scenario(
       },
       nodes: {
         ...nodes,
+        ...Object.fromEntries(otherInstances),
         ...clients,
         store: guardedStore(),
         secondStore: guardedStore(),
-      } as typeof nodes,
+      },
       network: { latency: uniform(ms(1), ms(latencyMs)), loss, duplication: loss },
       storage: { persist: ms(diskMs) },
       faults: [

@@ -1,3 +1,3 @@
 import { itPassesScenarios } from './passing-scenarios.ts'
 
-itPassesScenarios('checkpoint-lease', { 'swarm-test': 6 })
+itPassesScenarios('checkpoint-lease', { 'swarm-test': 6, 'a-holder-becomes-the-leader': 2 })
