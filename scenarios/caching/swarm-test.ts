@@ -53,6 +53,8 @@ interface App {
   /** Requests of this incarnation that await a response. */
   pendingCount: number
   responses: (Response & { readonly request: string })[]
+  /** The ids of the reads that the web server completed with a value that was not marked stale. */
+  freshReads: number[]
 }
 
 const web = part('web', webServer, {
@@ -61,12 +63,15 @@ const web = part('web', webServer, {
     state.pendingCount--
     state.responses.push({ ...response, request: request! })
   },
+  changed({ freshReads }: App, { lastRead }) {
+    if (lastRead !== null && lastRead.id !== freshReads.at(-1)) freshReads.push(lastRead.id)
+  },
 })
 
 /** Loads and stores two keys through a nested web server, until shortly before faults end. */
 const app = defineNode<App, never, { web: WebServerOptions }, 'request'>('app', {
   client: true,
-  initial: () => ({ pendingCount: 0, responses: [] }),
+  initial: () => ({ pendingCount: 0, responses: [], freshReads: [] }),
   parts: [web],
   boot: (_state, ctx) => ctx.after(ms(50), 'request'),
   timeout: {
@@ -86,7 +91,9 @@ const checkResponses = (acceptsStale: boolean, hasFaults: boolean) =>
     'every request gets one response, with a version of its key',
     { apps: app, databases: database },
     ({ apps, databases }) => {
-      const { pendingCount, responses } = apps[0]!
+      const { pendingCount, responses, freshReads } = apps[0]!
+      const unmarked = responses.filter(({ type, isStale }) => type === 'loaded' && !isStale)
+      if (unmarked.length !== freshReads.length) return 'a response has the wrong isStale'
       const { log } = databases.find(({ isReplica }) => !isReplica)!
       const wrong = responses.find(({ request, type, key, version, isStale }) => {
         if (type === 'timedOut') return !hasFaults || !request.endsWith(key)

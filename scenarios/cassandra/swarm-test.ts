@@ -108,12 +108,14 @@ function drawStatement(
   const key = `row ${random.int(1, 3)}`
   const consistency = random.pick(allLevels)
   const set = { [random.pick(['a', 'b'])]: random.chance(1, 4) ? null : value }
+  const condition = random.pick<object>([{ a: null }, { a: null, b: null }, { b: null, a: null }])
   return random.pick<Statement>([
     { type: 'update', key, set, consistency },
     { type: 'update', key, set, consistency },
     { type: 'delete', key, consistency },
     { type: 'select', key, consistency },
-    { type: 'update', key: 'serial row', set, if: { a: null }, serial, consistency },
+    { type: 'update', key: 'serial row', set, if: condition, serial, consistency },
+    { type: 'update', key: 'serial row', set, if: condition, serial, consistency },
     { type: 'select', key: 'serial row', consistency: serial },
   ])
 }
@@ -140,7 +142,7 @@ const app = defineNode<App, never, { serial: 'SERIAL' | 'LOCAL_SERIAL' }, 'next'
     next(state, ctx) {
       state.pendingCount++
       driver.ask(state, ctx, drawStatement(ctx.random, `app ${ctx.now}`, ctx.options.serial))
-      if (ctx.now < seconds(2)) ctx.after([0, ms(300)], 'next')
+      if (ctx.now < seconds(2)) ctx.after([1, ms(300)], 'next')
     },
   },
 })
@@ -167,13 +169,17 @@ const writesAreSentInTime = traceProperty<
   Map<unknown, number>,
   never,
   { type: string; key: string; row: Row }
->('a call runs once, and no hint outlives the grace period', {
+>('a repeated write keeps its timestamp, and no hint outlives the grace period', {
   memory: () => new Map(),
   onSend(timestamps, { at, from, message: { type, key, row } }) {
-    if (key !== 'calls' || (type !== 'mutation' && type !== 'hint')) return null
+    if (type !== 'mutation' && type !== 'hint') return null
+    if (key !== 'calls' && !key.startsWith('row')) return null
     for (const { value, timestamp } of Object.values(row.cells)) {
-      if (at - timestamp > gcGrace + slack) return `${from} sends an expired hint`
-      if ((timestamps.get(value) ?? timestamp) !== timestamp) return `call ${value} runs twice`
+      if (value === null) continue
+      // The app's writes may wait in the driver's queue after they get their timestamp.
+      if (key === 'calls' && at - timestamp > gcGrace + slack)
+        return `${from} sends an expired hint`
+      if ((timestamps.get(value) ?? timestamp) !== timestamp) return `write ${value} runs twice`
       timestamps.set(value, timestamp)
     }
     return true
@@ -208,6 +214,7 @@ export default scenario(
     ringChange: 'join and leave',
     changeAtMs: 300,
     hints: true,
+    hintWindowMs: 10_000,
     clients: 3,
     keys: 2,
     thinkMs: 250,
@@ -231,6 +238,7 @@ export default scenario(
       gossipEvery: ms(150),
       phiThreshold: 3,
       hintedHandoff: parameters.hints,
+      hintWindow: ms(parameters.hintWindowMs),
       gcGrace,
       onlyPurgeRepairedTombstones: true,
     }
@@ -273,6 +281,7 @@ export default scenario(
         ringChange: ['none', 'none', 'join', 'leave', 'join and leave'],
         changeAtMs: [100, 400, 1_200],
         hints: [true, false],
+        hintWindowMs: [200, 10_000, 10_000],
         clients: [2, 3],
         keys: [1, 2, 4],
         thinkMs: [30, 250, 250],

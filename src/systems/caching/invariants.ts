@@ -26,7 +26,8 @@ const indexWebServers = (nodes: WatchedNodes) =>
 
 /**
  * Every database's log is a growing prefix of one sequence, and its `versions` agree with the log.
- * It acknowledges only what it has logged, and counts only confirmations that were sent.
+ * It acknowledges only what it has logged, and counts only confirmations that were sent. It
+ * keeps shipping until all followers have confirmed the log, also after a restart.
  */
 export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage>(
   'databases keep their log',
@@ -48,7 +49,8 @@ export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage
         return position <= log.length || `${from} acknowledged write ${position}, which it lacks`
       },
       onChange({ id, up }) {
-        const { log, versions, confirmed } = databases.get(id)!.state
+        const { state, options } = databases.get(id)!
+        const { log, versions, confirmed, isShipping } = state
         const checkedLength = checkedLengths.get(id) ?? 0
         if (log.length < checkedLength) return `${id} has lost write ${checkedLength}`
         if (!up) {
@@ -68,7 +70,11 @@ export const databasesKeepTheirLog: Property = createSendProperty<CachingMessage
         for (const follower in confirmed)
           if (confirmed[follower]! > (confirmations.get(follower) ?? 0))
             return `${id} believes that ${follower} has confirmed write ${confirmed[follower]}`
-        return true
+        if (isShipping) return true
+        const lagging = [...options.replicas, ...options.caches].find(
+          (follower) => (confirmed[follower] ?? 0) < log.length,
+        )
+        return lagging === undefined || `${id} has stopped shipping its log, which ${lagging} lacks`
       },
     }
   },

@@ -1,4 +1,5 @@
 import { type Micros, minutes, ms, seconds } from '../../kernel/time.ts'
+import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { type CassandraBug, selectRules } from './bugs.ts'
 import type { Replication } from './ring.ts'
@@ -63,11 +64,20 @@ export interface CassandraOptions {
    * @defaultValue false
    */
   readonly bootstrap?: boolean
+  /**
+   * The members of the first ring; `cassandraCluster` sets it. It is needed if a founder can start
+   * without a stored ring while a joining node is present.
+   * @defaultValue all servers that are present when this one starts without a ring
+   */
+  readonly founders?: readonly NodeId[]
   /** A deliberate bug to enable, by its name in `cassandraBugs`. */
   readonly bug?: CassandraBug
 }
 
-export type CassandraSettings = Required<Omit<CassandraOptions, 'bug'>> & { readonly rules: Rules }
+export type CassandraSettings = Required<Omit<CassandraOptions, 'bug' | 'founders'>> & {
+  readonly founders: readonly NodeId[] | null
+  readonly rules: Rules
+}
 
 const isCount = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 1
 
@@ -93,6 +103,7 @@ export const cassandraShape: is.Shape<CassandraOptions> = {
   gcGrace: is.time(),
   onlyPurgeRepairedTombstones: is.boolean(),
   bootstrap: is.boolean(),
+  founders: is.list(is.name(), { min: 1 }),
   bug: is.anything,
 }
 
@@ -116,6 +127,7 @@ export function resolveCassandraOptions(options: CassandraOptions): CassandraSet
     gcGrace: options.gcGrace ?? hours(240),
     onlyPurgeRepairedTombstones: options.onlyPurgeRepairedTombstones ?? false,
     bootstrap: options.bootstrap ?? false,
+    founders: options.founders ?? null,
     rules: selectRules(options.bug),
   }
 }

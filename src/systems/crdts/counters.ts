@@ -12,6 +12,11 @@ export interface Addition {
   readonly value: number
 }
 
+const checkAddition = is.satisfying<Addition>(
+  "an addition, such as { f: 'add', value: 1 }",
+  (update) => Number.isFinite(update?.value),
+)
+
 /**
  * A grow-only counter: each replica increments its own count, and merging takes the maximum per
  * replica.
@@ -21,7 +26,8 @@ export function gCounter(rules: Rules = defaultRules): ReplicatedType<Counts, Ad
   return {
     name: 'g-counter',
     initial: {},
-    delta(counts, { value }, { replica }) {
+    delta(counts, update, { replica }) {
+      const { value } = checkAddition(update, 'an update of a gCounter')
       is.ensure(
         value >= 0,
         `Expected a gCounter to grow, got an addition of ${value}; use pnCounter.`,
@@ -41,10 +47,12 @@ export function pnCounter(
   return {
     name: 'pn-counter',
     initial: { up: {}, down: {} },
-    delta: ({ up, down }, { value }, { replica }) =>
-      value >= 0
+    delta({ up, down }, update, { replica }) {
+      const { value } = checkAddition(update, 'an update of a pnCounter')
+      return value >= 0
         ? { up: { [replica]: (up[replica] ?? 0) + value }, down: {} }
-        : { up: {}, down: { [replica]: (down[replica] ?? 0) - value } },
+        : { up: {}, down: { [replica]: (down[replica] ?? 0) - value } }
+    },
     merge: (own, other) => ({
       up: mergeCounts(own.up, other.up, rules),
       down: mergeCounts(own.down, other.down, rules),

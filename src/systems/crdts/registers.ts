@@ -1,5 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
+import * as is from '../../options/checks.ts'
 import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
 import {
   createSpecification,
@@ -15,6 +16,11 @@ export interface Write {
   readonly f: 'write'
   readonly value: string
 }
+
+const checkWrite = is.satisfying<Write>(
+  "a write, such as { f: 'write', value: 'x' }",
+  (update) => update?.value !== undefined,
+)
 
 /** A value with its timestamp and writer; `null` before the first write. */
 export type Stamped = { readonly value: string; readonly at: Micros; readonly by: NodeId } | null
@@ -32,8 +38,8 @@ export function lwwRegister(
     name: 'lww-register',
     initial: null,
     // A write must supersede what its replica has seen, even if the clock stalls or goes back.
-    delta: (own, { value }, { replica, now }) => ({
-      value,
+    delta: (own, update, { replica, now }) => ({
+      value: checkWrite(update, 'an update of an lwwRegister').value,
       at: own === null ? now : Math.max(now, own.at + 1),
       by: replica,
     }),
@@ -76,7 +82,8 @@ export function mvRegister(
   return {
     name: 'mv-register',
     initial: createDotted({}),
-    delta(own, { value }, { replica }) {
+    delta(own, update, { replica }) {
+      const { value } = checkWrite(update, 'an update of an mvRegister')
       const dot = nextDot(own, replica)
       return createDotted({ [dot]: value }, [dot, ...Object.keys(own.dots)])
     },

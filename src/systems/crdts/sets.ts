@@ -17,6 +17,11 @@ export interface SetUpdate {
   readonly value: string
 }
 
+const checkUpdate = is.satisfying<SetUpdate>(
+  "an addition or removal, such as { f: 'add', value: 'x' }",
+  (update) => (update?.f === 'add' || update?.f === 'remove') && update.value !== undefined,
+)
+
 /** A grow-only set. */
 export function gSet(): ReplicatedType<
   readonly string[],
@@ -26,7 +31,8 @@ export function gSet(): ReplicatedType<
   return {
     name: 'g-set',
     initial: [],
-    delta(_own, { f, value }) {
+    delta(_own, update) {
+      const { f, value } = checkUpdate(update, 'an update of a gSet')
       is.ensure(f === 'add', `Expected only additions to a gSet, got '${f}'; use orSet.`)
       return [value]
     },
@@ -47,7 +53,8 @@ export function orSet(
   return {
     name: 'or-set',
     initial: createDotted({}),
-    delta(own, { f, value }, { replica }) {
+    delta(own, update, { replica }) {
+      const { f, value } = checkUpdate(update, 'an update of an orSet')
       const observedDots = Object.keys(own.dots).filter((dot) => own.dots[dot] === value)
       if (f === 'remove') return createDotted({}, observedDots)
       const dot = nextDot(own, replica)

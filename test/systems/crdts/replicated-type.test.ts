@@ -131,3 +131,12 @@ it('grow-only types refuse to shrink', () => {
   expect(() => gCounter().delta({}, added(-1), by('n1'))).toThrow('pnCounter')
   expect(() => gSet().delta([], { f: 'remove', value: 'x' } as never, by('n1'))).toThrow('orSet')
 })
+
+it('every type refuses a bare value as an update', () => {
+  for (const create of [gCounter, pnCounter, lwwRegister, mvRegister, gSet, orSet]) {
+    const { initial, delta } = create()
+    expect(() => delta(initial as never, 1 as never, { replica: 'n1', now: 0 })).toThrow(
+      /an update of .* such as \{ f: /,
+    )
+  }
+})

@@ -3,6 +3,7 @@
 import type { Answer, Property } from '../../../checkers/property.ts'
 import { createSendProperty } from '../../../checkers/send-property.ts'
 import { equal } from '../../../data/equal.ts'
+import { formatValue } from '../../../data/format.ts'
 import { getField } from '../../../data/kind.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { type Ballot, compareBallots } from '../../../protocols/paxos/ballot.ts'
@@ -62,6 +63,19 @@ function checkProposal(server: Server, request: PaxosRequest, record: BallotReco
   return (
     !promises.some((promise) => isAbove(committed!, promise.committed)) ||
     `${id} proposes for ${key} before a quorum has committed the previous write`
+  )
+}
+
+/** A compare-and-set writes, and says so, exactly if its whole condition matches what it read. */
+function checkCondition({ id }: Server, request: PaxosRequest, { row }: Proposal): Answer {
+  const { statement, result } = request
+  if (statement.type !== 'update' || result?.type !== 'compared') return true
+  const matches = Object.entries(statement.if!).every(([column, expected]) =>
+    equal(getField(result.columns, column) ?? null, expected),
+  )
+  return (
+    (result.isApplied === matches && (row !== null) === matches) ||
+    `${id} wrongly evaluates the condition ${formatValue(statement.if)} on ${formatValue(result.columns)}`
   )
 }
 
@@ -213,7 +227,8 @@ export const transactionsFollowPaxos: Property = createSendProperty<CassandraMes
         record.proposal = message.proposal
         proposing.get(from)!.set(message.request, request)
         if (request.result !== null && message.proposal.row !== null) ownWrites.set(request, record)
-        return checkProposal(server, request, record)
+        const answer = checkProposal(server, request, record)
+        return answer === true ? checkCondition(server, request, message.proposal) : answer
       },
     }
   },
