@@ -15,7 +15,8 @@ const nextPhase = { spare: 'starting', starting: 'serving', serving: 'draining',
 /**
  * A server goes through its phases in order. It serves only after it has started up and answered
  * the current poll, and is removed only after every balancer has confirmed the current server list.
- * The autoscaler uses no report from an earlier poll, and gives each list its own version.
+ * The autoscaler uses no report from an earlier poll and no confirmation of an earlier list, and
+ * gives each list its own version.
  */
 export function phasesAreJustified(startUp: Micros): Property {
   return defineStepProperty<Autoscaler, ServingMessage>('phases are justified', autoscaler, () => {
@@ -66,6 +67,11 @@ export function phasesAreJustified(startUp: Micros): Property {
       onChange({ state }) {
         for (const server in state.utilisations)
           if (!reports.has(`${server} ${poll.round}`)) return `the report of ${server} is stale`
+        for (const [id, awaited] of Object.entries(state.awaited)) {
+          const sent = confirmations.get(`${id} ${state.version}`) ?? []
+          if (!sent.some((list) => list.join() === awaited.join()))
+            return `the confirmation of ${id} is not one of version ${state.version}`
+        }
         for (const [server, phase] of Object.entries(state.fleet)) {
           if (before === null || before[server] === phase) continue
           if (!isJustified(server, state))
@@ -80,7 +86,10 @@ export function phasesAreJustified(startUp: Micros): Property {
   })
 }
 
-/** A balancer keeps a list that it has confirmed, and reports every removed server that it awaits. */
+/**
+ * A balancer keeps a list that it has confirmed until it gets a newer one, and reports every removed
+ * server that it awaits.
+ */
 export const confirmationsAreTrue: Property = defineStepProperty<Balancer, ServingMessage>(
   'confirmations are true',
   balancer,
@@ -90,8 +99,13 @@ export const confirmationsAreTrue: Property = defineStepProperty<Balancer, Servi
     return {
       onSend({ from, message }) {
         if (message.type === 'scaleTo') lists.set(message.version, message.servers.join())
-        if (message.type === 'scaled') confirmed.set(from, message)
-        return true
+        if (message.type !== 'scaled') return true
+        const before = confirmed.get(from)?.version ?? 0
+        confirmed.set(from, message)
+        return (
+          message.version >= before ||
+          `${from} returns from version ${before} to ${message.version}`
+        )
       },
       onChange({ id, state: { version, servers, attempts } }) {
         const promise = confirmed.get(id)

@@ -6,6 +6,7 @@ import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('load-balancing', {
   'swarm-test': 12,
+  'client-gets-one-answer': 4,
   'throttling-spares-a-full-server': 2,
   'timers-keep-their-durations': 6,
   'circuit-breaker-lets-one-try': 2,

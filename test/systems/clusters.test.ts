@@ -170,3 +170,19 @@ it('authenticationCluster has the same shape, with the options of an endpoint as
   expect([Object.keys(nodes), client]).toEqual([servers, { secrets: ['a'] }])
   expect(() => authenticationCluster({ secrets: ['a'], servers: 1 })).toThrow('servers')
 })
+
+// The other systems share the properties of a common layer, such as Raft.
+it.each(['authenticationCluster', 'loadBalancingCluster', 'searchCluster'])(
+  '%s shares no property name with another system, so one scenario can check both',
+  (name) => {
+    const clusters: Record<string, SystemCluster<object>> = {
+      ...Object.fromEntries(Object.entries(systems).map(([key, { cluster }]) => [key, cluster])),
+      authenticationCluster: authenticationCluster({ secrets: ['a'] }),
+    }
+    const { [name]: own, ...others } = clusters
+    const listNames = ({ safety, liveness }: SystemCluster<object>) =>
+      [...safety, ...liveness].map((property) => property.name)
+    const taken = new Set(Object.values(others).flatMap(listNames))
+    expect(listNames(own!).filter((property) => taken.has(property))).toEqual([])
+  },
+)

@@ -1,7 +1,7 @@
 import type { NodeSpec } from '../../node/definition.ts'
 import type { SystemCluster } from '../../problems/system-cluster.ts'
 import type { SearchClientOptions } from './client.ts'
-import { leavesKeepWorking, requestsAreAccountedFor } from './invariants.ts'
+import { leavesKeepWorking, queriesAreAccountedFor } from './invariants.ts'
 import { buildIndex, computeStatistics, type SearchDocument } from './inverted-index.ts'
 import { leafNode } from './leaf.ts'
 import { getShard, resolveSearchOptions, type SearchOptions } from './options.ts'
@@ -54,7 +54,7 @@ export function searchCluster(
       properties.countsWithinTheirError,
       eachWriteAppliesOnce,
       properties.hedgesWithinBudget,
-      requestsAreAccountedFor,
+      queriesAreAccountedFor,
       leavesKeepWorking,
     ],
     liveness: [everyShardResponds],

@@ -91,8 +91,8 @@ class RootAccount {
  * The root queries every shard, tries no leaf twice, avoids leaves on probation, pays for each
  * hedge, and cancels the requests that it no longer needs.
  */
-export const requestsAreAccountedFor: Property = {
-  name: 'requests are accounted for',
+export const queriesAreAccountedFor: Property = {
+  name: 'queries are accounted for',
   type: 'always',
   kinds: [searchRoot.kind],
   readsTrace: true,

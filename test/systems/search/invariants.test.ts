@@ -15,9 +15,9 @@ const { nodes, safety } = searchCluster(
 )
 
 it.each<[string, string, string, (state: SearchRoot & SearchLeaf) => unknown]>([
-  ['requests are accounted for', 'hedge budget', 'root', (state) => state.credit++],
+  ['queries are accounted for', 'hedge budget', 'root', (state) => state.credit++],
   [
-    'requests are accounted for',
+    'queries are accounted for',
     'has not cancelled',
     'root',
     ({ gatherings }) => Object.values(gatherings).at(-1)!.attempts.fill(null),
