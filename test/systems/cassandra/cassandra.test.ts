@@ -119,6 +119,22 @@ describe('a coordinator', () => {
     expect(replies).toEqual([{ type: 'timedOut' }])
   })
 
+  it('does not count the acknowledgement of a read repair that a ring change ended', () => {
+    const members = ['n1', 'n2', 'n3']
+    const ring = { epoch: 2, members, keepers: members, moving: null }
+    const select = { type: 'select', key: 'k', consistency }
+    const { replies } = runScript([ms(1), { ...write, consistency: 'ONE' }, ms(100), select], {
+      nodes: {
+        other: sender(ms(300), { type: 'ring', ring }),
+        late: sender(seconds(1), { type: 'mutated', request: '1.2' }),
+      },
+      faults: ['mutation', 'readRepair'].map((type) =>
+        at(0, delayMessages({ type, to: ['n2', 'n3'], by: seconds(5) })),
+      ),
+    })
+    expect(replies).toEqual([{ type: 'written' }, { type: 'timedOut' }])
+  })
+
   it('does not let an old back-off restart a transaction after a ring change', () => {
     const { nodes, client } = cassandraCluster()
     const workload = casWorkload({ keys: 1, values: 2 })
