@@ -51,6 +51,9 @@ type Report =
   | { readonly type: 'acquired' | 'releases'; readonly generation: number }
   | { readonly type: 'holds'; readonly generation: number; readonly duration: Micros }
 
+/** `stale` marks a request that must be refused, and `cache` a read that only fills the cache. */
+type Purpose = 'stale' | 'cache' | undefined
+
 type Ctx = Context<never, Options, 'begin' | 'release'>
 
 const path = '/ls/local/primary'
@@ -59,8 +62,10 @@ const read = { type: 'getContentsAndStat', path } as const
 
 const session = part('session', chubbyClient, {
   options: ({ session }: Options) => session,
-  answered(state: Candidate, answer: ChubbyAnswer, ctx: Ctx, about: 'stale' | undefined) {
-    if (answer.type === 'done') {
+  answered(state: Candidate, answer: ChubbyAnswer, ctx: Ctx, about: Purpose) {
+    if (about === 'cache')
+      session.ask(state, ctx, { type: 'setSequencer', path, sequencer: state.sequencer! })
+    else if (answer.type === 'done') {
       if (about === 'stale') state.error ??= `${answer.request.type} accepts an old sequencer`
       else handleResult(state, answer.request, answer.value, ctx)
     } else if (answer.type === 'refused') {
@@ -105,7 +110,7 @@ function withdrawClaim(state: Candidate, ctx: Ctx): void {
 
 function handleResult(state: Candidate, request: FileRequest, value: unknown, ctx: Ctx): void {
   const { sequencer, stale } = state
-  const ask = (next: FileRequest, about?: 'stale') => session.ask(state, ctx, next, about)
+  const ask = (next: FileRequest, about?: Purpose) => session.ask(state, ctx, next, about)
   const expect = (isRight: boolean, error: string) => {
     if (!isRight) state.error ??= error
   }
@@ -155,7 +160,7 @@ function handleResult(state: Candidate, request: FileRequest, value: unknown, ct
     case 'release':
       expect(value === true, 'the lock was taken away')
       if (sequencer!.mode === 'shared') ask({ type: 'close', path })
-      else ask({ type: 'setSequencer', path, sequencer: sequencer! })
+      else ask(read, 'cache')
       break
     case 'setSequencer':
       ask(ctx.random.chance(1, 2) ? read : { type: 'setAcl', path, acl: {} }, 'stale')

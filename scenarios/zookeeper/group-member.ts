@@ -19,9 +19,9 @@ import {
   zookeeperClient,
 } from 'lightcone/zookeeper'
 
-// A client for the swarm test. It keeps an ephemeral znode and watches those of all members. In
-// each round it also changes or deletes that znode, and pipelines a script of requests on a new
-// path, whose responses it knows in advance.
+// A client for the swarm test. It keeps an ephemeral znode and watches those of all members, and
+// the root's children. In each round it also changes or deletes that znode, and pipelines a script
+// of requests on a new path, whose responses it knows in advance.
 
 interface Member {
   rounds: number
@@ -41,6 +41,7 @@ type Report =
 
 type About =
   | 'refused'
+  | 'root'
   | { readonly member: string }
   | { readonly round: number; readonly step: number }
 type Ctx = Context<never, ZookeeperClientOptions, 'join' | 'round'>
@@ -57,7 +58,14 @@ function listSteps(path: string): (readonly [ZookeeperRequest, RegExp])[] {
     [{ ...create, path: `${child}/below` }, /noChildrenForEphemerals/],
     [{ type: 'delete', path }, /notEmpty/],
     [{ type: 'delete', path: child, version: 1 }, /badVersion/],
-    [{ type: 'multi', operations: [{ type: 'delete', path: child }, check] }, /badVersion/],
+    // The rollback must undo two changes of one znode in the right order.
+    [
+      {
+        type: 'multi',
+        operations: [{ type: 'delete', path: child }, { ...create, path: child }, check],
+      },
+      /badVersion/,
+    ],
   ]
   return [
     [{ type: 'sync' }, /null/],
@@ -72,9 +80,14 @@ function listSteps(path: string): (readonly [ZookeeperRequest, RegExp])[] {
 const session = part('session', zookeeperClient, {
   options: (options: ZookeeperClientOptions) => options,
   answered(state: Member, answer: ZookeeperAnswer, ctx: Ctx, about: About) {
+    const zxid = answer.type === 'changed' ? null : answer.zxid
+    if (zxid !== null && isBefore(session.at(state).lastZxid, zxid))
+      state.error ??= `the client would accept a server that is behind ${zxid}`
     if (about === 'refused') {
       if (answer.type === 'done' && answer.value !== null)
         state.error ??= 'a multi was refused with sessionExpired, and has taken effect'
+    } else if (about === 'root') {
+      if (answer.type !== 'done') watchRoot(state, ctx)
     } else if ('round' in about) checkStep(state, answer, about.round, about.step, ctx)
     else if (answer.type !== 'done' || answer.request.type !== 'exists')
       watch(state, about.member, ctx)
@@ -93,6 +106,11 @@ function watch(state: Member, member: string, ctx: Ctx): void {
   session.ask(state, ctx, { type: 'exists', path: `/${member}`, watch: true }, { member })
 }
 
+/** `notificationBeforeChange` checks this watch. The root's children change, but not its data. */
+function watchRoot(state: Member, ctx: Ctx): void {
+  session.ask(state, ctx, { type: 'getChildren', path: '/', watch: true }, 'root')
+}
+
 function checkStep(state: Member, answer: ZookeeperAnswer, round: number, step: number, ctx: Ctx) {
   if (answer.type === 'changed') return
   const result = answer.type === 'done' ? JSON.stringify(answer.value) : answer.why
@@ -107,8 +125,6 @@ function checkStep(state: Member, answer: ZookeeperAnswer, round: number, step: 
   const { type } = answer.request
   if (!listSteps(`/${ctx.self}-${round}`)[step]![1].test(result))
     state.error ??= `step ${step} (${type}) of round ${round} gives ${result}`
-  if (isBefore(session.at(state).lastZxid, answer.zxid!))
-    state.error ??= `the client would accept a server that is behind ${answer.zxid}`
   ctx.output({ type: type === 'sync' ? 'synced' : 'written', round, zxid: answer.zxid })
 }
 
@@ -120,6 +136,7 @@ export const member = defineNode<Member, never, ZookeeperClientOptions, 'join' |
     parts: [session],
     boot(state, ctx) {
       for (const id of [ctx.self, ...ctx.peers]) watch(state, id, ctx)
+      watchRoot(state, ctx)
       if (state.rounds < roundCount) ctx.after([0, ms(1_200)], 'round')
     },
     timeout: {

@@ -8,6 +8,8 @@ itPassesScenarios('chubby', {
   'a-master-dies-and-nobody-notices': 3,
   'sessions-outlive-their-leases': 3,
   'a-result-arrives-after-a-failover': 4,
+  'a-lock-delay-outlives-its-file-and-master': 2,
+  'lock-requests-are-withdrawn': 2,
   'a-grace-period-ends': 3,
   'a-write-waits-for-who-is-cut-off': 5,
   'a-late-write-is-refused-by-its-sequencer': 3,

@@ -15,6 +15,7 @@ itPassesScenarios('zookeeper', {
   'a-configuration-is-read-whole': 2,
   'a-leader-is-first-in-a-queue': 5,
   'znodes-under-chaos': 15,
+  'lock-requests-are-withdrawn': 2,
   'swarm-test': 6,
   'workers-take-turns-under-chaos': 15,
 })

@@ -14,6 +14,7 @@ import { handleCall, handleCommitted } from './files.ts'
 import { endLockDelay, grantWaitingLocks } from './lock-queue.ts'
 import {
   createMaster,
+  endOrphanedSessions,
   expireSession,
   handleKeepAlive,
   sweepEphemeralFiles,
@@ -123,15 +124,17 @@ function submitToLog(
 }
 
 /**
- * Retrying is safe: client requests are deduplicated by number, and ending a session or a
- * lock-delay is idempotent.
+ * Retrying is safe: client requests are deduplicated by number, ending a session or a lock-delay is
+ * idempotent, and a session that a retry opens in addition is ended here.
  */
-function retryProposals({ master, ctx }: MasterContext, state: ChubbyReplica): void {
+function retryProposals(cell: MasterContext, state: ChubbyReplica): void {
+  const { master, ctx } = cell
   if (master.log === null)
     log.ask(state, ctx, { type: 'register' }, { epoch: master.epoch, number: 0 })
   for (const [number, { proposed: submittedAt }] of Object.entries(master.proposals))
     if (submittedAt <= ctx.steadyNow - proposalRetryInterval)
       submitToLog(state, master, Number(number), ctx)
+  endOrphanedSessions(cell)
   ctx.after(proposalRetryInterval, 'proposeAgain')
 }
 

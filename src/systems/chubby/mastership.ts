@@ -119,6 +119,24 @@ export function expireSession(cell: MasterContext, session: SessionId): void {
 }
 
 /**
+ * Ends the sessions that exist only in the database. Each committed retry of an `openSession`
+ * proposal opens a session, but only one gets a lease and reaches the client. The others would
+ * never expire, and the next master would wait a whole lease for them.
+ */
+export function endOrphanedSessions({ master, database, propose }: MasterContext): void {
+  const pending = Object.values(master.proposals).map(({ change }) => change)
+  for (const [session, { client }] of Object.entries(database.sessions)) {
+    if (master.sessions[session] !== undefined) continue
+    const isOpeningOrEnding = pending.some(
+      (change) =>
+        (change.f === 'openSession' && change.client === client) ||
+        (change.f === 'endSession' && change.session === session),
+    )
+    if (!isOpeningOrEnding) propose({ f: 'endSession', session }, { type: 'upkeep' })
+  }
+}
+
+/**
  * Deletes unopened ephemeral files, once clients have had time to reopen theirs after a failover
  * (§2.9, step 10).
  */

@@ -6,6 +6,7 @@ import {
   chubbyLock,
 } from '../../../src/entries/chubby.ts'
 import { at, clog, crash, delayMessages, isolate, ms, seconds } from '../../../src/index.ts'
+import { getDatabase } from '../../../src/systems/chubby/chubby.ts'
 import { runUsers, type Script } from '../scripted-user.ts'
 
 const cell = chubbyCluster({ servers: 1, lease: seconds(1), masterLease: ms(400) })
@@ -235,6 +236,36 @@ it.each([5_000, 5_500])(
       ({ request }) => (request as { type: string }).type === 'acquire',
     )
     expect(grants).toMatchObject([{ value: { lockGeneration: 2 } }])
+  },
+)
+
+it.each([5_000, 5_500])(
+  'a retried proposal to open a session leaves no session without a lease (from %i ms)',
+  (time) => {
+    const slowCell = chubbyCluster({ servers: 3, masterLease: seconds(2) })
+    const { servers } = slowCell
+    const clogs = servers.map((node) =>
+      at(
+        ms(time),
+        clog(
+          [node],
+          servers.filter((other) => other !== node),
+          { lasts: ms(1_600) },
+        ),
+      ),
+    )
+    const restart = at(ms(time), crash('ann', { lasts: ms(10) }))
+    const { states } = runUsers(
+      chubbyClient,
+      slowCell,
+      { ann: {} },
+      [restart, ...clogs],
+      seconds(10),
+    )
+    const replica = servers.map((id) => states[id] as ChubbyReplica).find(({ master }) => master)!
+    expect(Object.keys(getDatabase(replica).sessions)).toEqual(
+      Object.keys(replica.master!.sessions),
+    )
   },
 )
 
