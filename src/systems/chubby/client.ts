@@ -181,7 +181,8 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
     if (state.handles[path]?.instance !== outcome.value) delete state.copies[path]
     state.handles[path] = { instance: outcome.value as number, request, caller }
     // The result may be from an earlier epoch; the current master then does not know this handle.
-    if (earlierMasters?.includes(ctx.from)) reopen(state, request, ctx)
+    if (earlierMasters?.includes(ctx.from) && !isReopening(state, request))
+      reopen(state, request, ctx)
   }
   for (const [next, { request: other }] of Object.entries(state.calls))
     if (other.path === path && isLockRequest(other) === isLockRequest(request))
@@ -192,6 +193,14 @@ function handleCallResult(state: ChubbyClient, message: Messages['returned'], ct
 function isClosing({ calls }: ChubbyClient, path: Path): boolean {
   return Object.values(calls).some(
     ({ request }) => request.type === 'close' && request.path === path,
+  )
+}
+
+/** Whether the library's own `open` of this file, in the same mode, is still to be answered. */
+function isReopening({ calls }: ChubbyClient, { path, mode }: RequestOf<'open'>): boolean {
+  return Object.values(calls).some(
+    ({ caller, request }) =>
+      caller === null && request.type === 'open' && request.path === path && request.mode === mode,
   )
 }
 
