@@ -11,6 +11,7 @@ import { itPassesScenarios } from './passing-scenarios.ts'
 itPassesScenarios('kafka', {
   'swarm-test': 12,
   'a-node-consumes-at-least-once': 6,
+  'a-consumer-delivers-at-least-once': 3,
   'acks-all-outlives-the-leader': 1,
   'a-divergent-follower-truncates': 1,
   'too-few-replicas-are-in-sync': 1,

@@ -12,7 +12,17 @@ import {
   kafkaProducer,
   kafkaTransactionalProducer,
 } from '../../../src/entries/kafka.ts'
-import { at, crash, ms, type NodeSpec, scenario, seconds, simulate } from '../../../src/index.ts'
+import {
+  at,
+  cluster,
+  crash,
+  defineNode,
+  ms,
+  type NodeSpec,
+  scenario,
+  seconds,
+  simulate,
+} from '../../../src/index.ts'
 import type { Context } from '../../../src/node/context.ts'
 import type { Message, Messages } from '../../../src/systems/kafka/messages.ts'
 
@@ -141,4 +151,20 @@ it.each<[string, Patch, string]>([
 
 it('earlier versions of replication are not held to the rules of KIP-966', () => {
   expect(findViolation(unchanged, { replication: 'kip-320' })).toBeUndefined()
+})
+
+it('messages of other protocols are ignored, even if Kafka has the same types', () => {
+  const voter = defineNode<object, { type: 'voted'; isGranted: boolean }>('voter', {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.broadcast({ type: 'voted', isGranted: true }),
+    on: { voted() {} },
+  })
+  const kafka = kafkaCluster({ topics: { orders: {} } })
+  const world = scenario({
+    title: 'Kafka beside another protocol',
+    nodes: { ...kafka.nodes, ...cluster(2, voter(), 'voter') },
+    until: ms(10),
+    holds: kafka.safety,
+  })
+  expect(simulate(world, { seed: 1 }).violations).toEqual([])
 })

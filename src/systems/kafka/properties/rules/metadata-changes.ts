@@ -182,7 +182,7 @@ class MetadataChecker {
 export const metadataChangesAreLegal = createMessageProperty(
   'metadata changes are legal',
   [kafkaController],
-  ({ metadata }) => {
+  ({ metadata, brokers }) => {
     const checker = new MetadataChecker()
     let checkedCount = 0
     return {
@@ -193,7 +193,7 @@ export const metadataChangesAreLegal = createMessageProperty(
         return result
       },
       send(message, { id }) {
-        checker.recordMessage(message, id)
+        if (brokers.has(id)) checker.recordMessage(message, id)
         return null
       },
     }

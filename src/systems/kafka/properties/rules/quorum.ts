@@ -123,7 +123,9 @@ export const controllersFollowKRaft = createMessageProperty(
     const checker = new QuorumChecker(tracker, filterByKind(nodes, kafkaController))
     return {
       node: (node) => checker.checkState(node as ControllerView),
-      send: (message, sender, to) => checker.checkMessage(message, sender, to),
+      // Other protocols in the scenario may use the same message types.
+      send: (message, sender, to) =>
+        sender.kind === kafkaController.kind ? checker.checkMessage(message, sender, to) : null,
     }
   },
 )
