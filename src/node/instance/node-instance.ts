@@ -67,6 +67,8 @@ export class NodeInstance implements RunningNode {
    * instant and cannot fail, in which case the live fields are used.
    */
   durableSnapshot: Snapshot | null = null
+  /** Writes of persistent fields that have started, and whose completion has not been handled. */
+  pendingWriteCount = 0
   /** Tracks writes to its long arrays and records; `null` until snapshots or properties need it. */
   tracking: ChangeTracking | null = null
 
@@ -357,6 +359,7 @@ export class NodeInstance implements RunningNode {
     this.generator = null
     this.incarnation++
     this.busyUntil = 0
+    this.pendingWriteCount = 0
     this.backlog = null
     this.timers.clear()
   }

@@ -39,6 +39,7 @@ export class Durability {
       else {
         // The node stays busy until the write completes.
         instance.occupy(writeLatency)
+        instance.pendingWriteCount++
         this.eventList.schedule(
           instance.busyUntil,
           entryKinds.durable,
@@ -56,5 +57,6 @@ export class Durability {
   /** Called when a pending write completes. */
   complete(instance: NodeInstance, snapshot: unknown): void {
     instance.durableSnapshot = snapshot as Snapshot
+    instance.pendingWriteCount--
   }
 }

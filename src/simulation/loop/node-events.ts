@@ -227,6 +227,7 @@ export class NodeEvents {
       this.deliver(instance, entry)
       return
     }
+    this.checkDueWrite(instance)
     const { eventList } = this
     const peer = eventList.getPeer(entry)
     const payload = eventList.getPayload(entry)
@@ -249,7 +250,16 @@ export class NodeEvents {
     else this.completeSync(instance, payload as PendingSync, cause)
   }
 
+  /**
+   * An event that is due at the instant at which a write completes may be ahead of that completion
+   * in the event list. Properties must see the written state before the event changes it.
+   */
+  private checkDueWrite(instance: NodeInstance): void {
+    if (instance.pendingWriteCount > 0) this.observer.checkDurableState(instance)
+  }
+
   private deliver(instance: NodeInstance, entry: number): void {
+    this.checkDueWrite(instance)
     const { eventList } = this
     const from = eventList.getPeer(entry)
     const message = eventList.getPayload(entry) as AnyMessage
@@ -394,7 +404,9 @@ export class NodeEvents {
       this.departures.completeDeparture(instance, payload, isSameIncarnation, cause)
     else if (isSameIncarnation) {
       this.durability.complete(instance, payload)
-      this.observer.onStateChange(instance)
+      // With another write pending, `checkDueWrite` has checked this one, and the state is newer.
+      if (instance.pendingWriteCount > 0) this.observer.notifyWatchers(instance)
+      else this.observer.onStateChange(instance)
     }
   }
 

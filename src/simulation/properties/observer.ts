@@ -65,6 +65,12 @@ export class Observer implements EffectReader {
   }
 
   onStateChange(instance: NodeInstance): void {
+    this.checkDurableState(instance)
+    this.notifyWatchers(instance)
+  }
+
+  /** Shows properties a node's state, outputs and sent messages. */
+  checkDurableState(instance: NodeInstance): void {
     const { dirtyTracker } = instance
     // A bitmask of the parts of the state that changed; 0 if no property needs to know.
     const dirtyMask = dirtyTracker === null ? 0 : this.checker.getDirtyMask(instance, dirtyTracker)
@@ -72,6 +78,10 @@ export class Observer implements EffectReader {
     // durable.
     if (this.feed !== null) this.feed.release(instance)
     if (dirtyMask !== 0) this.checkProperties(instance, dirtyMask)
+  }
+
+  /** Notifies tools and conditional faults of a node's change. */
+  notifyWatchers(instance: NodeInstance): void {
     this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
     if (this.conditions.length > 0) this.checkConditions()
   }
