@@ -4,14 +4,18 @@ import { range } from '../big-data/sample-data.ts'
 
 function* program(sc: SparkContext) {
   const numbers = sc.parallelize(range(18), 4).repartition(4).cache()
-  yield* numbers.count()
-  return yield* numbers.distinct().collect()
+  // A rollback must reach an RDD through its first parent and through its second.
+  const extra = sc.parallelize([18], 1)
+  const unions = numbers.union(extra).union(extra.union(numbers).cache())
+  yield* unions.count()
+  return yield* unions.distinct().collect()
 }
 
 const spark = sparkCluster({ cpus: 1, applications: [{ name: 'numbers', program }] })
 
 export default scenario({
-  title: 'One cached partition of a repartition is lost, so the other three are discarded too',
+  title:
+    'One cached partition of a repartition is lost, so the others and all derived data are discarded too',
   nodes: spark.nodes,
   machines: spark.machines,
   faults: [

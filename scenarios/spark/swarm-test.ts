@@ -51,13 +51,15 @@ function* randomProgram(sc: SparkContext, name: string, throws: boolean): Action
   const rdds = [sc.textFile<Row>('/in'), count(sc.parallelize(randomRows(random), 3))]
   for (let step = 0; step < 5; step++) {
     const [last, other, partitions] = [rdds.at(-1)!, random.pick(rdds), random.int(1, 3)]
+    // `last` usually derives from `other`, so a rollback must follow either parent.
+    const [left, right] = random.chance(1, 2) ? [last, other] : [other, last]
     const rdd = random.pick<() => Rdd<Row>>([
       () => count(last).costing(ms(50)),
       () => last.reduceByKey((a, b) => a + b, partitions),
       () => last.groupByKey().mapValues(sum),
-      () => last.cogroup(other).mapValues(([a, b]) => sum(a) + 2 * sum(b)),
-      () => last.leftOuterJoin(other.groupByKey(3)).mapValues(([a, b]) => a + sum(b ?? [])),
-      () => last.filter(([key]) => key !== 2).union(other.partitionBy(2)),
+      () => left.cogroup(right).mapValues(([a, b]) => sum(a) + 2 * sum(b)),
+      () => left.leftOuterJoin(right.groupByKey(3)).mapValues(([a, b]) => a + sum(b ?? [])),
+      () => left.filter(([key]) => key !== 2).union(right.partitionBy(2)),
       () => count(last.repartition(partitions + 1)),
       () => last.repartition(3).costing(ms(100)),
     ])()

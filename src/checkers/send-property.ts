@@ -1,4 +1,4 @@
-import type { AnyMessage } from '../node/context.ts'
+import type { AnyMessage, NodeId } from '../node/context.ts'
 import type { Send } from '../node/effects.ts'
 import {
   type Answer,
@@ -49,4 +49,30 @@ export function createSendProperty<Message extends AnyMessage>(
       }
     },
   }
+}
+
+/**
+ * Hides from a system's invariants all messages that none of its servers sends or receives. Other
+ * nodes of a scenario may use the same message types with different fields.
+ */
+export function ignoreUnrelatedMessages(
+  servers: readonly NodeId[],
+  invariants: readonly Property[],
+): Property[] {
+  const serverIds = new Set(servers)
+  return invariants.map((property) =>
+    property.readsTrace
+      ? {
+          ...property,
+          monitor(nodes): TraceMonitor {
+            const monitor: TraceMonitor = property.monitor(nodes)
+            return {
+              ...monitor,
+              onSend: (send) =>
+                serverIds.has(send.from) || serverIds.has(send.to) ? monitor.onSend!(send) : null,
+            }
+          },
+        }
+      : property,
+  )
 }

@@ -1,3 +1,4 @@
+import { ignoreUnrelatedMessages } from '../../checkers/send-property.ts'
 import { Random } from '../../kernel/random.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
@@ -71,6 +72,7 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
   const initialBlocksByNode = Object.fromEntries(
     [...blocksByNode].map(([node, blocks]) => [node, blocks.map(({ block }) => block)]),
   )
+  const servers = [...nameNodes, ...journalNodes, ...dataNodes]
   return {
     nodes: Object.fromEntries([
       ...nameNodes.map((node) => [
@@ -83,15 +85,18 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
         createDataNode({ ...settings, existing }),
       ]),
     ]),
-    servers: [...nameNodes, ...journalNodes, ...dataNodes],
+    servers,
     safety: [
       ...hdfsSafety,
-      ...(journalNodes.length > 0 ? [singleWriter, journalNodesKeepPromises] : []),
-      repliesAreDurable,
-      editsAreValid,
-      commandsAreJustified(settings),
-      replicasKeepTheirRecords,
-      servedRecordsAreValid,
+      ...(journalNodes.length > 0 ? [singleWriter] : []),
+      ...ignoreUnrelatedMessages(servers, [
+        ...(journalNodes.length > 0 ? [journalNodesKeepPromises] : []),
+        repliesAreDurable,
+        editsAreValid,
+        commandsAreJustified(settings),
+        replicasKeepTheirRecords,
+        servedRecordsAreValid,
+      ]),
     ],
     liveness: hdfsLiveness,
     machines: racks(options.racks),

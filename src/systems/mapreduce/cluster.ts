@@ -1,3 +1,4 @@
+import { ignoreUnrelatedMessages } from '../../checkers/send-property.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import * as is from '../../options/checks.ts'
@@ -57,7 +58,10 @@ export function mapReduceCluster(options: MapReduceOptions): MapReduceCluster & 
     return [masterNode(settings), workerNode(settings)]
   })
   const invariants = createMapReduceInvariants(cluster.nodes.master.options as MapReduceSettings)
-  const safety = [...mapReduceSafety({ ...cluster, jobs }), ...invariants]
+  const safety = [
+    ...mapReduceSafety({ ...cluster, jobs }),
+    ...ignoreUnrelatedMessages(cluster.servers, invariants),
+  ]
   return { ...cluster, jobs, safety, liveness: [everyJobSucceeds] }
 }
 
