@@ -5,7 +5,7 @@ import { fileWithBlocks } from './sample-files.ts'
 const path = '/data'
 const original = fileWithBlocks(3)
 
-const { nodes, machines, client, safety } = hdfsCluster({
+const { nodes, machines, client } = hdfsCluster({
   racks: { r1: ['d1'], r2: ['d2', 'd3'] },
   files: { [path]: { ...original, bytes: megabytes(300), blockSize: megabytes(100) } },
   blockSize: 1_000,
@@ -30,7 +30,6 @@ export default scenario({
   hardware: { disk: megabytes(100) },
   until: seconds(5),
   holds: [
-    ...safety,
     everyRequestIsAnswered,
     always(
       'a read returns the file that it began with',

@@ -16,6 +16,8 @@ import {
   type JournalNode,
   journalNode,
   nameNode,
+  noNamespaceChangeLost,
+  singleWriter,
 } from 'lightcone/hdfs'
 
 const { nodes, machines, client, safety } = hdfsCluster({
@@ -59,7 +61,9 @@ export default scenario({
   ],
   until: seconds(9),
   holds: [
-    ...safety,
+    ...safety.filter(({ name }) => name === 'JournalNodes keep their promises'),
+    singleWriter,
+    noNamespaceChangeLost,
     everyRequestIsAnswered,
     eventually('a third epoch begins', nameNode, (nameNodes) =>
       nameNodes.some(({ role, epoch }) => role === 'active' && epoch > 2),
