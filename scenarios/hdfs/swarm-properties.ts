@@ -66,14 +66,29 @@ export const nothingIsRecovered = (isFaultless: boolean) =>
 
 const failures = ['pipelineFailed', 'blockMissing', 'leaseLost']
 
-/** No request that begins at `time` or later fails for lack of DataNodes or of its lease. */
-export const requestsSucceedFrom = (time: number) =>
+/**
+ * No request that begins at `time` or later fails for lack of DataNodes or of its lease, unless
+ * another client has taken that lease. The last block of an open file may be unreadable while it is
+ * recovered, so reads of the logs count only from `recoveredAt`.
+ */
+export const requestsSucceedFrom = (time: number, recoveredAt: number) =>
   traceProperty('requests succeed when enough nodes are up', {
     memory: () => ({}),
     atEnd(_memory, { history }) {
-      for (const { process, input, output, invokedAt } of history as HdfsHistory)
-        if (invokedAt! >= time && output?.type === 'refused' && failures.includes(output.why))
+      const operations = history as HdfsHistory
+      const isLeaseTaken = (path: string, before: number) =>
+        operations.some(
+          ({ input, invoked }) =>
+            input.type === 'recoverLease' && input.path === path && invoked < before,
+        )
+      for (const { process, input, output, invokedAt, returned } of operations) {
+        if (output?.type !== 'refused' || !failures.includes(output.why) || !('path' in input))
+          continue
+        if (output.why === 'leaseLost' && isLeaseTaken(input.path, returned!)) continue
+        const readsLog = input.type === 'read' && input.path.startsWith('/logs')
+        if (invokedAt! >= (readsLog ? recoveredAt : time))
           return `the ${input.type} of ${process} is refused with '${output.why}'`
+      }
       return true
     },
   })

@@ -92,7 +92,7 @@ export default scenario(
   },
   ({ bug, standby, layout, packetsPerBlock, users, nemesis, lossPercent, ...parameters }) => {
     const isCalm = nemesis === 'none'
-    // No message is lost or late and at most one DataNode fails, so every request must succeed.
+    // No message is lost or late and at most one DataNode fails, so every write must succeed.
     const isMild = isCalm || nemesis === 'one DataNode'
     const damagesDisk = nemesis === 'wipe' || nemesis === 'bit rot'
     const hdfs = hdfsCluster({
@@ -232,6 +232,7 @@ export default scenario(
             seconds(20),
             { type: 'put', path: '/last', records: [1, 2, 3], bytes: megabytes(3) },
             { type: 'read', path: '/last' },
+            ...(isCalm ? [] : [seconds(10), ...reads]),
           ],
         }),
         admin: hdfsUser({ hdfs: hdfs.client, script: adminScript }),
@@ -271,7 +272,8 @@ export default scenario(
         unsharedFilesAreIntact,
         nothingIsLeftBehind,
         nothingIsRecovered(isCalm),
-        requestsSucceedFrom(isMild ? 0 : healAt + seconds(10)),
+        // A block recovery that a fault interrupts is repeated after 30 heartbeats, or 15 s.
+        requestsSucceedFrom(isMild ? 0 : healAt + seconds(10), isCalm ? 0 : healAt + seconds(20)),
         everyRequestIsAnswered,
       ],
       reaches: [sometimes('a pipeline breaks')],
