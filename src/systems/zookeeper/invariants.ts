@@ -94,6 +94,21 @@ const clientsMayBeServed = always(
   }),
 )
 
+/** A leader that kept a closed session would let its client resume it, without its znodes. */
+const closedSessionsAreForgotten = alwaysWithMemory(
+  'a leader forgets closed sessions',
+  zookeeper,
+  // For each session, a number of applied transactions that includes its creation.
+  () => ({}) as Record<SessionId, number>,
+  (createdBy, { sessions, tree, applied }, { id }) => {
+    for (const session in sessions)
+      if (tree.sessions[session] !== undefined) createdBy[session] ??= applied
+      else if (applied >= (createdBy[session] ?? Infinity))
+        return `${id} would let a client resume ${session}, which is closed`
+    return true
+  },
+)
+
 /** A lock's holder is in the session that owns its znode, so it learns when that znode may go. */
 const holdersOwnTheirZnodes: Property = {
   ...createMemoryProperty('a lock holder owns its znode', [zookeeperLock.kind, zookeeper.kind], {
@@ -130,5 +145,6 @@ export const serverInvariants: readonly Property[] = [
   treeIsWellFormed,
   sessionIdsAreUnique,
   clientsMayBeServed,
+  closedSessionsAreForgotten,
   holdersOwnTheirZnodes,
 ]

@@ -68,6 +68,14 @@ it.each<[string, string, (server: ZookeeperServer, lock: ZookeeperLocks) => unkn
   expect(violated).toContain(name)
 })
 
+it("'a leader forgets closed sessions' fails if it still tracks one", () => {
+  const leader = states.n3 as ZookeeperServer
+  const violated = listViolated(serverInvariants, { n3: ['zookeeper', leader] }, ({ n3 }) => {
+    n3.tree.sessions = {}
+  })
+  expect(violated).toEqual(['a leader forgets closed sessions'])
+})
+
 it("'session ids are unique' fails if a session is created twice", () => {
   const violated = listViolated(serverInvariants, logs, ({ n3 }) => {
     n3.history.push(n3.history[0]!)
