@@ -2,6 +2,7 @@
  * `npm run bench:search -- [filter words] [--seeds 4000] [--strategy random]`: runs `lightcone run`
  * on each planted bug in `bench/search`, and on each correct protocol. It reports the protocols
  * that the search was tuned on separately from the held-out ones. Exits with 1 on a false alarm.
+ * `--versus-random 2000` also times up to that many seeds alone, for each bug that the seeds miss.
  */
 import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
@@ -23,16 +24,17 @@ const { values, positionals: words } = parseArgs({
   options: {
     seeds: { type: 'string', default: '100' },
     strategy: { type: 'string', default: 'adversary' },
+    'versus-random': { type: 'string' },
   },
   allowPositionals: true,
 })
 
-function runLightcone(file: string, bug: string): Outcome {
+function runLightcone(file: string, bug: string, { seeds, strategy } = values): Outcome {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     [
       ...['--import', './bench/search/report-cpu-time.js', 'dist/cli/main.js', 'run', file],
-      ...['--seeds', values.seeds, '--strategy', values.strategy],
+      ...['--seeds', seeds, '--strategy', strategy],
       ...['--jobs', '1', '--no-corpus', '--json'],
       ...(bug === '' ? [] : ['--param', `bug=${bug}`]),
     ],
@@ -53,6 +55,27 @@ function runLightcone(file: string, bug: string): Outcome {
   }
 }
 
+/** Runs the seeds up to the first failing one, or all of them if none fails. */
+function runSeedsUntilFailure(file: string, bug: string, seeds: string): Outcome {
+  const all = runLightcone(file, bug, { seeds, strategy: 'random' })
+  if (all.failedAt === null) return all
+  return runLightcone(file, bug, { seeds: all.failedAt, strategy: 'random' })
+}
+
+function computeMedian(numbers: readonly number[]): number | undefined {
+  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)]
+}
+
+/** A miss counts as infinitely slow. */
+function formatTimeToFailure(outcomes: readonly Outcome[]): string {
+  const median = computeMedian(
+    outcomes.map(({ failedAt, cpuSeconds }) =>
+      failedAt === null ? Number.POSITIVE_INFINITY : cpuSeconds,
+    ),
+  )
+  return median === Number.POSITIVE_INFINITY ? 'none' : `${median?.toFixed(1)} s`
+}
+
 function formatOutcome({ bug, failedAt, guidedRuns, cpuSeconds }: Outcome): string {
   const where = failedAt?.replace(/^(?=\d)/, 'seed ').replace('game', 'guided run')
   const verdict =
@@ -66,8 +89,7 @@ function formatScore(set: string, outcomes: readonly Outcome[]): string {
   const correct = outcomes.filter(({ bug }) => bug === '')
   const countFailures = (some: readonly Outcome[]) =>
     `${some.filter(({ failedAt }) => failedAt !== null).length} of ${some.length}`
-  const times = correct.map(({ cpuSeconds }) => cpuSeconds).sort((a, b) => a - b)
-  const median = times[Math.floor(times.length / 2)]
+  const median = computeMedian(correct.map(({ cpuSeconds }) => cpuSeconds))
   const cost = median === undefined ? '' : `, median CPU time of a pass ${median.toFixed(1)} s`
   return `${set}: ${countFailures(planted)} bugs found, ${countFailures(correct)} correct protocols failed${cost}`
 }
@@ -75,6 +97,7 @@ function formatScore(set: string, outcomes: readonly Outcome[]): string {
 const scores: string[] = []
 for (const set of ['tuned', 'held-out']) {
   const outcomes: Outcome[] = []
+  const pairs: { readonly guided: Outcome; readonly random: Outcome }[] = []
   for (const name of readdirSync(`bench/search/${set}`).filter((name) => /\.[jt]s$/.test(name))) {
     const file = `bench/search/${set}/${name}`
     const { bugs } = (await import(pathToFileURL(resolve(file)).href)) as { bugs: string[] }
@@ -85,8 +108,17 @@ for (const set of ['tuned', 'held-out']) {
       outcomes.push(outcome)
       console.log(`${title.padEnd(64)}${formatOutcome(outcome)}`)
       if (bug === '' && outcome.failedAt !== null) process.exitCode = 1
+      const randomSeeds = values['versus-random']
+      if (randomSeeds === undefined || bug === '' || /^\d/.test(outcome.failedAt ?? '')) continue
+      const random = runSeedsUntilFailure(file, bug, randomSeeds)
+      pairs.push({ guided: outcome, random })
+      console.log(`${'  with seeds alone'.padEnd(64)}${formatOutcome(random)}`)
     }
   }
   scores.push(formatScore(set, outcomes))
+  if (pairs.length > 0)
+    scores.push(
+      `  median CPU time to the failure of the ${pairs.length} bugs that the seeds miss: ${formatTimeToFailure(pairs.map(({ guided }) => guided))}, and ${formatTimeToFailure(pairs.map(({ random }) => random))} with more seeds alone`,
+    )
 }
 console.log(['', ...scores].join('\n'))
