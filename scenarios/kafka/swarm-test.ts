@@ -5,6 +5,7 @@ import {
   cluster,
   crash,
   crashes,
+  degrade,
   delayMessages,
   each,
   eventually,
@@ -435,13 +436,16 @@ export default scenario(
       >,
       network: {
         latency: uniform(ms(1), ms(8)),
-        loss: percent(parameters.lossPercent / 4),
         duplication: percent(parameters.lossPercent),
       },
       storage: { persist: ms(parameters.diskMs) },
       faults: [
         ...generators.map((generator) => startAt(ms(parameters.calmMs), generator)),
         ...chosen.flatMap((each) => each.faults ?? []),
+        // As a fault, the loss ends at `healAt`. Lasting loss can fence a broker at any time.
+        ...(parameters.lossPercent > 0
+          ? [at(0, degrade({ loss: percent(parameters.lossPercent / 4) }))]
+          : []),
         // Votes of the first election arrive during the second.
         ...(parameters.calmMs === 0
           ? [at(0, delayMessages({ type: 'voted', by: ms(900), lasts: seconds(1) }))]

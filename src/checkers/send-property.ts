@@ -11,10 +11,7 @@ import type { TraceMonitor } from './trace-property.ts'
 
 /** The checks of one run. Each returns `null` for an event that is irrelevant to it. */
 export interface SendChecks<Message extends AnyMessage> {
-  /**
-   * Called once the sender's writes are durable, before `onChange`. The sender's state includes
-   * the handler that sent the message, and may include the next one if the disk is slow.
-   */
+  /** Called once the sender's writes are durable, before `onChange`, in the state after the send. */
   onSend(send: Send<Message>): Answer | null
   /** Called when a node of one of the property's kinds has run, crashed or started. */
   onChange?(node: NodeView): Answer | null
