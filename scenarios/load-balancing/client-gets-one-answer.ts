@@ -1,6 +1,8 @@
 import {
   always,
+  at,
   type Context,
+  crash,
   crashes,
   defineNode,
   each,
@@ -88,6 +90,21 @@ const callsAreMadeInOrder = traceProperty<
     successes.has(`${calls.at(-1)} ${key}`) || `${key} succeeds without its last call`,
 })
 
+/** A late response to a request from before a restart must not match a new request. */
+const requestIdsAreUnique = traceProperty<Set<string>, never, ServingMessage>(
+  'request ids are unique',
+  {
+    memory: () => new Set(),
+    onSend(used, { from, message }) {
+      if (message.type !== 'request') return null
+      const key = `${from} ${message.id}`
+      if (used.has(key)) return `${from} reuses the request id ${message.id}`
+      used.add(key)
+      return true
+    },
+  },
+)
+
 const downstream = backend({ work: ms(2), errors: percent(10) })
 
 export default scenario({
@@ -100,6 +117,7 @@ export default scenario({
   network: { duplication: percent(5) },
   faults: [
     crashes({ nodes: ['app', 'lb'], every: ms(200), downFor: [ms(1), ms(30)] }),
+    ...['app', 'lb', 'n1'].map((node) => at(ms(500), crash(node, { lasts: ms(1) }))),
     lateMessages({ every: ms(50), by: [ms(10), ms(200)] }),
   ],
   until: seconds(1),
@@ -110,6 +128,7 @@ export default scenario({
       each(({ error }) => error ?? true),
     ),
     callsAreMadeInOrder,
+    requestIdsAreUnique,
   ],
   reaches: [sometimes('the client gets a response'), sometimes('the client gets a reject')],
 })

@@ -8,6 +8,7 @@ itPassesScenarios('capacity', {
   'swarm-test': 12,
   'scaler-follows-the-day': 2,
   'scaler-settles-after-chaos': 5,
+  'wall-clocks-jump': 1,
 })
 
 test('a prediction has the percentiles of its formula, and is left out of an overload', () => {

@@ -6,4 +6,5 @@ itPassesScenarios('lease-lock', {
   'a-minority-is-down': 1,
   'a-waiter-renews-too-late': 1,
   'a-token-stops-who-stood-still': 2,
+  'wall-clocks-jump': 1,
 })

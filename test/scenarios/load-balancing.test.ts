@@ -11,6 +11,7 @@ itPassesScenarios('load-balancing', {
   'timers-keep-their-durations': 6,
   'circuit-breaker-lets-one-try': 2,
   'edge-fails-over-to-another-region': 2,
+  'restarted-server-is-cold': 1,
   'hot-key-spills-over': 2,
   'every-policy-recovers-from-chaos': 8,
 })
