@@ -105,6 +105,6 @@ export function replyToKeepAliveWhenDue({ master, ctx }: MasterContext, session:
     epoch: master.epoch,
     // `held` is how long the KeepAlive waited here.
     granted: { sent, held: ctx.steadyNow - since, lease: lease.until - ctx.steadyNow },
-    notices: lease.notices,
+    notices: [...lease.notices],
   })
 }
