@@ -48,9 +48,17 @@ export async function loadFreshScenario(file: ScenarioFile): Promise<Scenario | 
   }
 }
 
+/** By the JSON of their parameters. What is derived from a scenario is cached by its identity. */
+const pinnedScenarios = new WeakMap<Scenario, Map<string, Scenario>>()
+
 /** Applies the file's parameter overrides, so that saved failures record them. */
 function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scenario {
-  return parameters === undefined ? scenario : pinParameters(scenario, parameters)
+  if (parameters === undefined) return scenario
+  const byParameters = pinnedScenarios.get(scenario) ?? new Map<string, Scenario>()
+  const key = JSON.stringify(parameters)
+  const pinned = byParameters.get(key) ?? pinParameters(scenario, parameters)
+  pinnedScenarios.set(scenario, byParameters.set(key, pinned))
+  return pinned
 }
 
 /**

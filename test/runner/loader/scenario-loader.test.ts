@@ -1,0 +1,27 @@
+import { afterAll, expect, it } from 'vitest'
+import { BuiltCommand } from '../../cli/built-command.ts'
+
+const command = new BuiltCommand()
+afterAll(() => command.remove())
+
+it('builds a scenario with --param once, not for each batch of runs', {
+  tags: 'long',
+}, async () => {
+  command.write(
+    'counted.ts',
+    `import { cluster, crashes, defineNode, ms, scenario, seconds } from 'lightcone'
+    const idle = defineNode('idle', { initial: () => ({}) })
+    export default scenario({ size: 1 }, ({ size }) => {
+      if (size === 2) console.error('built')
+      const faults = [crashes({ every: ms(100), downFor: [ms(1), ms(5)] })]
+      return { title: 'Idle', nodes: cluster(size, idle()), faults, until: seconds(1) }
+    })`,
+  )
+  const { out, err } = await command.runInNewProcess([
+    ...['run', 'counted.ts', '--param', 'size=2'],
+    ...['--seeds', '70', '--jobs', '1', '--no-corpus'],
+  ])
+  expect(out).toContain('adversarial')
+  // A slow machine may move the runs to a worker thread, which loads the file again.
+  expect([1, 2]).toContain(`${out}${err}`.match(/built/g)?.length)
+})
